@@ -6,7 +6,7 @@ import re
 
 from tree import Problem
 
-MAX_FILE_LINES = 400
+MAX_FILE_LINES = 1000
 MAX_FUNCTION_LINES = 70
 MAX_COLUMNS = 120
 

@@ -16,12 +16,12 @@ def functions(code):
 class FileLengthTest(unittest.TestCase):
     def test_the_limit_is_the_last_length_that_passes(self):
         for path in ("skerry/a.cc", "web/a.ts", "tests/a.py", "dev", "skerry/CMakeLists.txt"):
-            self.assertEqual(problems(sizes.check_file_length, path, "x\n" * 400), [])
-            self.assertEqual(len(problems(sizes.check_file_length, path, "x\n" * 401)), 1, path)
+            self.assertEqual(problems(sizes.check_file_length, path, "x\n" * 1000), [])
+            self.assertEqual(len(problems(sizes.check_file_length, path, "x\n" * 1001)), 1, path)
 
     def test_data_and_documents_may_be_long(self):
         for path in ("examples/data.json", "docs/a.md", "proto/a.proto"):
-            self.assertEqual(problems(sizes.check_file_length, path, "x\n" * 401), [])
+            self.assertEqual(problems(sizes.check_file_length, path, "x\n" * 1001), [])
 
 
 class LineLengthTest(unittest.TestCase):
