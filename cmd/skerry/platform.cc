@@ -76,8 +76,9 @@ Task<> Platform::open_registry() {
                                                    .engine = {}});
     endpoints_.etcd = etcd_->url();
   }
+  const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(options_.etcd_tls);
   registry_ = co_await etcd::connect(
-      {.endpoints = {endpoints_.etcd}, .user = process_variable("SKERRY_ETCD_USER").value_or("")});
+      {.endpoints = {endpoints_.etcd}, .tls = tls, .user = process_variable("SKERRY_ETCD_USER").value_or("")});
   directory_ = std::make_shared<discovery::Directory>(registry_);
 }
 

@@ -31,6 +31,7 @@
 #include "skerry/discovery/registrar.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/service/admin_routes.h"
+#include "skerry/service/tls_files.h"
 #include "skerry/telemetry/runtime_metrics.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -63,6 +64,8 @@ struct PlatformOptions {
   /// The dashboard's page; need not exist.
   std::filesystem::path page;
   std::shared_ptr<Terminal> terminal;
+  /// For a registry elsewhere.
+  EtcdTlsFiles etcd_tls = {};
 };
 
 /// Belongs to the worker that started it.

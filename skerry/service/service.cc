@@ -30,6 +30,9 @@ Service::~Service() = default;
 const std::string& Service::name() const { return state_->name(); }
 const std::filesystem::path& Service::data_directory() const { return state_->data_directory(); }
 const std::string& Service::kafka() const { return state_->options().kafka; }
+const std::map<std::string, std::string>& Service::kafka_properties() const {
+  return state_->options().kafka_properties;
+}
 telemetry::Telemetry& Service::telemetry() { return state_->telemetry(); }
 
 http::Routes& Service::routes() { return state_->routes(); }

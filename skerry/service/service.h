@@ -12,7 +12,7 @@
 //     return app.run();
 //   }
 //
-// The one thing to know: everything is set up before run(), which serves until SIGINT or SIGTERM. What is wrong with
+// The one thing to know: all routes are added before run(), which serves until SIGINT or SIGTERM. What is wrong with
 // the command line, a route or a configuration is reported by run(), which then gives an exit code and serves nothing.
 //
 // run() starts in this order: telemetry, the registry's configuration, what on_start was given, the listeners, the
@@ -24,6 +24,7 @@
 #include <concepts>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -57,7 +58,8 @@ using ConfigurationApply = std::function<Result<>(const std::optional<std::strin
 std::string service_of_interface(std::string_view full_name);
 }  // namespace internal
 
-/// Not for use by two threads at once before run(); while it runs, telemetry() and the clients may be used anywhere.
+/// Not thread-safe before run(). While the service runs, any thread may call client(), http_client(), config(),
+/// background(), readiness(), on_stop(), data_directory() and telemetry().
 class Service {
  public:
   /// `name` is what the service is registered as. Reads the command line and the environment, see service_options.h.
@@ -74,6 +76,8 @@ class Service {
   /// The event broker, for events::BusOptions::brokers: host:port, several with commas (--kafka). Empty where the
   /// service was told that there is none.
   const std::string& kafka() const;
+  /// The client properties for that broker, for events::BusOptions::properties (--kafka-config, --kafka-property).
+  const std::map<std::string, std::string>& kafka_properties() const;
 
   /// Serves a generated interface by gRPC, gRPC-Web, Connect and JSON. To be called before client<S>().
   template <grpc::Service S>

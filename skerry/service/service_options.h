@@ -17,13 +17,24 @@
 //   --tls-ca FILE    SKERRY_TLS_CA                  calls other services over TLS, trusting these authorities
 //   --workers N      SKERRY_WORKERS                 one for each processor
 //   --log-level L    SKERRY_LOG_LEVEL               info
+//   --log-format F   SKERRY_LOG_FORMAT              json; "ecs": the Elastic Common Schema
+//   --drain-delay D  SKERRY_DRAIN_DELAY             100ms with a registry: keeps serving this long after SIGTERM
+//   --etcd-ca FILE   SKERRY_ETCD_CA                 the CA of an https registry
+//   --etcd-cert FILE SKERRY_ETCD_CERT               with --etcd-key: the client certificate for the registry
+//   --etcd-key FILE  SKERRY_ETCD_KEY
+//   --kafka ADDRS    SKERRY_KAFKA                   127.0.0.1:9092; "none": no event broker
+//   --kafka-config FILE   SKERRY_KAFKA_CONFIG       Kafka client properties; see skerry/kafka/properties.h
+//   --kafka-property K=V  SKERRY_KAFKA_PROPERTIES   repeatable; overrides the file
 //
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from
 // `skerry.yaml`.
 #pragma once
 
+#include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,6 +50,9 @@ namespace skerry {
 inline constexpr std::string_view kNone = "none";
 /// The most workers that can be asked for.
 inline constexpr unsigned kMaxWorkers = 1024;
+
+/// kJson is described in skerry/telemetry/log.h; kEcs is the Elastic Common Schema.
+enum class LogFormat : std::uint8_t { kJson, kEcs };
 
 struct ServiceOptions {
   net::HostPort listen{.host = "127.0.0.1", .port = 0};
@@ -60,6 +74,12 @@ struct ServiceOptions {
   unsigned workers = 0;
   telemetry::LogLevel log_level = telemetry::LogLevel::kInfo;
   std::optional<std::string> file_config;
+  /// librdkafka properties for the event broker's clients. May contain secrets.
+  std::map<std::string, std::string> kafka_properties = {};
+  EtcdTlsFiles etcd_tls = {};
+  /// How long the service keeps serving after it has become unready at a stop. Unset: 100 ms with a registry, else 0.
+  std::optional<std::chrono::milliseconds> drain_delay = {};
+  LogFormat log_format = LogFormat::kJson;
 };
 
 /// What the command line asked for instead of serving.

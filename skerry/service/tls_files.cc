@@ -28,4 +28,17 @@ Result<std::shared_ptr<net::TlsClient>> make_tls_client(const TlsFiles& files) {
   return client;
 }
 
+Result<std::shared_ptr<net::TlsClient>> make_etcd_tls_client(const EtcdTlsFiles& files, const TlsFiles& fallback) {
+  if (files.cert.empty() != files.key.empty()) {
+    return fail(Error::invalid_argument("--etcd-cert and --etcd-key must be given together"));
+  }
+  if (files.ca.empty() && files.cert.empty()) return make_tls_client(fallback);
+  net::TlsClientOptions options{.ca = files.ca.empty() ? fallback.ca : files.ca,
+                                .certificate = {.chain = files.cert, .key = files.key}};
+  if (files.cert.empty() && !fallback.ca.empty()) options.certificate = {.chain = fallback.cert, .key = fallback.key};
+  Result<std::shared_ptr<net::TlsClient>> client = net::TlsClient::make(std::move(options));
+  if (!client) return fail(std::move(client).error().annotate("--etcd-ca, --etcd-cert or --etcd-key"));
+  return client;
+}
+
 }  // namespace skerry

@@ -20,9 +20,20 @@ struct TlsFiles {
   std::string ca = {};
 };
 
+/// For https endpoints of the registry: --etcd-ca, --etcd-cert and --etcd-key, or SKERRY_ETCD_CA, SKERRY_ETCD_CERT and
+/// SKERRY_ETCD_KEY.
+struct EtcdTlsFiles {
+  std::string ca = {};
+  std::string cert = {};
+  std::string key = {};
+};
+
 /// Null without a certificate. INVALID_ARGUMENT or NOT_FOUND that names the option.
 Result<std::shared_ptr<net::TlsServer>> make_tls_server(const TlsFiles& files);
 /// Null without authorities of servers.
 Result<std::shared_ptr<net::TlsClient>> make_tls_client(const TlsFiles& files);
+/// The TLS client for the registry. If `fallback` has a CA, it supplies the CA or the client certificate that `files`
+/// lacks. Without any CA the system's are trusted. Null if nothing is configured. Errors name the option.
+Result<std::shared_ptr<net::TlsClient>> make_etcd_tls_client(const EtcdTlsFiles& files, const TlsFiles& fallback = {});
 
 }  // namespace skerry
