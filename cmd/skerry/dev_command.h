@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace skerry::cmd {
 
@@ -20,6 +21,14 @@ struct DevOptions {
   std::optional<std::string> etcd;
   /// host:port of an event broker elsewhere; before the project file's own.
   std::optional<std::string> kafka;
+  /// PEM files for an external registry: its CA, and the client certificate and key. Empty: not used.
+  std::string etcd_ca = {};
+  std::string etcd_cert = {};
+  std::string etcd_key = {};
+  /// A file of Kafka client properties for the services. Empty: none.
+  std::string kafka_config = {};
+  /// KEY=VALUE entries that override the properties in `kafka_config` and in the project file.
+  std::vector<std::string> kafka_properties = {};
 };
 
 /// Runs until it is stopped; gives the exit code: 0 after an orderly stop.

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "skerry/base/result.h"
 #include "skerry/etcd/client.h"
@@ -23,6 +24,14 @@ struct CtlOptions {
   std::string etcd;
   /// Answers in JSON.
   bool json = false;
+  /// PEM files for the registry: its CA, and the client certificate and key. Empty: not used.
+  std::string etcd_ca = {};
+  std::string etcd_cert = {};
+  std::string etcd_key = {};
+  /// A file of Kafka client properties. Empty: none.
+  std::string kafka_config = {};
+  /// KEY=VALUE entries that override the properties in `kafka_config`.
+  std::vector<std::string> kafka_properties = {};
 };
 
 /// The broker's address. NOT_FOUND, saying what to do, without an option and without a platform that runs;
