@@ -32,7 +32,10 @@ inline constexpr std::size_t kMaxServices = 200;
 
 struct PlatformEntry {
   std::optional<std::string> etcd;
+  /// The brokers. The file says `kafka: host:port` or `kafka: {brokers, properties}`.
   std::optional<std::string> kafka;
+  /// librdkafka client properties. They may hold passwords: never print them.
+  std::map<std::string, std::string> kafka_properties = {};
 };
 BOOST_DESCRIBE_STRUCT(PlatformEntry, (), (etcd, kafka))
 
@@ -44,6 +47,8 @@ struct RouteEntry {
   std::string service;
   /// How long the service may take to answer.
   std::optional<std::uint32_t> deadline_ms;
+  /// A server that is not in the registry, such as "http://127.0.0.1:3000". `service` is then empty.
+  std::string url = {};
   static constexpr std::array<std::string_view, 1> kRequiredFields{"service"};
   Result<> validate() const;
 };

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "skerry/async/scope.h"
+#include "skerry/http/router.h"
 #include "skerry/net/tls.h"
 #include "skerry/service/rest_paths.h"
 #include "skerry/telemetry/log.h"
@@ -88,6 +89,16 @@ Result<http::ServerOptions> server_options_of(const GatewayEntry& gateway) {
       {.certificates = {{.chain = gateway.tls->cert, .key = gateway.tls->key}}, .client_ca = gateway.tls->client_ca});
   if (!tls) return fail(std::move(tls).error().annotate("gateway.tls"));
   options.tls = *std::move(tls);
+  return options;
+}
+
+Result<platform::gateway::GatewayOptions> gateway_options_of(const GatewayEntry& gateway) {
+  Result<http::ServerOptions> server = server_options_of(gateway);
+  if (!server) return fail(std::move(server));
+  platform::gateway::GatewayOptions options;
+  options.routes = routes_of(gateway);
+  options.server = *std::move(server);
+  options.openapi = gateway.openapi;
   return options;
 }
 

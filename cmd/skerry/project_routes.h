@@ -31,4 +31,7 @@ Task<> follow_rest_paths(platform::gateway::Gateway* gateway, const GatewayEntry
 /// The side of the gateway that clients see.
 Result<http::ServerOptions> server_options_of(const GatewayEntry& gateway);
 
+/// Everything that the file says about the gateway. The caller adds the resolver, the balancer and `upstream_tls`.
+Result<platform::gateway::GatewayOptions> gateway_options_of(const GatewayEntry& gateway);
+
 }  // namespace skerry::cmd
