@@ -93,7 +93,7 @@ def measure_all(brokers, repetitions, scale):
     for repetition in range(-1, repetitions):
         for size, records in RECORDS.items():
             for setting, pair in brokers.items():
-                for side, broker in zip(("ours", "theirs"), pair):
+                for side, broker in zip(("ours", "theirs"), pair, strict=False):
                     rates = measure(broker, size, int(records * scale), f"t-{size}-{repetition}")
                     for action, (rate, per_processor) in rates.items():
                         name = f"{action} {size} B, {setting}"

@@ -81,7 +81,8 @@ def measure_latencies(rounds, requests):
     samples = {"sync": {}, "events": {}}
     for _ in range(rounds):
         for mode, of_mode in samples.items():
-            in_session(mode, SERVICE_TIMES_MS, lambda session: measure_operations(session, requests, of_mode))
+            in_session(mode, SERVICE_TIMES_MS,
+                       lambda session, into=of_mode: measure_operations(session, requests, into))
     return samples
 
 

@@ -47,7 +47,7 @@ class InTheBrowser(running.EndToEnd):
         page.wait_for("every instance is ready", all_ready)
         self.assertEqual(set(page.texts(".instance-id")), ready)
         self.assertIn(f"{len(INSTANCES)} services · {len(ready)} instances", page.text(".totals"))
-        shown = dict(zip(page.texts(".service-name"), page.texts(".service-row .count")))
+        shown = dict(zip(page.texts(".service-name"), page.texts(".service-row .count"), strict=False))
         self.assertEqual(shown, {name: "1 instance" if n == 1 else f"{n} instances" for name, n in INSTANCES.items()})
         self.assertEqual(page.problems, [])
 

@@ -59,11 +59,13 @@ class Buyers(running.EndToEnd):
         while not self.done.is_set():
             number += 1
             headers = {"idempotency-key": f"{user} {number}"}
-            made = self.answered(f"purchase {number} of {user}", lambda: self.order(user, [(sku, 1)], headers), 201)
+            made = self.answered(f"purchase {number} of {user}",
+                                 lambda headers=headers: self.order(user, [(sku, 1)], headers), 201)
             self.assertIn(made.json["status"], (self.PLACED, "completed"))
             location = made.headers["location"]
             if number % CANCEL_EVERY == 0:
-                self.answered(f"the end of {location}", lambda: self.shop.request("POST", location + "/cancel"), 200)
+                self.answered(f"the end of {location}",
+                              lambda order=location: self.shop.request("POST", order + "/cancel"), 200)
                 self.cancelled[headers["idempotency-key"]] = location
             else:
                 self.kept[headers["idempotency-key"]] = location

@@ -54,7 +54,7 @@ class Ctl(running.EndToEnd):
         before = len(self.letters())
         for number, text in enumerate(texts, before + 1):
             self.assertEqual(self.shop.request("POST", f"/api/events/{text}").status, 202)
-            wait_until(f"{text} is dead", lambda: len(self.letters()) == number)
+            wait_until(f"{text} is dead", lambda count=number: len(self.letters()) == count)
         return [letter["id"] for letter in self.letters()[before:]]
 
     def sagas(self, *words):

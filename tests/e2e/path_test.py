@@ -82,7 +82,7 @@ class Path(running.EndToEnd):
     def test_the_registry_shows_every_service_with_its_instances(self):
         for service, count in INSTANCES.items():
             self.assertEqual(len(self.shop.instances(service)), count)
-            running.wait_until(f"all of {service} are ready", lambda: self.all_ready(service))
+            running.wait_until(f"all of {service} are ready", lambda name=service: self.all_ready(name))
         self.assertEqual(len(self.shop.pids("inventory")), 2)
 
     def test_every_process_answers_for_itself(self):

@@ -111,4 +111,5 @@ def contains(lines, part):
 
 def is_indented(lines, part):
     indent = lines[0].removesuffix(part[0]) if part else ""
-    return not indent.strip() and all(line == (indent + wanted if wanted else "") for line, wanted in zip(lines, part))
+    return not indent.strip() and all(line == (indent + wanted if wanted else "")
+                                      for line, wanted in zip(lines, part, strict=True))

@@ -52,7 +52,7 @@ def main():
         print(f"SKIPPED: not installed: {', '.join(missing)}")
         return SKIPPED
     ours, theirs = (run(command, environment, which) for which in (program if program != "etcd" else None, None))
-    for one, other in zip(ours[1], theirs[1]):
+    for one, other in zip(ours[1], theirs[1], strict=False):
         if one != other:
             print(f"ours:   {one}\ntheirs: {other}", file=sys.stderr)
     print(f"{client}: {len(theirs[1])} lines")

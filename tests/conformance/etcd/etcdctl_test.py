@@ -40,7 +40,7 @@ def record(scenario, server):
 
 def compare(scenario, program):
     ours, theirs = (record(scenario, Server(p)) for p in (program, None))
-    differences = [(a, b) for a, b in zip(ours, theirs) if a != b]
+    differences = [(a, b) for a, b in zip(ours, theirs, strict=False) if a != b]
     for a, b in differences:
         print(f"{scenario.__name__}: {b[0]}\n  ours:   {a[1]}\n  theirs: {b[1]}", file=sys.stderr)
     print(f"{scenario.__name__}: {len(theirs)} outcomes, {len(differences)} differ")

@@ -75,7 +75,7 @@ def snapshots_move(program):
             restore(previous, snapshot)
             previous.start()
             found = contents(previous)
-            for one, other in zip(expected, found):
+            for one, other in zip(expected, found, strict=False):
                 assert one == other, f"{previous.name} has\n{other}\nand not\n{one}"
         previous.close()
 

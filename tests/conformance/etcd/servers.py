@@ -89,7 +89,7 @@ class Server:
                 *self.tls_options("--trusted-ca-file", "--cert-file", "--key-file")]
 
     def tls_options(self, *names):
-        return [part for option in zip(names, self.tls) for part in option] if self.tls else []
+        return [part for option in zip(names, self.tls, strict=False) for part in option] if self.tls else []
 
     def start(self):
         """Starts the process, again on its port if it had one, and waits until it answers."""

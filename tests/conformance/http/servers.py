@@ -145,7 +145,7 @@ def compare(program, folder, cases, outcome):
         for what, given, *expected in cases:
             found = [outcome(server, given) for server in running]
             wrong += [f"{server.name}, {what}: {one}, expected {other}"
-                      for server, one, other in zip(running, found, expected) if one != other]
+                      for server, one, other in zip(running, found, expected, strict=False) if one != other]
             if "--table" in sys.argv and len(set(found)) > 1:
                 print(f"| {what} | {' | '.join(found)} |")
     print("\n".join(wrong) or f"{len(cases)} cases end as expected with {len(running)} servers")

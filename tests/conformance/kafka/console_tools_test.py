@@ -51,7 +51,7 @@ class Broker(kafka.Broker):
         """What is told of a group: a row for each line, as the words by the column's title."""
         rows = [line.split() for line in self.tool(GROUPS, "--group", name, *arguments).splitlines() if line.strip()]
         titles = next(row for row in rows if row[0] == "GROUP")
-        return [dict(zip(titles, row)) for row in rows if row[0] == name]
+        return [dict(zip(titles, row, strict=False)) for row in rows if row[0] == name]
 
 
 def numbers(count):
