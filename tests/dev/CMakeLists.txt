@@ -1,2 +1,3 @@
-add_test(NAME dev.dev_test.py
-  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/dev_test.py ${PROJECT_SOURCE_DIR})
+foreach(test check_test.py dev_test.py)
+  add_test(NAME dev.${test} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test} ${PROJECT_SOURCE_DIR})
+endforeach()

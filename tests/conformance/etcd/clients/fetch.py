@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Brings the clients of etcd that the tests use, and the newest etcd with its tools, into a folder: from Go's modules,
-PyPI, npm and Maven, in the versions that stand beside this file. What cannot be had is named, and its tests are
-skipped.
+PyPI, npm and Maven, in the versions that stand beside this file. Fails if one of them cannot be fetched.
 
     fetch.py FOLDER
 """
@@ -59,8 +58,7 @@ def main():
         try:
             fetch(folder)
         except (OSError, subprocess.CalledProcessError) as error:
-            print(f"the clients for {part} cannot be had, and their tests will be skipped: {error}", file=sys.stderr)
-            continue
+            sys.exit(f"cannot fetch the etcd clients for {part}: {error}")
         with open(stamp, "w", encoding="utf-8") as file:
             file.write(pins)
 

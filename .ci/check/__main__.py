@@ -1,0 +1,131 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the checks folder by folder. ./dev calls this from the repository root once it has installed what they need."""
+
+import argparse
+import math
+import sys
+import time
+
+import clang_tidy
+import suites
+from record import PATH, Part, Pass, Record, clean_commit
+
+# Time estimates, which err on the long side. A compilation is of up to eight files, with a sanitizer.
+CPU_SECONDS_PER_COMPILATION = 15
+TEST_TIME_MARGIN = 1.5
+UNKNOWN_TEST_SECONDS = 400
+INTERRUPTED = 130
+
+
+def summarize(passed: list[Part], failed: list[Part], left_out: list[Part]) -> bool:
+    for title, parts in (("left out for lack of time", left_out), ("FAILED", failed)):
+        for part in parts:
+            print(f"{title}: {part}")
+    print(f"check: {len(passed)} parts passed, {len(failed)} failed, {len(left_out)} left out")
+    return not failed
+
+
+def run_part(part: Part, record: Record) -> int | None:
+    """The seconds that the part's tests took, or None if the part failed."""
+    if part.suite == "clang-tidy":
+        return 0 if clang_tidy.run(clang_tidy.changed_sources(part, clang_tidy.base_commit(part, record))) else None
+    if not suites.build(part):
+        return None
+    if part.suite == "debug":
+        return 0
+    start = time.monotonic()
+    return math.ceil(time.monotonic() - start) if suites.run_tests(*part, allow_skips=False) else None
+
+
+def select(names: list[str]) -> list[Part]:
+    """The parts of the named suites in and below the named folders. No suite, or no folder, means all of them."""
+    chosen = [name for name in names if name in suites.SUITES] or list(suites.SUITES)
+    prefixes = tuple(name.rstrip("/") + "/" for name in names if name not in suites.SUITES)
+    parts = [part for suite in chosen for part in suites.parts(suite)]
+    for prefix in prefixes:
+        if not any(f"{part.folder}/".startswith(prefix) for part in parts):
+            raise SystemExit(f"check: no suite or folder matches {prefix[:-1]}; the suites are "
+                             f"{', '.join(suites.SUITES)}, and {PATH} lists their folders")
+    return [part for part in parts if f"{part.folder}/".startswith(prefixes or "")]
+
+
+def run_and_record(names: list[str], everything: bool) -> bool:
+    record = Record()
+    due = filter(record.code_changed if everything else record.folder_changed, select(names))
+    parts = sorted(due, key=lambda part: not record.folder_changed(part))
+    passed: list[Part] = []
+    failed: list[Part] = []
+    for number, part in enumerate(parts, 1):
+        print(f"\n--- {part} ({number} of {len(parts)})")
+        commit = clean_commit()
+        seconds = run_part(part, record)
+        (failed if seconds is None else passed).append(part)
+        if commit is None or commit != clean_commit():
+            print("not recorded: the code has uncommitted changes, or changed while this part ran")
+        elif seconds is not None:
+            record.update(part, Pass(commit, seconds))
+        elif part.suite != "clang-tidy":  # its last pass remains the base to compare with
+            record.update(part, None)
+    return summarize(passed, failed, [])
+
+
+def run_sanitizers_within(seconds: int) -> bool:
+    deadline = time.monotonic() + seconds
+    record = Record()
+
+    def fits(part: Part) -> bool:
+        tests = record.passes[part].seconds if part in record.passes else UNKNOWN_TEST_SECONDS
+        spare = deadline - time.monotonic() - tests * TEST_TIME_MARGIN
+        return spare > 0 and spare > suites.pending_compilations(part) * CPU_SECONDS_PER_COMPILATION / suites.JOBS
+
+    waiting = sorted(select(list(suites.SANITIZERS)), key=lambda part: not record.folder_changed(part))
+    passed: list[Part] = []
+    failed: list[Part] = []
+    # The search starts over each time, because a part gets cheaper when another one has built its dependencies.
+    while part := next(filter(fits, waiting), None):
+        waiting.remove(part)
+        print(f"\n--- {part} ({deadline - time.monotonic():.0f} s left)")
+        (passed if suites.build(part) and suites.run_tests(*part, allow_skips=True) else failed).append(part)
+    return summarize(passed, failed, waiting)
+
+
+def run_clang_tidy(everything: bool) -> bool:
+    record = Record()
+    sources: set[str] = set()
+    for part in suites.parts("clang-tidy"):
+        sources |= clang_tidy.changed_sources(part, None if everything else clang_tidy.base_commit(part, record))
+    return clang_tidy.run(sources)
+
+
+def main() -> bool:
+    parser = argparse.ArgumentParser(description=__doc__)
+    commands = parser.add_subparsers(dest="command", required=True)
+    check = commands.add_parser("record", help="run the parts that are due and record each pass")
+    check.add_argument("--all", action="store_true")
+    check.add_argument("names", nargs="*", metavar="SUITE|FOLDER")
+    commands.add_parser("within", help="run the sanitizer parts that fit").add_argument("seconds", type=int)
+    commands.add_parser("clang-tidy", help="analyse changed files").add_argument("--all", action="store_true")
+    commands.add_parser("conformance", help="run conformance tests; a skip fails").add_argument("regex")
+    commands.add_parser("folders", help="list the folders of a suite").add_argument("suite", choices=suites.SUITES)
+    arguments = parser.parse_args()
+    match arguments.command:
+        case "record":
+            return run_and_record(arguments.names, arguments.all)
+        case "within":
+            return run_sanitizers_within(arguments.seconds)
+        case "clang-tidy":
+            return run_clang_tidy(arguments.all)
+        case "conformance":
+            return suites.run_tests("release", "tests/conformance", "--no-tests=error", "-R", arguments.regex,
+                                    allow_skips=False)
+        case _:
+            print(*(part.folder for part in suites.parts(arguments.suite)), sep="\n")
+            return True
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(0 if main() else 1)
+    except KeyboardInterrupt:
+        print("\ncheck: interrupted; run the same command again to resume", file=sys.stderr)
+        sys.exit(INTERRUPTED)

@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The suites and their folders, and how CMake builds and tests one folder."""
+
+import functools
+import os
+import re
+import subprocess
+from pathlib import Path
+from xml.etree import ElementTree
+
+from record import Part
+
+JOBS = len(os.sched_getaffinity(0))
+# Each is named after its CMake preset, except for clang-tidy. The debug suite only builds: it compiles every file on
+# its own, which finds the missing includes that the unity builds hide.
+SUITES = ("release", "clang-tidy", "tsan", "asan", "debug")
+SANITIZERS = ("tsan", "asan")
+# ThreadSanitizer covers the folders in which several threads share an object.
+TSAN_FOLDERS = ("skerry/async", "skerry/net", "skerry/http", "skerry/grpc", "platform/kafka", "skerry/saga",
+                "skerry/kafka", "skerry/events")
+# Folders that only group other folders.
+GROUPS = (".", "skerry", "platform", "cmd", "examples", "tests", "tests/conformance")
+# The test presets do not build these.
+NOT_BUILT = ("bench",)
+
+
+def folders(group: str = ".") -> list[str]:
+    """The folders in the order in which CMake adds them, which puts dependencies first."""
+    listing = Path(group, "CMakeLists.txt")
+    text = listing.read_text(encoding="utf-8")
+    if re.search(r"^\s*(add_test|skerry_(test|library|fuzzer|misuse_test))\(", text, re.MULTILINE):
+        raise SystemExit(f"{listing}: ./dev check would miss the tests that are defined here; move them to a subfolder")
+    found = []
+    for name in re.findall(r"^\s*add_subdirectory\(([^\s)]+)", text, re.MULTILINE):
+        folder = str(Path(group, name))
+        found += folders(folder) if folder in GROUPS else [folder]
+    return [folder for folder in found if folder not in NOT_BUILT]
+
+
+def parts(suite: str) -> list[Part]:
+    return [Part(suite, folder) for folder in folders() if suite != "tsan" or folder in TSAN_FOLDERS]
+
+
+@functools.cache
+def configured(preset: str) -> Path:
+    """The build directory of the preset, configured on first use."""
+    done = subprocess.run(["cmake", "--preset", preset, "-DSKERRY_BUILD_TESTS=ON"], stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, text=True, check=False)
+    if done.returncode != 0:
+        raise SystemExit(f"{done.stdout}\ncannot configure build/{preset}")
+    return Path("build", preset).absolute()
+
+
+def ninja(preset: str, *arguments: str) -> list[str]:
+    return ["ninja", "-C", str(configured(preset)), f"-j{JOBS}", *arguments]
+
+
+def target(part: Part) -> str:
+    # The tests below tests/ start programs of other folders.
+    return "all" if part.folder.startswith("tests/") and part.suite != "debug" else f"{part.folder}/all"
+
+
+def pending_compilations(part: Part) -> int:
+    plan = subprocess.run(ninja(part.suite, "-n", target(part)), stdout=subprocess.PIPE, text=True, check=True)
+    return plan.stdout.count("Building CXX object")
+
+
+def build(part: Part) -> bool:
+    return subprocess.run(ninja(part.suite, "-k0", target(part)), check=False).returncode == 0
+
+
+def run_tests(preset: str, folder: str, *options: str, allow_skips: bool) -> bool:
+    report = configured(preset) / "tests.xml"
+    report.unlink(missing_ok=True)
+    command = ["ctest", "--test-dir", str(configured(preset) / folder), f"-j{JOBS}", "--output-on-failure",
+               "--output-junit", str(report), "--no-tests=ignore", *options]
+    if subprocess.run(command, check=False).returncode != 0:
+        return False
+    if allow_skips:
+        return True
+    skipped = [case for case in ElementTree.parse(report).iter("testcase") if case.get("status") != "run"]
+    for case in skipped:
+        print(f"{case.get('name')} was skipped, which counts as a failure here:\n{case.findtext('system-out')}")
+    return not skipped

@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The driver behind ./dev check, run with real git, CMake and CTest on a small project whose tests are scripts."""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+CHECK = Path(sys.argv.pop(1)).resolve() / ".ci" / "check"
+FOLDER = """
+add_custom_command(OUTPUT object COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/build.sh DEPENDS build.sh
+  COMMENT "Building CXX object")
+add_custom_target(@_target ALL DEPENDS object)
+add_test(NAME @_test COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test.sh)
+set_tests_properties(@_test PROPERTIES SKIP_RETURN_CODE 77)
+"""
+BASE, SQL = "asan skerry/base", "asan skerry/sql"
+
+
+class CheckTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.record = self.root / ".ci/passed.tsv"
+        presets = [{"name": name, "generator": "Ninja", "binaryDir": f"build/{name}"}
+                   for name in ("release", "asan", "debug")]
+        files = {".gitignore": "/build/", ".ci/passed.tsv": "",
+                 "CMakePresets.json": json.dumps({"version": 6, "configurePresets": presets}),
+                 "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(p NONE)\nenable_testing()\n"
+                                   "add_subdirectory(skerry)",
+                 "skerry/CMakeLists.txt": "add_subdirectory(base)\nadd_subdirectory(sql)"}
+        for name in ("base", "sql"):
+            files |= {f"skerry/{name}/CMakeLists.txt": FOLDER.replace("@", name),
+                      f"skerry/{name}/build.sh": "touch object", f"skerry/{name}/test.sh": "true"}
+        self.git("init")
+        self.first = self.commit(files)
+
+    def git(self, *arguments: str) -> str:
+        command = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
+        return subprocess.run([*command, *arguments], cwd=self.root, capture_output=True, text=True, check=True).stdout
+
+    def commit(self, files: dict[str, str]) -> str:
+        for name, text in files.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text + "\n")
+        self.git("add", ".")
+        self.git("commit", "-m", "change")
+        return self.git("rev-parse", "--short=12", "HEAD").strip()
+
+    def check(self, *arguments: str, status: int = 0) -> list[str]:
+        """The parts that were started, in order."""
+        command = ["sh", "-c", 'CHECK_PID=$$ exec "$@"', "sh", sys.executable, "-B", "-u", CHECK, *arguments]
+        done = subprocess.run(command, cwd=self.root, capture_output=True, text=True, timeout=120)
+        self.output = done.stdout + done.stderr
+        self.assertEqual(done.returncode, status, self.output)
+        return re.findall(r"^--- (\S+ \S+)", done.stdout, re.MULTILINE)
+
+    def recorded(self) -> dict[str, str]:
+        rows = [line.split() for line in self.record.read_text().splitlines()[1:]]
+        return {f"{suite} {folder}": commit for suite, folder, commit, _ in rows}
+
+    def test_records_every_part_and_repeats_none_for_the_same_code(self) -> None:
+        parts = self.check("record", "--all")
+        self.assertEqual(parts, [f"{suite} skerry/{name}" for suite in ("release", "clang-tidy", "asan", "debug")
+                                 for name in ("base", "sql")])
+        self.assertEqual(self.recorded(), dict.fromkeys(parts, self.first))
+        self.commit({"README.md": "# Title"})
+        self.assertEqual(self.check("record", "--all"), [])
+
+    def test_runs_changed_folders_first_and_the_others_only_with_all(self) -> None:
+        self.check("record", "asan")
+        second = self.commit({"skerry/sql/new": "1"})
+        self.assertEqual(self.check("record", "asan"), [SQL])
+        self.assertEqual(self.recorded(), {BASE: self.first, SQL: second})
+        self.commit({"skerry/sql/new": "2"})
+        self.assertEqual(self.check("within", "3600"), [SQL, BASE])
+        self.assertEqual(self.recorded(), {BASE: self.first, SQL: second})
+        self.assertEqual(self.check("record", "--all", "asan"), [SQL, BASE])
+
+    def test_resumes_at_the_folder_that_was_interrupted(self) -> None:
+        self.commit({"skerry/sql/test.sh": "[ -e killed ] || { touch killed; kill -9 $CHECK_PID; }"})
+        self.assertEqual(self.check("record", "--all", "asan", status=-9), [BASE, SQL])
+        self.assertEqual(self.check("record", "--all", "asan"), [SQL])
+
+    def test_a_failure_withdraws_the_pass_and_the_other_folders_still_run(self) -> None:
+        self.check("record", "asan")
+        for build, test in (("touch object", "false"), ("false", "true")):
+            commit = self.commit({"skerry/base/build.sh": build, "skerry/base/test.sh": test})
+            self.check("record", "--all", "asan", status=1)
+            self.assertEqual(self.recorded(), {SQL: commit})
+            self.check("within", "3600", status=1)
+            self.assertIn(f"FAILED: {BASE}", self.output)
+
+    def test_a_skipped_test_fails_the_full_check_but_not_ci(self) -> None:
+        self.commit({"skerry/sql/test.sh": "echo the server is missing; exit 77"})
+        self.check("record", "--all", "asan", status=1)
+        self.assertRegex(self.output, "sql_test was skipped.*\nthe server is missing")
+        self.check("within", "3600")
+
+    def test_a_folder_without_tests_passes_when_it_builds(self) -> None:
+        self.commit({"skerry/sql/CMakeLists.txt": ""})
+        self.assertEqual(self.check("record", "asan", "skerry/sql/"), [SQL])
+
+    def test_does_not_record_uncommitted_code(self) -> None:
+        (self.root / "skerry/base/untracked").touch()
+        self.assertEqual(self.check("record", "asan"), [BASE, SQL])
+        self.assertEqual(self.recorded(), {})
+
+    def test_an_unknown_commit_counts_as_a_change(self) -> None:
+        self.record.write_text(f"{BASE} {self.first} 1\r\n{SQL} 0123456789ab 1\r\n")
+        self.assertEqual(self.check("record", "asan"), [SQL])
+
+    def test_leaves_out_a_part_whose_tests_do_not_fit(self) -> None:
+        self.record.write_text(f"{BASE} {self.first} 4000\n{SQL} {self.first} 1\n")
+        self.assertEqual(self.check("within", "3600"), [SQL])
+        self.assertIn(f"left out for lack of time: {BASE}", self.output)
+        self.assertEqual(self.check("within", "0"), [])
+
+    def test_leaves_out_a_part_whose_build_does_not_fit(self) -> None:
+        large = FOLDER.replace("@", "base").replace("Building CXX object", "Building CXX object" * 100_000)
+        self.commit({"skerry/base/CMakeLists.txt": large})
+        self.assertEqual(self.check("within", "1000"), [SQL])
+
+    def test_clang_tidy_selects_what_changed_since_its_last_pass_even_after_a_rebase(self) -> None:
+        def selected() -> list[str]:
+            program = ("from clang_tidy import *; part = Part('clang-tidy', 'skerry/sql');"
+                       "print(*sorted(changed_sources(part, base_commit(part, Record()))))")
+            paths = subprocess.check_output([sys.executable, "-B", "-c", program], cwd=self.root, text=True,
+                                            env={"PATH": os.environ["PATH"], "PYTHONPATH": str(CHECK)})
+            return [Path(path).name for path in paths.split()]
+
+        passed = self.commit({"skerry/sql/a.cc": "", "skerry/sql/b.cc": '#include "skerry/sql/b.h"',
+                              "skerry/sql/b.h": "", "skerry/sql/c.cc": ""})
+        self.assertEqual(selected(), ["a.cc", "b.cc", "c.cc"])
+        for commit in (passed, "0123456789ab"):
+            self.commit({".ci/passed.tsv": f"clang-tidy skerry/sql {commit} 0"})
+            self.assertEqual(selected(), [])
+            self.commit({"skerry/sql/a.cc": f"// {commit}"})
+            self.commit({"skerry/sql/b.h": f"// {commit}"})
+            self.assertEqual(selected(), ["a.cc", "b.cc"])
+
+    def test_names_the_cause_of_bad_input(self) -> None:
+        self.check("record", "skerry/s", status=1)
+        self.assertIn("no suite or folder matches skerry/s;", self.output)
+        self.commit({"skerry/CMakeLists.txt": "add_test(NAME stray COMMAND true)"})
+        self.check("record", status=1)
+        self.assertIn("would miss the tests", self.output)
+        self.record.write_text("<<<<<<< HEAD\n")
+        self.check("record", status=1)
+        self.assertIn(".ci/passed.tsv:1: expected", self.output)
+
+
+if __name__ == "__main__":
+    unittest.main()
