@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/kafka/properties.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <fstream>
+#include <utility>
+
+namespace skerry::kafka {
+namespace {
+
+constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+constexpr std::string_view kKeyCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+// Inside quotes, a backslash and kEscapeLetters[i] stand for kEscaped[i].
+constexpr std::string_view kEscapeLetters = "nr\"\\";
+constexpr std::string_view kEscaped = "\n\r\"\\";
+
+std::string_view trim(std::string_view text) {
+  constexpr std::string_view kSpace = " \t\r";
+  const std::size_t first = text.find_first_not_of(kSpace);
+  if (first == std::string_view::npos) return {};
+  return text.substr(first, text.find_last_not_of(kSpace) - first + 1);
+}
+
+bool is_quoted(std::string_view value) { return value.size() >= 2 && value.front() == '"' && value.back() == '"'; }
+
+std::string unquote(std::string_view value) {
+  if (!is_quoted(value)) return std::string(value);
+  std::string plain;
+  for (std::size_t i = 1; i + 1 < value.size(); ++i) {
+    const bool is_escape = value[i] == '\\' && i + 2 < value.size() && kEscapeLetters.contains(value[i + 1]);
+    plain += is_escape ? kEscaped[kEscapeLetters.find(value[++i])] : value[i];
+  }
+  return plain;
+}
+
+std::string quote_if_needed(std::string_view value) {
+  if (value == trim(value) && !is_quoted(value) && !value.contains('\n')) return std::string(value);
+  std::string text = "\"";
+  for (const char character : value) {
+    const std::size_t escape = kEscaped.find(character);
+    if (escape != std::string_view::npos) text += '\\';
+    text += escape == std::string_view::npos ? character : kEscapeLetters[escape];
+  }
+  return text + '"';
+}
+
+std::optional<std::pair<std::string, std::string_view>> split_assignment(std::string_view text) {
+  const std::size_t equals = text.find('=');
+  if (equals == std::string_view::npos) return std::nullopt;
+  const std::string_view key = trim(text.substr(0, equals));
+  if (key.empty() || key.find_first_not_of(kKeyCharacters) != std::string_view::npos) return std::nullopt;
+  return std::pair(std::string(key), text.substr(equals + 1));
+}
+
+std::string variable(const PropertySources& sources, const char* name) {
+  if (sources.environment) return sources.environment(name).value_or("");
+  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): the library never changes the environment
+  return value == nullptr ? "" : value;
+}
+
+Result<Properties> read_properties(const std::string& path) {
+  if (path.empty()) return Properties();
+  std::string text(kMaxPropertiesFileBytes + 1, '\0');
+  std::ifstream file(path, std::ios::binary);
+  file.read(text.data(), static_cast<std::streamsize>(text.size()));
+  if (!file.is_open() || file.bad()) {
+    return fail(Error(Code::kInvalidArgument, system_error(errno, "cannot read the file").message()));
+  }
+  if (!file.eof()) return fail(Error::invalid_argument("the file is larger than {} bytes", kMaxPropertiesFileBytes));
+  text.resize(static_cast<std::size_t>(file.gcount()));
+  return parse_properties(text);
+}
+
+}  // namespace
+
+Result<Properties> parse_properties(std::string_view text) {
+  if (text.contains('\0')) return fail(Error::invalid_argument("the text contains NUL bytes: save it as UTF-8"));
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+  Properties properties;
+  for (int number = 1; !text.empty(); ++number) {
+    const std::string_view whole_line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(whole_line.size() + 1, text.size()));
+    const std::string_view line = trim(whole_line);
+    if (line.empty() || line.front() == '#' || line.front() == '!') continue;
+    const auto assignment = split_assignment(line);
+    if (!assignment) {
+      return fail(Error::invalid_argument("line {}: expected KEY=VALUE, such as security.protocol=SSL", number));
+    }
+    properties[assignment->first] = unquote(trim(assignment->second));
+  }
+  return properties;
+}
+
+std::string format_properties(const Properties& properties) {
+  std::string text;
+  for (const auto& [key, value] : properties) text += fmt::format("{}={}\n", key, quote_if_needed(value));
+  return text;
+}
+
+Result<Properties> load_properties(const PropertySources& sources) {
+  const std::string path = sources.file.empty() ? variable(sources, kConfigVariable) : sources.file;
+  Result<Properties> from_file = read_properties(path);
+  if (!from_file) {
+    const char* origin = sources.file.empty() ? kConfigVariable : "--kafka-config";
+    return fail(std::move(from_file).error().annotate(fmt::format("{} {}", origin, path)));
+  }
+  Result<Properties> properties = parse_properties(variable(sources, kPropertiesVariable));
+  if (!properties) return fail(std::move(properties).error().annotate(kPropertiesVariable));
+  properties->merge(*from_file);
+  for (const std::string& text : sources.assignments) {
+    const auto assignment = split_assignment(text);
+    if (!assignment) {
+      return fail(Error::invalid_argument("--kafka-property: expected KEY=VALUE, such as security.protocol=SSL"));
+    }
+    (*properties)[assignment->first] = assignment->second;
+  }
+  return properties;
+}
+
+}  // namespace skerry::kafka
