@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Registrar: keeps an instance in the registry as long as its process lives. The entry hangs on a lease, so that it
-// goes by itself when the process is killed; on an orderly stop it goes at once. When the lease is lost, because the
-// registry was away for too long or came back without its data, the instance is registered anew.
+// goes by itself when the process is killed; on an orderly stop it goes at once. An outage of the registry does not
+// remove the entry. When the lease has expired, or somebody deletes or overwrites the entry, the instance is registered
+// again. A second process that registers the same instance id takes the entry over until that process stops.
 //
 //   discovery::Registrar registrar(client);
 //   Live<discovery::Instance> instance({.id = "order-1", .service = "order", .address = "127.0.0.1:41234"});
@@ -12,6 +13,8 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 
 #include "skerry/async/live.h"
 #include "skerry/async/task.h"
@@ -45,6 +48,9 @@ class Registrar {
   Live<bool> registered() const { return registered_; }
 
  private:
+  Task<> register_repeatedly(Live<Instance> instance, std::optional<etcd::Lease>& lease);
+  Task<> register_once(Live<Instance> instance, std::string key, std::optional<etcd::Lease>& lease, Backoff& outer);
+  Task<> watch_entry(std::string key, std::string value, etcd::LeaseId lease);
   Task<> keep_registered(Live<Instance> instance, std::string key, etcd::LeaseId lease, Backoff& outer);
   Task<> put_until_done(std::string key, std::string value, etcd::LeaseId lease);
   void set_state(const Result<>& state);

@@ -70,7 +70,7 @@ Task<RangeResult> Client::list(KeyRange keys) {
 
 Task<PutResult> Client::put(std::string key, std::string value, PutOptions options) {
   pb::PutResponse response = co_await call<pb::PutResponse>(
-      Repeat::kIfUnsent, [request = wire::put_request(std::move(key), std::move(value), options)](Member& at) {
+      Repeat::kIfNotExecuted, [request = wire::put_request(std::move(key), std::move(value), options)](Member& at) {
         return at.kv.Put(request);
       });
   co_return wire::put_result(std::move(response));
@@ -78,13 +78,13 @@ Task<PutResult> Client::put(std::string key, std::string value, PutOptions optio
 
 Task<DeleteResult> Client::remove(KeyRange keys, DeleteOptions options) {
   pb::DeleteRangeResponse response = co_await call<pb::DeleteRangeResponse>(
-      Repeat::kIfUnsent,
+      Repeat::kIfNotExecuted,
       [request = wire::delete_request(keys, options)](Member& at) { return at.kv.DeleteRange(request); });
   co_return wire::delete_result(std::move(response));
 }
 
 Task<TxnResult> Client::commit(Txn txn) {
-  const Repeat repeat = txn.is_read() ? Repeat::kSafe : Repeat::kIfUnsent;
+  const Repeat repeat = txn.is_read() ? Repeat::kSafe : Repeat::kIfNotExecuted;
   pb::TxnResponse response = co_await call<pb::TxnResponse>(
       repeat, [request = wire::txn_request(txn)](Member& at) { return at.kv.Txn(request); });
   co_return wire::txn_result(std::move(response));
@@ -94,7 +94,9 @@ Task<> Client::compact(Revision revision, bool wait_for_disk) {
   pb::CompactionRequest request;
   request.set_revision(revision);
   request.set_physical(wait_for_disk);
-  co_await call<pb::CompactionResponse>(Repeat::kIfUnsent, [request](Member& at) { return at.kv.Compact(request); });
+  co_await call<pb::CompactionResponse>(
+      Repeat::kIfNotExecuted, [request](Member& at) { return at.kv.Compact(request); },
+      wait_for_disk ? Limit::kCallersDeadline : Limit::kAttemptTimeout);
 }
 
 Task<MemberStatus> Client::status() {

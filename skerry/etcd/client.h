@@ -2,7 +2,7 @@
 //
 // Client: the etcd v3 API, for the registry in the binary as for any etcd cluster. It is given one or more endpoints
 // and goes on with another when one does not answer. The one thing to know: reads are repeated until the time limit, a
-// write only when it is certain that it was never sent, so a write that failed with UNAVAILABLE or DEADLINE_EXCEEDED
+// write only when it is certain that it was not executed, so a write that failed with UNAVAILABLE or DEADLINE_EXCEEDED
 // may have been executed.
 //
 //   std::shared_ptr<etcd::Client> client = etcd::connect({.endpoints = {"http://127.0.0.1:2379"}}) ...  (connect.h)
@@ -92,6 +92,7 @@ class Client {
   /// Executes the transaction.
   Task<TxnResult> commit(Txn txn);
   /// Forgets what is older than the revision. OUT_OF_RANGE when that is done already or the revision is still to come.
+  /// With `wait_for_disk` the answer can take minutes, and only the caller's deadline limits the wait for it.
   Task<> compact(Revision revision, bool wait_for_disk = false);
 
   // Watch -------------------------------------------------------------------------------------------------------------
@@ -127,14 +128,16 @@ class Client {
  private:
   struct Member;
   struct WatchRun;
-  enum class Repeat : std::uint8_t { kSafe, kIfUnsent };
+  enum class Repeat : std::uint8_t { kSafe, kIfNotExecuted };
+  /// What limits the wait for an answer.
+  enum class Limit : std::uint8_t { kAttemptTimeout, kCallersDeadline };
 
   template <class R>
-  Task<R> in_users_name(std::size_t at, Task<R> call, std::string* token);
+  Task<R> in_users_name(std::size_t at, Task<R> call, std::optional<std::string>* token);
   Task<std::string> token(std::size_t at);
   bool is_worth_another_try(const Error& error, const std::string& token);
   template <class R>
-  Task<R> call(Repeat repeat, std::function<Task<R>(Member&)> attempt);
+  Task<R> call(Repeat repeat, std::function<Task<R>(Member&)> attempt, Limit limit = Limit::kAttemptTimeout);
   Task<> read_watch(std::shared_ptr<const WatchOptions> options, Channel<std::shared_ptr<WatchBatch>> batches);
   Task<> read_watch_on(std::size_t at, WatchRun& run);
   Task<> keep_alive_on(std::size_t at, Lease lease, LeaseClock& clock, std::string& token);

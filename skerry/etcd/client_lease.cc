@@ -16,7 +16,7 @@ Task<Lease> Client::grant(std::chrono::seconds ttl, LeaseId id) {
   request.set_ttl(ttl.count());
   request.set_id(id);
   // Asked twice, the server may make two leases; the one that nobody knows of ends by itself.
-  const Repeat repeat = id == 0 ? Repeat::kSafe : Repeat::kIfUnsent;
+  const Repeat repeat = id == 0 ? Repeat::kSafe : Repeat::kIfNotExecuted;
   pb::LeaseGrantResponse response =
       co_await call<pb::LeaseGrantResponse>(repeat, [request](Member& at) { return at.lease.LeaseGrant(request); });
   if (!response.error().empty()) co_await Error::unknown("{}", response.error());
@@ -26,7 +26,7 @@ Task<Lease> Client::grant(std::chrono::seconds ttl, LeaseId id) {
 Task<> Client::revoke(LeaseId id) {
   pb::LeaseRevokeRequest request;
   request.set_id(id);
-  co_await call<pb::LeaseRevokeResponse>(Repeat::kIfUnsent,
+  co_await call<pb::LeaseRevokeResponse>(Repeat::kIfNotExecuted,
                                          [request](Member& at) { return at.lease.LeaseRevoke(request); });
 }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/etcd/connect.h"
 
+#include <utility>
+
+#include "skerry/base/ids.h"
 #include "skerry/grpc/client.h"
 
 namespace skerry::etcd {
@@ -15,6 +18,7 @@ Result<std::shared_ptr<Client>> connect(ConnectOptions options) {
       grpc::ChannelOptions channel{.receive_message_bytes_max = kMaxResponseBytes,
                                    .tls = https ? options.tls : nullptr,
                                    .keepalive_interval = kKeepaliveInterval,
+                                   .keepalive_timeout = kKeepaliveTimeout,
                                    .connect_backoff = {.max = kReconnectMax}};
       endpoints.push_back({.name = target, .channel = grpc::Channel::create(target, std::move(channel))});
     }
@@ -22,6 +26,9 @@ Result<std::shared_ptr<Client>> connect(ConnectOptions options) {
   if (endpoints.empty()) return fail(Error::invalid_argument("no endpoint of the registry is given"));
   if (endpoints.size() > kMaxEndpoints) {
     return fail(Error::invalid_argument("more than {} endpoints", kMaxEndpoints));
+  }
+  if (options.shuffle_endpoints) {
+    for (std::size_t i = endpoints.size() - 1; i > 0; --i) std::swap(endpoints[i], endpoints[random_below(i + 1)]);
   }
   if (!options.user.empty()) {
     const std::size_t colon = options.user.find(':');

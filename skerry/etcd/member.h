@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "proto/etcd/kv.skerry.h"
 #include "proto/etcd/lease.skerry.h"
@@ -43,30 +45,36 @@ bool is_endpoints_fault(const Error& error);
 /// Whether the request of the failed attempt certainly never left this process.
 bool was_never_sent(const Error& error);
 
-/// Makes the call with the token of the client's user, and tells which one that is.
+/// Makes the call with the token of the client's user, and tells which one that is. `*token` stays unset if the login
+/// does not succeed.
 template <class R>
-Task<R> Client::in_users_name(std::size_t at, Task<R> call, std::string* token) {
+Task<R> Client::in_users_name(std::size_t at, Task<R> call, std::optional<std::string>* token) {
   *token = co_await this->token(at);
-  co_return co_await with_token(*token, std::move(call));
+  co_return co_await with_token(**token, std::move(call));
 }
 
 /// Makes a call, and makes it again on the next endpoint where that is safe, until it succeeds, fails for good, or the
 /// time is over. The error is then that of the last attempt.
 template <class R>
-Task<R> Client::call(Repeat repeat, std::function<Task<R>(Member&)> attempt) {
-  const auto deadline = steady_now() + options_.call_timeout;
+Task<R> Client::call(Repeat repeat, std::function<Task<R>(Member&)> attempt, Limit limit) {
+  auto deadline = steady_now() + options_.call_timeout;
   Backoff backoff(options_.backoff);
   bool has_new_token = false;
   for (;;) {
     const std::size_t at = current();
-    const auto limit = std::min(deadline, steady_now() + options_.attempt_timeout);
-    std::string token;
+    const auto started = steady_now();
+    std::optional<std::string> token;
     Task<R> task = login_ ? in_users_name(at, attempt(member(at)), &token) : attempt(member(at));
-    Result<R> result = co_await with_deadline(limit, std::move(task)).result();
+    if (limit == Limit::kAttemptTimeout) {
+      task = with_deadline(std::min(deadline, started + options_.attempt_timeout), std::move(task));
+    }
+    Result<R> result = co_await std::move(task).result();
     if (result) co_return *std::move(result);
+    // Here call_timeout limits only the pauses between attempts.
+    if (limit == Limit::kCallersDeadline) deadline += steady_now() - started;
     // A server that does not take the token has done nothing: whatever it was, it can be asked again with a new one.
-    if (login_ && is_token_refused(result.error()) && !std::exchange(has_new_token, true)) {
-      login_->forget(token);
+    if (token && is_token_refused(result.error()) && !std::exchange(has_new_token, true)) {
+      login_->forget(*token);
       continue;
     }
     const bool other_endpoint = is_endpoints_fault(result.error());
