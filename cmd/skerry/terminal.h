@@ -7,6 +7,7 @@
 //   12:00:01.043 order-1      not a log line
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -18,8 +19,12 @@ namespace skerry::cmd {
 /// The width of the column of names.
 inline constexpr std::size_t kLabelWidth = 12;
 
-/// The line without its label: a JSON log line as people read it, anything else unchanged (control characters, which
-/// could change the terminal, as '?').
+/// A longer line is truncated.
+inline constexpr std::size_t kMaxShownLineBytes = std::size_t{16} * 1024;
+
+/// The line without its label, as valid UTF-8 that cannot change the state of a terminal. A Skerry log record is
+/// formatted for reading; it becomes several lines, the later ones indented, if it contains line breaks. Escape
+/// sequences are removed, a progress bar is reduced to its last state, and other control characters become '?'.
 std::string readable_line(std::string_view line);
 
 /// Any thread. Lines are written by a thread of their own, so that a stalled terminal stalls nothing.
@@ -31,6 +36,8 @@ class Terminal {
   void say(std::string_view line) { sink_->write(line); }
   /// A line of a service's output.
   void show(std::string_view label, std::string_view line);
+  /// The number of lines that were dropped because standard output was too slow.
+  std::uint64_t dropped() const { return sink_->dropped(); }
 
  private:
   std::unique_ptr<telemetry::LogSink> sink_;
