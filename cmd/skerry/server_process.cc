@@ -6,6 +6,8 @@
 #include <csignal>
 #include <cstdio>
 
+#include "cmd/skerry/stop_signals.h"
+
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/signals.h"
@@ -42,7 +44,7 @@ Task<net::Address> address_of(std::string text) {
 }
 
 int run_server(ServerProcessOptions options, std::function<Task<>(ServerProcess&)> serve) {
-  SignalSet signals({SIGINT, SIGTERM});
+  SignalSet signals = stop_signals();
   std::signal(SIGPIPE, SIG_IGN);
   const std::string name = options.name;
   ServerProcess process(std::move(options));
