@@ -41,6 +41,14 @@ Task<std::string> next_id(SupervisedInstance& instance, std::string former) {
   co_return *instance.id().get();
 }
 
+/// Waits until the instance is reported as failed, stops it, and fails with the report.
+Task<> reported_failure(SupervisedInstance& instance) {
+  while (!instance.failure()) co_await sleep(1ms);
+  Error failure = *instance.failure();
+  co_await instance.stop(30s);
+  co_await std::move(failure);
+}
+
 TEST(SupervisedInstance, is_started_again_with_another_id_when_it_crashes) {
   const Result<> ended = supervise_during(supervised_shell("exit 1"), [](SupervisedInstance& instance) -> Task<> {
     instance.mark_ready();
@@ -54,9 +62,8 @@ TEST(SupervisedInstance, is_started_again_with_another_id_when_it_crashes) {
   EXPECT_TRUE(ended) << ended.error().to_string();
 }
 
-TEST(SupervisedInstance, that_never_was_ready_is_given_up_with_its_last_lines) {
-  const Result<> ended = supervise_during(supervised_shell("echo the disk is full; exit 7"),
-                                          [](SupervisedInstance&) -> Task<> { co_return; });
+TEST(SupervisedInstance, that_never_was_ready_is_reported_with_its_last_lines) {
+  const Result<> ended = supervise_during(supervised_shell("echo the disk is full; exit 7"), reported_failure);
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code(), Code::kFailedPrecondition);
   for (const char* part : {"test-1", "code 7", "3 times", "the disk is full"}) {
@@ -64,10 +71,10 @@ TEST(SupervisedInstance, that_never_was_ready_is_given_up_with_its_last_lines) {
   }
 }
 
-TEST(SupervisedInstance, a_program_that_cannot_be_run_is_not_tried_again) {
+TEST(SupervisedInstance, a_program_that_cannot_be_run_is_reported) {
   InstanceOptions options = supervised_shell("");
   options.program.program = "/no/such/program";
-  const Result<> ended = supervise_during(std::move(options), [](SupervisedInstance&) -> Task<> { co_return; });
+  const Result<> ended = supervise_during(std::move(options), reported_failure);
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code(), Code::kNotFound);
 }
@@ -88,6 +95,18 @@ TEST(SupervisedInstance, is_not_started_again_after_a_stop) {
         co_await instance.stop(30s);
         EXPECT_EQ(*instance.id().get(), id);
       });
+  EXPECT_TRUE(ended);
+}
+
+TEST(SupervisedInstance, kills_a_leftover_process_that_ignores_sigterm_before_the_restart) {
+  InstanceOptions options = supervised_shell("trap '' TERM; sleep 600 & echo $!; exit 1");
+  options.restart.leftover_timeout = 1ms;
+  const Result<> ended = supervise_during(std::move(options), [](SupervisedInstance& instance) -> Task<> {
+    while (!instance.failure()) co_await sleep(1ms);
+    const std::string report(instance.failure()->message());
+    EXPECT_EQ(::kill(std::stoi(report.substr(report.rfind(' '))), 0), -1) << report;
+    co_await instance.stop(1ms);
+  });
   EXPECT_TRUE(ended);
 }
 

@@ -89,9 +89,10 @@ class StopAndStart(running.EndToEnd):
                 self.assertEqual(shown.json["order_id"], made.json["order_id"])
                 self.assertEqual(second.request("GET", "/api/inventory/SKU-0001").json["stock"], stock)
                 second.trace(made.headers["x-trace-id"], lambda spans: len(spans) >= 4)
+                (order,) = second.pids("order").values()
                 second.process.send_signal(signal.SIGKILL)
                 second.process.wait()
-                wait_until("the services end with their supervisor", lambda: not second.pids("order"))
+                wait_until("the services end with their supervisor", lambda: not running.is_alive(order))
             with Running(project, running.EndToEnd.binaries, data=data) as third:
                 self.assertEqual(third.request("GET", made.headers["location"]).status, 200)
 

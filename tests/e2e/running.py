@@ -84,6 +84,18 @@ def request(base, method, path, body=None, headers=None, timeout=LIMIT_SECONDS, 
         connection.close()
 
 
+def process_status(pid: int) -> list[str]:
+    """The fields of /proc/PID/stat after the name (state, parent, ...); empty once the process has been reaped."""
+    try:
+        return pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
+    except (FileNotFoundError, ProcessLookupError):
+        return []
+
+
+def is_alive(pid: int) -> bool:
+    return process_status(pid)[:1] not in ([], ["Z"], ["X"])
+
+
 def free_ports(count):
     """Ports that are free, outside of those that the system itself gives to whoever asks for any."""
     found = []
@@ -139,6 +151,8 @@ class Running:
             for line in list(self.lines):
                 if line.startswith(begin):
                     return line
+                if begin == "ready" and line.startswith("running without"):
+                    raise AssertionError(f"a service did not start:\n{self.output()}")
             if self.process.poll() is not None:
                 raise AssertionError(f"skerry dev ended with {self.process.returncode}:\n{self.output()}")
             return None
