@@ -5,43 +5,42 @@
 #include <cstring>
 
 #include "cmd/skerry/dev_session.h"
+#include "cmd/skerry/dev_settings.h"
+#include "cmd/skerry/stop_signals.h"
 
+#include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
+#include "skerry/base/standard_streams.h"
 
 namespace skerry::cmd {
 
 int run_dev(const DevOptions& options) {
-  SignalSet signals({SIGINT, SIGTERM});
+  SignalSet signals = stop_signals();
+  // If the parent left SIGCHLD ignored, the kernel would discard the exit status of every service.
+  std::signal(SIGCHLD, SIG_DFL);
   std::signal(SIGPIPE, SIG_IGN);
   auto terminal = std::make_shared<Terminal>();
-  Result<ProjectFile> project = read_project_file(options.project_file);
-  if (!project) {
-    fmt::print(stderr, "skerry dev: {}\n", project.error().message());
+  Result<DevSettings> settings = read_dev_settings(options, this_environment());
+  if (!settings) {
+    print_to(stderr, "skerry dev: {}\n", settings.error().message());
     return 2;
   }
   Runtime runtime({.stall_threshold = kStallThreshold});
   Result<> outcome = runtime.run([&]() -> Task<> {
-    DevSession session(options, *std::move(project), terminal);
-    Result<> ended;
-    (void)co_await with_scope([&](Scope& scope) -> Task<> {
-      scope.go([&] {
-        return stop_by_signal(signals, [&](int signal) {
-          terminal->say(fmt::format("stopping ({}); once more ends it at once", ::sigdescr_np(signal)));
-          session.request_stop();
-        });
-      });
-      ended = co_await session.run().result();
-      scope.cancel();
-    }).result();
-    co_await std::move(ended);
+    DevSession session(*std::move(settings), terminal);
+    const auto stop = [&](int signal) {
+      terminal->say(fmt::format("stopping ({}); Ctrl-C ends it at once", ::sigdescr_np(signal)));
+      session.request_stop();
+    };
+    co_await race(stop_by_signal(signals, stop), session.run());
   });
   if (outcome) {
     terminal->say("stopped");
     return 0;
   }
   terminal.reset();  // writes what is queued
-  fmt::print(stderr, "skerry dev: {}\n", outcome.error().message());
+  print_to(stderr, "skerry dev: {}\n", outcome.error().message());
   return 1;
 }
 

@@ -2,7 +2,7 @@
 //
 // `skerry dev FILE`: the platform and the services of a project file, supervised, in one terminal. Prints a line that
 // begins with "ready" when every instance is registered and answers that it is ready; stops everything in order on
-// SIGINT and SIGTERM.
+// SIGINT, SIGTERM and SIGHUP. See docs/dev.md.
 #pragma once
 
 #include <filesystem>

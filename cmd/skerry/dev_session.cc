@@ -1,9 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/dev_session.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
 #include "cmd/skerry/project_routes.h"
 
 #include "platform/dashboard/page_files.h"
+#include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 
@@ -18,21 +26,18 @@ constexpr auto kServiceGrace = 15s;
 constexpr auto kProgressInterval = 5s;
 constexpr auto kReadyTimeout = 2s;
 constexpr auto kReadyRetry = 100ms;
+constexpr auto kHousekeepingInterval = 500ms;
 
-std::filesystem::path data_of(const DevOptions& options) {
-  if (!options.data.empty()) return std::filesystem::absolute(options.data);
-  return std::filesystem::absolute(options.project_file).parent_path() / ".skerry";
-}
+Task<> until_set(Event* event) { co_await event->wait(); }
 
 }  // namespace
 
-DevSession::DevSession(DevOptions options, ProjectFile project, std::shared_ptr<Terminal> terminal)
-    : options_(std::move(options)),
-      project_(std::move(project)),
-      terminal_(std::move(terminal)),
-      data_(data_of(options_)) {}
+DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal)
+    : settings_(std::move(settings)), terminal_(std::move(terminal)) {}
 
 Task<> DevSession::run() {
+  co_await lock_data_directory();
+  remove_endpoints(settings_.data);
   co_await with_scope([this](Scope& scope) -> Task<> {
     Result<> started = co_await start(scope).result();
     if (!started && !failure_) failure_ = std::move(started).error();
@@ -40,30 +45,41 @@ Task<> DevSession::run() {
     // What runs in the scope ends by that.
     co_await stop_everything();
   });
-  remove_endpoints(data_);
+  remove_endpoints(settings_.data);
   if (failure_) co_await std::move(*failure_);
 }
 
-Task<> DevSession::start(Scope& scope) {
+Result<> DevSession::lock_data_directory() {
   std::error_code failed;
-  std::filesystem::create_directories(data_, failed);
-  if (failed) co_await system_error(failed.value(), "cannot make the directory " + data_.string());
-  remove_endpoints(data_);
-  PlatformOptions platform{.data = data_,
-                           .gateway = project_.gateway,
-                           .gateway_server = co_await server_options_of(project_.gateway),
-                           .terminal = terminal_};
-  if (options_.free_ports) platform.ports = PlatformPorts::free();
-  platform.etcd = options_.etcd ? options_.etcd : project_.platform.etcd;
-  platform.kafka = options_.kafka ? options_.kafka : project_.platform.kafka;
+  std::filesystem::create_directories(settings_.data, failed);
+  if (failed) return fail(system_error(failed.value(), "cannot make the directory " + settings_.data.string()));
+  Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(settings_.data.string());
+  if (!lock) {
+    const bool in_use = lock.error().code() == Code::kFailedPrecondition;
+    return fail(Error::make(lock.error().code(), "{}; {}choose another directory with --data", lock.error().message(),
+                            in_use ? "stop that process, or " : ""));
+  }
+  lock_.emplace(*std::move(lock));
+  return {};
+}
+
+Task<> DevSession::start(Scope& scope) {
+  PlatformOptions platform{.data = settings_.data, .gateway = settings_.project.gateway, .terminal = terminal_};
+  platform.gateway_server = co_await server_options_of(settings_.project.gateway);
+  if (settings_.free_ports) platform.ports = PlatformPorts::free();
+  platform.etcd = settings_.project.platform.etcd;
+  platform.etcd_tls = settings_.etcd_tls;
+  platform.kafka = settings_.project.platform.kafka;
   platform.page = platform::dashboard::find_page(this_program());
   platform_ = co_await Platform::start(std::move(platform));
   run_beside(scope, [this] { return platform_->run(); });
   terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->endpoints().etcd,
                              platform_->endpoints().gateway, platform_->endpoints().dashboard));
   co_await plan_instances();
+  co_await write_endpoints(settings_.data, platform_->endpoints(), kEarlyEndpointsFile);
   for (const auto& instance : instances_) run_beside(scope, [&instance] { return instance->run(); });
-  if (co_await wait_until_ready()) co_await announce();
+  run_beside(scope, [this] { return race(housekeeping(), until_set(&stop_)); });
+  run_beside(scope, [this] { return race(watch_startup(), until_set(&stop_)); });
 }
 
 void DevSession::run_beside(Scope& scope, std::function<Task<>()> task) {
@@ -76,86 +92,151 @@ void DevSession::run_beside(Scope& scope, std::function<Task<>()> task) {
 }
 
 Result<> DevSession::plan_instances() {
-  for (const ServiceEntry& service : project_.services) {
-    Result<std::string> program = find_program(service.program, options_.project_file);
-    if (!program) return fail(std::move(program));
+  for (const ServiceEntry& service : settings_.project.services) {
+    Result<std::string> path = find_program(service.program, settings_.project_file);
+    if (!path) return fail(std::move(path));
+    ProcessOptions program = service_environment(settings_, service, platform_->endpoints());
+    program.program = *path;
     for (std::uint32_t number = 1; number <= service.instances; ++number) {
-      instances_.push_back(
-          std::make_unique<SupervisedInstance>(InstanceOptions{.label = fmt::format("{}-{}", service.name, number),
-                                                               .service = service.name,
-                                                               .program = program_of(service, *program)},
-                                               terminal_));
+      InstanceOptions options{
+          .label = fmt::format("{}-{}", service.name, number), .service = service.name, .program = program};
+      instances_.push_back(std::make_unique<SupervisedInstance>(std::move(options), terminal_));
     }
   }
+  starting_ = instances_.size();
   return {};
 }
 
-ProcessOptions DevSession::program_of(const ServiceEntry& service, const std::string& program) const {
-  ProcessOptions options{.program = program, .arguments = {}, .environment = service.env};
-  // All instances of a service share its directory.
-  options.environment["SKERRY_DATA"] = (data_ / "services" / service.name).string();
-  options.environment["SKERRY_ETCD"] = platform_->etcd();
-  options.environment["SKERRY_KAFKA"] = platform_->endpoints().kafka;
-  options.environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = "http://" + platform_->endpoints().otlp_grpc;
-  if (service.config.is_object()) options.environment["SKERRY_SERVICE_CONFIG"] = json_text(service.config);
-  return options;
+Task<> DevSession::watch_startup() {
+  // A project without services has started already.
+  co_await announce_if_started();
+  co_await with_scope([this](Scope& scope) -> Task<> {
+    for (const auto& instance : instances_) scope.go([this, &instance] { return watch_instance(*instance); });
+    co_await check_routes();
+  });
 }
 
-Task<bool> DevSession::wait_until_ready() {
-  bool ready = false;
-  (void)co_await with_scope([this, &ready](Scope& scope) -> Task<> {
-    scope.go([this, &scope]() -> Task<> {
-      co_await stop_.wait();
-      scope.cancel();
-    });
-    scope.go([this] { return show_progress(); });
-    for (const auto& instance : instances_) {
-      waiting_for_ = instance->options().label;
-      co_await wait_for(*instance);
-    }
-    ready = true;
-    scope.cancel();
-  }).result();
-  co_return ready;
-}
-
-Task<> DevSession::wait_for(SupervisedInstance& instance) {
-  Live<discovery::Endpoints> registered = platform_->directory().endpoints(instance.options().service);
+// Ends when the instance is ready for the first time.
+Task<> DevSession::watch_instance(SupervisedInstance& instance) {
+  const InstanceOptions& options = instance.options();
+  Live<discovery::Endpoints> registered = platform_->directory().endpoints(options.service);
   Live<discovery::Endpoints>::Watcher watcher = registered.watch();
-  while (!co_await is_ready(instance)) {
-    // A registration wakes this; whether a registered instance is ready has to be asked.
+  const auto began = std::chrono::steady_clock::now();
+  auto next_progress = began + kProgressInterval;
+  bool starting = true;
+  std::optional<discovery::Instance> registration;
+  for (;;) {
+    registration = registration_of(instance);
+    if (registration) {
+      const bool ready = co_await is_ready(*registration);
+      if (ready) break;
+    }
+    const auto now = std::chrono::steady_clock::now();
+    const std::string_view step = registration ? "report ready" : "register";
+    if (starting && (instance.failure() || now >= began + settings_.start_timeout)) {
+      terminal_->say(instance.failure() ? std::string(instance.failure()->message())
+                                        : fmt::format("{} did not {} within {} s. {}", options.label, step,
+                                                      settings_.start_timeout.count(), instance.last_lines()));
+      starting = false;
+      --starting_;
+      co_await announce_if_started();
+    } else if (starting && now >= next_progress) {
+      const bool first = next_progress == began + kProgressInterval;
+      terminal_->say(
+          fmt::format("waiting for {} to {}{}", options.label, step, first ? ". " + instance.last_lines() : ""));
+      next_progress = now + kProgressInterval;
+    }
+    // A registration ends this wait early; readiness has to be polled.
     (void)co_await with_timeout(kReadyRetry, watcher.changed()).result();
   }
   instance.mark_ready();
-  terminal_->say(fmt::format("{:<{}} ready", instance.options().label, kLabelWidth));
-}
-
-Task<bool> DevSession::is_ready(SupervisedInstance& instance) {
-  const auto endpoints = platform_->directory().endpoints(instance.options().service).get();
-  for (const auto& endpoint : endpoints->all()) {
-    const discovery::Instance& entry = endpoint->instance();
-    if (entry.id != *instance.id().get()) continue;
-    Result<http::Response> answer =
-        co_await with_timeout(kReadyTimeout, client_.get("http://" + entry.admin_address + "/ready")).result();
-    co_return answer && answer->status == 200;
+  if (registration->service != options.service) {
+    terminal_->say(
+        fmt::format("warning: {0} registered as {1}, so routes and calls to {2} do not reach it; use the same name in "
+                    "the project file and in the program",
+                    options.label, registration->service, options.service));
   }
-  co_return false;
+  terminal_->say(fmt::format("{:<{}} ready", options.label, kLabelWidth));
+  if (starting) --starting_;
+  co_await announce_if_started();
 }
 
-Task<> DevSession::show_progress() {
-  for (;;) {
-    co_await sleep(kProgressInterval);
-    terminal_->say(fmt::format("waiting for {} to register and to be ready", waiting_for_));
+std::optional<discovery::Instance> DevSession::registration_of(const SupervisedInstance& instance) const {
+  // The program chooses its service name, which may differ from the name in the project file.
+  std::vector<std::string> services = platform_->directory().services();
+  services.insert(services.begin(), instance.options().service);
+  const auto id = instance.id().get();
+  for (const std::string& service : services) {
+    const auto endpoints = platform_->directory().endpoints(service).get();
+    for (const auto& endpoint : endpoints->all()) {
+      if (endpoint->instance().id == *id) return endpoint->instance();
+    }
+  }
+  return std::nullopt;
+}
+
+Task<bool> DevSession::is_ready(discovery::Instance registration) {
+  if (registration.admin_address.empty()) co_return true;
+  Result<http::Response> answer =
+      co_await with_timeout(kReadyTimeout, client_.get("http://" + registration.admin_address + "/ready")).result();
+  co_return answer && answer->status == 200;
+}
+
+// Only a warning: the service may be started separately, for example in a debugger.
+Task<> DevSession::check_routes() {
+  (void)co_await with_timeout(kProgressInterval, until_set(&announced_)).result();
+  co_await platform_->directory().ready();
+  const std::vector<std::string> registered = platform_->directory().services();
+  std::set<std::string> known(registered.begin(), registered.end());
+  known.erase("gateway");
+  for (const ServiceEntry& service : settings_.project.services) known.insert(service.name);
+  const std::string names = known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "));
+  const std::vector<RouteEntry>& routes = settings_.project.gateway.routes;
+  for (std::size_t index = 0; index < routes.size(); ++index) {
+    const RouteEntry& route = routes[index];
+    if (route.service.empty() || known.contains(route.service)) continue;
+    terminal_->say(
+        fmt::format("warning: gateway.routes[{}] ({}) leads to the service {}, which is neither in the project file "
+                    "nor registered; known services: {}",
+                    index, route.path_prefix.empty() ? "REST paths" : route.path_prefix, route.service, names));
   }
 }
 
-Result<> DevSession::announce() {
+Result<> DevSession::announce_if_started() {
+  if (starting_ > 0 || stop_.is_set()) return {};
+  std::vector<std::string> not_ready;
+  std::vector<std::string> failures;
+  for (const auto& instance : instances_) {
+    if (!instance->was_ready()) not_ready.push_back(instance->options().label);
+    if (const std::optional<Error>& failure = instance->failure()) failures.emplace_back(failure->message());
+  }
+  if (!failures.empty() && failures.size() == instances_.size()) {
+    return fail(Error::failed_precondition("no service starts:\n{}", fmt::format("{}", fmt::join(failures, "\n"))));
+  }
   const Endpoints& endpoints = platform_->endpoints();
-  if (Result<> written = write_endpoints(data_, endpoints); !written) return written;
+  if (Result<> written = write_endpoints(settings_.data, endpoints); !written) return written;
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - started_);
-  terminal_->say(fmt::format("ready in {} ms: gateway {}  dashboard {}  registry {}  broker {}  (Ctrl-C stops)",
-                             took.count(), endpoints.gateway, endpoints.dashboard, endpoints.etcd, endpoints.kafka));
+  const std::string state = not_ready.empty() ? fmt::format("ready in {} ms", took.count())
+                                              : fmt::format("running without {}", fmt::join(not_ready, ", "));
+  terminal_->say(fmt::format("{}: gateway {}  dashboard {}  registry {}  broker {}  (Ctrl-C stops)", state,
+                             endpoints.gateway, endpoints.dashboard, endpoints.etcd, endpoints.kafka));
+  announced_.set();
   return {};
+}
+
+Task<> DevSession::housekeeping() {
+  std::uint64_t reported = 0;
+  for (;;) {
+    co_await sleep(kHousekeepingInterval);
+    reap_orphans([this](pid_t pid) {
+      return std::ranges::any_of(instances_, [pid](const auto& instance) { return instance->owns(pid); });
+    });
+    if (const std::uint64_t dropped = terminal_->dropped(); dropped > reported) {
+      terminal_->say(fmt::format("warning: {} log lines dropped so far: standard output is too slow", dropped));
+      // The warning itself may have displaced a line.
+      reported = terminal_->dropped();
+    }
+  }
 }
 
 Task<> DevSession::stop_everything() {

@@ -8,14 +8,14 @@
 #include <optional>
 #include <vector>
 
-#include "cmd/skerry/dev_command.h"
+#include "cmd/skerry/dev_settings.h"
 #include "cmd/skerry/platform.h"
-#include "cmd/skerry/project_file.h"
 #include "cmd/skerry/supervised_instance.h"
 #include "cmd/skerry/terminal.h"
 
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
+#include "skerry/disk/posix_disk.h"
 #include "skerry/http/client.h"
 
 namespace skerry::cmd {
@@ -23,12 +23,12 @@ namespace skerry::cmd {
 /// Belongs to the worker that it was made on.
 class DevSession {
  public:
-  DevSession(DevOptions options, ProjectFile project, std::shared_ptr<Terminal> terminal);
+  DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal);
   DevSession(const DevSession&) = delete;
   DevSession& operator=(const DevSession&) = delete;
 
   /// Starts everything, says so, and stays until request_stop() or a failure; then stops everything in order. Fails
-  /// with what made it stop.
+  /// with what made it stop. A service that does not start is a failure only if no service starts.
   Task<> run();
   void request_stop() { stop_.set(); }
 
@@ -36,23 +36,26 @@ class DevSession {
   Task<> start(Scope& scope);
   /// Keeps the task going until it ends by itself; its failure stops everything.
   void run_beside(Scope& scope, std::function<Task<>()> task);
+  Result<> lock_data_directory();
   Result<> plan_instances();
-  ProcessOptions program_of(const ServiceEntry& service, const std::string& program) const;
-  Task<bool> wait_until_ready();
-  Task<> wait_for(SupervisedInstance& instance);
-  Task<bool> is_ready(SupervisedInstance& instance);
-  Task<> show_progress();
-  Result<> announce();
+  Task<> watch_startup();
+  Task<> watch_instance(SupervisedInstance& instance);
+  std::optional<discovery::Instance> registration_of(const SupervisedInstance& instance) const;
+  Task<bool> is_ready(discovery::Instance registration);
+  Task<> check_routes();
+  Result<> announce_if_started();
+  Task<> housekeeping();
   Task<> stop_everything();
 
-  const DevOptions options_;
-  const ProjectFile project_;
+  const DevSettings settings_;
   const std::shared_ptr<Terminal> terminal_;
-  std::filesystem::path data_;
+  /// Declared before everything that uses the data directory, so that it is released last.
+  std::optional<disk::DirectoryLock> lock_;
   std::unique_ptr<Platform> platform_;
   std::vector<std::unique_ptr<SupervisedInstance>> instances_;
-  /// The label of the instance that the start waits for.
-  std::string waiting_for_;
+  /// The number of instances that are not ready yet, have not failed, and have not reached the start timeout.
+  std::size_t starting_ = 0;
+  Event announced_;
   http::Client client_;
   Event stop_;
   std::optional<Error> failure_;

@@ -7,9 +7,9 @@
 
 namespace skerry::cmd {
 
-Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& endpoints) {
-  const std::filesystem::path path = data / kEndpointsFile;
-  const std::filesystem::path fresh = data / (std::string(kEndpointsFile) + ".new");
+Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& endpoints, const char* name) {
+  const std::filesystem::path path = data / name;
+  const std::filesystem::path fresh = data / (std::string(name) + ".new");
   std::ofstream file(fresh);
   file << to_json(endpoints) << '\n';
   file.close();
@@ -21,7 +21,9 @@ Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& end
 }
 
 Result<Endpoints> read_endpoints(const std::filesystem::path& data) {
-  const std::filesystem::path path = data / kEndpointsFile;
+  std::error_code ignored;
+  const bool started = std::filesystem::exists(data / kEndpointsFile, ignored);
+  const std::filesystem::path path = data / (started ? kEndpointsFile : kEarlyEndpointsFile);
   errno = 0;
   std::ifstream file(path);
   if (!file) return fail(system_error(errno, "cannot read " + path.string()));
@@ -33,7 +35,7 @@ Result<Endpoints> read_endpoints(const std::filesystem::path& data) {
 
 void remove_endpoints(const std::filesystem::path& data) {
   std::error_code ignored;
-  std::filesystem::remove(data / kEndpointsFile, ignored);
+  for (const char* name : {kEndpointsFile, kEarlyEndpointsFile}) std::filesystem::remove(data / name, ignored);
 }
 
 }  // namespace skerry::cmd

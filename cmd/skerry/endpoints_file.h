@@ -25,13 +25,20 @@ struct Endpoints {
 };
 BOOST_DESCRIBE_STRUCT(Endpoints, (), (gateway, dashboard, etcd, kafka, otlp_grpc, otlp_http, trace_query, admin))
 
+/// Appears when startup is complete: scripts take it to mean that the healthy services are ready.
 inline constexpr const char* kEndpointsFile = "endpoints.json";
+/// The same content, written before any service starts, so that `skerry ctl` works during startup.
+inline constexpr const char* kEarlyEndpointsFile = "endpoints.early.json";
+/// The name of the data directory when --data is not given.
+inline constexpr const char* kDefaultDataDirectory = ".skerry";
 
 /// Writes the file in one step: a reader sees the old one or the new one.
-Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& endpoints);
+Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& endpoints,
+                         const char* name = kEndpointsFile);
+/// Reads kEndpointsFile, or kEarlyEndpointsFile during startup.
 /// NOT_FOUND where no platform has written it; INVALID_ARGUMENT, naming the file, where it is damaged.
 Result<Endpoints> read_endpoints(const std::filesystem::path& data);
-/// Removes what a former run left behind.
+/// Removes both files. The caller must hold the lock of the data directory.
 void remove_endpoints(const std::filesystem::path& data);
 
 }  // namespace skerry::cmd

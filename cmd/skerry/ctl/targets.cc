@@ -1,27 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/ctl/targets.h"
 
+#include <vector>
+
+#include "cmd/skerry/dev_finder.h"
 #include "cmd/skerry/endpoints_file.h"
 
+#include "skerry/base/standard_streams.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/service/service_options.h"
+#include "skerry/service/tls_files.h"
 
 namespace skerry::cmd {
 namespace {
+
+// Commands change data, so a platform is chosen only if it is the one that belongs to the current directory.
+Result<std::filesystem::path> data_directory_of(const CtlOptions& options) {
+  if (options.data != kDefaultDataDirectory || read_endpoints(options.data)) return options.data;
+  const std::vector<RunningDev> running = list_running_devs();
+  if (running.empty()) return options.data;
+  std::error_code ignored;
+  const std::vector<RunningDev> near = devs_near(running, std::filesystem::current_path(ignored));
+  if (near.size() == 1) {
+    print_to(stderr, "using --data {}\n", near.front().data.string());
+    return near.front().data;
+  }
+  std::string choices;
+  for (const RunningDev& dev : near.empty() ? running : near) choices += "\n  --data " + dev.data.string();
+  return fail(Error::not_found("{} in this directory; choose one of:{}",
+                               near.empty() ? "no platform runs" : "several platforms run", choices));
+}
 
 Result<std::string> address_of_part(const CtlOptions& options, std::string_view option, const std::string& given,
                                     std::string Endpoints::* part) {
   if (given == kNone) return fail(Error::invalid_argument("{}: expected an address, got \"none\"", option));
   if (!given.empty()) return given;
-  Result<Endpoints> endpoints = read_endpoints(options.data);
+  Result<std::filesystem::path> data = data_directory_of(options);
+  if (!data) return fail(std::move(data));
+  Result<Endpoints> endpoints = read_endpoints(*data);
   if (endpoints && !((*endpoints).*part).empty()) return (*endpoints).*part;
-  if (endpoints)
-    return fail(Error::not_found("{} names none: give {}", (options.data / kEndpointsFile).string(), option));
+  if (endpoints) return fail(Error::not_found("{} names none: give {}", (*data / kEndpointsFile).string(), option));
   if (endpoints.error().code() != Code::kNotFound) return fail(std::move(endpoints));
   return fail(
       Error::not_found("no platform runs with the data directory {}: start `skerry dev`, name its directory "
                        "with --data, or give {}",
-                       options.data.string(), option));
+                       data->string(), option));
 }
 
 }  // namespace
@@ -33,8 +56,10 @@ Result<std::string> broker_of(const CtlOptions& options) {
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options) {
   Result<std::string> url = address_of_part(options, "--etcd", options.etcd, &Endpoints::etcd);
   if (!url) return fail(std::move(url));
+  auto tls = make_etcd_tls_client({.ca = options.etcd_ca, .cert = options.etcd_cert, .key = options.etcd_key});
+  if (!tls) return fail(std::move(tls));
   Result<std::shared_ptr<etcd::Client>> client =
-      etcd::connect({.endpoints = {*url}, .user = process_variable("SKERRY_ETCD_USER").value_or("")});
+      etcd::connect({.endpoints = {*url}, .tls = *tls, .user = process_variable("SKERRY_ETCD_USER").value_or("")});
   if (!client) return fail(std::move(client).error().annotate("--etcd"));
   return client;
 }
