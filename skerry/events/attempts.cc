@@ -43,6 +43,17 @@ Task<> HeldKeys::create_tables(sql::Database& database) {
         "primary key (consumer, topic, partition, offset)) strict, without rowid;"
         "create index skerry_held_keys_by_key on skerry_held_keys (consumer, topic, key);");
   });
+  // The key is part of the primary key because a re-created topic uses the same offsets again.
+  co_await database.fill_once("skerry_held_keys_2", [](sql::Transaction& tx) -> Task<> {
+    co_await tx.script(
+        "create table skerry_held_keys_copy as select * from skerry_held_keys;"
+        "drop table skerry_held_keys;"
+        "create table skerry_held_keys (consumer text not null, topic text not null, key blob not null, "
+        "partition integer not null, offset integer not null, "
+        "primary key (consumer, topic, key, partition, offset)) strict, without rowid;"
+        "insert into skerry_held_keys select * from skerry_held_keys_copy;"
+        "drop table skerry_held_keys_copy;");
+  });
 }
 
 Task<bool> HeldKeys::is_held(sql::Executor& executor, std::string topic, std::string key) const {
@@ -57,9 +68,10 @@ Task<> HeldKeys::hold(sql::Transaction& tx, std::string key, RecordPosition died
                       std::move(died.topic), sql::Blob{std::move(key)}, died.partition, died.offset);
 }
 
-Task<> HeldKeys::release(sql::Transaction& tx, RecordPosition died) const {
-  co_await tx.execute("delete from skerry_held_keys where consumer = ? and topic = ? and partition = ? and offset = ?",
-                      group_, std::move(died.topic), died.partition, died.offset);
+Task<> HeldKeys::release(sql::Transaction& tx, std::string key, RecordPosition died) const {
+  co_await tx.execute(
+      "delete from skerry_held_keys where consumer = ? and topic = ? and key = ? and partition = ? and offset = ?",
+      group_, std::move(died.topic), sql::Blob{std::move(key)}, died.partition, died.offset);
 }
 
 }  // namespace skerry::events::internal

@@ -38,7 +38,7 @@ class HeldKeys {
   /// `died` is where the dead event stood.
   Task<> hold(sql::Transaction& tx, std::string key, RecordPosition died) const;
   /// The dead letter is settled; the key is free when it was the last one.
-  Task<> release(sql::Transaction& tx, RecordPosition died) const;
+  Task<> release(sql::Transaction& tx, std::string key, RecordPosition died) const;
 
  private:
   const std::string group_;

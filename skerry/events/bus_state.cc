@@ -117,7 +117,8 @@ Task<> BusState::work(Scope& scope, Channel<bool> stop) {
 
 Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop) {
   kafka::ConsumerOptions options{.connection = {.brokers = options_.brokers, .client_id = options_.source},
-                                 .group = group};
+                                 .group = group,
+                                 .detect_recreated_topics = true};
   for (const auto& [topic, subscription] : topics) options.topics.push_back(topic);
   std::unique_ptr<GroupStore> store;
   if (options_.database != nullptr) store = std::make_unique<GroupStore>(*options_.database, group);

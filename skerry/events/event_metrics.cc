@@ -21,6 +21,8 @@ EventMetrics::EventMetrics(telemetry::Metrics& metrics)
                                     {"topic", "group", "reason"})),
       gaps(metrics.counters("skerry_events_gaps_total", "Gaps in the sequences of aggregates that were given up",
                             {"topic", "group"})),
+      rewinds(metrics.counters("skerry_events_rewinds_total", "Times that the offsets of a partition went backwards",
+                               {"topic", "group"})),
       parked(metrics.gauges("skerry_events_parked", "Events that wait for the events before them",
                             {"topic", "group", "partition"})),
       oldest(metrics.gauges("skerry_events_oldest_unhandled_seconds",

@@ -10,6 +10,7 @@
 //   skerry_events_handled_total               {topic, group, outcome: handled, duplicate, stale, parked, dead,
 //   passed_over} skerry_events_retries_total               {topic, group} skerry_events_dead_letters_total {topic,
 //   group, reason} skerry_events_gaps_total                  {topic, group}            gaps given up
+//   skerry_events_rewinds_total               {topic, group}
 //   skerry_events_parked                      {topic, group, partition}
 //   skerry_events_oldest_unhandled_seconds    {group}
 //   skerry_outbox_events, skerry_outbox_oldest_seconds, skerry_outbox_relayed_total, skerry_outbox_failures_total
@@ -30,6 +31,7 @@ struct EventMetrics {
   telemetry::CounterFamily retries;
   telemetry::CounterFamily dead_letters;
   telemetry::CounterFamily gaps;
+  telemetry::CounterFamily rewinds;
   telemetry::GaugeFamily parked;
   telemetry::GaugeFamily oldest;
   telemetry::Gauge outbox_events;

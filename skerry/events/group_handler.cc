@@ -76,8 +76,10 @@ Task<GroupHandler::Step> GroupHandler::process(Delivery& delivery) {
 
 Task<GroupHandler::Step> GroupHandler::process_discard(Delivery& delivery, Redrive redrive) {
   if (parts_.store != nullptr) {
-    co_await parts_.store->database.transaction(
-        [this, &redrive](sql::Transaction& tx) { return parts_.store->held_keys.release(tx, redrive.died); });
+    co_await parts_.store->database.transaction([&](sql::Transaction& tx) {
+      std::string key = delivery.record.key.value_or("");
+      return parts_.store->held_keys.release(tx, std::move(key), redrive.died);
+    });
   }
   co_return done(delivery, Fate::kPassedOver);
 }

@@ -76,7 +76,7 @@ Task<> Handling::leave_order(sql::Transaction& tx) const {
     }
   }
   if (parts_.delivery.suspect || parts_.delivery.attempts > 0) co_await store.attempts.forget(tx, position_);
-  if (redrive_) co_await store.held_keys.release(tx, redrive_->died);
+  if (redrive_) co_await store.held_keys.release(tx, key_, redrive_->died);
 }
 
 Task<bool> Handling::claim(sql::Transaction& tx) const {

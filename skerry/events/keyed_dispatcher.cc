@@ -32,12 +32,20 @@ void KeyedDispatcher::remove(const kafka::TopicPartition& partition) {
   partitions_.erase(found);
 }
 
-void KeyedDispatcher::push(kafka::Record record) {
+bool KeyedDispatcher::push(kafka::Record record) {
   const kafka::TopicPartition where = record.where();
   const auto found = partitions_.find(where);
-  if (found == partitions_.end() || found->second.revoked) return;
+  if (found == partitions_.end() || found->second.revoked) return false;
   Partition& partition = found->second;
-  if (!partition.offsets.start(record.offset)) return;
+  const bool rewound = !partition.offsets.start(record.offset);
+  if (rewound) {
+    ++partition.epoch;
+    partition.unfinished.clear();
+    partition.suspect_end.reset();
+    partition.offsets = {};
+    partition.offsets.start(record.offset);
+  }
+  ++partition.queued;
   partition.unfinished.emplace(record.offset, record.timestamp);
   if (!partition.suspect_end) {
     partition.suspect_end = record.offset + static_cast<std::int64_t>(limits_.max_queued);
@@ -45,9 +53,10 @@ void KeyedDispatcher::push(kafka::Record record) {
   const std::uint64_t id = lane_of(record);
   Lane& lane = lanes_.at(id);
   const bool suspect = record.offset < *partition.suspect_end;
-  lane.deliveries.push_back({.record = std::move(record), .suspect = suspect, .lane = id});
+  lane.deliveries.push_back({.record = std::move(record), .suspect = suspect, .lane = id, .epoch = partition.epoch});
   if (lane.state == LaneState::kReady && lane.deliveries.size() == 1) ready_.push_back(id);
   update_pause(where, partition);
+  return rewound;
 }
 
 void KeyedDispatcher::push_parked(Delivery delivery) {
@@ -91,7 +100,8 @@ std::optional<Delivery> KeyedDispatcher::take(Moment now) {
 void KeyedDispatcher::finish(const Delivery& delivery) {
   const kafka::TopicPartition where = delivery.record.where();
   Partition& partition = partitions_.at(where);
-  if (!delivery.parked) {
+  if (!delivery.parked) --partition.queued;
+  if (!delivery.parked && delivery.epoch == partition.epoch) {
     partition.offsets.finish(delivery.record.offset);
     partition.unfinished.erase(delivery.record.offset);
   }
@@ -191,7 +201,7 @@ void KeyedDispatcher::end_run(std::uint64_t id) {
 
 void KeyedDispatcher::update_pause(const kafka::TopicPartition& name, Partition& partition) {
   if (partition.revoked) return;
-  const std::size_t queued = partition.offsets.unfinished();
+  const std::size_t queued = partition.queued;
   const std::size_t uncommitted = partition.offsets.span();
   if (!partition.paused && (queued >= limits_.max_queued || uncommitted >= limits_.max_uncommitted)) {
     partition.paused = true;

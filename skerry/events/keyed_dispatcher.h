@@ -57,6 +57,8 @@ struct Delivery {
   bool suspect = false;
   /// The number of its lane; set by the dispatcher.
   std::uint64_t lane = 0;
+  /// How often the partition had been rewound when the record arrived; set by the dispatcher.
+  std::uint64_t epoch = 0;
 };
 
 struct DispatcherLimits {
@@ -77,8 +79,10 @@ class KeyedDispatcher {
   /// The partition is gone, with the offsets of what has finished meanwhile. Precondition: nothing of it runs.
   void remove(const kafka::TopicPartition& partition);
 
-  /// Takes a record in. Ignored if its partition is not assigned or the record is here already.
-  void push(kafka::Record record);
+  /// Queues a record; ignored if its partition is not assigned. Returns true for a rewind: the offset is not above the
+  /// previous one, because the topic was re-created or truncated. Records from before a rewind are still handled, but
+  /// their offsets are no longer committed.
+  bool push(kafka::Record record);
   /// Takes a parked event in, before everything else of its key. Ignored if its partition is not assigned.
   void push_parked(Delivery delivery);
   /// True if nothing of this key is here.
@@ -119,6 +123,8 @@ class KeyedDispatcher {
   struct Partition {
     OffsetTracker offsets;
     std::map<std::int64_t, kafka::Timestamp> unfinished;
+    std::uint64_t epoch = 0;
+    std::size_t queued = 0;  // unfinished records of all epochs
     std::size_t running = 0;
     bool paused = false;
     bool revoked = false;

@@ -187,13 +187,28 @@ TEST(KeyedDispatcher, begins_anew_when_a_partition_comes_back) {
   EXPECT_EQ(take_all(dispatcher), (std::vector<std::int64_t>{0}));
 }
 
-TEST(KeyedDispatcher, passes_over_a_record_that_is_here_already) {
+TEST(KeyedDispatcher, treats_a_repeated_offset_as_a_rewind) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
-  dispatcher.push(record(3, "a"));
-  dispatcher.push(record(3, "a"));
-  dispatcher.finish(*dispatcher.take(kNow));
-  EXPECT_FALSE(dispatcher.take(kNow).has_value());
+  EXPECT_FALSE(dispatcher.push(record(0, "old")));
+  EXPECT_TRUE(dispatcher.push(record(0, "new")));
+  EXPECT_EQ(take_all(dispatcher), (std::vector<std::int64_t>{0, 0}));
+}
+
+TEST(KeyedDispatcher, finishes_records_from_before_a_rewind_without_committing_them) {
+  KeyedDispatcher dispatcher({.max_queued = 3});
+  dispatcher.assign(kFirst);
+  for (const std::int64_t offset : {0, 1, 0}) dispatcher.push(record(offset, "a"));
+  EXPECT_EQ(dispatcher.take_pauses().size(), 1u);
+  for (const std::int64_t offset : {0, 1, 0}) {
+    EXPECT_TRUE(dispatcher.take_commits().empty());
+    const auto delivery = dispatcher.take(kNow);
+    ASSERT_TRUE(delivery.has_value());
+    EXPECT_EQ(delivery->record.offset, offset);
+    dispatcher.finish(*delivery);
+  }
+  EXPECT_EQ(dispatcher.take_commits(), (std::vector<kafka::PartitionOffset>{{kFirst, 1}}));
+  EXPECT_EQ(dispatcher.take_resumes().size(), 1u);
 }
 
 TEST(KeyedDispatcher, takes_a_parked_event_before_the_others_of_its_key) {

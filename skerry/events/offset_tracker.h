@@ -16,7 +16,7 @@ namespace skerry::events::internal {
 ///  2. The first entry is not done; so it is the lowest record that is not.
 class OffsetTracker {
  public:
-  /// A record has come. False if its offset is not above all that came before: it is here already.
+  /// A record has come. False if its offset is not above all that came before: the log was rewound.
   bool start(std::int64_t offset);
   /// A record is done. Precondition: it was started, and is not done.
   void finish(std::int64_t offset);

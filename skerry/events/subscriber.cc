@@ -193,7 +193,8 @@ Task<> Subscriber::run_sweep(std::vector<kafka::TopicPartition> partitions) {
 
 void Subscriber::take_in(kafka::Incoming incoming) {
   if (auto* record = std::get_if<kafka::Record>(&incoming)) {
-    dispatcher_.push(std::move(*record));
+    const RecordPosition position = position_of(*record);
+    if (dispatcher_.push(std::move(*record))) note_rewind(position);
   } else if (const auto* assigned = std::get_if<kafka::Assigned>(&incoming)) {
     for (const kafka::TopicPartition& partition : assigned->partitions) dispatcher_.assign(partition);
     next_tick_ = steady_now();  // what is parked there may be due
@@ -201,6 +202,15 @@ void Subscriber::take_in(kafka::Incoming incoming) {
     revoked_ = std::get<kafka::Revoked>(std::move(incoming));
     for (const kafka::TopicPartition& partition : revoked_->partitions) dispatcher_.revoke(partition);
   }
+}
+
+void Subscriber::note_rewind(const RecordPosition& position) {
+  const GroupParts& parts = handler_.parts();
+  // Replaces any offset of the old log, which would make the partition's next owner skip records.
+  to_commit_[{position.topic, position.partition}] = position.offset;
+  parts.metrics->rewinds.with({position.topic, parts.group}).increment();
+  log::warning("partition offsets went backwards: the topic was re-created or truncated",
+               {{"position", position.to_string()}, {"group", parts.group}});
 }
 
 void Subscriber::take_in(Signal signal) {
@@ -244,6 +254,7 @@ Task<> Subscriber::finish_revocation() {
   const auto& partitions = revoked_->partitions;
   const auto is_running = [this](const kafka::TopicPartition& partition) { return dispatcher_.running(partition) > 0; };
   if (std::ranges::any_of(partitions, is_running)) co_return;
+  if (committing_ && !revoked_->lost) co_return;
   if (!revoked_->lost) co_await commit_now(kCommitLimit);
   const std::string& group = handler_.parts().group;
   for (const kafka::TopicPartition& partition : partitions) {

@@ -74,6 +74,7 @@ class Subscriber {
 
   void take_in(kafka::Incoming incoming);
   void take_in(Signal signal);
+  void note_rewind(const RecordPosition& position);
   void end(Outcome outcome);
   void apply_pauses();
   Task<> finish_revocation();

@@ -288,5 +288,29 @@ TEST_F(SubscriberDeadLetterTest, holds_a_key_also_when_the_version_of_its_aggreg
   });
 }
 
+TEST_F(SubscriberDeadLetterTest, migrates_held_keys_and_holds_two_keys_at_one_offset) {
+  run([this](Bench&) -> Task<> {
+    auto database = co_await sql::Database::open({.path = folder_.path("first-format.db")});
+    co_await database->fill_once("skerry_held_keys_1", [](sql::Transaction& tx) -> Task<> {
+      co_await tx.script(
+          "create table skerry_held_keys (consumer text not null, topic text not null, key blob not null, "
+          "partition integer not null, offset integer not null, "
+          "primary key (consumer, topic, partition, offset)) strict, without rowid;"
+          "create index skerry_held_keys_by_key on skerry_held_keys (consumer, topic, key);"
+          "insert into skerry_held_keys values ('payment', 'orders', cast('old' as blob), 0, 7);");
+    });
+    co_await internal::HeldKeys::create_tables(*database);
+    const internal::HeldKeys keys("payment");
+    co_await database->transaction([&](sql::Transaction& tx) -> Task<> {
+      co_await keys.hold(tx, "new", {"orders", 0, 7});
+      const bool new_is_held = co_await keys.is_held(tx, "orders", "new");
+      EXPECT_TRUE(new_is_held);
+      co_await keys.release(tx, "new", {"orders", 0, 7});
+      const bool old_is_held = co_await keys.is_held(tx, "orders", "old");
+      EXPECT_TRUE(old_is_held);
+    });
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events

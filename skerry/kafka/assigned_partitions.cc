@@ -48,7 +48,33 @@ void AssignedPartitions::set_paused(const std::vector<TopicPartition>& partition
 void AssignedPartitions::note_committed(const PartitionOffset& offset) {
   if (const auto found = partitions_.find(offset.partition); found != partitions_.end()) {
     found->second.committed = offset.offset;
+    found->second.expects_commit = true;
   }
+}
+
+void AssignedPartitions::note_initial_commits(const std::vector<PartitionOffset>& offsets) {
+  for (const PartitionOffset& offset : offsets) {
+    const auto found = partitions_.find(offset.partition);
+    if (found != partitions_.end()) found->second.expects_commit = offset.offset >= 0;
+  }
+}
+
+bool AssignedPartitions::expects_commit(const TopicPartition& partition) const {
+  const auto found = partitions_.find(partition);
+  return found != partitions_.end() && found->second.expects_commit;
+}
+
+Result<> AssignedPartitions::rewind(const Instance& instance, const TopicPartition& name) {
+  const ListPtr list = to_list(std::vector<PartitionOffset>{{name, RD_KAFKA_OFFSET_BEGINNING}});
+  const ErrorPtr error(rd_kafka_seek_partitions(instance.get(), list.get(), /*timeout_ms=*/0));
+  if (error) return fail(to_error(error, fmt::format("rewind {}", to_string(name))));
+  partitions_.at(name).note_rewind();
+  return {};
+}
+
+bool AssignedPartitions::is_stale(const PartitionOffset& offset) const {
+  const auto found = partitions_.find(offset.partition);
+  return found != partitions_.end() && found->second.rewound && offset.offset > found->second.position;
 }
 
 std::optional<Result<Record>> AssignedPartitions::next() {
@@ -72,6 +98,7 @@ std::optional<Result<Record>> AssignedPartitions::next_of(Entry& entry) {
     if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_FETCH) {
       const rd_kafka_message_t* message = rd_kafka_event_message_next(event.get());
       if (message == nullptr) continue;
+      if (message->offset < partition.position) partition.note_rewind();
       partition.position = message->offset + 1;
       return to_record(*message);
     }

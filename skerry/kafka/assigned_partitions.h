@@ -34,6 +34,14 @@ class AssignedPartitions {
   bool empty() const { return partitions_.empty(); }
   bool contains(const TopicPartition& partition) const { return partitions_.contains(partition); }
   void note_committed(const PartitionOffset& offset);
+  /// Records which partitions had a committed offset when they were assigned.
+  void note_initial_commits(const std::vector<PartitionOffset>& offsets);
+  /// True if the broker must have a committed offset for the partition, unless the topic was deleted.
+  bool expects_commit(const TopicPartition& partition) const;
+  /// Reads an assigned partition from its beginning. Does not block.
+  Result<> rewind(const Instance& instance, const TopicPartition& name);
+  /// True for an offset that was reached before a rewind, but not since.
+  bool is_stale(const PartitionOffset& offset) const;
 
   /// The next record of a partition whose turn it is; nothing if none has one; or why one cannot be read.
   std::optional<Result<Record>> next();
@@ -48,6 +56,14 @@ class AssignedPartitions {
     bool stopped = false;
     std::int64_t position = -1;
     std::int64_t committed = -1;
+    bool expects_commit = false;
+    bool rewound = false;
+
+    void note_rewind() {
+      position = committed = -1;
+      expects_commit = false;
+      rewound = true;
+    }
   };
   using Entry = std::map<TopicPartition, Partition>::value_type;
 

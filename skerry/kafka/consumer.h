@@ -17,6 +17,7 @@
 //
 // For each partition the order is: Assigned, its records by ascending offset, Revoked, perhaps Assigned again. After
 // Revoked was given out no record of it follows until it is assigned again, and then from the committed offset.
+// Offsets go backwards within an assignment when the topic is re-created or its log is truncated.
 //
 // Rebalances. When the members or partitions of a group change, all partitions of all members are revoked and given out
 // anew, which is what librdkafka 2.0 does reliably (its incremental rebalances lose assignments and may crash when a
@@ -77,6 +78,10 @@ struct ConsumerOptions {
   std::size_t max_prefetch_bytes = std::size_t{4} << 20;
   /// How long close() may take, with the revocation of what is assigned.
   std::chrono::milliseconds close_limit{15'000};
+  /// Detects a topic that was deleted, re-created and refilled past the consumer's position between two fetches. Kafka
+  /// deletes committed offsets with their topic, so commit() first checks that the previous commit still exists (one
+  /// more request). If not, the partition is read from its beginning, and offsets of the old log are not committed.
+  bool detect_recreated_topics = false;
 };
 
 /// These partitions are read from now on.

@@ -103,7 +103,34 @@ Result<> ConsumerCore::check_commit(const std::vector<PartitionOffset>& offsets)
   return {};
 }
 
+Result<> ConsumerCore::rewind_if_commit_vanished(const PartitionOffset& stored) {
+  std::lock_guard lock(mutex_);
+  if (stored.offset >= 0 || !instance_ || !partitions_.expects_commit(stored.partition)) return {};
+  return partitions_.rewind(*instance_, stored.partition);
+}
+
+Task<std::vector<PartitionOffset>> ConsumerCore::rewind_recreated(std::shared_ptr<ConsumerCore> self,
+                                                                  std::vector<PartitionOffset> offsets) {
+  std::vector<TopicPartition> expected;
+  {
+    std::lock_guard lock(self->mutex_);
+    for (const PartitionOffset& offset : offsets) {
+      if (self->partitions_.expects_commit(offset.partition)) expected.push_back(offset.partition);
+    }
+  }
+  if (!expected.empty()) {
+    const auto stored = co_await fetch_committed(self, std::move(expected), kCommitCheckTimeout);
+    for (const PartitionOffset& offset : stored) co_await self->rewind_if_commit_vanished(offset);
+  }
+  {
+    std::lock_guard lock(self->mutex_);
+    std::erase_if(offsets, [&](const PartitionOffset& offset) { return self->partitions_.is_stale(offset); });
+  }
+  co_return offsets;
+}
+
 Task<> ConsumerCore::commit(std::shared_ptr<ConsumerCore> self, std::vector<PartitionOffset> offsets) {
+  if (self->options_.detect_recreated_topics) offsets = co_await rewind_recreated(self, std::move(offsets));
   if (offsets.empty()) co_return;
   auto call = std::make_shared<Pending<void>>();
   Result<> checked;
@@ -129,16 +156,22 @@ void ConsumerCore::send_commits() {
 
 Task<std::vector<PartitionOffset>> ConsumerCore::committed(std::shared_ptr<ConsumerCore> self,
                                                            std::vector<TopicPartition> partitions) {
+  return fetch_committed(std::move(self), std::move(partitions), kCommittedLimit);
+}
+
+Task<std::vector<PartitionOffset>> ConsumerCore::fetch_committed(std::shared_ptr<ConsumerCore> self,
+                                                                 std::vector<TopicPartition> partitions,
+                                                                 std::chrono::milliseconds timeout) {
   std::shared_ptr<Instance> instance;
   {
     std::lock_guard lock(self->mutex_);
     instance = self->instance_;
   }
   if (!instance) co_return closed_error();
-  co_return co_await blocking([instance = std::move(instance), partitions = std::move(partitions)]() mutable {
+  co_return co_await blocking([instance = std::move(instance), partitions = std::move(partitions), timeout]() mutable {
     // Let go of here and not on the worker: this may be the last reference.
     const std::shared_ptr<Instance> used = std::move(instance);
-    return internal::committed(used->get(), partitions, kCommittedLimit);
+    return internal::committed(used->get(), partitions, timeout);
   });
 }
 

@@ -51,6 +51,8 @@ class ConsumerCore {
 
  private:
   using Clock = std::chrono::steady_clock;
+  /// For the requests of detect_recreated_topics, which cannot be cancelled and so may delay a stop.
+  static constexpr std::chrono::seconds kCommitCheckTimeout{3};
   struct Revocation {
     std::uint64_t id;
     Clock::time_point deadline;
@@ -66,6 +68,13 @@ class ConsumerCore {
   static Task<> take_assignment(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions);
   static Task<> take_revocation(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions);
   static Task<> finish_revocation(std::shared_ptr<ConsumerCore> self);
+  static Task<std::vector<PartitionOffset>> fetch_committed(std::shared_ptr<ConsumerCore> self,
+                                                            std::vector<TopicPartition> partitions,
+                                                            std::chrono::milliseconds timeout);
+  /// Rewinds the partitions whose committed offset has vanished, and returns the offsets that are still valid.
+  static Task<std::vector<PartitionOffset>> rewind_recreated(std::shared_ptr<ConsumerCore> self,
+                                                             std::vector<PartitionOffset> offsets);
+  Result<> rewind_if_commit_vanished(const PartitionOffset& stored);
   bool has_partitions() const;
   /// True once the revocation that is not answered yet may be.
   bool revocation_is_due();

@@ -145,6 +145,11 @@ Task<> ConsumerCore::take_assignment(std::shared_ptr<ConsumerCore> self, std::ve
     self->partitions_.add(*instance, partitions);
     ++self->stats_.assignments;
   }
+  if (self->options_.detect_recreated_topics && !partitions.empty()) {
+    const auto stored = co_await shielded(kEndLimit, fetch_committed(self, partitions, kCommitCheckTimeout)).result();
+    std::lock_guard lock(self->mutex_);
+    if (stored) self->partitions_.note_initial_commits(*stored);
+  }
   Result<> assigned = co_await answer([instance, partitions] { return assign(instance->get(), partitions); }).result();
   if (!assigned) log::error("Kafka partitions could not be assigned", {{"error", assigned.error().to_string()}});
 }
