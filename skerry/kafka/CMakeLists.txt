@@ -8,11 +8,11 @@ skerry_library(kafka
     admin.cc admin_core.cc assigned_partitions.cc commit_queue.cc consumer.cc consumer_core.cc consumer_serve.cc
     consumer_wire.cc doorbell.cc errors.cc instance.cc library.cc producer.cc producer_core.cc producer_serve.cc
     producer_wire.cc read_range.cc record.cc settings.cc
-  DEPS skerry::async skerry::kafka_properties skerry::telemetry
+  DEPS skerry::async skerry::kafka_properties skerry::resilience skerry::telemetry
   PRIVATE_DEPS PkgConfig::rdkafka
   TESTS
     admin_test.cc commit_queue_test.cc consumer_fault_test.cc consumer_pause_test.cc consumer_rebalance_test.cc
-    consumer_test.cc errors_test.cc producer_fault_test.cc producer_test.cc
+    consumer_test.cc errors_test.cc producer_fault_test.cc producer_test.cc instance_test.cc
   TEST_DEPS skerry::kafka_testing PkgConfig::rdkafka)
 if(TARGET skerry_tsan_librdkafka)
   target_link_libraries(skerry_kafka INTERFACE $<BUILD_INTERFACE:$<TARGET_OBJECTS:skerry_tsan_librdkafka>>)

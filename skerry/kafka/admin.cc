@@ -124,6 +124,7 @@ Task<std::shared_ptr<Admin>> Admin::create(AdminOptions options) {
 Admin::Admin(std::shared_ptr<AdminCore> core) : core_(std::move(core)) {}
 Admin::~Admin() { core_->begin_close(); }
 Task<> Admin::close() { return AdminCore::close(core_); }
+ConnectionState Admin::connection() const { return core_->connection(); }
 
 Task<> Admin::create_topic(TopicSpec spec) {
   const std::string what = fmt::format("make topic {}", spec.name);

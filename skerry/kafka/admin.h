@@ -119,6 +119,8 @@ class Admin {
   /// Frees the connections. Calls that are under way fail with UNAVAILABLE, later ones with FAILED_PRECONDITION.
   Task<> close();
 
+  ConnectionState connection() const;
+
  private:
   explicit Admin(std::shared_ptr<internal::AdminCore> core);
   std::shared_ptr<internal::AdminCore> core_;

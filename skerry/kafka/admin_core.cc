@@ -98,7 +98,7 @@ Task<EventPtr> AdminCore::ask(std::shared_ptr<AdminCore> self, int operation, st
   co_await self->begin(operation, ask, answer);
   EventPtr event = co_await Answer::answer(std::move(answer));
   if (const auto code = rd_kafka_event_error(event.get()); code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    co_return to_error(code, what, rd_kafka_event_error_string(event.get()));
+    co_return self->watch_->explain(to_error(code, what, rd_kafka_event_error_string(event.get())));
   }
   co_return event;
 }

@@ -27,6 +27,7 @@ class AdminCore {
   /// close() without waiting. Any thread.
   void begin_close();
   const AdminOptions& options() const { return options_; }
+  ConnectionState connection() const { return watch_->state(); }
 
   /// One call of the library's Admin API; it must be given these options, and this queue for its answer.
   struct Request {
@@ -44,11 +45,14 @@ class AdminCore {
       -> Task<typename std::invoke_result_t<F&, rd_kafka_s*, int>::value_type> {
     auto instance = co_await self->instance();
     const int timeout_ms = static_cast<int>(self->options_.timeout.count());
-    co_return co_await blocking([instance = std::move(instance), timeout_ms, f = std::move(f)]() mutable {
+    auto call = blocking([instance = std::move(instance), timeout_ms, f = std::move(f)]() mutable {
       // Let go of here and not on the worker: this may be the last reference.
       const std::shared_ptr<Instance> used = std::move(instance);
       return f(used->get(), timeout_ms);
     });
+    auto result = co_await std::move(call).result();
+    if (!result) co_return self->watch_->explain(std::move(result).error());
+    co_return *std::move(result);
   }
 
  private:

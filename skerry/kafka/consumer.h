@@ -82,6 +82,9 @@ struct ConsumerOptions {
   /// deletes committed offsets with their topic, so commit() first checks that the previous commit still exists (one
   /// more request). If not, the partition is read from its beginning, and offsets of the old log are not committed.
   bool detect_recreated_topics = false;
+  /// How long logins must keep failing before receive() reports UNAUTHENTICATED. One failure means little: librdkafka
+  /// reports a connection that drops during the SASL exchange in the same way as a wrong password.
+  std::chrono::milliseconds authentication_timeout{20'000};
 };
 
 /// These partitions are read from now on.

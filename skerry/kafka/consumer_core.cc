@@ -22,9 +22,7 @@ constexpr std::chrono::hours kCloseShield{1};
 constexpr std::chrono::seconds kCommittedLimit{10};
 
 // What a receiver has to hear of; the rest is a matter of the connection and is tried again.
-bool concerns_receiver(Code code) {
-  return code == Code::kDataLoss || code == Code::kPermissionDenied || code == Code::kUnauthenticated;
-}
+bool concerns_receiver(Code code) { return code == Code::kDataLoss || code == Code::kPermissionDenied; }
 
 Error closed_error() { return Error::failed_precondition("the consumer is closed: make another one"); }
 

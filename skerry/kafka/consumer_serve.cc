@@ -77,6 +77,7 @@ Task<> ConsumerCore::end(std::shared_ptr<ConsumerCore> self) {
     self->ended_ = true;
     last = std::exchange(self->instance_, nullptr);
     self->commits_.fail_all(Error::unavailable("the consumer was closed before the broker had answered the commit"));
+    last->set_close_deadline(self->close_deadline_);
     // close_limit is over: there is no time for another try.
     if (self->goodbye_said_ && rd_kafka_consumer_closed(last->get()) == 0) last->skip_goodbye();
   }
@@ -228,7 +229,9 @@ void ConsumerCore::take_stray_records(rd_kafka_op_s* event) {
 
 void ConsumerCore::take_error(rd_kafka_op_s* event) {
   Error error = to_error(rd_kafka_event_error(event), "Kafka consumer", rd_kafka_event_error_string(event));
-  if (error.code() != Code::kPermissionDenied && error.code() != Code::kUnauthenticated) return;
+  const bool login_keeps_failing =
+      error.code() == Code::kUnauthenticated && watch_->login_failure_duration() >= options_.authentication_timeout;
+  if (error.code() != Code::kPermissionDenied && !login_keeps_failing) return;
   std::lock_guard lock(mutex_);
   refusal_ = std::move(error);
   changed_.set();

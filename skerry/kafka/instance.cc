@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <array>
+#include <future>
 #include <string_view>
+#include <thread>
 #include <utility>
 
 #include "skerry/async/blocking.h"
@@ -19,6 +21,8 @@ namespace {
 
 constexpr const char* kInterceptorName = "skerry";
 constexpr std::chrono::hours kDropLimit{1};
+// librdkafka repeats an unchanged error every 30 s, so a longer silence ends a series of failed logins.
+constexpr std::chrono::seconds kMaxLoginFailureGap{45};
 // The library's main thread waits for its next timer in whole milliseconds, rounded down, and spins for the rest.
 constexpr std::chrono::nanoseconds kMainThreadSlack = std::chrono::milliseconds(1);
 
@@ -46,11 +50,17 @@ struct ConfDelete {
   void operator()(rd_kafka_conf_t* conf) const { rd_kafka_conf_destroy(conf); }
 };
 
-void write_log(const rd_kafka_t* client, rd_kafka_event_t* event) {
+void write_log(const rd_kafka_t* client, rd_kafka_event_t* event, ConnectionWatch& watch) {
   const char* facility = nullptr;
   const char* text = nullptr;
   int syslog_level = 0;
   if (rd_kafka_event_log(event, &facility, &text, &syslog_level) != 0) return;
+  // A connection that fails before it is up, such as plaintext to a TLS port, may be reported only here, as "info".
+  if (std::string_view(facility) == "FAIL" && !std::string_view(text).contains("in state UP")) {
+    constexpr int kSyslogWarning = 4;
+    syslog_level = std::min(syslog_level, kSyslogWarning);
+    watch.note_failure(text);
+  }
   constexpr std::array kLevels{telemetry::LogLevel::kError,   telemetry::LogLevel::kError,
                                telemetry::LogLevel::kError,   telemetry::LogLevel::kWarning,
                                telemetry::LogLevel::kWarning, telemetry::LogLevel::kInfo,
@@ -64,11 +74,39 @@ void write_log(const rd_kafka_t* client, rd_kafka_event_t* event) {
 void ConnectionWatch::broker_changed(std::string broker, bool up) {
   std::lock_guard lock(mutex_);
   up_[std::move(broker)] = up;
+  if (!up) return;
+  failure_.clear();
+  first_login_failure_.reset();
 }
 
-void ConnectionWatch::note(Error error) {
+void ConnectionWatch::note(Error error, std::chrono::steady_clock::time_point now) {
   std::lock_guard lock(mutex_);
+  if (error.code() == Code::kUnauthenticated) {
+    if (!first_login_failure_ || now - last_login_failure_ > kMaxLoginFailureGap) first_login_failure_ = now;
+    last_login_failure_ = now;
+  } else if (error.detail("kafka_error") == rd_kafka_err2name(RD_KAFKA_RESP_ERR__TRANSPORT)) {
+    first_login_failure_.reset();  // the broker is down, which says nothing about the credentials
+  }
   last_error_ = std::move(error);
+}
+
+void ConnectionWatch::note_failure(std::string description) {
+  std::lock_guard lock(mutex_);
+  failure_ = std::move(description);
+}
+
+Error ConnectionWatch::explain(Error error) const {
+  if (error.code() != Code::kDeadlineExceeded && error.code() != Code::kUnavailable) return error;
+  std::lock_guard lock(mutex_);
+  if (failure_.empty()) return error;
+  Error explained = Error::make(error.code(), "{}. Last connection error: {}", error.message(), failure_);
+  for (const auto& [name, value] : error.details()) explained = std::move(explained).with_detail(name, value);
+  return explained;
+}
+
+std::chrono::nanoseconds ConnectionWatch::login_failure_duration() const {
+  std::lock_guard lock(mutex_);
+  return last_login_failure_ - first_login_failure_.value_or(last_login_failure_);
 }
 
 ConnectionState ConnectionWatch::state() const {
@@ -95,7 +133,7 @@ Result<> Instance::open(Kind kind, const std::map<std::string, std::string>& set
   std::unique_ptr<rd_kafka_conf_t, ConfDelete> conf(rd_kafka_conf_new());
   for (const auto& [name, value] : settings) {
     if (rd_kafka_conf_set(conf.get(), name.c_str(), value.c_str(), reason.data(), reason.size()) != RD_KAFKA_CONF_OK) {
-      return fail(Error::invalid_argument("Kafka client property {} = {}: {}", name, value, reason.data()));
+      return fail(Error::invalid_argument("Kafka client property {}: {}", name, reason.data()));
     }
   }
   rd_kafka_conf_set_events(conf.get(), events | RD_KAFKA_EVENT_ERROR | RD_KAFKA_EVENT_LOG);
@@ -124,7 +162,28 @@ Instance::~Instance() {
     if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_REBALANCE) rd_kafka_assign(client_, nullptr);
   }
   queue_.reset();
-  if (client_ != nullptr) rd_kafka_destroy_flags(client_, skip_goodbye_ ? RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE : 0);
+  if (client_ != nullptr) destroy_client();
+}
+
+void Instance::destroy_client() {
+  std::chrono::nanoseconds wait = kMaxDestroyWait;
+  if (close_deadline_) {
+    wait = std::clamp<std::chrono::nanoseconds>(*close_deadline_ - steady_now(), kMinDestroyWait, kMaxDestroyWait);
+  }
+  const std::string name = rd_kafka_name(client_);
+  const int flags = skip_goodbye_ ? RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE : 0;
+  // The captures keep alive what librdkafka's threads use.
+  std::packaged_task<void()> destroy([client = client_, flags, doorbell = doorbell_, watch = watch_,
+                                      memory = kept_alive_] { rd_kafka_destroy_flags(client, flags); });
+  const std::future<void> destroyed = destroy.get_future();
+  std::thread thread(std::move(destroy));  // tidy: allow(thread) the runtime would wait for a pool thread forever
+  if (destroyed.wait_for(wait) == std::future_status::ready) {
+    thread.join();
+    return;
+  }
+  thread.detach();
+  log::warning("a Kafka client did not shut down in time and is left behind",
+               {{"client", name}, {"librdkafka", rd_kafka_version_str()}});
 }
 
 void Instance::ring_for(rd_kafka_queue_s* queue) const {
@@ -137,7 +196,7 @@ EventPtr Instance::next_event() {
     if (!event) return event;
     const int type = rd_kafka_event_type(event.get());
     if (type == RD_KAFKA_EVENT_LOG) {
-      write_log(client_, event.get());
+      write_log(client_, event.get(), *watch_);
       continue;
     }
     if (type == RD_KAFKA_EVENT_ERROR) {
@@ -152,6 +211,8 @@ std::optional<Error> Instance::fatal_error() const {
   std::array<char, 512> reason{};
   const rd_kafka_resp_err_t code = rd_kafka_fatal_error(client_, reason.data(), reason.size());
   if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return std::nullopt;
+  Error cause = to_error(code, "a Kafka producer needs the Write permission on a topic", reason.data());
+  if (cause.code() == Code::kPermissionDenied) return cause;
   return to_error(RD_KAFKA_RESP_ERR__FATAL, "Kafka client", reason.data());
 }
 

@@ -21,7 +21,7 @@
 //                        it was on its way; sending it again may then store it twice.
 //   UNAVAILABLE          not enough in-sync replicas, or the producer was closed before the broker had answered.
 //   ABORTED              the idempotent producer met an error that it cannot recover from; its identity is given up and
-//                        a new one taken at once. The record may be stored. Order does not hold across this.
+//                        the next send takes a new one. The record may be stored. Order does not hold across this.
 //   FAILED_PRECONDITION  the producer is closed.
 //
 // Cancellation: a cancelled send ends at once. Before there is room in the queue the record is not sent; after that it
@@ -70,6 +70,9 @@ struct ProducerOptions {
   std::size_t max_record_bytes = 1'000'000;
   /// How long the destructor's clean-up, or close(), waits for what is still under way.
   std::chrono::milliseconds close_limit{10'000};
+  /// Connects at the first send() or prepare() instead of in create(), and reports invalid property values there. For
+  /// programs that may never write: an idempotent producer needs the Write permission as soon as it connects.
+  bool open_on_first_use = false;
 };
 
 /// Where a record was stored.

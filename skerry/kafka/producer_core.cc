@@ -71,7 +71,8 @@ ProducerCore::ProducerCore(ProducerOptions options)
 
 Task<> ProducerCore::start(std::shared_ptr<ProducerCore> self) {
   co_await check_options(self->options_);
-  self->instance_ = co_await open(self);
+  (void)co_await settings_of(self->options_).merged();
+  if (!self->options_.open_on_first_use) self->instance_ = co_await open(self);
   self->usable_.set();
   go_named("kafka producer", serve, self);
 }
@@ -127,10 +128,28 @@ Task<> ProducerCore::prepare(std::shared_ptr<ProducerCore> self, std::string top
     co_return;
   }
   const SetAtEnd at_end(std::move(prepared));
+  bool requested = false;
+  {
+    const std::shared_lock instance_lock(self->instance_mutex_);
+    std::lock_guard lock(self->mutex_);
+    requested = !self->instance_ && !self->closing_ && self->request_instance().has_value();
+  }
+  if (requested) co_await self->usable_.wait();
   co_await blocking([self, topic = std::move(topic)] {
     const std::shared_lock lock(self->instance_mutex_);
     if (self->instance_ != nullptr) look_up(self->instance_->get(), topic, kLookUpLimit);
   });
+}
+
+Result<> ProducerCore::request_instance() {
+  // A new producer id cures ABORTED, so sends wait for it.
+  if (failure_ && failure_->code() != Code::kAborted && steady_now() < reopen_at_) {
+    return fail(Error(*failure_).with_detail("stored", "no"));
+  }
+  instance_requested_ = true;
+  usable_.reset();
+  doorbell_->ring();
+  return {};
 }
 
 Result<ProducerCore::HandOver> ProducerCore::hand_over(Record& record, Room& room,
@@ -140,6 +159,10 @@ Result<ProducerCore::HandOver> ProducerCore::hand_over(Record& record, Room& roo
   {
     std::lock_guard lock(mutex_);
     if (closing_) return fail(Error::failed_precondition("the producer is closed: make another one"));
+    if (!instance_) {
+      if (Result<> requested = request_instance(); !requested) return fail(std::move(requested));
+      return HandOver::kNoInstance;
+    }
     entry = in_flight_.insert(in_flight_.end(), {next_ticket_++, 0, std::move(record.value), pending});
     entry->self = entry;
     entry->bytes = room.keep();
@@ -158,10 +181,10 @@ Result<ProducerCore::HandOver> ProducerCore::hand_over(Record& record, Room& roo
   if (!broken) return fail(to_error(error, fmt::format("record to {}", record.topic)).with_detail("stored", "no"));
   usable_.reset();
   doorbell_->ring();
-  return HandOver::kInstanceBroken;
+  return HandOver::kNoInstance;
 }
 
-void ProducerCore::finish(std::list<InFlight>::iterator in_flight, Result<Delivery> result) {
+void ProducerCore::finish(std::list<InFlight>::iterator in_flight, Result<Delivery> result, std::list<InFlight>* keep) {
   std::shared_ptr<Pending<Delivery>> pending;
   std::size_t bytes = 0;
   {
@@ -169,7 +192,12 @@ void ProducerCore::finish(std::list<InFlight>::iterator in_flight, Result<Delive
     ++(result ? stats_.delivered : stats_.failed);
     pending = std::move(in_flight->pending);
     bytes = in_flight->bytes;
-    in_flight_.erase(in_flight);
+    if (result) reopen_backoff_.reset();
+    if (keep != nullptr) {
+      keep->splice(keep->end(), in_flight_, in_flight);
+    } else {
+      in_flight_.erase(in_flight);
+    }
     const std::uint64_t oldest = in_flight_.empty() ? next_ticket_ : in_flight_.front().ticket;
     flushes_.remove_if([&](const Flush& flush) {
       if (flush.below_ticket > oldest) return false;

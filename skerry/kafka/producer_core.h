@@ -9,7 +9,7 @@
 //     value stays there meanwhile, because the library refers to it.
 //  2. The room that a record takes is given back when it leaves `in_flight_`.
 //  3. The library's own queue is larger than what max_queued_... lets in, so it is never full.
-//  4. `usable_` is reset only while the broken instance is still the current one.
+//  4. `usable_` is reset only while the instance is broken or absent, and is set after each change of that state.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +25,7 @@
 #include "skerry/kafka/instance.h"
 #include "skerry/kafka/pending.h"
 #include "skerry/kafka/producer.h"
+#include "skerry/resilience/backoff.h"
 
 namespace skerry::kafka::internal {
 
@@ -47,6 +48,9 @@ class ProducerCore {
   void break_instance();
 
  private:
+  static constexpr BackoffPolicy kReopenBackoff{.first = std::chrono::milliseconds(100),
+                                                .max = std::chrono::seconds(10)};
+
   struct InFlight {
     std::uint64_t ticket = 0;
     std::size_t bytes = 0;
@@ -75,20 +79,30 @@ class ProducerCore {
     std::size_t records_ = 0;
     std::size_t bytes_ = 0;
   };
-  enum class HandOver : std::uint8_t { kAccepted, kInstanceBroken };
+  enum class HandOver : std::uint8_t { kAccepted, kNoInstance };
 
   static Task<> serve(std::shared_ptr<ProducerCore> self);
   static Task<> serve_until_closed(std::shared_ptr<ProducerCore> self);
-  static Task<> replace_instance(std::shared_ptr<ProducerCore> self, Error reason);
+  /// Destroys the instance, if there is one, and fails the records that were in flight.
+  static Task<> retire_instance(std::shared_ptr<ProducerCore> self, Error reason);
+  static Task<> open_requested_instance(std::shared_ptr<ProducerCore> self);
+  /// Asks the serving task for an instance; the caller then waits for `usable_`. Fails if the last instance was refused
+  /// and the next attempt is not due. Needs both locks.
+  Result<> request_instance();
+  /// Delays the next instance after this failure.
+  void back_off(const Error& reason);
+  /// The time until a requested instance may be opened; the maximum if none is requested.
+  std::chrono::nanoseconds time_to_open() const;
   static Task<std::shared_ptr<Instance>> open(std::shared_ptr<ProducerCore> self);
   Result<> check(const Record& record) const;
   Result<HandOver> hand_over(Record& record, Room& room, const std::shared_ptr<Pending<Delivery>>& pending);
   /// Takes up to a batch of events from the library. True if there may be more.
   bool take_events(Instance& instance);
   void take_reports(const Instance& instance, rd_kafka_op_s* event);
-  void finish(std::list<InFlight>::iterator in_flight, Result<Delivery> result);
-  /// Fails what was handed over before this ticket and has no outcome. Precondition: the library has given it up.
-  void fail_below(std::uint64_t ticket, const Error& error);
+  /// Moves the entry to `keep`, if given, instead of freeing it.
+  void finish(std::list<InFlight>::iterator in_flight, Result<Delivery> result, std::list<InFlight>* keep = nullptr);
+  /// Fails all records in flight and moves their entries to `keep`. Precondition: there is no instance.
+  void fail_in_flight(const Error& error, std::list<InFlight>& keep);
   /// How long to wait for events at most; nullopt when it is time to end.
   std::optional<std::chrono::nanoseconds> time_left() const;
 
@@ -102,7 +116,7 @@ class ProducerCore {
   // Held shared while a record is handed over and while a topic is looked up, alone while the instance changes.
   std::shared_mutex instance_mutex_;
   std::shared_ptr<Instance> instance_;
-  // Set while the instance takes records.
+  // Wakes the sends that wait for an instance.
   Event usable_;
 
   mutable std::mutex mutex_;
@@ -111,6 +125,10 @@ class ProducerCore {
   std::list<Flush> flushes_;
   // Set when the topic was looked up.
   std::map<std::string, std::shared_ptr<Event>> prepared_;
+  bool instance_requested_ = false;
+  std::optional<Error> failure_;  // of the last instance
+  Backoff reopen_backoff_{kReopenBackoff};
+  std::chrono::steady_clock::time_point reopen_at_{};
   bool closing_ = false;
   std::chrono::steady_clock::time_point close_deadline_{};
   ProducerStats stats_;

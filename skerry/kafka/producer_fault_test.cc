@@ -179,5 +179,33 @@ TEST_F(ProducerFault, close_ends_within_its_limit_when_the_broker_is_down) {
   });
 }
 
+TEST_F(ProducerFault, reports_a_refused_producer_id_as_a_missing_permission_and_recovers) {
+  cluster_.fail_next(Api::kInitProducerId, std::vector(3, Fault::kClusterAuthorizationFailed));
+  run([&]() -> Task<> {
+    auto producer = co_await Producer::create({.connection = cluster_.connection(), .open_on_first_use = true});
+    int refusals = 0;
+    for (;; ++refusals) {
+      const Result<Delivery> sent = co_await producer->send({.topic = topic_, .value = "v"}).result();
+      if (sent) break;
+      EXPECT_EQ(sent.error().code(), Code::kPermissionDenied) << sent.error().to_string();
+      co_await sleep(1ms);
+    }
+    EXPECT_GT(refusals, 0);
+    EXPECT_EQ(producer->stats().recreated, 3u);
+  });
+}
+
+TEST_F(ProducerFault, opens_on_first_use_and_keeps_property_values_out_of_errors) {
+  run([&]() -> Task<> {
+    ConnectionOptions connection = cluster_.connection();
+    connection.properties["sasl.pasword"] = "s3cret";
+    auto producer = co_await Producer::create({.connection = connection, .open_on_first_use = true});
+    const Result<Delivery> sent = co_await producer->send({.topic = topic_, .value = "v"}).result();
+    EXPECT_TRUE(!sent && sent.error().message().contains("sasl.pasword"));
+    EXPECT_TRUE(!sent && !sent.error().message().contains("s3cret"));
+    co_await producer->close();
+  });
+}
+
 }  // namespace
 }  // namespace skerry::kafka

@@ -3,13 +3,14 @@
 // The task that serves a producer: takes the delivery reports, and keeps an instance that works.
 #include <librdkafka/rdkafka.h>
 
+#include <algorithm>
 #include <functional>
-#include <limits>
 #include <utility>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/kafka/errors.h"
 #include "skerry/kafka/producer_core.h"
 #include "skerry/kafka/producer_wire.h"
@@ -17,8 +18,6 @@
 
 namespace skerry::kafka::internal {
 namespace {
-
-constexpr std::chrono::seconds kReopenPause{1};
 
 // Takes a lock that is held while a topic is looked up. Where the blocking pool refuses the call, it is made here.
 template <class F>
@@ -32,56 +31,74 @@ Task<> off_the_worker(F change) {
 Task<> ProducerCore::serve(std::shared_ptr<ProducerCore> self) {
   // Cleans up after every end of the loop, its cancellation too.
   co_await skerry::internal::at_boundary(serve_until_closed(self));
-  std::shared_ptr<Instance> last;
-  co_await off_the_worker([&] {
-    std::scoped_lock lock(self->instance_mutex_, self->mutex_);
-    self->closing_ = true;
-    last = std::exchange(self->instance_, nullptr);
-  });
-  co_await drop(std::move(last)).result();
-  self->fail_below(
-      std::numeric_limits<std::uint64_t>::max(),
-      with_retry(Error::unavailable("the producer was closed before the broker had confirmed the record"), false)
-          .with_detail("stored", "unknown"));
-  self->usable_.set();
+  self->begin_close();
+  const Error closed = Error::unavailable("the producer was closed before the broker had confirmed the record");
+  co_await shielded(kEndLimit, retire_instance(self, with_retry(closed, false)));
   self->closed_.set();
 }
 
 Task<> ProducerCore::serve_until_closed(std::shared_ptr<ProducerCore> self) {
   skerry::internal::ScopedWatch watch(self->doorbell_->fd());
   for (;;) {
-    while (self->take_events(*self->instance_)) co_await yield();
+    while (self->instance_ && self->take_events(*self->instance_)) co_await yield();
     const std::optional<std::chrono::nanoseconds> left = self->time_left();
     if (!left) co_return;
-    if (std::optional<Error> error = self->instance_->fatal_error()) {
-      co_await replace_instance(self, std::move(*error));
+    const std::chrono::nanoseconds until_open = self->time_to_open();
+    if (std::optional<Error> error = self->instance_ ? self->instance_->fatal_error() : std::nullopt) {
+      self->back_off(*error);
+      co_await shielded(kEndLimit, retire_instance(self, std::move(*error)));
+    } else if (until_open.count() <= 0) {
+      co_await shielded(kEndLimit, open_requested_instance(self));
     } else {
-      co_await self->doorbell_->wait(watch, *left);
+      co_await self->doorbell_->wait(watch, std::min(*left, until_open));
     }
   }
 }
 
-Task<> ProducerCore::replace_instance(std::shared_ptr<ProducerCore> self, Error reason) {
-  log::error("a Kafka producer takes a new identity after a fatal error", {{"error", reason.to_string()}});
-  self->usable_.reset();
+std::chrono::nanoseconds ProducerCore::time_to_open() const {
+  std::lock_guard lock(mutex_);
+  return instance_requested_ ? reopen_at_ - steady_now() : std::chrono::nanoseconds::max();
+}
+
+void ProducerCore::back_off(const Error& reason) {
+  log::error("a Kafka producer failed; a later send opens a new one", {{"error", reason.to_string()}});
+  std::lock_guard lock(mutex_);
+  failure_ = reason;
+  instance_requested_ = false;
+  reopen_at_ = steady_now() + reopen_backoff_.next();
+}
+
+Task<> ProducerCore::open_requested_instance(std::shared_ptr<ProducerCore> self) {
   Result<std::shared_ptr<Instance>> fresh = co_await open(self).result();
-  while (!fresh) {
-    co_await sleep(kReopenPause);
-    fresh = co_await open(self).result();
+  if (fresh) {
+    co_await off_the_worker([&] {
+      std::scoped_lock lock(self->instance_mutex_, self->mutex_);
+      self->instance_ = std::move(*fresh);
+      self->instance_requested_ = false;
+      if (self->failure_) ++self->stats_.recreated;
+    });
+  } else {
+    self->back_off(fresh.error());
   }
-  std::shared_ptr<Instance> broken;
-  std::uint64_t first_of_fresh = 0;
+  self->usable_.set();
+}
+
+Task<> ProducerCore::retire_instance(std::shared_ptr<ProducerCore> self, Error reason) {
+  std::shared_ptr<Instance> retired;
   co_await off_the_worker([&] {
     std::scoped_lock lock(self->instance_mutex_, self->mutex_);
-    broken = std::exchange(self->instance_, std::move(*fresh));
-    first_of_fresh = self->next_ticket_;
-    ++self->stats_.recreated;
+    retired = std::exchange(self->instance_, nullptr);
+    if (retired && self->closing_) retired->set_close_deadline(self->close_deadline_);
     self->prepared_.clear();
   });
-  while (self->take_events(*broken)) co_await yield();
-  // Only after its end does the library refer to no value any more.
-  co_await drop(std::move(broken)).result();
-  self->fail_below(first_of_fresh, std::move(reason).with_detail("stored", "unknown"));
+  if (retired) {
+    while (self->take_events(*retired)) co_await yield();
+    // librdkafka points to the values in flight until its threads have ended.
+    const auto values = std::make_shared<std::list<InFlight>>();
+    retired->keep_alive(values);
+    co_await drop(std::move(retired)).result();
+    self->fail_in_flight(std::move(reason).with_detail("stored", "unknown"), *values);
+  }
   self->usable_.set();
 }
 
@@ -97,19 +114,21 @@ bool ProducerCore::take_events(Instance& instance) {
 void ProducerCore::take_reports(const Instance& instance, rd_kafka_op_s* event) {
   const std::optional<Error> fatal = instance.fatal_error();
   while (const rd_kafka_message_t* message = rd_kafka_event_message_next(event)) {
-    finish(static_cast<InFlight*>(message->_private)->self, to_delivery(*message, fatal));
+    Result<Delivery> delivery = to_delivery(*message, fatal);
+    if (!delivery) delivery = fail(watch_->explain(delivery.error()));
+    finish(static_cast<InFlight*>(message->_private)->self, std::move(delivery));
   }
 }
 
-void ProducerCore::fail_below(std::uint64_t ticket, const Error& error) {
+void ProducerCore::fail_in_flight(const Error& error, std::list<InFlight>& keep) {
   for (;;) {
     std::list<InFlight>::iterator oldest;
     {
       std::lock_guard lock(mutex_);
-      if (in_flight_.empty() || in_flight_.front().ticket >= ticket) return;
+      if (in_flight_.empty()) return;
       oldest = in_flight_.begin();
     }
-    finish(oldest, fail(error));
+    finish(oldest, fail(error), &keep);
   }
 }
 

@@ -10,6 +10,7 @@ Settings::Settings(const ConnectionOptions& connection) : overrides_(connection.
   fix("client.id", connection.client_id);
   // Logs wait on the queue of events, so that no thread of the library calls anything here.
   fix("log.queue", "true");
+  set("log.thread.name", "false");
   // Small requests must not wait for the answer to the one before.
   set("socket.nagle.disable", "true");
   // A broker that hangs is left after this, and one that is down tried again after pauses of at most a second.

@@ -49,6 +49,7 @@ enum class Fault : std::int16_t {
   kUnknownMember = 25,
   kTopicAuthorizationFailed = 29,
   kGroupAuthorizationFailed = 30,
+  kClusterAuthorizationFailed = 31,
   kOutOfOrderSequence = 45,
   kInvalidRecord = 87,
 };
