@@ -25,12 +25,14 @@ bool is_away(const skerry::Error& error) {
   return error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
 }
 
-Task<> ensure_missing(std::shared_ptr<skerry::kafka::Admin> admin, std::vector<std::string> topics) {
+Task<> ensure_missing(std::shared_ptr<skerry::kafka::Admin> admin, std::vector<std::string> topics,
+                      skerry::kafka::TopicSpec spec) {
   std::set<std::string> known;
   for (auto& topic : co_await admin->topics()) known.insert(std::move(topic.name));
   for (const std::string& topic : topics) {
     if (known.contains(topic)) continue;
-    const Result<> made = co_await admin->ensure_topic({.name = topic, .partitions = kTopicPartitions}).result();
+    spec.name = topic;
+    const Result<> made = co_await admin->ensure_topic(spec).result();
     if (made) continue;
     if (is_away(made.error())) co_await made.error();
     skerry::log::warning("the topic could not be made", {{"topic", topic}, {"error", made.error().to_string()}});
@@ -39,13 +41,15 @@ Task<> ensure_missing(std::shared_ptr<skerry::kafka::Admin> admin, std::vector<s
 
 }  // namespace
 
-Task<> ensure_topics(std::string brokers, std::vector<std::string> topics) {
+Task<> ensure_topics(std::string brokers, std::vector<std::string> topics, skerry::kafka::Properties properties) {
+  const auto spec = co_await skerry::kafka::configure_topic({.partitions = kTopicPartitions}, properties);
   auto admin = co_await skerry::kafka::Admin::create(
-      {.connection = {.brokers = brokers, .client_id = "shop"}, .timeout = kRequestLimit});
-  Result<> ensured = co_await ensure_missing(admin, topics).result();
+      {.connection = {.brokers = brokers, .client_id = "shop", .properties = std::move(properties)},
+       .timeout = kRequestLimit});
+  Result<> ensured = co_await ensure_missing(admin, topics, spec).result();
   while (!ensured && is_away(ensured.error())) {
     co_await skerry::sleep(kNextTry);
-    ensured = co_await ensure_missing(admin, topics).result();
+    ensured = co_await ensure_missing(admin, topics, spec).result();
   }
   co_await std::move(ensured);
 }

@@ -3,7 +3,7 @@
 // The topics of the shop (examples/shop/proto/events.proto), made before they are used: a group that waits for a topic
 // which nobody has made yet learns of it only some seconds later.
 //
-//   co_await ensure_topics(app.kafka(), {"shop.payment.commands", "shop.payment"});
+//   co_await ensure_topics(app.kafka(), {"shop.payment.commands", "shop.payment"}, app.kafka_properties());
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "skerry/async/task.h"
+#include "skerry/kafka/properties.h"
 
 namespace shop {
 
@@ -19,6 +20,8 @@ inline constexpr std::int32_t kTopicPartitions = 4;
 
 /// Makes the topics that are missing; others stay as they are. Waits as long as no broker answers, until it is
 /// cancelled. A broker that does not let it make topics is left to make them itself.
-skerry::Task<> ensure_topics(std::string brokers, std::vector<std::string> topics);
+/// The `skerry.topic.*` properties set partitions, replication and topic settings.
+skerry::Task<> ensure_topics(std::string brokers, std::vector<std::string> topics,
+                             skerry::kafka::Properties properties);
 
 }  // namespace shop

@@ -8,18 +8,20 @@ namespace shop {
 using skerry::Task;
 namespace events = skerry::events;
 
-Task<> ServiceEvents::open(skerry::sql::Database& database, std::string brokers) {
+Task<> ServiceEvents::open(skerry::sql::Database& database, std::string brokers, skerry::kafka::Properties properties) {
   brokers_ = std::move(brokers);
+  properties_ = std::move(properties);
   if (brokers_.empty()) {
     outbox_ = co_await events::Outbox::create(database, {.source = source_});
     co_return;
   }
-  bus_ = co_await events::Bus::create({.brokers = brokers_, .source = source_, .database = &database});
+  bus_ = co_await events::Bus::create(
+      {.brokers = brokers_, .source = source_, .database = &database, .properties = properties_});
 }
 
 Task<> ServiceEvents::run() {
   if (!bus_) co_return;
-  co_await ensure_topics(brokers_, topics_);
+  co_await ensure_topics(brokers_, topics_, properties_);
   co_await bus_->run();
 }
 

@@ -6,7 +6,7 @@
 //   auto events = std::make_shared<ServiceEvents>("user");
 //   app.on_start([&]() -> Task<> {
 //     co_await store->open(...);
-//     co_await events->open(store->database(), app.kafka());
+//     co_await events->open(store->database(), app.kafka(), app.kafka_properties());
 //     if (events->bus() != nullptr) events->bus()->subscribe<...>(...);
 //   });
 //   app.background("events", [events] { return events->run(); });
@@ -32,7 +32,7 @@ class ServiceEvents {
 
   /// Once. `brokers` as in events::BusOptions, or empty for none. The database outlives it. Errors: those of
   /// Bus::create; brokers that cannot be reached are none.
-  skerry::Task<> open(skerry::sql::Database& database, std::string brokers);
+  skerry::Task<> open(skerry::sql::Database& database, std::string brokers, skerry::kafka::Properties properties = {});
 
   skerry::events::Outbox& outbox() { return bus_ ? bus_->outbox() : *outbox_; }
   /// Null without a broker.
@@ -49,6 +49,7 @@ class ServiceEvents {
  private:
   const std::string source_;
   std::string brokers_;
+  skerry::kafka::Properties properties_;
   std::vector<std::string> topics_;
   // One of the two: each outbox wakes a relay of its own.
   std::unique_ptr<skerry::events::Bus> bus_;

@@ -34,6 +34,7 @@
 #include "skerry/events/erased_handler.h"
 #include "skerry/events/outbox.h"
 #include "skerry/events/subscribe.h"
+#include "skerry/kafka/properties.h"
 #include "skerry/sql/database.h"
 
 namespace skerry::events {
@@ -60,6 +61,9 @@ struct BusOptions {
   std::chrono::milliseconds stop_limit{10'000};
   /// Of the outbox's relay; the source is the bus's.
   OutboxOptions outbox = {};
+  /// Kafka client properties, such as those for TLS and SASL; a service passes app.kafka_properties(). They override
+  /// those of SKERRY_KAFKA_CONFIG and SKERRY_KAFKA_PROPERTIES, which the bus reads by itself.
+  kafka::Properties properties = {};
 };
 
 namespace internal {

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
@@ -28,9 +29,10 @@ Task<> close_when_cancelled(Channel<bool> stop) {
 BusState::BusState(BusOptions options) : options_(std::move(options)), metrics_(telemetry::current().metrics()) {}
 
 Task<> BusState::connect() {
-  const kafka::ConnectionOptions connection{.brokers = options_.brokers, .client_id = options_.source};
-  producer_ = co_await kafka::Producer::create({.connection = connection});
-  admin_ = co_await kafka::Admin::create({.connection = connection});
+  connection_ = {.brokers = options_.brokers, .client_id = options_.source, .properties = options_.properties};
+  connection_.properties.merge(co_await blocking([] { return kafka::load_properties(); }));
+  producer_ = co_await kafka::Producer::create({.connection = connection_, .open_on_first_use = true});
+  admin_ = co_await kafka::Admin::create({.connection = connection_});
   dead_letters_ = std::make_unique<DeadLetters>(*producer_, *admin_);
   if (options_.database == nullptr) co_return;
   OutboxOptions outbox = options_.outbox;
@@ -116,9 +118,7 @@ Task<> BusState::work(Scope& scope, Channel<bool> stop) {
 }
 
 Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop) {
-  kafka::ConsumerOptions options{.connection = {.brokers = options_.brokers, .client_id = options_.source},
-                                 .group = group,
-                                 .detect_recreated_topics = true};
+  kafka::ConsumerOptions options{.connection = connection_, .group = group, .detect_recreated_topics = true};
   for (const auto& [topic, subscription] : topics) options.topics.push_back(topic);
   std::unique_ptr<GroupStore> store;
   if (options_.database != nullptr) store = std::make_unique<GroupStore>(*options_.database, group);

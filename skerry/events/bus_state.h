@@ -47,6 +47,7 @@ class BusState {
 
   const BusOptions options_;
   EventMetrics metrics_;
+  kafka::ConnectionOptions connection_;
   std::shared_ptr<kafka::Producer> producer_;
   std::shared_ptr<kafka::Admin> admin_;
   std::unique_ptr<Outbox> outbox_;  // null without a database

@@ -12,8 +12,8 @@ skerry_library(kafka
   PRIVATE_DEPS PkgConfig::rdkafka
   TESTS
     admin_test.cc commit_queue_test.cc consumer_fault_test.cc consumer_pause_test.cc consumer_rebalance_test.cc
-    consumer_test.cc errors_test.cc producer_fault_test.cc producer_test.cc instance_test.cc
-  TEST_DEPS skerry::kafka_testing PkgConfig::rdkafka)
+    consumer_test.cc errors_test.cc producer_fault_test.cc producer_test.cc instance_test.cc properties_test.cc
+  TEST_DEPS skerry::disk skerry::kafka_testing PkgConfig::rdkafka)
 if(TARGET skerry_tsan_librdkafka)
   target_link_libraries(skerry_kafka INTERFACE $<BUILD_INTERFACE:$<TARGET_OBJECTS:skerry_tsan_librdkafka>>)
 endif()

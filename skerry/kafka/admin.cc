@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <utility>
 
 #include "skerry/kafka/admin_core.h"
@@ -32,7 +33,9 @@ struct GroupListDelete {
 using NewTopicPtr = std::unique_ptr<rd_kafka_NewTopic_t, NewTopicDelete>;
 
 Result<NewTopicPtr> to_new_topic(const TopicSpec& spec) {
-  if (spec.partitions < 1) return fail(Error::invalid_argument("topic {} needs at least one partition", spec.name));
+  if (spec.partitions < 1 && spec.partitions != kBrokerDefault) {
+    return fail(Error::invalid_argument("topic {} needs at least one partition", spec.name));
+  }
   std::array<char, 512> reason{};
   NewTopicPtr topic(
       rd_kafka_NewTopic_new(spec.name.c_str(), spec.partitions, spec.replication_factor, reason.data(), reason.size()));
@@ -113,7 +116,27 @@ Result<std::vector<std::string>> list_groups(rd_kafka_t* client, int timeout_ms)
   return names;
 }
 
+template <class Number>
+bool parse_count(std::string_view text, Number& count) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+  return error == std::errc() && end == text.data() + text.size() && (count > 0 || count == kBrokerDefault);
+}
+
 }  // namespace
+
+Result<TopicSpec> configure_topic(TopicSpec spec, const Properties& properties, std::string_view prefix) {
+  for (const auto& [property, value] : properties) {
+    if (!property.starts_with(prefix)) continue;
+    const std::string name = property.substr(prefix.size());
+    if (name != "partitions" && name != "replication.factor") {
+      spec.config[name] = value;
+    } else if (name == "partitions" ? !parse_count(value, spec.partitions)
+                                    : !parse_count(value, spec.replication_factor)) {
+      return fail(Error::invalid_argument("{}: expected a positive number, or -1 for the broker's default", property));
+    }
+  }
+  return spec;
+}
 
 Task<std::shared_ptr<Admin>> Admin::create(AdminOptions options) {
   auto core = std::make_shared<AdminCore>(std::move(options));

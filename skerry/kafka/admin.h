@@ -19,9 +19,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "skerry/async/task.h"
+#include "skerry/kafka/properties.h"
 #include "skerry/kafka/record.h"
 
 namespace skerry::kafka {
@@ -32,13 +34,25 @@ struct AdminOptions {
   std::chrono::milliseconds timeout{10'000};
 };
 
+/// As a number of partitions or replicas: the broker's num.partitions or default.replication.factor (Kafka 2.4+).
+inline constexpr std::int16_t kBrokerDefault = -1;
+
 struct TopicSpec {
   std::string name;
   std::int32_t partitions = 1;
-  std::int16_t replication_factor = 1;
+  std::int16_t replication_factor = kBrokerDefault;
   /// Settings of the topic, such as {"retention.ms", "60000"}; the broker's own for the rest.
   std::map<std::string, std::string> config = {};
 };
+
+/// Properties with these prefixes configure new topics and new dead letter topics. Clients ignore them.
+inline constexpr std::string_view kTopicPropertyPrefix = "skerry.topic.";
+inline constexpr std::string_view kDeadLetterPropertyPrefix = "skerry.dlq.";
+
+/// Overrides `spec` with the properties that start with `prefix`: "partitions", "replication.factor", and any topic
+/// setting, such as "min.insync.replicas". INVALID_ARGUMENT for a count that is neither positive nor -1.
+Result<TopicSpec> configure_topic(TopicSpec spec, const Properties& properties,
+                                  std::string_view prefix = kTopicPropertyPrefix);
 
 struct PartitionDescription {
   std::int32_t partition = 0;

@@ -50,8 +50,8 @@ Settings settings_of(const ConsumerOptions& options) {
   settings.fix("enable.partition.eof", "false");
   settings.fix("auto.offset.reset", options.offset_reset == OffsetReset::kEarliest ? "earliest" : "latest");
   settings.fix("partition.assignment.strategy", options.assignment == Assignment::kRange ? "range" : "roundrobin");
-  settings.fix("session.timeout.ms", options.session_timeout);
-  settings.fix("heartbeat.interval.ms", options.heartbeat_interval);
+  settings.set("session.timeout.ms", options.session_timeout);
+  settings.set("heartbeat.interval.ms", options.heartbeat_interval);
   settings.fix("max.poll.interval.ms", options.stall_limit);
   settings.fix("fetch.wait.max.ms", options.fetch_wait);
   settings.fix("queued.max.messages.kbytes", static_cast<std::int64_t>(options.max_prefetch_bytes / 1'024));

@@ -36,9 +36,9 @@ Settings settings_of(const ProducerOptions& options) {
   settings.fix("enable.idempotence", options.idempotent ? "true" : "false");
   // Without sequence numbers only one request at a time keeps the order when one is repeated.
   settings.fix("max.in.flight.requests.per.connection", options.idempotent ? 5 : 1);
-  settings.fix("linger.ms", options.linger);
-  settings.fix("compression.type", compression_name(options.compression));
-  settings.fix("message.timeout.ms", options.delivery_timeout);
+  settings.set("linger.ms", options.linger);
+  settings.set("compression.type", compression_name(options.compression));
+  settings.set("message.timeout.ms", options.delivery_timeout);
   // The library counts a record until its report is thrown away, a little longer than Room does.
   settings.fix("queue.buffering.max.messages", static_cast<std::int64_t>(options.max_queued_records * 2 + 1'000));
   settings.fix("queue.buffering.max.kbytes", static_cast<std::int64_t>(options.max_queued_bytes / 512 + 1'024));

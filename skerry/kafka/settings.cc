@@ -3,11 +3,32 @@
 
 #include <utility>
 
+#include "skerry/kafka/admin.h"
+
 namespace skerry::kafka::internal {
+namespace {
+
+// librdkafka has two names for some properties. Returns the one that this library uses.
+std::string canonical_name(const std::string& name) {
+  constexpr std::pair<std::string_view, std::string_view> kAliases[] = {
+      {"compression.codec", "compression.type"},
+      {"delivery.timeout.ms", "message.timeout.ms"},
+      {"max.in.flight", "max.in.flight.requests.per.connection"},
+      {"metadata.broker.list", "bootstrap.servers"},
+      {"queue.buffering.max.ms", "linger.ms"},
+      {"request.required.acks", "acks"},
+  };
+  for (const auto& [alias, canonical] : kAliases) {
+    if (name == alias) return std::string(canonical);
+  }
+  return name;
+}
+
+}  // namespace
 
 Settings::Settings(const ConnectionOptions& connection) : overrides_(connection.properties) {
   fix("bootstrap.servers", connection.brokers);
-  fix("client.id", connection.client_id);
+  set("client.id", connection.client_id);
   // Logs wait on the queue of events, so that no thread of the library calls anything here.
   fix("log.queue", "true");
   set("log.thread.name", "false");
@@ -30,10 +51,14 @@ void Settings::fix(const std::string& name, std::string value) {
 
 Result<std::map<std::string, std::string>> Settings::merged() const {
   std::map<std::string, std::string> merged = values_;
-  for (const auto& [name, value] : overrides_) {
-    if (fixed_.contains(name)) {
-      return fail(
-          Error::invalid_argument("the property {} cannot be set: use the option for it, if there is one", name));
+  for (const auto& [given, value] : overrides_) {
+    if (given.starts_with(kTopicPropertyPrefix) || given.starts_with(kDeadLetterPropertyPrefix)) continue;
+    const std::string name = canonical_name(given);
+    if (fixed_.contains(name) && value != values_.at(name)) {
+      const char* advice = name == "bootstrap.servers" ? "give the brokers with --kafka or the `brokers` option"
+                                                       : "remove it, or use the option for it if there is one";
+      return fail(Error::invalid_argument("the Kafka property {} cannot be changed from \"{}\": {}", given,
+                                          values_.at(name), advice));
     }
     merged[name] = value;
   }

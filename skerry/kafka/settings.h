@@ -26,8 +26,9 @@ class Settings {
   void fix(const std::string& name, std::chrono::milliseconds value) { fix(name, value.count()); }
   /// A property that the user may override.
   void set(const std::string& name, std::string value) { values_[name] = std::move(value); }
+  void set(const std::string& name, std::chrono::milliseconds value) { set(name, std::to_string(value.count())); }
 
-  /// All of them with the user's on top. INVALID_ARGUMENT when those contain a fixed one.
+  /// All of them with the user's on top. INVALID_ARGUMENT when those change a fixed one.
   Result<std::map<std::string, std::string>> merged() const;
 
  private:

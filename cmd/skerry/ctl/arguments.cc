@@ -31,6 +31,20 @@ void add_limit(CLI::App& command, std::size_t& limit) {
       ->capture_default_str();
 }
 
+void add_kafka_client_options(CLI::App& command, CtlOptions& options) {
+  command.add_option("--kafka-config", options.kafka_config,
+                     "File of Kafka client properties, such as TLS and SASL settings (default: SKERRY_KAFKA_CONFIG)");
+  command.add_option("--kafka-property", options.kafka_properties, "A Kafka client property; may be repeated")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
+}
+
+void add_etcd_tls_options(CLI::App& command, CtlOptions& options) {
+  command.add_option("--etcd-ca", options.etcd_ca, "CA certificates (PEM) of the registry (default: SKERRY_ETCD_CA)");
+  command.add_option("--etcd-cert", options.etcd_cert, "Client certificate (PEM) (default: SKERRY_ETCD_CERT)");
+  command.add_option("--etcd-key", options.etcd_key, "Client key (PEM) (default: SKERRY_ETCD_KEY)");
+}
+
 // Everything that changes something says to what: by ids or by --all.
 void add_selection(CLI::App& command, std::vector<std::string>& ids, bool& all, const std::string& what) {
   CLI::Option_group* selection = command.add_option_group("selection", "One of these");
@@ -67,6 +81,7 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
     add_common_options(*command, options);
     command->add_option("--kafka", options.kafka,
                         "host:port of the event broker; that of SKERRY_KAFKA, else of endpoints.json unless given");
+    add_kafka_client_options(*command, options);
     command->preparse_callback([&options, action](std::size_t) { options.action = action; });
     auto* topic = command->add_option("TOPIC", options.topic, "Where the events were published");
     auto* group = command->add_option("GROUP", options.group, "The consumer group that gave them up");
@@ -98,6 +113,7 @@ void CtlArguments::add_sagas(CLI::App& ctl) {
     add_common_options(*command, options);
     command->add_option("--etcd", options.etcd,
                         "URL of the registry; that of SKERRY_ETCD, else of endpoints.json unless given");
+    add_etcd_tls_options(*command, options);
     command->add_option("--service", options.service, "Of this service; of all that have sagas unless given");
     command->preparse_callback([&options, action](std::size_t) { options.action = action; });
     return command;

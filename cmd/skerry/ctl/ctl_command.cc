@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/ctl/ctl_command.h"
 
-#include <fmt/core.h>
-
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 
@@ -11,15 +10,17 @@
 
 #include "skerry/async/runtime.h"
 #include "skerry/base/check.h"
+#include "skerry/base/standard_streams.h"
 
 namespace skerry::cmd {
 namespace {
 
 int finish(std::string_view command, const Result<>& outcome, const std::string& output) {
-  std::fwrite(output.data(), 1, output.size(), stdout);
-  std::fflush(stdout);
-  if (outcome) return 0;
-  fmt::print(stderr, "skerry ctl {}: {}\n", command, outcome.error().message());
+  // A reader that has seen enough, such as `head`, is not a failure.
+  const bool printed = print_to(stdout, "{}", output) || errno == EPIPE;
+  if (!printed) print_to(stderr, "skerry ctl {}: cannot write to standard output\n", command);
+  if (outcome) return printed ? 0 : 1;
+  print_to(stderr, "skerry ctl {}: {}\n", command, outcome.error().message());
   return outcome.error().code() == Code::kInvalidArgument ? 2 : 1;
 }
 

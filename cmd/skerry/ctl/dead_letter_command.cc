@@ -11,9 +11,11 @@
 
 #include "cmd/skerry/ctl/dead_letter_text.h"
 
+#include "skerry/async/blocking.h"
 #include "skerry/base/json.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/producer.h"
+#include "skerry/kafka/properties.h"
 
 namespace skerry::cmd {
 namespace {
@@ -152,9 +154,13 @@ Task<> check_topic(kafka::Admin& admin, DeadLetterArguments arguments) {
 }
 
 Task<> run_at(DeadLetterArguments arguments, std::string broker, std::string& output) {
-  const kafka::ConnectionOptions connection{.brokers = broker, .client_id = "skerry-ctl"};
+  kafka::ConnectionOptions connection{.brokers = broker, .client_id = "skerry-ctl"};
+  connection.properties = co_await blocking([&arguments] {
+    return kafka::load_properties({.file = arguments.kafka_config, .assignments = arguments.kafka_properties});
+  });
   auto admin = co_await kafka::Admin::create({.connection = connection, .timeout = kBrokerLimit});
-  auto producer = co_await kafka::Producer::create({.connection = connection, .delivery_timeout = kBrokerLimit});
+  auto producer = co_await kafka::Producer::create(
+      {.connection = connection, .delivery_timeout = kBrokerLimit, .open_on_first_use = true});
   if (!arguments.group.empty()) co_await check_topic(*admin, arguments);
   DeadLetters letters(*producer, *admin);
   DeadLetterCommand command(std::move(arguments), letters, output);

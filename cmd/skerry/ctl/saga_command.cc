@@ -13,6 +13,7 @@
 
 #include "skerry/async/timeout.h"
 #include "skerry/base/json.h"
+#include "skerry/base/standard_streams.h"
 
 namespace skerry::cmd {
 namespace {
@@ -143,7 +144,7 @@ Task<> run_saga_command(SagaArguments arguments, std::string& output) {
   http::Client client;
   SagaAdmin admin(client, co_await std::move(instances));
   co_await admin.find_services(arguments.service);
-  for (const std::string& warning : admin.warnings()) fmt::print(stderr, "skerry ctl saga: {}\n", warning);
+  for (const std::string& warning : admin.warnings()) print_to(stderr, "skerry ctl saga: {}\n", warning);
   co_await run_saga_command(admin, std::move(arguments), output);
 }
 

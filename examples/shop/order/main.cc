@@ -18,7 +18,7 @@ int main(int argc, char** argv) {
   auto events_flow = std::make_shared<shop::EventsFlow>(store, events);
   app.on_start([&app, store, events, events_flow]() -> Task<> {
     co_await store->open(app.data_directory() / "order.db");
-    co_await events->open(store->database(), app.kafka());
+    co_await events->open(store->database(), app.kafka(), app.kafka_properties());
     co_await events_flow->open();
     co_await skerry::saga::add_admin_routes(app.admin_routes(), events_flow->sagas());
   });

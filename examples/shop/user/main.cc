@@ -18,7 +18,7 @@ int main(int argc, char** argv) {
   auto changes = std::make_shared<shop::UserChanges>(store, events);
   app.on_start([&app, store, events, changes]() -> Task<> {
     co_await store->open(app.data_directory() / "user.db", shop::data_folder() / "users.jsonl");
-    co_await events->open(store->database(), app.kafka());
+    co_await events->open(store->database(), app.kafka(), app.kafka_properties());
     co_await changes->publish_all();
   });
 

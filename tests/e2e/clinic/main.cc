@@ -40,7 +40,10 @@ class Clinic {
   Task<> open() {
     database_ = co_await sql::Database::open({.path = app_.data_directory() / "clinic.db"});
     co_await database_->execute("create table if not exists handled (n integer primary key, text text) strict");
-    bus_ = co_await events::Bus::create({.brokers = app_.kafka(), .source = "clinic", .database = database_.get()});
+    bus_ = co_await events::Bus::create({.brokers = app_.kafka(),
+                                         .source = "clinic",
+                                         .database = database_.get(),
+                                         .properties = app_.kafka_properties()});
     bus_->subscribe<StringValue>(
         "clinic.events", "clinic",
         [this](StringValue event, events::EventContext, sql::Transaction& tx) { return handle(std::move(event), tx); });
