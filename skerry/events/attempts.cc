@@ -26,6 +26,13 @@ Task<std::uint32_t> Attempts::count(sql::Database& database, RecordPosition posi
   });
 }
 
+Task<> Attempts::uncount(sql::Database& database, RecordPosition position) const {
+  co_await database.execute(
+      "update skerry_attempts set attempts = max(attempts - 1, 0) "
+      "where consumer = ? and topic = ? and partition = ? and offset = ?",
+      group_, std::move(position.topic), position.partition, position.offset);
+}
+
 Task<> Attempts::forget(sql::Transaction& tx, RecordPosition position) const {
   co_await tx.execute("delete from skerry_attempts where consumer = ? and topic = ? and partition = ? and offset = ?",
                       group_, std::move(position.topic), position.partition, position.offset);

@@ -20,6 +20,8 @@ class Attempts {
 
   /// Counts one more attempt and gives how many there are now.
   Task<std::uint32_t> count(sql::Database& database, RecordPosition position) const;
+  /// Takes back the last count().
+  Task<> uncount(sql::Database& database, RecordPosition position) const;
   Task<> forget(sql::Transaction& tx, RecordPosition position) const;
   /// Forgets what all groups tried last before `horizon`.
   static Task<std::int64_t> prune(sql::Database& database, Time horizon);

@@ -56,7 +56,7 @@ const SubscribeOptions& GroupHandler::options_for(const Delivery& delivery) cons
 }
 
 Task<GroupHandler::Step> GroupHandler::process(Delivery& delivery) {
-  if (delivery.attempts == 0 && delivery.obstacles == 0) {
+  if (delivery.attempts == 0 && delivery.obstacles == 0 && delivery.waits == 0) {
     parts_.metrics->consumed.with({delivery.record.topic, parts_.group}).increment();
   }
   auto redrive = redrive_of(delivery.record);
@@ -132,7 +132,15 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
     co_return done(delivery, handling.fate(), handling.take_released());
   }
   span.fail(failure->error);
-  delivery.attempts = handling.attempt();
+  if (!failure->at_once && failure->error.code() == Code::kUnavailable) {
+    const Moment now = steady_now();
+    if (!delivery.unavailable_since) delivery.unavailable_since = now;
+    const auto waited = std::chrono::floor<std::chrono::milliseconds>(now - *delivery.unavailable_since);
+    if (waited < handling.options().retry.unavailable_timeout) {
+      co_return co_await wait_for_dependency(delivery, std::move(failure->error));
+    }
+  }
+  delivery.attempts = handling.counted_attempt();
   const auto pause = co_await after_failure(delivery, *std::move(failure));
   if (pause) co_return Step{.pause = pause, .released = {}};
   span.set(kOutcomeAttribute, fate_name(Fate::kDead));
@@ -143,7 +151,7 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
 Task<std::optional<GroupHandler::Failure>> GroupHandler::run_handler(Handling& handling, telemetry::Span& span) {
   const SubscribeOptions& options = handling.options();
   if (!co_await handling.begin()) co_return std::nullopt;
-  if (handling.attempt() > options.retry.max_attempts) {
+  if (handling.counted_attempt() > options.retry.max_attempts) {
     co_return Failure{.error = Error::unknown("the process ended while the event was handled"), .at_once = true};
   }
   const auto started = steady_now();
@@ -177,6 +185,20 @@ GroupHandler::Failure GroupHandler::classified(Failure failure, const SubscribeO
   return failure;
 }
 
+// Schedules a retry that does not use up an attempt.
+Task<GroupHandler::Step> GroupHandler::wait_for_dependency(Delivery& delivery, Error error) {
+  const RecordPosition position = position_of(delivery.record);
+  if (parts_.store != nullptr && delivery.suspect) {
+    co_await parts_.store->attempts.uncount(parts_.store->database, position);
+  }
+  ++delivery.waits;
+  log::warning("an event waits for an unavailable dependency",
+               {{"position", position.to_string()}, {"group", parts_.group}, {"error", error.to_string()}});
+  parts_.metrics->retries.with({delivery.record.topic, parts_.group}).increment();
+  const RetryPolicy& retry = options_for(delivery).retry;
+  co_return Step{.pause = backoff_delay({.first = retry.first, .max = retry.max}, delivery.waits), .released = {}};
+}
+
 // Counts the failure and gives the pause before the next attempt; nullopt when the delivery is condemned.
 Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delivery& delivery, Failure failure) {
   const SubscribeOptions& options = options_for(delivery);
@@ -204,7 +226,7 @@ Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {
                         options.after_dead_letter == AfterDeadLetter::kHoldKey;
   const DeathCertificate death{.reason = delivery.condemned->reason,
                                .error = delivery.condemned->error,
-                               .attempts = delivery.attempts,
+                               .attempts = delivery.attempts + delivery.waits,
                                .position = position_of(delivery.record),
                                .timestamp = delivery.record.timestamp,
                                .group = parts_.group,

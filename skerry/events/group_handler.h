@@ -70,6 +70,7 @@ class GroupHandler {
   Task<std::optional<Failure>> run_handler(Handling& handling, telemetry::Span& span);
   Failure classified(Failure failure, const SubscribeOptions& options) const;
   Task<std::optional<std::chrono::nanoseconds>> after_failure(Delivery& delivery, Failure failure);
+  Task<Step> wait_for_dependency(Delivery& delivery, Error error);
   const SubscribeOptions& options_for(const Delivery& delivery) const;
   Task<> write_dead_letter(Delivery& delivery, Handling* handling);
   Step obstacle(Delivery& delivery, const Error& error);

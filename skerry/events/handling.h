@@ -63,7 +63,7 @@ class Handling final : public HandledEvent {
   const std::string& key() const override { return key_; }
   const RecordPosition& position() const override { return position_; }
   const std::string& group() const override { return parts_.group; }
-  std::uint32_t attempt() const override { return attempt_; }
+  std::uint32_t attempt() const override { return attempt_ + parts_.delivery.waits; }
   Task<bool> claim(sql::Transaction& tx) const override;
 
   /// Sees whether it is the event's turn and counts the attempt where that has to be done before. False if it is done:
@@ -75,6 +75,8 @@ class Handling final : public HandledEvent {
   Task<> record_death(bool hold_key);
 
   const SubscribeOptions& options() const { return parts_.options; }
+  /// The number of this attempt among those that count towards RetryPolicy::max_attempts.
+  std::uint32_t counted_attempt() const { return attempt_; }
   /// True while a failure of run() is the handler's own and counts as an attempt.
   bool in_handler() const { return in_handler_; }
   Fate fate() const { return progress_.fate; }

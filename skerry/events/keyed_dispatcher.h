@@ -47,6 +47,9 @@ struct Delivery {
   std::uint32_t attempts = 0;
   /// Failures that are not the handler's: the database or Kafka did not answer.
   std::uint32_t obstacles = 0;
+  /// UNAVAILABLE failures that are not counted in `attempts`, and when the first one happened.
+  std::uint32_t waits = 0;
+  std::optional<Moment> unavailable_since = {};
   /// Only the writing of the dead letter is left to do.
   std::optional<Condemned> condemned = {};
   /// It was parked, so its offset is committed already.

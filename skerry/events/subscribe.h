@@ -43,6 +43,10 @@ struct RetryPolicy {
   std::chrono::milliseconds max{30'000};
   /// Errors that no repetition heals: the event becomes a dead letter at once.
   std::vector<Code> permanent = {Code::kInvalidArgument, Code::kUnimplemented};
+  /// For this long after an event first fails with UNAVAILABLE, such failures are retried without using up
+  /// max_attempts, so that the outage of a dependency makes no dead letters. Zero counts them like other errors. The
+  /// time starts again after a restart or a rebalance.
+  std::chrono::milliseconds unavailable_timeout = std::chrono::hours(1);
 
   friend bool operator==(const RetryPolicy&, const RetryPolicy&) = default;
 };

@@ -312,5 +312,35 @@ TEST_F(SubscriberDeadLetterTest, migrates_held_keys_and_holds_two_keys_at_one_of
   });
 }
 
+TEST_F(SubscriberDeadLetterTest, unavailable_errors_use_no_attempts_even_across_a_restart) {
+  run([](Bench& bench) -> Task<> {
+    int calls = 0;
+    bool available = false;
+    bench.on<StringValue>([&](StringValue, EventContext) -> Task<> {
+      ++calls;
+      if (!available) co_await Error::unavailable("the bank is restarting");
+    });
+    bench.publish("x", "a");
+    co_await bench.with_member([&] { return until([&] { return calls >= 10 || !bench.buried.empty(); }); });
+    available = true;
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_TRUE(bench.buried.empty());
+    EXPECT_EQ(bench.count("handled"), 1);
+  });
+}
+
+TEST_F(SubscriberDeadLetterTest, unavailable_errors_use_attempts_after_their_timeout) {
+  run([](Bench& bench) -> Task<> {
+    bench.on<StringValue>([](StringValue, EventContext) -> Task<> { co_await Error::unavailable("no bank"); });
+    for (const int timeout : {0, 20}) {
+      bench.options.retry.unavailable_timeout = std::chrono::milliseconds(timeout);
+      bench.publish("x", "a");
+      co_await bench.with_member([&] { return bench.until_all_committed(); });
+    }
+    EXPECT_EQ(letter(bench, 0).death.attempts, 3u);
+    EXPECT_GT(letter(bench, 1).death.attempts, 3u);
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events
