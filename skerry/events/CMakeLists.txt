@@ -13,7 +13,7 @@ skerry_library(events
     attempts.cc bus.cc bus_state.cc cloud_event.cc dead_letter.cc dead_letters.cc event_metrics.cc event_span.cc
     event_time.cc flow.cc group_handler.cc handling.cc inbox.cc keyed_dispatcher.cc offset_tracker.cc ordering.cc
     ordering_guard.cc outbox.cc outbox_relay.cc outbox_store.cc publish.cc record_source.cc record_storage.cc
-    subscriber.cc
+    subscriber.cc dead_letter_store.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS

@@ -1,11 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/attempts.h"
 
+#include <boost/describe/class.hpp>
+
 #include <utility>
 
 #include "skerry/events/wall_clock.h"
 
 namespace skerry::events::internal {
+namespace {
+
+struct HoldRow {
+  sql::Blob key;
+  std::int32_t partition = 0;
+  std::int64_t offset = 0;
+};
+BOOST_DESCRIBE_STRUCT(HoldRow, (), (key, partition, offset))
+
+}  // namespace
 
 Task<> Attempts::create_tables(sql::Database& database) {
   co_await database.fill_once("skerry_attempts_1", [](sql::Transaction& tx) -> Task<> {
@@ -79,6 +91,20 @@ Task<> HeldKeys::release(sql::Transaction& tx, std::string key, RecordPosition d
   co_await tx.execute(
       "delete from skerry_held_keys where consumer = ? and topic = ? and key = ? and partition = ? and offset = ?",
       group_, std::move(died.topic), sql::Blob{std::move(key)}, died.partition, died.offset);
+}
+
+Task<> HeldKeys::release_all(sql::Transaction& tx, std::string topic, std::string key) const {
+  co_await tx.execute("delete from skerry_held_keys where consumer = ? and topic = ? and key = ?", group_,
+                      std::move(topic), sql::Blob{std::move(key)});
+}
+
+Task<std::set<HeldKeys::Hold>> HeldKeys::list(sql::Executor& executor, std::string topic) const {
+  auto rows = co_await executor.query<HoldRow>(
+      "select key, partition, offset from skerry_held_keys where consumer = ? and topic = ? order by offset limit ?",
+      group_, topic, kMaxListedHolds);
+  std::set<Hold> holds;
+  for (HoldRow& row : rows) holds.emplace(std::move(row.key.bytes), RecordPosition{topic, row.partition, row.offset});
+  co_return holds;
 }
 
 }  // namespace skerry::events::internal

@@ -5,7 +5,9 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "skerry/events/dead_letter.h"
 #include "skerry/sql/database.h"
@@ -41,6 +43,14 @@ class HeldKeys {
   Task<> hold(sql::Transaction& tx, std::string key, RecordPosition died) const;
   /// The dead letter is settled; the key is free when it was the last one.
   Task<> release(sql::Transaction& tx, std::string key, RecordPosition died) const;
+  /// Frees the key, whatever dead letters it is held for.
+  Task<> release_all(sql::Transaction& tx, std::string topic, std::string key) const;
+
+  /// A key, and the position of a dead event that it is held for.
+  using Hold = std::pair<std::string, RecordPosition>;
+  static constexpr std::int64_t kMaxListedHolds = 100'000;
+  /// Up to kMaxListedHolds holds in the topic, those with the lowest offsets.
+  Task<std::set<Hold>> list(sql::Executor& executor, std::string topic) const;
 
  private:
   const std::string group_;

@@ -99,7 +99,7 @@ class Bus {
 
   /// Has the handler called for the events of type T in the topic, once for all instances of the group together. Before
   /// run(), which reports what is wrong: two handlers for one type, different options for one topic and group, a
-  /// transactional handler or an ordering other than kAsReceived without a database.
+  /// transactional handler or an ordering other than kAsReceived without a database, an invalid name.
   template <EventMessage T, class H>
   void subscribe(std::string topic, std::string group, H handler, SubscribeOptions options = {}) {
     add(std::move(topic), std::move(group), internal::erase<T>(std::move(handler)), std::move(options));

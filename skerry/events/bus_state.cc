@@ -16,6 +16,16 @@ namespace skerry::events::internal {
 namespace {
 
 constexpr std::chrono::minutes kPruneInterval{10};
+constexpr std::chrono::minutes kHoldCheckInterval{10};
+constexpr std::chrono::seconds kResendInterval{5};
+
+Result<> check_names(const std::string& topic, const std::string& group) {
+  if (group.empty()) return fail(Error::invalid_argument("the group needs a name"));
+  if (Result<> checked = check_topic(topic); !checked) return checked;
+  Result<> checked = check_topic(dead_letter_topic(topic, group));
+  if (!checked) return fail(std::move(checked).error().annotate("the name of the dead letter topic is too long"));
+  return {};
+}
 
 // Ends only by cancellation, and closes the channel then.
 Task<> close_when_cancelled(Channel<bool> stop) {
@@ -31,10 +41,16 @@ BusState::BusState(BusOptions options) : options_(std::move(options)), metrics_(
 Task<> BusState::connect() {
   connection_ = {.brokers = options_.brokers, .client_id = options_.source, .properties = options_.properties};
   connection_.properties.merge(co_await blocking([] { return kafka::load_properties(); }));
-  producer_ = co_await kafka::Producer::create({.connection = connection_, .open_on_first_use = true});
+  producer_ = co_await kafka::Producer::create(
+      {.connection = connection_, .max_record_bytes = kMaxDeadLetterBytes, .open_on_first_use = true});
   admin_ = co_await kafka::Admin::create({.connection = connection_});
   dead_letters_ = std::make_unique<DeadLetters>(*producer_, *admin_);
+  // One partition keeps dead letters in order, and they stay until somebody has dealt with them.
+  kafka::TopicSpec queue{.partitions = 1, .config = {{"retention.ms", "-1"}, {"retention.bytes", "-1"}}};
+  queue = co_await kafka::configure_topic(queue, connection_.properties, kafka::kDeadLetterPropertyPrefix);
+  dead_letter_store_ = std::make_unique<DeadLetterStore>(*producer_, *admin_, options_.database, std::move(queue));
   if (options_.database == nullptr) co_return;
+  co_await dead_letter_store_->create_tables();
   OutboxOptions outbox = options_.outbox;
   outbox.source = options_.source;
   outbox_ = co_await Outbox::create(*options_.database, std::move(outbox));
@@ -47,6 +63,9 @@ void BusState::refuse(Error error) {
 }
 
 void BusState::add(std::string topic, std::string group, ErasedHandler handler, SubscribeOptions options) {
+  if (Result<> named = check_names(topic, group); !named) {
+    refuse(std::move(named).error().annotate(fmt::format("the subscription of \"{}\" to {}", group, topic)));
+  }
   if (options_.database == nullptr && (handler.transactional || options.ordering != Ordering::kAsReceived)) {
     refuse(Error::failed_precondition(
         "the subscription of \"{}\" to {} needs BusOptions::database: it has a transaction or an ordering", group,
@@ -80,16 +99,27 @@ Task<> BusState::send_record(kafka::Record record) {
   (void)co_await producer_->send(std::move(record));
 }
 
-// Where the broker does not make topics when they are first written to, this does: with one partition, so that the dead
-// letters stand in the order of their deaths.
-Task<> BusState::bury(kafka::Record record) {
-  kafka::Record copy = record;
-  Result<> sent = co_await send_record(std::move(copy)).result();
-  if (!sent && sent.error().code() == Code::kNotFound) {
-    co_await admin_->ensure_topic({.name = record.topic});
-    sent = co_await send_record(std::move(record)).result();
+Task<> BusState::resend_dead_letters() {
+  for (;;) {
+    const Result<std::int64_t> left = co_await dead_letter_store_->send_unsent().result();
+    if (left) {
+      metrics_.unsent_dead_letters.set(static_cast<double>(*left));
+    } else {
+      log::warning("cannot read the unsent dead letters", {{"error", left.error().to_string()}});
+    }
+    co_await sleep(kResendInterval);
   }
-  co_await std::move(sent);
+}
+
+Task<> BusState::check_holds(std::string topic, std::string group) {
+  for (;;) {
+    const Result<> checked = co_await dead_letter_store_->release_orphaned_holds(topic, group).result();
+    if (!checked) {
+      log::warning("cannot check whether the dead letters of held keys still exist",
+                   {{"topic", topic}, {"group", group}, {"error", checked.error().to_string()}});
+    }
+    co_await sleep(kHoldCheckInterval);
+  }
 }
 
 Task<> BusState::run() {
@@ -105,7 +135,12 @@ Task<> BusState::run() {
 Task<> BusState::work(Scope& scope, Channel<bool> stop) {
   if (outbox_) scope.go([this] { return relay(); });
   if (outbox_) scope.go([this] { return prune(); });
+  if (outbox_) scope.go([this] { return resend_dead_letters(); });
   for (const auto& [group, topics] : groups_) {
+    for (const auto& [topic, subscription] : topics) {
+      if (!outbox_ || subscription.options.after_dead_letter != AfterDeadLetter::kHoldKey) continue;
+      scope.go([this, topic, group] { return check_holds(topic, group); });
+    }
     scope.go(
         [this](std::string name, Topics of_group, Channel<bool> stopping) {
           return shielded(std::chrono::nanoseconds::max(),
@@ -125,7 +160,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   GroupHandler handler({.group = std::move(group),
                         .topics = std::move(topics),
                         .store = store.get(),
-                        .bury = [this](kafka::Record record) { return bury(std::move(record)); },
+                        .bury = [this](kafka::Record record) { return dead_letter_store_->write(std::move(record)); },
                         .metrics = &metrics_});
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
   Subscriber subscriber(source_of(std::move(consumer)), handler,

@@ -12,6 +12,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
 #include "skerry/events/bus.h"
+#include "skerry/events/dead_letter_store.h"
 #include "skerry/events/group_handler.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/producer.h"
@@ -43,7 +44,8 @@ class BusState {
   Task<> prune();
   Task<bool> prune_some(Inbox& inbox);
   Task<> send_record(kafka::Record record);
-  Task<> bury(kafka::Record record);
+  Task<> resend_dead_letters();
+  Task<> check_holds(std::string topic, std::string group);
 
   const BusOptions options_;
   EventMetrics metrics_;
@@ -52,6 +54,7 @@ class BusState {
   std::shared_ptr<kafka::Admin> admin_;
   std::unique_ptr<Outbox> outbox_;  // null without a database
   std::unique_ptr<DeadLetters> dead_letters_;
+  std::unique_ptr<DeadLetterStore> dead_letter_store_;
   std::map<std::string, Topics> groups_;
   std::optional<Error> refusal_;
 };

@@ -325,5 +325,16 @@ TEST_F(BusTest, says_at_its_start_what_is_wrong_with_the_subscriptions) {
   });
 }
 
+TEST_F(BusTest, refuses_a_subscription_that_could_have_no_dead_letter_topic) {
+  run([this]() -> Task<> {
+    for (const Texts& names : {Texts{"my orders", "payment"}, Texts{"orders", std::string(240, 'g')}}) {
+      auto bus = co_await make_bus("order");
+      bus->subscribe<StringValue>(names[0], names[1], [](StringValue, EventContext) -> Task<> { co_return; });
+      const auto refused = co_await bus->run().result();
+      EXPECT_EQ(refused.error().code(), Code::kInvalidArgument);
+    }
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kDeathHeaders[] = {
     "dlq_reason",    "dlq_error", "dlq_attempts", "dlq_topic",    "dlq_partition", "dlq_offset",
-    "dlq_timestamp", "dlq_group", "dlq_died_at",  "dlq_key_held", "dlq_redrive",
+    "dlq_timestamp", "dlq_group", "dlq_died_at",  "dlq_key_held", "dlq_redrive",   "dlq_truncated",
 };
 constexpr std::array<std::pair<DeadReason, std::string_view>, 5> kReasons = {{
     {DeadReason::kNotAnEvent, "not-an-event"},
@@ -84,11 +84,11 @@ void add_position(kafka::Record& record, const RecordPosition& position) {
   add(record, "dlq_offset", std::to_string(position.offset));
 }
 
-void drop_death_headers(kafka::Record& record) {
-  std::erase_if(record.headers, [](const kafka::Header& header) {
-    return std::ranges::find(kDeathHeaders, header.name) != std::end(kDeathHeaders);
-  });
+bool is_death_header(const kafka::Header& header) {
+  return std::ranges::find(kDeathHeaders, header.name) != std::end(kDeathHeaders);
 }
+
+void drop_death_headers(kafka::Record& record) { std::erase_if(record.headers, is_death_header); }
 
 kafka::Record sent_back(const DeadLetter& letter, Redrive::Action action) {
   kafka::Record record = letter.record;
@@ -121,7 +121,12 @@ std::optional<DeadReason> parse_dead_reason(std::string_view name) {
 }
 
 std::string dead_letter_topic(std::string_view topic, std::string_view group) {
-  return fmt::format("{}.{}.dlq", topic, group);
+  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  std::string escaped;
+  for (const char c : group) {
+    escaped += kAllowed.contains(c) ? std::string(1, c) : fmt::format("-{:02X}", static_cast<unsigned char>(c));
+  }
+  return fmt::format("{}.{}.dlq", topic, escaped);
 }
 
 kafka::Record bury(kafka::Record record, const DeathCertificate& death) {
@@ -153,6 +158,7 @@ Result<DeadLetter> exhume(kafka::Record record) {
   letter.death.group = headers.text("dlq_group");
   letter.death.died_at = headers.time("dlq_died_at");
   letter.death.key_held = record.header("dlq_key_held") != nullptr;
+  letter.truncated = record.header("dlq_truncated") != nullptr;
   if (Result<> checked = headers.check(); !checked) return fail(std::move(checked));
   drop_death_headers(record);
   record.topic = letter.death.position.topic;
@@ -163,11 +169,38 @@ Result<DeadLetter> exhume(kafka::Record record) {
   return letter;
 }
 
+kafka::Record truncate_letter(kafka::Record letter) {
+  std::size_t room = kMaxTruncatedBytes;
+  const auto fits = [&room](std::size_t bytes) {
+    if (bytes > room) return false;
+    room -= bytes;
+    return true;
+  };
+  letter.value.reset();
+  // A held key is needed to release the hold.
+  if (letter.key && !fits(letter.key->size()) && letter.header("dlq_key_held") == nullptr) letter.key.reset();
+  std::erase_if(letter.headers, [&](const kafka::Header& header) {
+    return !is_death_header(header) && !fits(header.name.size() + header.value.size() + 1);
+  });
+  add(letter, "dlq_truncated", "true");
+  return letter;
+}
+
 kafka::Record redriven(const DeadLetter& letter) { return sent_back(letter, Redrive::Action::kHandle); }
 
 kafka::Record discarded(const DeadLetter& letter) {
   kafka::Record record = sent_back(letter, Redrive::Action::kDiscard);
   record.value = "";
+  return record;
+}
+
+kafka::Record key_release(std::string topic, std::string group, std::string key) {
+  DeadLetter letter;
+  letter.death.position = {.topic = std::move(topic), .offset = kAllLettersOfKey};
+  letter.death.group = std::move(group);
+  letter.record.key = std::move(key);
+  kafka::Record record = discarded(letter);
+  record.partition.reset();  // the key decides
   return record;
 }
 

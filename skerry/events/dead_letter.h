@@ -9,7 +9,9 @@
 //   it
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,7 +49,7 @@ enum class DeadReason : std::uint8_t {
 std::string_view dead_reason_name(DeadReason reason);
 std::optional<DeadReason> parse_dead_reason(std::string_view name);
 
-/// "{topic}.{group}.dlq".
+/// "{topic}.{group}.dlq". A byte of the group that topic names do not allow becomes "-" and two hex digits.
 std::string dead_letter_topic(std::string_view topic, std::string_view group);
 
 /// How a dead letter came to be.
@@ -75,15 +77,25 @@ struct DeadLetter {
   DeathCertificate death;
   /// The record as it was.
   kafka::Record record;
+  /// The record was too large for the dead letter topic: `record` lacks the value, and possibly headers and the key.
+  bool truncated = false;
 };
 
 /// Bytes that are kept of an error's text.
 inline constexpr std::size_t kMaxDeathErrorBytes = 4096;
 
+/// ProducerOptions::max_record_bytes for writing and redriving dead letters. Other producers' records can be larger
+/// than any event of this library, so this is high enough to leave the decision to the broker.
+inline constexpr std::size_t kMaxDeadLetterBytes = std::size_t{32} << 20;
+/// Bytes of the original key and headers that a truncated dead letter keeps.
+inline constexpr std::size_t kMaxTruncatedBytes = 4096;
+
 /// The record of a dead letter, to send to dead_letter_topic().
 kafka::Record bury(kafka::Record record, const DeathCertificate& death);
 /// The reverse. INVALID_ARGUMENT for a record that is no dead letter.
 Result<DeadLetter> exhume(kafka::Record record);
+/// Shrinks a result of bury() that the broker refused as too large, and marks it with the header `dlq_truncated`.
+kafka::Record truncate_letter(kafka::Record letter);
 
 /// What a redriven record and its likes tell the subscribers.
 struct Redrive {
@@ -104,6 +116,10 @@ struct Redrive {
 kafka::Record redriven(const DeadLetter& letter);
 /// What tells the subscribers that hold the letter's key that it was discarded.
 kafka::Record discarded(const DeadLetter& letter);
+/// As the offset in Redrive::died of a discard: all dead letters of the record's key.
+inline constexpr std::int64_t kAllLettersOfKey = std::numeric_limits<std::int64_t>::max();
+/// The record that tells a group to stop holding a key.
+kafka::Record key_release(std::string topic, std::string group, std::string key);
 /// nullopt for an ordinary record. INVALID_ARGUMENT for one whose `dlq_redrive` headers are damaged.
 Result<std::optional<Redrive>> redrive_of(const kafka::Record& record);
 

@@ -146,5 +146,21 @@ TEST(DeadReason, has_a_name_for_each) {
   EXPECT_EQ(parse_dead_reason("boredom"), std::nullopt);
 }
 
+TEST(DeadLetterTopic, escapes_what_topic_names_do_not_allow) {
+  EXPECT_EQ(dead_letter_topic("orders", "payments:eu"), "orders.payments-3Aeu.dlq");
+  EXPECT_EQ(dead_letter_topic("orders", "Pay_2.e-u"), "orders.Pay_2.e-u.dlq");
+}
+
+TEST(TruncatedLetter, is_small_whichever_part_was_large) {
+  const std::string large(100'000, 'x');
+  const kafka::Record huge{.key = large, .value = large, .headers = {{"large", large}, {"ce_id", "e-1"}}};
+  const kafka::Record small = truncate_letter(bury(huge, {.position = {"orders", 1, 7}, .group = "payment"}));
+  EXPECT_LT(small.size_bytes(), kMaxTruncatedBytes);
+  const DeadLetter read = exhume(small).value();
+  EXPECT_TRUE(read.truncated);
+  EXPECT_EQ(read.death.position.offset, 7);
+  EXPECT_EQ(read.record.headers, (std::vector<kafka::Header>{{"ce_id", "e-1"}}));
+}
+
 }  // namespace
 }  // namespace skerry::events

@@ -67,6 +67,16 @@ Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string qu
   co_return letters;
 }
 
+Task<kafka::Record> read_original(kafka::Admin& admin, DeathCertificate death) {
+  const RecordPosition& at = death.position;
+  auto records = co_await admin.read_range({at.topic, at.partition}, at.offset, at.offset + 1);
+  // A re-created topic has another record at the same offset.
+  if (!records.empty() && records.front().timestamp == death.timestamp) co_return std::move(records.front());
+  co_return Error::failed_precondition(
+      "the dead letter of {} was stored without its value, and the original record is gone: discard the letter",
+      at.to_string());
+}
+
 }  // namespace
 
 Task<std::vector<DeadLetterQueue>> DeadLetters::queues() {
@@ -116,11 +126,13 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 }
 
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
-  const auto letters = co_await selected(std::move(topic), std::move(group), selection);
-  for (const DeadLetter& letter : letters) {
+  auto letters = co_await selected(std::move(topic), std::move(group), selection);
+  for (DeadLetter& letter : letters) {
+    kafka::Record resolved = resolution(letter, "redriven");
+    if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
     // One after the other, so that they stay in their order also where one cannot be sent.
     co_await producer_.send(redriven(letter));
-    co_await producer_.send(resolution(letter, "redriven"));
+    co_await producer_.send(std::move(resolved));
   }
   co_return letters.size();
 }
@@ -132,6 +144,11 @@ Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, Dea
     co_await producer_.send(resolution(letter, "discarded"));
   }
   co_return letters.size();
+}
+
+Task<> DeadLetters::release_key(std::string topic, std::string group, std::string key) {
+  (void)co_await admin_.topic(topic);
+  co_await producer_.send(key_release(std::move(topic), std::move(group), std::move(key)));
 }
 
 }  // namespace skerry::events

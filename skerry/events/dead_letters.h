@@ -73,10 +73,14 @@ class DeadLetters {
   /// Sends the selected ones back, those of one partition in their order, and gives how many they were. NOT_FOUND for
   /// one that is not there, FAILED_PRECONDITION for one that is resolved. When it ends early, what was sent back
   /// may be sent again by the next call: under the same id, which inboxes drop.
+  /// A truncated letter is read again from its original topic; FAILED_PRECONDITION if the original is gone.
   Task<std::size_t> redrive(std::string topic, std::string group, DeadLetterSelection selection);
   /// Marks the selected ones as resolved and gives how many they were. Subscribers that hold the key are told through
   /// the original topic. Errors: as redrive.
   Task<std::size_t> discard(std::string topic, std::string group, DeadLetterSelection selection);
+  /// Tells the group, through the original topic, to stop holding the key (AfterDeadLetter::kHoldKey). The key's dead
+  /// letters stay unresolved, so later events overtake them. NOT_FOUND for an unknown topic.
+  Task<> release_key(std::string topic, std::string group, std::string key);
 
  private:
   Task<std::vector<DeadLetter>> selected(std::string topic, std::string group, DeadLetterSelection selection);

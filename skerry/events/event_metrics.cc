@@ -27,6 +27,8 @@ EventMetrics::EventMetrics(telemetry::Metrics& metrics)
                             {"topic", "group", "partition"})),
       oldest(metrics.gauges("skerry_events_oldest_unhandled_seconds",
                             "Age of the oldest record that was received and is not done", {"group"})),
+      unsent_dead_letters(metrics.gauge("skerry_events_unsent_dead_letters",
+                                        "Dead letters that wait in the database because Kafka refused them")),
       outbox_events(metrics.gauge("skerry_outbox_events", "Events in the outbox that Kafka has not acknowledged")),
       outbox_oldest(metrics.gauge("skerry_outbox_oldest_seconds", "Age of the oldest event in the outbox")),
       outbox_relayed(metrics.counter("skerry_outbox_relayed_total", "Events that Kafka has acknowledged")),

@@ -13,6 +13,7 @@
 //   skerry_events_rewinds_total               {topic, group}
 //   skerry_events_parked                      {topic, group, partition}
 //   skerry_events_oldest_unhandled_seconds    {group}
+//   skerry_events_unsent_dead_letters
 //   skerry_outbox_events, skerry_outbox_oldest_seconds, skerry_outbox_relayed_total, skerry_outbox_failures_total
 #pragma once
 
@@ -34,6 +35,7 @@ struct EventMetrics {
   telemetry::CounterFamily rewinds;
   telemetry::GaugeFamily parked;
   telemetry::GaugeFamily oldest;
+  telemetry::Gauge unsent_dead_letters;
   telemetry::Gauge outbox_events;
   telemetry::Gauge outbox_oldest;
   telemetry::Counter outbox_relayed;

@@ -78,6 +78,9 @@ Task<GroupHandler::Step> GroupHandler::process_discard(Delivery& delivery, Redri
   if (parts_.store != nullptr) {
     co_await parts_.store->database.transaction([&](sql::Transaction& tx) {
       std::string key = delivery.record.key.value_or("");
+      if (redrive.died.offset == kAllLettersOfKey) {
+        return parts_.store->held_keys.release_all(tx, redrive.died.topic, std::move(key));
+      }
       return parts_.store->held_keys.release(tx, std::move(key), redrive.died);
     });
   }

@@ -12,18 +12,6 @@ namespace {
 
 constexpr std::size_t kMaxTopicBytes = 249;
 
-// Kafka's rule for topic names.
-Result<> check_topic(std::string_view topic) {
-  const auto allowed = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
-           c == '-';
-  };
-  const bool named = !topic.empty() && topic.size() <= kMaxTopicBytes && topic != "." && topic != "..";
-  if (named && std::ranges::all_of(topic, allowed)) return {};
-  return fail(Error::invalid_argument("\"{}\" is no topic: Kafka takes 1 to {} of the characters a-z A-Z 0-9 . _ -",
-                                      topic, kMaxTopicBytes));
-}
-
 Result<> check_size(const OutgoingEvent& outgoing) {
   std::size_t bytes = outgoing.key.size() + outgoing.event.data.size();
   for (const kafka::Header& header : encode_headers(outgoing.event)) bytes += header.name.size() + header.value.size();
@@ -35,6 +23,17 @@ Result<> check_size(const OutgoingEvent& outgoing) {
 }  // namespace
 
 namespace internal {
+
+Result<> check_topic(std::string_view topic) {
+  const auto allowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
+           c == '-';
+  };
+  const bool named = !topic.empty() && topic.size() <= kMaxTopicBytes && topic != "." && topic != "..";
+  if (named && std::ranges::all_of(topic, allowed)) return {};
+  return fail(Error::invalid_argument("\"{}\" is no topic: Kafka takes 1 to {} of the characters a-z A-Z 0-9 . _ -",
+                                      topic, kMaxTopicBytes));
+}
 
 Result<OutgoingEvent> outgoing(std::string type, std::string data, std::string source, std::string key,
                                PublishOptions options) {

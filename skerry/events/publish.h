@@ -60,6 +60,8 @@ struct OutgoingEvent {
 };
 
 namespace internal {
+/// INVALID_ARGUMENT for a name that Kafka does not accept for a topic.
+Result<> check_topic(std::string_view topic);
 /// Fills in what the options leave out. INVALID_ARGUMENT as check() has it, and for a topic that Kafka does not take;
 /// RESOURCE_EXHAUSTED past kMaxEventBytes, with the size.
 Result<OutgoingEvent> outgoing(std::string type, std::string data, std::string source, std::string key,

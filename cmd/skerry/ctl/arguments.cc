@@ -102,6 +102,9 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
     add_selection(*command, options.ids, options.all, "PARTITION:OFFSET, as `list` shows it");
     command->get_option("ID")->check(check_letter_id, "", "");
   }
+  CLI::App* release =
+      add("release", "Stop holding a key, so that its later events are handled", DeadLetterAction::kRelease);
+  release->add_option("KEY", options.key, "The record key")->required();
 }
 
 void CtlArguments::add_sagas(CLI::App& ctl) {

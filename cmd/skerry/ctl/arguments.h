@@ -6,6 +6,7 @@
 //   skerry ctl dlq show TOPIC GROUP ID...      skerry ctl saga show ID...
 //   skerry ctl dlq redrive TOPIC GROUP ID...   skerry ctl saga retry ID...
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
+//   skerry ctl dlq release TOPIC GROUP KEY
 //
 // What changes something takes --all in place of the ids, and nothing without one or the other.
 #pragma once
@@ -27,7 +28,7 @@ namespace skerry::cmd {
 inline constexpr std::size_t kDefaultListed = 100;
 inline constexpr std::size_t kMaxListed = 1'000;
 
-enum class DeadLetterAction : std::uint8_t { kList, kShow, kRedrive, kDiscard };
+enum class DeadLetterAction : std::uint8_t { kList, kShow, kRedrive, kDiscard, kRelease };
 
 struct DeadLetterArguments : CtlOptions {
   DeadLetterAction action = DeadLetterAction::kList;
@@ -37,6 +38,8 @@ struct DeadLetterArguments : CtlOptions {
   std::vector<std::string> ids;
   bool all = false;
   std::size_t limit = kDefaultListed;
+  /// The key that `release` frees.
+  std::string key = {};
 };
 
 enum class SagaAction : std::uint8_t { kList, kShow, kRetry, kCompensate };

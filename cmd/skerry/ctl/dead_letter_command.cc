@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "cmd/skerry/ctl/dead_letter_text.h"
+#include "cmd/skerry/ctl/text_table.h"
 
 #include "skerry/async/blocking.h"
 #include "skerry/base/json.h"
@@ -46,6 +47,7 @@ class DeadLetterCommand {
 
   Task<> run() {
     if (arguments_.action == DeadLetterAction::kShow) return show();
+    if (arguments_.action == DeadLetterAction::kRelease) return release();
     if (arguments_.action != DeadLetterAction::kList) return settle();
     return arguments_.group.empty() ? list_queues() : list_letters();
   }
@@ -88,6 +90,14 @@ class DeadLetterCommand {
       if (&letter != &letters.front()) output_ += '\n';
       output_ += letter_text(letter);
     }
+  }
+
+  Task<> release() {
+    co_await letters_.release_key(arguments_.topic, arguments_.group, arguments_.key);
+    const std::string key = escaped_bytes(arguments_.key);
+    output_ += arguments_.json
+                   ? line_of(json::object{{"released", key}})
+                   : fmt::format("asked {} to release the key {} of {}\n", arguments_.group, key, arguments_.topic);
   }
 
   Task<> settle() {
@@ -159,8 +169,10 @@ Task<> run_at(DeadLetterArguments arguments, std::string broker, std::string& ou
     return kafka::load_properties({.file = arguments.kafka_config, .assignments = arguments.kafka_properties});
   });
   auto admin = co_await kafka::Admin::create({.connection = connection, .timeout = kBrokerLimit});
-  auto producer = co_await kafka::Producer::create(
-      {.connection = connection, .delivery_timeout = kBrokerLimit, .open_on_first_use = true});
+  auto producer = co_await kafka::Producer::create({.connection = connection,
+                                                    .delivery_timeout = kBrokerLimit,
+                                                    .max_record_bytes = events::kMaxDeadLetterBytes,
+                                                    .open_on_first_use = true});
   if (!arguments.group.empty()) co_await check_topic(*admin, arguments);
   DeadLetters letters(*producer, *admin);
   DeadLetterCommand command(std::move(arguments), letters, output);

@@ -63,6 +63,7 @@ json::value letter_json(const DeadLetter& letter) {
       {"headers", std::move(headers)},
       {"value", text_or_null(letter.record.value)},
       {"value_base64", base64_or_null(letter.record.value)},
+      {"truncated", letter.truncated},
   };
 }
 
@@ -101,6 +102,7 @@ std::string letter_text(const DeadLetter& letter) {
   for (const kafka::Header& header : letter.record.headers) {
     text += fmt::format("  {} = {}\n", one_line(header.name), one_line(header.value));
   }
+  if (letter.truncated) return text + line("value", "too large to store; redrive reads it from the original topic");
   if (!letter.record.value) return text + line("value", "none");
   text += line("value", fmt::format("{} bytes", letter.record.value->size()));
   text += fmt::format("  {}\n", escaped_bytes(*letter.record.value));

@@ -7,6 +7,8 @@
 //   POST /api/events/{text}    publishes an event
 //   GET  /api/events           the texts that were handled, in their order
 //   POST /api/sagas/{id}       starts a saga
+//
+// The variables CLINIC_TOPIC, CLINIC_GROUP and CLINIC_HOLD_KEYS change its subscription.
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <google/protobuf/wrappers.pb.h>
@@ -19,6 +21,7 @@
 #include "skerry/saga/admin.h"
 #include "skerry/saga/runner.h"
 #include "skerry/service/service.h"
+#include "skerry/service/service_options.h"
 #include "skerry/sql/database.h"
 
 namespace {
@@ -44,9 +47,12 @@ class Clinic {
                                          .source = "clinic",
                                          .database = database_.get(),
                                          .properties = app_.kafka_properties()});
+    events::SubscribeOptions options;
+    if (process_variable("CLINIC_HOLD_KEYS")) options.after_dead_letter = events::AfterDeadLetter::kHoldKey;
     bus_->subscribe<StringValue>(
-        "clinic.events", "clinic",
-        [this](StringValue event, events::EventContext, sql::Transaction& tx) { return handle(std::move(event), tx); });
+        topic_, process_variable("CLINIC_GROUP").value_or("clinic"),
+        [this](StringValue event, events::EventContext, sql::Transaction& tx) { return handle(std::move(event), tx); },
+        options);
     sagas_ = std::make_unique<saga::Runner>(*database_);
     co_await sagas_->create_tables();
     co_await sagas_->add(treatment());
@@ -65,7 +71,7 @@ class Clinic {
   Task<http::Response> publish(http::Request request) {
     StringValue event;
     event.set_value(request.param("text"));
-    co_await bus_->publish(event, event.value(), {.topic = "clinic.events"});
+    co_await bus_->publish(event, event.value(), {.topic = topic_});
     co_return http::text("published", 202);
   }
 
@@ -100,6 +106,7 @@ class Clinic {
   }
 
   Service& app_;
+  const std::string topic_ = process_variable("CLINIC_TOPIC").value_or("clinic.events");
   std::atomic<bool> well_ = false;
   std::unique_ptr<sql::Database> database_;
   std::unique_ptr<events::Bus> bus_;
