@@ -164,5 +164,14 @@ TEST(MisspeltCommand, is_named_with_the_help_that_lists_the_right_ones) {
   EXPECT_EQ(misspelt({}), "");
 }
 
+TEST(CtlSecurityFlags, are_parsed_without_swallowing_positional_arguments) {
+  const auto release =
+      dead_letter_line({"release", "--kafka-property", "debug=broker,topic", "orders", "payment", "o17"}).value();
+  EXPECT_EQ(release.kafka_properties, Words{"debug=broker,topic"});
+  EXPECT_EQ(release.key, "o17");
+  const auto sagas = saga_line({"list", "--etcd-ca", "ca", "--etcd-cert", "cert", "--etcd-key", "key"}).value();
+  EXPECT_EQ((Words{sagas.etcd_ca, sagas.etcd_cert, sagas.etcd_key}), (Words{"ca", "cert", "key"}));
+}
+
 }  // namespace
 }  // namespace skerry::cmd

@@ -37,6 +37,15 @@ foreach(test path_test flow_test "events_test Events" "events_test Switch")
     ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/e2e/${script}.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${words})
 endforeach()
 
+# A service and `skerry ctl` with TLS, SASL, ACLs, deleted topics and refused dead letters.
+foreach(broker skerry apache)
+  set(name conformance.kafka.${broker}.service)
+  add_test(NAME ${name}
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/service_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}
+      ${broker})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
+endforeach()
+
 skerry_test(kafka_crash_test
   SRCS crash_test.cc ../server_process.cc
   DEPS skerry::disk skerry::platform_kafka

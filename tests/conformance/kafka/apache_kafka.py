@@ -34,8 +34,8 @@ SETTINGS = """\
 process.roles=broker,controller
 node.id=1
 controller.quorum.voters=1@127.0.0.1:{controller}
-listeners=PLAINTEXT://127.0.0.1:{broker},CONTROLLER://127.0.0.1:{controller}
-advertised.listeners=PLAINTEXT://127.0.0.1:{broker}
+listeners=PLAINTEXT://127.0.0.1:{broker},CONTROLLER://127.0.0.1:{controller}{more}
+advertised.listeners=PLAINTEXT://127.0.0.1:{broker}{more}
 controller.listener.names=CONTROLLER
 log.dirs={directory}/data
 offsets.topic.replication.factor=1
@@ -129,9 +129,10 @@ def free_ports(count):
 
 class ApacheKafka:
     """One node of Kafka in KRaft mode, without ZooKeeper. `settings` are lines for its configuration, `command` goes
-    before its own, to pin it to a processor for one."""
+    before its own, to pin it to a processor for one. `listeners` names further listeners, such as SASL_SSL."""
 
-    def __init__(self, settings=(), command=(), directory=None):
+    def __init__(self, settings=(), command=(), directory=None, listeners=()):
+        self.listeners = dict.fromkeys(listeners, "")
         self.directory = tempfile.mkdtemp(prefix="apache-kafka-", dir=directory)
         self.settings = list(settings)
         self.command = list(command)
@@ -139,11 +140,13 @@ class ApacheKafka:
         self.address = None
 
     def __enter__(self):
-        broker, controller = free_ports(2)
+        broker, controller, *ports = free_ports(2 + len(self.listeners))
+        self.listeners = {name: f"127.0.0.1:{port}" for name, port in zip(self.listeners, ports, strict=True)}
+        more = "".join(f",{name}://{address}" for name, address in self.listeners.items())
         self.address = f"127.0.0.1:{broker}"
         path = os.path.join(self.directory, "server.properties")
         with open(path, "w", encoding="utf-8") as file:
-            file.write(SETTINGS.format(broker=broker, controller=controller, directory=self.directory))
+            file.write(SETTINGS.format(broker=broker, controller=controller, more=more, directory=self.directory))
             file.writelines(line + "\n" for line in self.settings)
         run_tool("kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config", path)
         self.log = open(os.path.join(self.directory, "log"), "wb")
