@@ -151,6 +151,9 @@ std::optional<SagaArguments> CtlArguments::sagas() const {
   if (saga_command_ == nullptr || !saga_command_->parsed()) return std::nullopt;
   SagaArguments arguments = sagas_;
   if (arguments.etcd.empty()) arguments.etcd = process_variable("SKERRY_ETCD").value_or("");
+  if (arguments.etcd_ca.empty()) arguments.etcd_ca = process_variable("SKERRY_ETCD_CA").value_or("");
+  if (arguments.etcd_cert.empty()) arguments.etcd_cert = process_variable("SKERRY_ETCD_CERT").value_or("");
+  if (arguments.etcd_key.empty()) arguments.etcd_key = process_variable("SKERRY_ETCD_KEY").value_or("");
   return arguments;
 }
 
