@@ -197,7 +197,8 @@ Task<> RunnerLoop::keep_house() {
     const Result<> refreshed = co_await refresh_metrics().result();
     if (!refreshed) log::warning("sagas cannot be counted", {{"error", refreshed.error().to_string()}});
     const std::int64_t kept_ms = milliseconds(state_.options().keep_ended).count();
-    (void)co_await purge_ended(state_.database(), state_.now_ms() - kept_ms).result();
+    const auto purged = co_await purge_ended(state_.database(), state_.now_ms() - kept_ms).result();
+    if (!purged) log::warning("cannot remove old sagas", {{"error", purged.error().to_string()}});
     // Those that another instance has helped on.
     const std::int64_t old_ms = state_.now_ms() - 2 * kMaxPause.count();
     std::erase_if(deferred_, [&](const auto& deferred) { return deferred.second.until_ms < old_ms; });
