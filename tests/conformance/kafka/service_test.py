@@ -152,6 +152,24 @@ def recreated_topic_is_longer(setup: Setup) -> None:
     recreate_topic(setup, 30)
 
 
+def recreated_topic_of_a_running_publisher(setup: Setup) -> None:
+    old, new = numbered("old", 20), numbered("new", 30)
+    with service(setup, SKERRY_KAFKA_PROPERTIES="allow.auto.create.topics=false") as clinic:
+
+        def publish(texts: list[str]) -> None:
+            for text in texts:
+                wait_until("published", lambda text=text: clinic.request("POST", f"/api/events/{text}") == "published")
+
+        clinic.heal()
+        publish(old)
+        setup.wait_for_commit(len(old))
+        setup.kafka.delete_topic(setup.topic)
+        setup.wait_for_commit(-1)
+        setup.kafka.create_topic(setup.topic)
+        publish(new)
+        wait_until("all events are handled", lambda: set(clinic.handled()) == set(old + new), TIMEOUT_SECONDS)
+
+
 def stops_after_topic_deletion(setup: Setup) -> None:
     with service(setup) as clinic:
         clinic.heal()
@@ -301,7 +319,8 @@ def dropped_logins(setup: Setup) -> None:
 
 
 ANY_BROKER = [errors_name_the_cause, held_keys, tls_service_and_ctl, stops_after_topic_deletion,
-              recreated_topic_is_shorter, recreated_topic_is_longer, large_dead_letter, truncated_dead_letter]
+              recreated_topic_is_shorter, recreated_topic_is_longer, large_dead_letter, truncated_dead_letter,
+              recreated_topic_of_a_running_publisher]
 WITH_SASL_AND_ACLS = [wrong_password, read_only_user, dropped_logins, shop_creates_configured_topics]
 
 

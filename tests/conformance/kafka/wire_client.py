@@ -112,9 +112,10 @@ class WireClient:
 
         wait_until(f"{topic} accepts records", stored)
 
-    def committed(self, topic: str, group: str) -> int:
+    def committed(self, topic: str, group: str) -> int | None:
+        """-1 without a commit; None while the group coordinator is starting."""
         response = self.call(OFFSET_FETCH, 1, string(group) + array(string(topic) + array(int32(0))))
-        return field_after(response, topic, ">8xq")
+        return field_after(response, topic, ">8xq") if string(topic) in response else None
 
     def setting(self, topic: str, name: str) -> str | None:
         """None if the topic does not exist."""
