@@ -22,6 +22,6 @@ inline constexpr std::int32_t kTopicPartitions = 4;
 /// cancelled. A broker that does not let it make topics is left to make them itself.
 /// The `skerry.topic.*` properties set partitions, replication and topic settings.
 skerry::Task<> ensure_topics(std::string brokers, std::vector<std::string> topics,
-                             skerry::kafka::Properties properties);
+                             skerry::kafka::Properties properties = {});
 
 }  // namespace shop
