@@ -16,6 +16,8 @@ skerry_library(telemetry
     span_data.cc
     telemetry.cc
     trace_id.cc
+    ecs_log.cc
+    sampling_rule.cc
   DEPS skerry::async
   PRIVATE_DEPS fmt::fmt spdlog::spdlog prometheus-cpp::core
   TESTS

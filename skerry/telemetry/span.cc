@@ -8,6 +8,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/telemetry/in_span.h"
+#include "skerry/telemetry/sampling_rule.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::telemetry {
@@ -43,8 +44,9 @@ Span::Span(Telemetry& telemetry, SpanName name, SpanOptions options)
     return;
   }
   start_ = options.start ? *options.start : steady_now();
-  const bool sampled = telemetry.sampler().sample(parent, start_);
   context.trace_id = parent.valid() ? parent.trace_id : TraceId::generate();
+  const std::optional<SamplingRule> rule = sampling_rule();
+  const bool sampled = rule ? rule->sample(parent, context.trace_id) : telemetry.sampler().sample(parent, start_);
   context.span_id = SpanId::generate();
   context.flags.bits = (parent.flags.bits & TraceFlags::kRandom) | (sampled ? TraceFlags::kSampled : 0);
   context.state = parent.state;
