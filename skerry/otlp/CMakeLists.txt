@@ -7,9 +7,11 @@ skerry_library(otlp
     grpc_transport.cc
     http_transport.cc
     transport.cc
+    settings.cc
   DEPS skerry::telemetry skerry::resilience skerry::http skerry::grpc skerry::proto_otlp
   TESTS
     connect_test.cc
     convert_test.cc
     endpoint_test.cc
-    exporter_test.cc)
+    exporter_test.cc
+    settings_test.cc)

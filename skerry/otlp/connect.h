@@ -8,6 +8,7 @@
 
 #include "skerry/base/result.h"
 #include "skerry/net/tls.h"
+#include "skerry/otlp/endpoint.h"
 #include "skerry/otlp/transport.h"
 
 namespace skerry::otlp {
@@ -16,5 +17,15 @@ namespace skerry::otlp {
 /// whenever that is needed. `tls` is for https; null: the authorities of the system are trusted. To be made and used in
 /// tasks of one runtime.
 Result<std::unique_ptr<Transport>> connect(std::string_view url, std::shared_ptr<net::TlsClient> tls = nullptr);
+
+struct Destination {
+  Endpoint endpoint;
+  /// For an endpoint with TLS. Null: the system's CAs are trusted.
+  std::shared_ptr<net::TlsClient> tls = nullptr;
+  RequestOptions request = {};
+};
+
+/// Like connect(), with headers and compression.
+std::unique_ptr<Transport> make_transport(Destination destination);
 
 }  // namespace skerry::otlp

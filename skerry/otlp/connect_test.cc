@@ -190,6 +190,27 @@ TEST_F(ConnectTest, grpc_does_not_send_again_what_is_refused_for_good) {
   EXPECT_EQ(dropped(), 1);
 }
 
+TEST_F(ConnectTest, grpc_sends_headers_and_compresses) {
+  grpc::Server grpc;
+  grpc.serve<collector_v1::TraceService>(std::make_shared<FailingReceiver>(std::vector<Error>()));
+  Runtime runtime({.workers = 1});
+  const auto result = runtime.run([&]() -> Task<> {
+    http::Server server([&](http::Request request) {
+      EXPECT_EQ(request.headers.get("x-api-key").value_or(""), "key");
+      EXPECT_EQ(request.headers.get("grpc-encoding").value_or(""), "gzip");
+      return grpc.handle(std::move(request));
+    });
+    const net::Address address = co_await server.listen(*net::Address::from_ip("127.0.0.1", 0));
+    const std::unique_ptr<Transport> transport =
+        make_transport({.endpoint = Endpoint::parse(address.to_string()).value(),
+                        .request = {.headers = {{"X-Api-Key", "key"}}, .gzip = true}});
+    const Result<SendOutcome> outcome = co_await transport->send_traces(std::make_shared<TraceRequest>()).result();
+    EXPECT_TRUE(outcome.has_value());
+    co_await server.stop(0s);
+  });
+  EXPECT_TRUE(result.has_value());
+}
+
 TEST_F(ConnectTest, a_collector_that_is_not_there_costs_a_bounded_number_of_attempts_and_is_counted) {
   Runtime runtime({.workers = 1});
   const auto result = runtime.run([&]() -> Task<> {

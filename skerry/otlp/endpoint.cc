@@ -12,32 +12,29 @@ constexpr std::string_view kGrpcScheme = "grpc://";
 constexpr std::string_view kHttpScheme = "http://";
 constexpr std::string_view kHttpsScheme = "https://";
 
-std::string authority_text(const http::Authority& authority, std::uint16_t default_port) {
-  const bool literal = authority.host.find(':') != std::string::npos;
-  return fmt::format("{}{}{}:{}", literal ? "[" : "", authority.host, literal ? "]" : "",
-                     authority.port.value_or(default_port));
+std::string authority_text(std::string_view host, std::uint16_t port) {
+  return host.contains(':') ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
 }
 
-Result<Endpoint> parse_http(std::string_view text) {
+Result<Endpoint> parse_http(std::string_view text, std::optional<Protocol> protocol) {
   Result<http::Uri> uri = http::Uri::parse(text);
   if (!uri) return fail(std::move(uri).error().annotate("the collector's URL"));
-  if (!uri->query.empty()) return fail(Error::invalid_argument("the collector's URL '{}' has a query", text));
-  // Taken apart once more, since a Uri does not say whether its port was written.
-  const bool tls = text.starts_with(kHttpsScheme);
-  const std::string_view rest = text.substr((tls ? kHttpsScheme : kHttpScheme).size());
-  const http::Authority authority = http::Authority::parse(rest.substr(0, rest.find('/'))).value();
   std::string base = uri->path;
   while (base.ends_with('/')) base.pop_back();
-  if (base.empty() && authority.port == kGrpcPort) {
-    return Endpoint{Protocol::kGrpc, authority_text(authority, kGrpcPort), "", tls};
-  }
-  return Endpoint{Protocol::kHttp, authority_text(authority, kHttpPort), std::move(base), tls};
+  const Protocol implied = base.empty() && uri->port == kGrpcPort ? Protocol::kGrpc : Protocol::kHttp;
+  return Endpoint{protocol.value_or(implied), authority_text(uri->host, uri->port), std::move(base),
+                  uri->scheme == "https"};
 }
 
 }  // namespace
 
-Result<Endpoint> Endpoint::parse(std::string_view text) {
-  if (text.starts_with(kHttpScheme) || text.starts_with(kHttpsScheme)) return parse_http(text);
+Result<Endpoint> Endpoint::parse(std::string_view text, std::optional<Protocol> protocol) {
+  // Checked first because the other errors quote the text.
+  if (text.contains('?') || text.substr(0, text.find('/', kHttpsScheme.size())).contains('@')) {
+    return fail(Error::invalid_argument(
+        "the collector's URL has a user or a query; put credentials in OTEL_EXPORTER_OTLP_HEADERS"));
+  }
+  if (text.starts_with(kHttpScheme) || text.starts_with(kHttpsScheme)) return parse_http(text, protocol);
   std::string_view host = text;
   if (host.starts_with(kGrpcScheme)) host.remove_prefix(kGrpcScheme.size());
   if (host.ends_with('/')) host.remove_suffix(1);
@@ -48,7 +45,9 @@ Result<Endpoint> Endpoint::parse(std::string_view text) {
                                 "http://HOST:PORT/PATH",
                                 text));
   }
-  return Endpoint{Protocol::kGrpc, authority_text(*authority, kGrpcPort), ""};
+  const Protocol chosen = text.starts_with(kGrpcScheme) ? Protocol::kGrpc : protocol.value_or(Protocol::kGrpc);
+  const std::uint16_t port = authority->port.value_or(chosen == Protocol::kGrpc ? kGrpcPort : kHttpPort);
+  return Endpoint{chosen, authority_text(authority->host, port), ""};
 }
 
 }  // namespace skerry::otlp

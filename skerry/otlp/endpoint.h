@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,8 +30,9 @@ struct Endpoint {
   std::string base_path;
   bool tls = false;
 
-  /// A missing port is the protocol's own. INVALID_ARGUMENT for what is no such text.
-  static Result<Endpoint> parse(std::string_view text);
+  /// A missing port is 80 for http://, 443 for https://, else the protocol's own. `protocol`, if given, overrides the
+  /// one that the text implies, except for grpc://. INVALID_ARGUMENT for any other text.
+  static Result<Endpoint> parse(std::string_view text, std::optional<Protocol> protocol = std::nullopt);
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
 

@@ -22,14 +22,15 @@ TEST(OtlpEndpoint, a_bare_host_or_the_grpc_scheme_means_grpc) {
 TEST(OtlpEndpoint, the_http_scheme_means_http_but_for_the_grpc_port) {
   EXPECT_EQ(endpoint_of("http://127.0.0.1:4318"), (Endpoint{Protocol::kHttp, "127.0.0.1:4318", ""}));
   EXPECT_EQ(endpoint_of("http://127.0.0.1:4318/"), (Endpoint{Protocol::kHttp, "127.0.0.1:4318", ""}));
-  EXPECT_EQ(endpoint_of("http://collector"), (Endpoint{Protocol::kHttp, "collector:4318", ""}));
+  EXPECT_EQ(endpoint_of("http://collector"), (Endpoint{Protocol::kHttp, "collector:80", ""}));
   EXPECT_EQ(endpoint_of("http://collector:80/a/b/"), (Endpoint{Protocol::kHttp, "collector:80", "/a/b"}));
   EXPECT_EQ(endpoint_of("http://127.0.0.1:4317"), (Endpoint{Protocol::kGrpc, "127.0.0.1:4317", ""}));
   EXPECT_EQ(endpoint_of("http://127.0.0.1:4317/base"), (Endpoint{Protocol::kHttp, "127.0.0.1:4317", "/base"}));
 }
 
 TEST(OtlpEndpoint, the_https_scheme_means_the_same_over_tls) {
-  EXPECT_EQ(endpoint_of("https://collector"), (Endpoint{Protocol::kHttp, "collector:4318", "", true}));
+  EXPECT_EQ(endpoint_of("https://collector"), (Endpoint{Protocol::kHttp, "collector:443", "", true}));
+  EXPECT_EQ(endpoint_of("https://collector/otlp"), (Endpoint{Protocol::kHttp, "collector:443", "/otlp", true}));
   EXPECT_EQ(endpoint_of("https://collector:4317"), (Endpoint{Protocol::kGrpc, "collector:4317", "", true}));
 }
 

@@ -23,16 +23,27 @@ namespace {
 using telemetry::ExportQueue;
 using telemetry::Telemetry;
 
+telemetry::Resource merged_resource(telemetry::Resource resource, const std::vector<telemetry::Attribute>& overrides) {
+  for (const telemetry::Attribute& attribute : overrides) {
+    std::erase_if(resource.attributes, [&](const telemetry::Attribute& old) { return old.key == attribute.key; });
+    resource.attributes.push_back(attribute);
+  }
+  return resource;
+}
+
 // The counters of one kind of telemetry.
 struct SignalCounters {
   SignalCounters(telemetry::Metrics& metrics, std::string_view signal)
       : sent(metrics.counter("skerry_otlp_sent_total", "Items that the collector took", {{"signal", signal}})),
         dropped(metrics.counter("skerry_otlp_dropped_total", "Items that the collector did not take",
                                 {{"signal", signal}})),
-        failures(metrics.counter("skerry_otlp_failures_total", "Attempts to send that failed", {{"signal", signal}})) {}
+        failures(metrics.counter("skerry_otlp_failures_total", "Attempts to send that failed", {{"signal", signal}})),
+        name(signal) {}
   telemetry::Counter sent;
   telemetry::Counter dropped;
   telemetry::Counter failures;
+  std::string_view name;
+  bool failing = false;
 };
 
 // Counts a batch as dropped unless it is settled first: also when the task is cancelled in the middle.
@@ -58,8 +69,10 @@ class BatchFate {
 
 class ExporterCore {
  public:
-  ExporterCore(Telemetry& telemetry, std::unique_ptr<Transport> transport, ExporterOptions options)
+  ExporterCore(Telemetry& telemetry, std::unique_ptr<Transport> transport, ExporterOptions options,
+               const std::vector<telemetry::Attribute>& resource)
       : telemetry_(telemetry),
+        resource_(merged_resource(telemetry.resource(), resource)),
         transport_(std::move(transport)),
         options_(options),
         started_(system_now()),
@@ -68,7 +81,7 @@ class ExporterCore {
         metrics_(telemetry.metrics(), "metrics") {}
 
   void open() {
-    telemetry_.spans().open();
+    if (options_.spans) telemetry_.spans().open();
     if (options_.logs) telemetry_.log_records().open();
   }
 
@@ -109,16 +122,18 @@ class ExporterCore {
   }
 
   void start_senders(Scope& senders) {
-    senders.go([this]() -> Task<> {
-      return drain(telemetry_.spans(), spans_, [this](auto batch) {
-        auto request = std::make_shared<const TraceRequest>(trace_request(telemetry_.resource(), std::move(batch)));
-        return [this, request] { return transport_->send_traces(request); };
+    if (options_.spans) {
+      senders.go([this]() -> Task<> {
+        return drain(telemetry_.spans(), spans_, [this](auto batch) {
+          auto request = std::make_shared<const TraceRequest>(trace_request(resource_, std::move(batch)));
+          return [this, request] { return transport_->send_traces(request); };
+        });
       });
-    });
+    }
     if (options_.logs) {
       senders.go([this]() -> Task<> {
         return drain(telemetry_.log_records(), logs_, [this](auto batch) {
-          auto request = std::make_shared<const LogsRequest>(logs_request(telemetry_.resource(), std::move(batch)));
+          auto request = std::make_shared<const LogsRequest>(logs_request(resource_, std::move(batch)));
           return [this, request] { return transport_->send_logs(request); };
         });
       });
@@ -163,11 +178,11 @@ class ExporterCore {
       const Result<SendOutcome> outcome = co_await with_timeout(options_.timeout, send()).result();
       if (outcome) {
         fate.was_sent(*outcome);
-        note_success();
+        note_success(counters);
         co_return;
       }
       counters.failures.increment();
-      note_failure(outcome.error());
+      note_failure(counters, outcome.error());
       if (attempt >= max_attempts || !may_be_sent_again(outcome.error())) co_return;
       const auto asked = retry_after(outcome.error()).value_or(std::chrono::nanoseconds::zero());
       co_await sleep(asked + backoff.next());
@@ -180,8 +195,8 @@ class ExporterCore {
       co_await select(stop_.on_receive(ignored), after(options_.metrics_interval));
       last = stopping();
       const std::vector<telemetry::MetricSnapshot> snapshots = telemetry_.metrics().snapshot();
-      auto request = std::make_shared<const MetricsRequest>(
-          metrics_request(telemetry_.resource(), snapshots, started_, system_now()));
+      auto request =
+          std::make_shared<const MetricsRequest>(metrics_request(resource_, snapshots, started_, system_now()));
       auto send = [this, request] { return transport_->send_metrics(request); };
       // The next snapshot holds all that this one does, so a failed one is not sent again.
       co_await send_batch(std::move(send), metrics_, snapshots.size(), 1);
@@ -195,25 +210,26 @@ class ExporterCore {
     counters.dropped.add(static_cast<double>(queue.drain(~std::size_t{0}).size()));
   }
 
-  // One line when the collector is lost and one when it is back, whatever happens in between.
-  void note_failure(const Error& error) {
-    if (std::exchange(failing_, true)) return;
+  // One line when the collector is lost and one when it is back, whatever happens in between. Per signal, because
+  // a collector may accept one and reject another.
+  void note_failure(SignalCounters& signal, const Error& error) {
+    if (std::exchange(signal.failing, true)) return;
     telemetry_.logger().write(telemetry::LogLevel::kWarning, "telemetry cannot be exported",
-                              {{"error", error.to_string()}});
+                              {{"error", error.to_string()}, {"signal", signal.name}});
   }
-  void note_success() {
-    if (!std::exchange(failing_, false)) return;
-    telemetry_.logger().write(telemetry::LogLevel::kInfo, "telemetry is exported again");
+  void note_success(SignalCounters& signal) {
+    if (!std::exchange(signal.failing, false)) return;
+    telemetry_.logger().write(telemetry::LogLevel::kInfo, "telemetry is exported again", {{"signal", signal.name}});
   }
 
   Telemetry& telemetry_;
+  const telemetry::Resource resource_;
   const std::unique_ptr<Transport> transport_;
   const ExporterOptions options_;
   const telemetry::WallTime started_;
   SignalCounters spans_;
   SignalCounters logs_;
   SignalCounters metrics_;
-  bool failing_ = false;
   std::atomic<bool> stopping_{false};
   std::chrono::nanoseconds stop_limit_{0};
   // Both are only ever closed.
@@ -224,8 +240,9 @@ class ExporterCore {
 
 }  // namespace internal
 
-Exporter::Exporter(telemetry::Telemetry& telemetry, std::unique_ptr<Transport> transport, ExporterOptions options)
-    : core_(std::make_shared<internal::ExporterCore>(telemetry, std::move(transport), options)) {}
+Exporter::Exporter(telemetry::Telemetry& telemetry, std::unique_ptr<Transport> transport, ExporterOptions options,
+                   const std::vector<telemetry::Attribute>& resource)
+    : core_(std::make_shared<internal::ExporterCore>(telemetry, std::move(transport), options, resource)) {}
 
 Exporter::~Exporter() = default;
 

@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstddef>
 #include <memory>
+#include <vector>
 
 #include "skerry/async/task.h"
 #include "skerry/otlp/transport.h"
@@ -22,7 +23,6 @@
 namespace skerry::otlp {
 
 struct ExporterOptions {
-  /// Spans are sent in any case.
   bool logs = false;
   /// How often metrics are sent; 0: never, since they are usually fetched from /metrics.
   std::chrono::milliseconds metrics_interval{0};
@@ -37,6 +37,8 @@ struct ExporterOptions {
   std::size_t max_attempts = 6;
   std::chrono::milliseconds first_backoff{250};
   std::chrono::milliseconds max_backoff{8'000};
+  /// False: spans are neither recorded nor sent.
+  bool spans = true;
 };
 
 namespace internal {
@@ -45,8 +47,10 @@ class ExporterCore;
 
 class Exporter {
  public:
-  /// `telemetry` must outlive the exporter's tasks, which end with stop() or with the runtime.
-  Exporter(telemetry::Telemetry& telemetry, std::unique_ptr<Transport> transport, ExporterOptions options = {});
+  /// `telemetry` must outlive the exporter's tasks, which end with stop() or with the runtime. The attributes in
+  /// `resource` are added to the telemetry's own and replace those with the same key.
+  Exporter(telemetry::Telemetry& telemetry, std::unique_ptr<Transport> transport, ExporterOptions options = {},
+           const std::vector<telemetry::Attribute>& resource = {});
   ~Exporter();
   Exporter(const Exporter&) = delete;
   Exporter& operator=(const Exporter&) = delete;

@@ -14,10 +14,19 @@ using opentelemetry::proto::collector::logs::v1::LogsService;
 using opentelemetry::proto::collector::metrics::v1::MetricsService;
 using opentelemetry::proto::collector::trace::v1::TraceService;
 
+grpc::ClientInterceptor interceptor_for(const RequestOptions& options) {
+  return grpc::ClientInterceptor([options](grpc::ClientCall& call, grpc::ClientNext next) -> Task<> {
+    for (const auto& [name, value] : options.headers) call.options.metadata.add(name, value);
+    if (options.gzip) call.options.compression = grpc::Compression::kGzip;
+    co_await next();
+  });
+}
+
 class GrpcTransport final : public Transport {
  public:
-  GrpcTransport(std::string authority, std::shared_ptr<net::TlsClient> tls)
-      : channel_(grpc::Channel::create(std::move(authority), {.tls = std::move(tls)})),
+  GrpcTransport(std::string authority, std::shared_ptr<net::TlsClient> tls, const RequestOptions& options)
+      : channel_(grpc::Channel::create(std::move(authority),
+                                       {.interceptors = {interceptor_for(options)}, .tls = std::move(tls)})),
         traces_(grpc::make_client<TraceService>(channel_)),
         metrics_(grpc::make_client<MetricsService>(channel_)),
         logs_(grpc::make_client<LogsService>(channel_)) {}
@@ -46,8 +55,9 @@ class GrpcTransport final : public Transport {
 
 }  // namespace
 
-std::unique_ptr<Transport> make_grpc_transport(std::string authority, std::shared_ptr<net::TlsClient> tls) {
-  return std::make_unique<GrpcTransport>(std::move(authority), std::move(tls));
+std::unique_ptr<Transport> make_grpc_transport(std::string authority, std::shared_ptr<net::TlsClient> tls,
+                                               const RequestOptions& options) {
+  return std::make_unique<GrpcTransport>(std::move(authority), std::move(tls), options);
 }
 
 }  // namespace skerry::otlp

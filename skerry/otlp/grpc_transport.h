@@ -12,6 +12,7 @@
 namespace skerry::otlp {
 
 /// Without `tls` nothing is encrypted.
-std::unique_ptr<Transport> make_grpc_transport(std::string authority, std::shared_ptr<net::TlsClient> tls);
+std::unique_ptr<Transport> make_grpc_transport(std::string authority, std::shared_ptr<net::TlsClient> tls,
+                                               const RequestOptions& options = {});
 
 }  // namespace skerry::otlp

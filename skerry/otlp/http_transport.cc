@@ -3,8 +3,10 @@
 
 #include <google/protobuf/message.h>
 
+#include "skerry/grpc/compression.h"
 #include "skerry/http/client.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/response_error.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::otlp {
@@ -28,14 +30,14 @@ Error error_of(const http::Response& response) {
     default:
       return Error::invalid_argument("{}", error.message());
   }
-  const std::string_view after = response.headers.get("retry-after").value_or("0");
-  return std::move(error).with_detail(std::string(kRetryAfterDetail), std::string(after));
+  const auto pause = http::internal::wanted_pause(response.headers).value_or(std::chrono::nanoseconds::zero());
+  return retry_after(pause, std::move(error));
 }
 
 class HttpTransport final : public Transport {
  public:
-  HttpTransport(Endpoint endpoint, std::shared_ptr<net::TlsClient> tls)
-      : endpoint_(std::move(endpoint)), client_({.tls = std::move(tls)}) {}
+  HttpTransport(Endpoint endpoint, std::shared_ptr<net::TlsClient> tls, RequestOptions options)
+      : endpoint_(std::move(endpoint)), options_(std::move(options)), client_({.tls = std::move(tls)}) {}
 
   Task<SendOutcome> send_traces(std::shared_ptr<const TraceRequest> request) override {
     opentelemetry::proto::collector::trace::v1::ExportTraceServiceResponse response;
@@ -60,10 +62,15 @@ class HttpTransport final : public Transport {
   Task<> post(std::string path, std::string body, google::protobuf::Message* answer) {
     http::Request request;
     request.method = "POST";
-    request.target = endpoint_.base_path + path;
+    request.target = options_.path.empty() ? endpoint_.base_path + path : options_.path;
     request.authority = endpoint_.authority;
     request.scheme = endpoint_.tls ? "https" : "http";
-    co_await request.headers.add("content-type", kProtobufType);
+    for (const auto& [name, value] : options_.headers) co_await request.headers.add(name, value);
+    co_await request.headers.set("content-type", kProtobufType);
+    if (options_.gzip) {
+      co_await request.headers.set("content-encoding", "gzip");
+      body = grpc::compress(grpc::Compression::kGzip, body);
+    }
     request.body = http::Body(std::move(body));
     http::Response response = co_await client_.send(std::move(request));
     const std::string bytes = co_await response.body.read_all(kMaxResponseBytes);
@@ -74,13 +81,15 @@ class HttpTransport final : public Transport {
   }
 
   const Endpoint endpoint_;
+  const RequestOptions options_;
   http::Client client_;
 };
 
 }  // namespace
 
-std::unique_ptr<Transport> make_http_transport(Endpoint endpoint, std::shared_ptr<net::TlsClient> tls) {
-  return std::make_unique<HttpTransport>(std::move(endpoint), std::move(tls));
+std::unique_ptr<Transport> make_http_transport(Endpoint endpoint, std::shared_ptr<net::TlsClient> tls,
+                                               RequestOptions options) {
+  return std::make_unique<HttpTransport>(std::move(endpoint), std::move(tls), std::move(options));
 }
 
 }  // namespace skerry::otlp

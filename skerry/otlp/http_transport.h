@@ -15,6 +15,7 @@ namespace skerry::otlp {
 inline constexpr std::size_t kMaxResponseBytes = 256 * 1024;
 
 /// `tls` is for an endpoint with TLS.
-std::unique_ptr<Transport> make_http_transport(Endpoint endpoint, std::shared_ptr<net::TlsClient> tls);
+std::unique_ptr<Transport> make_http_transport(Endpoint endpoint, std::shared_ptr<net::TlsClient> tls,
+                                               RequestOptions options = {});
 
 }  // namespace skerry::otlp

@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "skerry/async/task.h"
 #include "skerry/otlp/convert.h"
@@ -17,6 +19,15 @@ namespace skerry::otlp {
 struct SendOutcome {
   std::int64_t rejected = 0;
   std::string message;
+};
+
+/// How a network transport sends each request.
+struct RequestOptions {
+  /// HTTP headers or gRPC metadata. May contain secrets.
+  std::vector<std::pair<std::string, std::string>> headers = {};
+  bool gzip = false;
+  /// HTTP only: the whole path. Empty: the endpoint's base path followed by /v1/traces, /v1/metrics or /v1/logs.
+  std::string path = {};
 };
 
 /// Used by one task for each kind of request at a time. The requests are shared so that they can be sent again.
