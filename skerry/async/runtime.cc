@@ -20,6 +20,7 @@
 #include "skerry/async/watchdog.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/standard_streams.h"
 
 namespace skerry {
 namespace {
@@ -35,8 +36,8 @@ unsigned usable_processors() {
 void describe_running_task() {
   const internal::Fiber* fiber = internal::Fiber::current();
   if (fiber == nullptr) return;
-  fmt::print(stderr, "  in task {} \"{}\", spawned by {}\n", fiber->id(), fiber->name(),
-             internal::call_place(fiber->spawned_at()).text());
+  print_to(stderr, "  in task {} \"{}\", spawned by {}\n", fiber->id(), fiber->name(),
+           internal::call_place(fiber->spawned_at()).text());
 }
 
 }  // namespace
@@ -119,7 +120,7 @@ std::uint64_t Runtime::stalls() const { return watchdog_->stalls(); }
 
 void Runtime::report(const std::string& text) const {
   if (options_.on_report) return options_.on_report(text);
-  fmt::print(stderr, "{}{}", text, text.ends_with('\n') ? "" : "\n");
+  print_to(stderr, "{}{}", text, text.ends_with('\n') ? "" : "\n");
 }
 
 void Runtime::interrupt_all() {
@@ -131,8 +132,8 @@ void Runtime::check_stop_limit() {
   std::vector<TaskInfo> stuck;
   internal::append_tasks(*Worker::current(), stuck);
   if (stuck.empty()) return;
-  fmt::print(stderr, "the process cannot end: {} tasks of this worker go on {} ms after they were cancelled\n{}",
-             stuck.size(), options_.stop_limit.count(), tasks_text(stuck));
+  print_to(stderr, "the process cannot end: {} tasks of this worker go on {} ms after they were cancelled\n{}",
+           stuck.size(), options_.stop_limit.count(), tasks_text(stuck));
   std::abort();
 }
 
@@ -140,8 +141,8 @@ namespace internal {
 
 void detached_panic(const std::exception_ptr& panic) {
   // Not by on_report, whose text may still be on its way when the process ends.
-  fmt::print(stderr, "panic in detached task {}: {}\n{}\n", Fiber::current()->name(), panic_message(panic),
-             panic_origin(panic));
+  print_to(stderr, "panic in detached task {}: {}\n{}\n", Fiber::current()->name(), panic_message(panic),
+           panic_origin(panic));
   std::abort();
 }
 

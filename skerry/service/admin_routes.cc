@@ -60,11 +60,17 @@ void add_debug_routes(http::Routes& routes) { add_if_free(routes, "/debug/tasks"
 
 void add_call_route(http::Routes& routes, std::shared_ptr<const grpc::Dispatcher> dispatcher,
                     std::vector<std::weak_ptr<grpc::Channel>> channels) {
+  add_call_route(routes, std::move(dispatcher), Live(std::move(channels)));
+}
+
+void add_call_route(http::Routes& routes, std::shared_ptr<const grpc::Dispatcher> dispatcher,
+                    Live<std::vector<std::weak_ptr<grpc::Channel>>> channels) {
   add_if_free(
       routes, "/debug/grpc",
       [dispatcher = std::move(dispatcher), channels = std::move(channels)](http::Request) -> Task<http::Response> {
         std::vector<grpc::ChannelInfo> open;
-        for (const std::weak_ptr<grpc::Channel>& weak : channels) {
+        const auto listed = channels.get();
+        for (const std::weak_ptr<grpc::Channel>& weak : *listed) {
           if (const auto channel = weak.lock()) open.push_back(co_await channel->describe());
         }
         co_return http::json(internal::calls_json(dispatcher->calls(), open));

@@ -8,6 +8,7 @@
 #include <memory>
 #include <vector>
 
+#include "skerry/async/live.h"
 #include "skerry/grpc/channel.h"
 #include "skerry/grpc/dispatcher.h"
 #include "skerry/http/routes.h"
@@ -31,5 +32,8 @@ void add_debug_routes(http::Routes& routes);
 /// the channels, and what the channels are connected with.
 void add_call_route(http::Routes& routes, std::shared_ptr<const grpc::Dispatcher> dispatcher,
                     std::vector<std::weak_ptr<grpc::Channel>> channels);
+/// The same for a list of channels that changes.
+void add_call_route(http::Routes& routes, std::shared_ptr<const grpc::Dispatcher> dispatcher,
+                    Live<std::vector<std::weak_ptr<grpc::Channel>>> channels);
 
 }  // namespace skerry

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include "skerry/async/race.h"
+
 namespace skerry {
 
 Live<bool> Readiness::add(std::string name) {
@@ -17,11 +19,13 @@ Live<bool> Readiness::add(std::string name) {
 void Readiness::add(std::string name, Live<bool> condition) {
   std::lock_guard lock(mutex_);
   conditions_.emplace_back(std::move(name), std::move(condition));
+  changed_.set(true);
 }
 
 void Readiness::stop() {
   std::lock_guard lock(mutex_);
   stopping_ = true;
+  changed_.set(true);
 }
 
 Readiness::State Readiness::state() const {
@@ -30,6 +34,22 @@ Readiness::State Readiness::state() const {
   for (const auto& [name, condition] : conditions_) state.conditions.emplace_back(name, *condition.get());
   state.ready = !stopping_ && std::ranges::all_of(state.conditions, [](const auto& entry) { return entry.second; });
   return state;
+}
+
+Task<> Readiness::follow(std::function<void(bool ready)> report) const {
+  for (;;) {
+    // Watch before reading the state, so that no change is missed.
+    std::vector<Live<bool>::Watcher> watchers{changed_.watch()};
+    {
+      std::lock_guard lock(mutex_);
+      for (const auto& entry : conditions_) watchers.push_back(entry.second.watch());
+    }
+    report(state().ready);
+    std::vector<Task<Live<bool>::Snapshot>> changes;
+    changes.reserve(watchers.size());
+    for (Live<bool>::Watcher& watcher : watchers) changes.push_back(watcher.changed());
+    co_await race(std::move(changes));
+  }
 }
 
 std::string Readiness::State::json() const {

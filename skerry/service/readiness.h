@@ -7,6 +7,7 @@
 //   registered.set(true);
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "skerry/async/live.h"
+#include "skerry/async/task.h"
 
 namespace skerry {
 
@@ -37,10 +39,16 @@ class Readiness {
   };
   State state() const;
 
+  /// Calls `report` with State::ready now and whenever that may have changed, until cancelled. Includes conditions that
+  /// are added later. This object must outlive the task.
+  Task<> follow(std::function<void(bool ready)> report) const;
+
  private:
   mutable std::mutex mutex_;
   bool stopping_ = false;
   std::vector<std::pair<std::string, Live<bool>>> conditions_;
+  // Set by add() and stop() to wake follow(); the value has no meaning.
+  Live<bool> changed_{false};
 };
 
 }  // namespace skerry

@@ -5,9 +5,12 @@
 
 #include <charconv>
 #include <cstdlib>
+#include <vector>
 
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
+#include "skerry/kafka/properties.h"
+#include "skerry/service/process_options.h"
 
 namespace skerry {
 
@@ -30,6 +33,13 @@ struct OptionTexts {
   std::string tls_ca;
   std::string workers = "0";
   std::string log_level = "info";
+  std::string log_format = "json";
+  std::string drain_delay;
+  std::string etcd_ca;
+  std::string etcd_cert;
+  std::string etcd_key;
+  std::string kafka_config;
+  std::vector<std::string> kafka_properties;
 };
 
 struct OptionName {
@@ -48,6 +58,9 @@ constexpr OptionName kOptions[] = {
     {"--etcd", "SKERRY_ETCD", "URL of the registry, or 'none'", &OptionTexts::etcd},
     {"--etcd-user", "SKERRY_ETCD_USER", "name:password for the registry; only the variable keeps it from other users",
      &OptionTexts::etcd_user},
+    {"--etcd-ca", "SKERRY_ETCD_CA", "CA certificates (PEM) of an https registry", &OptionTexts::etcd_ca},
+    {"--etcd-cert", "SKERRY_ETCD_CERT", "Client certificate (PEM) for the registry", &OptionTexts::etcd_cert},
+    {"--etcd-key", "SKERRY_ETCD_KEY", "Private key (PEM) of --etcd-cert", &OptionTexts::etcd_key},
     {"--kafka", "SKERRY_KAFKA", "host:port of the event broker, several with commas, or 'none'", &OptionTexts::kafka},
     {"--otlp", "OTEL_EXPORTER_OTLP_ENDPOINT", "URL of the trace collector, or 'none'", &OptionTexts::otlp},
     {"--instance", "SKERRY_INSTANCE", "Id of this instance in the registry", &OptionTexts::instance},
@@ -60,6 +73,10 @@ constexpr OptionName kOptions[] = {
      &OptionTexts::tls_ca},
     {"--workers", "SKERRY_WORKERS", "Threads that run tasks; 0 is one for each processor", &OptionTexts::workers},
     {"--log-level", "SKERRY_LOG_LEVEL", "debug, info, warning or error", &OptionTexts::log_level},
+    {"--log-format", "SKERRY_LOG_FORMAT", "json, or ecs for the Elastic Common Schema", &OptionTexts::log_format},
+    {"--drain-delay", "SKERRY_DRAIN_DELAY", "How long to keep serving after SIGTERM while /ready fails, such as 5s",
+     &OptionTexts::drain_delay},
+    {"--kafka-config", "SKERRY_KAFKA_CONFIG", "File of Kafka client properties", &OptionTexts::kafka_config},
 };
 
 Result<net::HostPort> address_option(std::string_view option, const std::string& text) {
@@ -94,6 +111,13 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
     return fail(
         Error::invalid_argument("--log-level: expected debug, info, warning or error, got '{}'", texts.log_level));
   }
+  Result<LogFormat> format = parse_log_format(texts.log_format);
+  if (!format) return fail(std::move(format));
+  if (!texts.drain_delay.empty()) {
+    Result<std::chrono::milliseconds> delay = parse_drain_delay(texts.drain_delay);
+    if (!delay) return fail(std::move(delay));
+    options.drain_delay = *delay;
+  }
   if (!texts.advertise.empty()) {
     Result<net::HostPort> advertise = address_option("--advertise", texts.advertise);
     if (!advertise) return fail(std::move(advertise));
@@ -114,6 +138,8 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
   options.tls = {.cert = texts.tls_cert, .key = texts.tls_key, .client_ca = texts.tls_client_ca, .ca = texts.tls_ca};
   options.workers = *workers;
   options.log_level = *level;
+  options.log_format = *format;
+  options.etcd_tls = {.ca = texts.etcd_ca, .cert = texts.etcd_cert, .key = texts.etcd_key};
   return options;
 }
 
@@ -131,12 +157,17 @@ Result<ServiceOptions> read_service_options(const std::string& service, int argc
   CLI::App parser("The service '" + service + "'", service);
   parser.set_version_flag("--version", std::string(kVersion));
   for (const OptionName& option : kOptions) {
+    // The default is captured first: --help must not print a password or key from the environment.
+    parser.add_option(option.flag, texts.*option.text, std::string(option.help) + " [" + option.variable + "]")
+        ->capture_default_str();
     if (std::optional<std::string> value = environment(option.variable); value && !value->empty()) {
       texts.*option.text = *value;
     }
-    parser.add_option(option.flag, texts.*option.text, std::string(option.help) + " [" + option.variable + "]")
-        ->capture_default_str();
   }
+  parser
+      .add_option("--kafka-property", texts.kafka_properties,
+                  "A Kafka client property as KEY=VALUE; repeatable [SKERRY_KAFKA_PROPERTIES]")
+      ->allow_extra_args(false);
   try {
     parser.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
@@ -147,7 +178,12 @@ Result<ServiceOptions> read_service_options(const std::string& service, int argc
     return fail(Error::invalid_argument("{} (see --help)", error.what()));
   }
   Result<ServiceOptions> options = check(service, texts);
-  if (options) options->file_config = environment("SKERRY_SERVICE_CONFIG");
+  if (!options || answer) return options;
+  options->file_config = environment("SKERRY_SERVICE_CONFIG");
+  Result<kafka::Properties> properties = kafka::load_properties(
+      {.file = texts.kafka_config, .assignments = texts.kafka_properties, .environment = environment});
+  if (!properties) return fail(std::move(properties));
+  options->kafka_properties = *std::move(properties);
   return options;
 }
 

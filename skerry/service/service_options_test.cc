@@ -3,8 +3,12 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
+#include <fstream>
 #include <map>
 #include <vector>
+
+#include "skerry/disk/temporary_directory.h"
 
 namespace skerry {
 namespace {
@@ -108,6 +112,27 @@ TEST(ServiceOptions, help_names_every_option_with_its_variable) {
     EXPECT_NE(read.answer->text.find(word), std::string::npos) << word;
   }
   EXPECT_TRUE(read_options({"--version"}).answer);
+}
+
+TEST(ServiceOptions, the_drain_delay_needs_a_unit) {
+  EXPECT_EQ(read_options({"--drain-delay", "2.5s"}).options.value().drain_delay, std::chrono::milliseconds(2500));
+  EXPECT_EQ(read_options({"--drain-delay", "1m"}).options.value().drain_delay, std::chrono::minutes(1));
+  EXPECT_EQ(read_options({"--drain-delay", "0"}).options.value().drain_delay, std::chrono::seconds(0));
+  for (const char* text : {"5", "s", "-1s", "61m", "nans", "infs", "5 s"}) {
+    EXPECT_TRUE(refusal_of({}, {{"SKERRY_DRAIN_DELAY", text}}).starts_with("--drain-delay")) << text;
+  }
+}
+
+TEST(ServiceOptions, kafka_properties_come_from_the_file_the_environment_and_flags) {
+  const disk::TemporaryDirectory directory;
+  const std::string file = directory.path("client.properties");
+  std::ofstream(file) << "a=file\nb=file\nc=file\n";
+  const ReadOptions read =
+      read_options({"--kafka-config", file.c_str(), "--kafka-property", "c=flag", "--kafka-property", "d=x,y=z"},
+                   {{"SKERRY_KAFKA_PROPERTIES", "b=variable\nc=variable"}});
+  EXPECT_EQ(read.options.value().kafka_properties,
+            (Variables{{"a", "file"}, {"b", "variable"}, {"c", "flag"}, {"d", "x,y=z"}}));
+  EXPECT_TRUE(refusal_of({"--kafka-property", "no-value"}).contains("--kafka-property"));
 }
 
 }  // namespace

@@ -3,11 +3,12 @@
 // The order in which a service starts and stops.
 #include <cstring>
 
+#include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
-#include "skerry/otlp/connect.h"
+#include "skerry/otlp/settings.h"
 #include "skerry/service/service_state.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
@@ -20,7 +21,7 @@ using namespace std::chrono_literals;
 // How long a start waits for the registry's configuration before it goes on with the other layers.
 constexpr auto kConfigWait = 3s;
 // Between leaving the registry and closing the listeners: callers learn of it by watch meanwhile.
-constexpr auto kDrainDelay = 100ms;
+constexpr auto kDefaultDrainDelay = 100ms;
 // For requests in flight at the stop.
 constexpr auto kStopGrace = 10s;
 // For sending the last spans.
@@ -45,8 +46,8 @@ Task<> ServiceState::serve() {
   telemetry::AttachTelemetry attached(*telemetry_);
   const std::vector<telemetry::MetricCallback> metrics =
       telemetry::add_runtime_metrics(telemetry_->metrics(), Runtime::current());
-  co_await start_exporter();
-  Result<> outcome = co_await serve_observed().result();
+  exporter_ = otlp::start_export(*telemetry_, otlp_);
+  Result<> outcome = co_await race(run_queued(&watches_), serve_observed()).result();
   if (outcome) {
     log::info("stopped");
   } else {
@@ -56,22 +57,13 @@ Task<> ServiceState::serve() {
   co_await std::move(outcome);
 }
 
-Result<> ServiceState::start_exporter() {
-  if (options_.otlp.empty()) return {};
-  Result<std::unique_ptr<otlp::Transport>> transport = otlp::connect(options_.otlp, tls_client_);
-  if (!transport) return fail(std::move(transport).error().annotate("--otlp"));
-  exporter_ = std::make_unique<otlp::Exporter>(*telemetry_, *std::move(transport));
-  exporter_->start();
-  return {};
-}
-
 Task<> ServiceState::serve_observed() {
   Result<> ended = co_await with_scope([this](Scope& scope) { return start_and_stay(scope); }).result();
   const bool in_order = stop_.is_set();
   // Whatever the way here was: nothing for a server that does not listen.
   co_await stop_serving();
-  for (Hook& hook : stop_hooks_) {
-    Result<> done = co_await hook().result();
+  for (std::size_t i = 0; const Hook* hook = element_at(stop_hooks_, i); ++i) {
+    Result<> done = co_await (*hook)().result();
     if (!done) log::error("a task of the stop failed", {{"error", done.error().to_string()}});
   }
   co_await admin_server_.stop(kStopGrace);
@@ -89,11 +81,12 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
       if (!*started_.get()) scope.cancel();
     });
   });
-  if (directory_ != nullptr) run_beside(scope, "discovery", [this] { return directory_->run(); });
-  co_await load_configs(scope);
-  for (Hook& hook : start_hooks_) co_await hook();
+  co_await load_configs();
+  co_await run_start_hooks();
   co_await listen();
-  for (auto& [task_name, task] : background_) run_beside(scope, task_name, task);
+  initial_background_ = background_.take();
+  for (const NamedTask& task : initial_background_) run_beside(scope, task.name, task.run);
+  scope.go([this] { return run_queued(&background_); });
   started_.set(true);
   log::info("serving", {{"address", address_}, {"admin", admin_address_}, {"instance", options_.instance}});
   co_await stay_registered();
@@ -110,15 +103,34 @@ void ServiceState::run_beside(Scope& scope, std::string what, Hook task) {
   });
 }
 
-Task<> ServiceState::load_configs(Scope& scope) {
-  for (const auto& source : configs_) run_beside(scope, "configuration", [&source] { return source->run(); });
-  const auto deadline = steady_now() + kConfigWait;
-  for (const auto& source : configs_) {
-    Result<> loaded = co_await with_deadline(deadline, source->loaded()).result();
-    if (!loaded) {
-      log::warning("the registry's configuration is not there yet; starting without it", {{"registry", options_.etcd}});
-      co_return;
+Task<> ServiceState::run_queued(TaskQueue* queue) {
+  co_await with_scope([this, queue](Scope& scope) -> Task<> {
+    for (;;) {
+      for (NamedTask& task : queue->take()) run_beside(scope, std::move(task.name), std::move(task.run));
+      co_await queue->wait();
     }
+  });
+}
+
+Task<> ServiceState::run_start_hooks() {
+  // A hook may add hooks, routes and configurations.
+  for (std::size_t i = 0; const Hook* hook = element_at(start_hooks_, i); ++i) co_await (*hook)();
+  co_await check_setup();
+  {
+    std::lock_guard lock(mutex_);
+    start_hooks_done_ = true;
+  }
+  co_await load_configs();
+}
+
+Task<> ServiceState::load_configs() {
+  const auto deadline = steady_now() + kConfigWait;
+  Result<> loaded;
+  for (; config::RegistrySource* source = element_at(configs_, configs_awaited_); ++configs_awaited_) {
+    if (loaded) loaded = co_await with_deadline(deadline, source->loaded()).result();
+  }
+  if (!loaded) {
+    log::warning("the registry's configuration is not there yet; starting without it", {{"registry", options_.etcd}});
   }
 }
 
@@ -126,7 +138,7 @@ Task<> ServiceState::listen() {
   add_health_routes(routes_, *telemetry_, readiness_);
   add_health_routes(admin_routes_, *telemetry_, readiness_);
   add_debug_routes(admin_routes_);
-  add_call_route(admin_routes_, grpc_.dispatcher(), channels_);
+  add_call_route(admin_routes_, grpc_.dispatcher(), listed_channels_);
   const net::Address admin =
       co_await naming("--admin", listen_untraced(admin_server_, co_await net::resolve_first(options_.admin)));
   admin_address_ = admin.to_string();
@@ -156,18 +168,19 @@ Task<> ServiceState::stay_registered() {
 }
 
 Task<> ServiceState::report_health() {
-  const Live<bool> registered = registrar_ != nullptr ? registrar_->registered() : started_;
-  Live<bool>::Watcher watcher = registered.watch();
-  for (;;) {
-    const bool ready = readiness_.state().ready;
-    health_->set("", ready ? grpc::ServingStatus::kServing : grpc::ServingStatus::kNotServing);
-    co_await watcher.changed();
-  }
+  return readiness_.follow([this](bool ready) {
+    const grpc::ServingStatus status = ready ? grpc::ServingStatus::kServing : grpc::ServingStatus::kNotServing;
+    for (const auto& service : grpc_.dispatcher()->service_names()) health_->set(std::string(service), status);
+    health_->set(name_, status);
+    health_->set("", status);
+  });
 }
 
 Task<> ServiceState::stop_serving() {
   if (std::exchange(stopped_serving_, true)) co_return;
-  if (registrar_ != nullptr && *started_.get()) co_await sleep(kDrainDelay);
+  const std::chrono::milliseconds delay =
+      options_.drain_delay.value_or(registrar_ != nullptr ? kDefaultDrainDelay : 0ms);
+  if (*started_.get() && delay > 0ms) co_await sleep(delay);
   co_await server_->stop(kStopGrace);
 }
 

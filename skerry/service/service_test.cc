@@ -190,6 +190,52 @@ TEST(Service, a_configuration_that_is_wrong_keeps_it_from_starting) {
   EXPECT_EQ(app.run(), 2);
 }
 
+TEST(Service, an_invalid_configuration_or_route_added_in_on_start_fails_the_start) {
+  for (const bool route : {false, true}) {
+    Arguments arguments;
+    Service app("test", arguments.count(), arguments.values());
+    app.on_start([&]() -> Task<> {
+      if (route) {
+        app.get("no-slash", [](http::Request) -> Task<http::Response> { co_return http::text(""); });
+      } else {
+        (void)app.config<ServiceTestConfig>({.group = "default"}, {.max_items = 0});
+      }
+      co_return;
+    });
+    app.background("stop", []() -> Task<> {
+      ask_to_stop();
+      co_return;
+    });
+    EXPECT_EQ(app.run(), 1) << route;
+  }
+}
+
+TEST(Service, hooks_added_by_hooks_run) {
+  std::string order;
+  Arguments arguments;
+  Service app("test", arguments.count(), arguments.values());
+  const auto append = [&order](const char* word) {
+    return std::function<Task<>()>([&order, word]() -> Task<> {
+      order += word;
+      co_return;
+    });
+  };
+  app.on_start([&]() -> Task<> {
+    app.on_start(append("start "));
+    co_return;
+  });
+  app.on_stop([&]() -> Task<> {
+    app.on_stop(append("stop"));
+    co_return;
+  });
+  app.background("stop", []() -> Task<> {
+    ask_to_stop();
+    co_return;
+  });
+  EXPECT_EQ(app.run(), 0);
+  EXPECT_EQ(order, "start stop");
+}
+
 TEST(Service, a_configuration_has_the_layers_of_file_and_environment) {
   ::setenv("SKERRY_SERVICE_CONFIG", R"({"max_items": 5})", 1);
   Arguments arguments;
