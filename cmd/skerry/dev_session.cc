@@ -65,7 +65,6 @@ Result<> DevSession::lock_data_directory() {
 
 Task<> DevSession::start(Scope& scope) {
   PlatformOptions platform{.data = settings_.data, .gateway = settings_.project.gateway, .terminal = terminal_};
-  platform.gateway_server = co_await server_options_of(settings_.project.gateway);
   if (settings_.free_ports) platform.ports = PlatformPorts::free();
   platform.etcd = settings_.project.platform.etcd;
   platform.etcd_tls = settings_.etcd_tls;

@@ -2,7 +2,6 @@
 //
 // The command line of `skerry`.
 #include <CLI/CLI.hpp>
-#include <fmt/core.h>
 
 #include <cstdio>
 
@@ -11,6 +10,7 @@
 #include "cmd/skerry/server_commands.h"
 
 #include "skerry/async/crash_report.h"
+#include "skerry/base/standard_streams.h"
 #include "skerry/base/version.h"
 
 namespace {
@@ -34,6 +34,27 @@ void add_server_options(CLI::App& command, ServerCommand& options, const std::st
       .add_option("--tls-client-ca", options.tls.client_ca,
                   "Authorities (PEM) of the clients that are let in, and no others")
       ->envname("SKERRY_TLS_CLIENT_CA");
+  command
+      .add_option("--drain-delay", options.drain_delay,
+                  "How long to keep serving after SIGTERM while /ready fails, such as 5s")
+      ->envname("SKERRY_DRAIN_DELAY")
+      ->capture_default_str();
+  command.add_option("--log-format", options.log_format, "json, or ecs for the Elastic Common Schema")
+      ->envname("SKERRY_LOG_FORMAT")
+      ->capture_default_str();
+}
+
+void add_etcd_tls_options(CLI::App& command, std::string& ca, std::string& cert, std::string& key) {
+  command.add_option("--etcd-ca", ca, "CA certificates (PEM) of an https registry")->envname("SKERRY_ETCD_CA");
+  command.add_option("--etcd-cert", cert, "Client certificate (PEM) for the registry")->envname("SKERRY_ETCD_CERT");
+  command.add_option("--etcd-key", key, "Private key (PEM) of --etcd-cert")->envname("SKERRY_ETCD_KEY");
+}
+
+void add_kafka_property_options(CLI::App& command, DevOptions& options) {
+  command.add_option("--kafka-config", options.kafka_config, "File of Kafka client properties for the services")
+      ->envname("SKERRY_KAFKA_CONFIG");
+  command.add_option("--kafka-property", options.kafka_properties, "A Kafka client property as KEY=VALUE; repeatable")
+      ->allow_extra_args(false);
 }
 
 CLI::App* add_etcd_command(CLI::App& app, EtcdCommand& options, std::string& snapshot) {
@@ -89,11 +110,12 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
   command->add_option("--etcd", options.etcd, "URL of the registry")->envname("SKERRY_ETCD")->capture_default_str();
   command->add_option("--etcd-user", options.etcd_user, "name:password for the registry; better in the variable")
       ->envname("SKERRY_ETCD_USER");
+  add_etcd_tls_options(*command, options.etcd_tls.ca, options.etcd_tls.cert, options.etcd_tls.key);
   command
       ->add_option("--tls-ca", options.tls.ca,
                    "Authorities (PEM) of the services that are called, which then is done over TLS")
       ->envname("SKERRY_TLS_CA");
-  command->add_option("--otlp", options.otlp, "URL of the trace collector")
+  command->add_option("--otlp", options.otlp, "URL of the trace collector, or 'none'")
       ->envname("OTEL_EXPORTER_OTLP_ENDPOINT")
       ->capture_default_str();
   return command;
@@ -102,6 +124,7 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  skerry::reserve_standard_descriptors();
   skerry::report_crashes();
   CLI::App app("Skerry: a microservices platform in one process", "skerry");
   app.set_version_flag("--version", std::string(skerry::kVersion));
@@ -118,6 +141,8 @@ int main(int argc, char** argv) {
   dev_command->add_option("--ports", ports, "auto: free ports for everything")->check(CLI::IsMember({"auto"}));
   dev_command->add_option("--etcd", etcd_url, "URL of a registry elsewhere")->envname("SKERRY_ETCD");
   dev_command->add_option("--kafka", kafka_nodes, "host:port of an event broker elsewhere")->envname("SKERRY_KAFKA");
+  add_etcd_tls_options(*dev_command, dev.etcd_ca, dev.etcd_cert, dev.etcd_key);
+  add_kafka_property_options(*dev_command, dev);
 
   EtcdCommand etcd;
   std::string snapshot;
@@ -141,7 +166,7 @@ int main(int argc, char** argv) {
 
   // The parser would only say that a command is required.
   if (const auto misspelt = misspelt_command(app, argc, argv)) {
-    fmt::print(stderr, "{}\n", *misspelt);
+    skerry::print_to(stderr, "{}\n", *misspelt);
     return kWrongUse;
   }
   try {

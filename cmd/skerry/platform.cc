@@ -29,7 +29,8 @@ net::Address loopback(std::uint16_t port) { return *net::Address::from_ip("127.0
 std::string url_of(const net::Address& address) { return "http://" + address.to_string(); }
 
 Error cannot_start(std::string_view what, const Error& error) {
-  const bool taken = error.code() == Code::kFailedPrecondition;
+  // A locked data directory has the same error code.
+  const bool taken = error.code() == Code::kFailedPrecondition && error.message().contains("the port is in use");
   const std::string_view hint = taken ? ", or free ports with --ports auto" : "";
   return Error::make(error.code(), "the {} cannot start: {}{}", what, error.message(), hint);
 }
@@ -119,16 +120,14 @@ Task<> Platform::open_gateway() {
   telemetry::AttachTelemetry attached(*gateway_telemetry_);
   exporter_ = std::make_unique<otlp::Exporter>(*gateway_telemetry_, co_await otlp::connect(endpoints_.otlp_grpc));
   exporter_->start();
-  gateway::GatewayOptions settings;
-  settings.routes = routes_of(options_.gateway);
-  settings.server = options_.gateway_server;
-  settings.openapi = options_.gateway.openapi;
+  gateway::GatewayOptions settings = co_await gateway_options_of(options_.gateway);
+  const bool https = settings.server.tls != nullptr;
   settings.resolver = std::make_shared<discovery::RegistryResolver>(directory_);
   settings.balancer = std::make_shared<discovery::PowerOfTwoBalancer>();
   gateway_ = co_await gateway::Gateway::make(std::move(settings));
   const net::Address address = co_await gateway_->listen(loopback(options_.ports.gateway));
   gateway_instance_.address = address.to_string();
-  endpoints_.gateway = (options_.gateway_server.tls ? "https://" : "http://") + address.to_string();
+  endpoints_.gateway = (https ? "https://" : "http://") + address.to_string();
 }
 
 Task<> Platform::open_dashboard() {

@@ -59,8 +59,6 @@ struct PlatformOptions {
   /// host:port of an event broker elsewhere; without one there is one here.
   std::optional<std::string> kafka;
   GatewayEntry gateway = {};
-  /// The side of the gateway that clients see.
-  http::ServerOptions gateway_server = {};
   /// The dashboard's page; need not exist.
   std::filesystem::path page;
   std::shared_ptr<Terminal> terminal;

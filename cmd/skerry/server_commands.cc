@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/server_commands.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "cmd/skerry/project_file.h"
 #include "cmd/skerry/project_routes.h"
 #include "cmd/skerry/server_process.h"
@@ -10,23 +13,34 @@
 #include "platform/etcd/server.h"
 #include "platform/gateway/gateway.h"
 #include "platform/kafka/server.h"
+#include "skerry/async/race.h"
 #include "skerry/async/scope.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/standard_streams.h"
 #include "skerry/discovery/balancer.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/discovery/resolver.h"
 #include "skerry/etcd/connect.h"
-#include "skerry/otlp/connect.h"
 #include "skerry/otlp/exporter.h"
+#include "skerry/otlp/settings.h"
+#include "skerry/service/service_options.h"
 
 namespace skerry::cmd {
 namespace {
 
 std::string_view http_scheme(const TlsFiles& tls) { return tls.cert.empty() ? "http" : "https"; }
 
+ServerProcessOptions server_process_options(std::string name, const ServerCommand& command) {
+  return {.name = std::move(name),
+          .admin = command.admin,
+          .drain_delay = command.drain_delay,
+          .log_format = command.log_format};
+}
+
 }  // namespace
 
 int run_etcd(const EtcdCommand& command) {
-  return run_server({.name = "etcd", .admin = command.admin}, [&](ServerProcess& process) -> Task<> {
+  return run_server(server_process_options("etcd", command), [&](ServerProcess& process) -> Task<> {
     platform::etcd::ServerOptions options{.data_directory = command.data.string()};
     options.listen = co_await address_of(command.listen);
     options.tls = co_await make_tls_server(command.tls);
@@ -54,16 +68,16 @@ int restore_etcd(const ServerCommand& command, const std::string& file) {
   };
   const Result<platform::etcd::RestoredDatabase> restored = restore();
   if (!restored) {
-    fmt::print(stderr, "skerry etcd restore: {}\n", restored.error().message());
+    print_to(stderr, "skerry etcd restore: {}\n", restored.error().message());
     return 1;
   }
-  fmt::print("restored {} into {}: revision {}, {} keys, {} leases\n", file, command.data.string(), restored->revision,
-             restored->keys, restored->leases);
+  print_to(stdout, "restored {} into {}: revision {}, {} keys, {} leases\n", file, command.data.string(),
+           restored->revision, restored->keys, restored->leases);
   return 0;
 }
 
 int run_kafka(const KafkaCommand& command) {
-  return run_server({.name = "kafka", .admin = command.admin}, [&](ServerProcess& process) -> Task<> {
+  return run_server(server_process_options("kafka", command), [&](ServerProcess& process) -> Task<> {
     platform::kafka::ServerOptions options{.data_directory = command.data.string()};
     options.listen = co_await address_of(command.listen);
     options.tls = co_await make_tls_server(command.tls);
@@ -87,7 +101,7 @@ int run_kafka(const KafkaCommand& command) {
 }
 
 int run_collector(const CollectorCommand& command) {
-  return run_server({.name = "collector", .admin = command.admin}, [&](ServerProcess& process) -> Task<> {
+  return run_server(server_process_options("collector", command), [&](ServerProcess& process) -> Task<> {
     platform::collector::CollectorOptions options{.tls = co_await make_tls_server(command.tls), .data = command.data};
     options.otlp_grpc = co_await address_of(command.listen);
     options.otlp_http = co_await address_of(command.listen_http);
@@ -107,48 +121,96 @@ int run_collector(const CollectorCommand& command) {
 
 namespace {
 
-Task<> serve_gateway(GatewayCommand command, ServerProcess& process, std::shared_ptr<discovery::Directory> directory,
-                     GatewayEntry entry) {
-  platform::gateway::GatewayOptions options;
-  options.routes = routes_of(entry);
-  options.openapi = entry.openapi;
+// How long the gateway waits for the registry to answer or refuse before it announces itself anyway.
+constexpr std::chrono::seconds kFirstContactTimeout{5};
+
+// The gateway's view of the registry. Belongs to one worker.
+class GatewayRegistry {
+ public:
+  GatewayRegistry(std::shared_ptr<etcd::Client> client, std::string url)
+      : url_(std::move(url)),
+        directory_(std::make_shared<discovery::Directory>(
+            std::move(client),
+            discovery::DirectoryOptions{.on_connection = [this](const Result<>& state) { on_connection(state); }})) {}
+
+  const std::shared_ptr<discovery::Directory>& directory() const { return directory_; }
+  // True from the first listing on. During a later outage the last known instances are used.
+  const Live<bool>& listed() const { return listed_; }
+  // Waits until the registry has been listed or found unreachable.
+  Task<> first_contact() { co_await contacted_.wait(); }
+
+  // Follows the registry until cancelled or refused.
+  Task<> run() {
+    const Result<> ended = co_await directory_->run().result();
+    if (ended) co_return;
+    co_await Error::failed_precondition(
+        "cannot read the registry {}: {}; check --etcd, the credentials and their permissions", url_,
+        ended.error().message());
+  }
+
+ private:
+  void on_connection(const Result<>& state) {
+    const bool was_failing = std::exchange(failing_, !state);
+    if (state) {
+      listed_.set(true);
+      if (was_failing) log::info("the registry is reachable again", {{"registry", url_}});
+    } else if (!was_failing) {
+      log::warning("the registry is unreachable", {{"registry", url_}, {"error", state.error().message()}});
+    }
+    contacted_.set();
+  }
+
+  const std::string url_;
+  const std::shared_ptr<discovery::Directory> directory_;
+  const Live<bool> listed_{false};
+  Event contacted_;
+  bool failing_ = false;
+};
+
+Task<> serve_gateway(GatewayCommand command, ServerProcess& process, GatewayEntry entry) {
+  const std::shared_ptr<net::TlsClient> etcd_tls = co_await make_etcd_tls_client(command.etcd_tls, command.tls);
+  std::shared_ptr<etcd::Client> client =
+      co_await etcd::connect({.endpoints = {command.etcd}, .tls = etcd_tls, .user = command.etcd_user});
+  GatewayRegistry registry(std::move(client), command.etcd);
   // The command line counts more than the file.
   if (!command.tls.cert.empty()) entry.tls.reset();
-  options.server = co_await server_options_of(entry);
+  platform::gateway::GatewayOptions options = co_await gateway_options_of(entry);
   if (!entry.tls) options.server.tls = co_await make_tls_server(command.tls);
   const std::string_view scheme = options.server.tls ? "https" : "http";
   options.upstream_tls = co_await make_tls_client(command.tls);
-  options.resolver = std::make_shared<discovery::RegistryResolver>(directory);
+  options.resolver = std::make_shared<discovery::RegistryResolver>(registry.directory());
   options.balancer = std::make_shared<discovery::PowerOfTwoBalancer>();
   std::unique_ptr<platform::gateway::Gateway> gateway = co_await platform::gateway::Gateway::make(std::move(options));
   const net::Address address = co_await gateway->listen(co_await address_of(command.listen));
-  process.announce(fmt::format("gateway {}://{}", scheme, address.to_string()));
-  (void)co_await with_scope([&](Scope& scope) -> Task<> {
-    scope.go([&] { return follow_rest_paths(gateway.get(), &entry, directory.get()); });
-    co_await process.stop_requested();
-    scope.cancel();
-  }).result();
+  Task<> serving = with_scope([&](Scope& scope) -> Task<> {
+    // Routes to URLs need no registry.
+    if (std::ranges::any_of(entry.routes, [](const RouteEntry& route) { return !route.service.empty(); })) {
+      process.readiness().add("registry", registry.listed());
+      scope.go([&] { return registry.run(); });
+      scope.go([&] { return follow_rest_paths(gateway.get(), &entry, registry.directory().get()); });
+      (void)co_await with_timeout(kFirstContactTimeout, registry.first_contact()).result();
+    }
+    process.announce(fmt::format("gateway {}://{}", scheme, address.to_string()));
+    co_await Event().wait();
+  });
+  Result<> ended = co_await race(std::move(serving), process.stop_requested()).result();
+  process.readiness().stop();
   co_await gateway->stop(kServerGrace);
+  co_await std::move(ended);
 }
 
 }  // namespace
 
 int run_gateway(const GatewayCommand& command) {
-  return run_server({.name = "gateway", .admin = command.admin}, [&](ServerProcess& process) -> Task<> {
+  const Result<otlp::Settings> settings = otlp::read_settings(command.otlp, process_variable);
+  ServerProcessOptions options = server_process_options("gateway", command);
+  if (settings) options.telemetry_name = settings->service_name;
+  return run_server(std::move(options), [&](ServerProcess& process) -> Task<> {
+    if (!settings) co_await Error::invalid_argument("{}", settings.error().message());
     ProjectFile project = co_await read_project_file(command.project_file);
-    const std::shared_ptr<net::TlsClient> tls = co_await make_tls_client(command.tls);
-    std::shared_ptr<etcd::Client> registry =
-        co_await etcd::connect({.endpoints = {command.etcd}, .tls = tls, .user = command.etcd_user});
-    auto directory = std::make_shared<discovery::Directory>(registry);
-    otlp::Exporter exporter(process.telemetry(), co_await otlp::connect(command.otlp, tls));
-    exporter.start();
-    Result<> ended;
-    (void)co_await with_scope([&](Scope& scope) -> Task<> {
-      scope.go([&] { return directory->run(); });
-      ended = co_await serve_gateway(command, process, directory, project.gateway).result();
-      scope.cancel();
-    }).result();
-    co_await exporter.stop(kServerGrace);
+    const std::unique_ptr<otlp::Exporter> exporter = otlp::start_export(process.telemetry(), *settings);
+    Result<> ended = co_await serve_gateway(command, process, project.gateway).result();
+    if (exporter != nullptr) co_await exporter->stop(kServerGrace);
     co_await std::move(ended);
   });
 }

@@ -21,6 +21,9 @@ struct ServerCommand {
   /// For /metrics, /health, /ready and /debug.
   std::string admin = "127.0.0.1:0";
   TlsFiles tls;
+  /// See skerry/service/process_options.h.
+  std::string drain_delay = "0";
+  std::string log_format = "json";
 };
 
 struct EtcdCommand : ServerCommand {
@@ -67,7 +70,9 @@ struct GatewayCommand : ServerCommand {
   std::string etcd = "http://127.0.0.1:2379";
   /// "name:password".
   std::string etcd_user;
+  /// "none": no export.
   std::string otlp = "http://127.0.0.1:4317";
+  EtcdTlsFiles etcd_tls = {};
 };
 
 int run_gateway(const GatewayCommand& command);

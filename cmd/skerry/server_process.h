@@ -11,13 +11,16 @@
 //   });
 #pragma once
 
+#include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/net/address.h"
 #include "skerry/service/admin_routes.h"
+#include "skerry/service/service_options.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::cmd {
@@ -29,26 +32,33 @@ struct ServerProcessOptions {
   /// In messages, and as the service of logs and metrics.
   std::string name;
   std::string admin;
+  /// The values of --drain-delay and --log-format; run_server checks them.
+  std::string drain_delay = "0";
+  std::string log_format = "json";
+  /// Replaces `name` in logs and traces.
+  std::optional<std::string> telemetry_name = {};
 };
 
 class ServerProcess {
  public:
-  explicit ServerProcess(ServerProcessOptions options);
+  ServerProcess(ServerProcessOptions options, std::chrono::milliseconds drain_delay, LogFormat log_format);
   ServerProcess(const ServerProcess&) = delete;
   ServerProcess& operator=(const ServerProcess&) = delete;
 
   telemetry::Telemetry& telemetry() { return telemetry_; }
+  Readiness& readiness() { return readiness_; }
   const std::string& admin_address() const { return admin_address_; }
   /// Says on standard output that the server serves, and lets /ready say so.
   void announce(const std::string& what);
-  /// Waits for the signal.
-  Task<> stop_requested() { co_await stop_.wait(); }
+  /// Waits for the signal, which makes /ready fail, and then for the drain delay.
+  Task<> stop_requested();
 
  private:
   friend int run_server(ServerProcessOptions options, std::function<Task<>(ServerProcess&)> serve);
   Task<> run(std::function<Task<>(ServerProcess&)> serve);
 
   const ServerProcessOptions options_;
+  const std::chrono::milliseconds drain_delay_;
   telemetry::Telemetry telemetry_;
   Readiness readiness_;
   Live<bool> started_;
