@@ -4,6 +4,17 @@ target_include_directories(e2e-clinic PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(e2e-clinic PRIVATE skerry::events skerry::saga skerry::service skerry::sql protobuf::libprotobuf)
 skerry_use_pch(e2e-clinic)
 
+# Services and servers started directly, as an orchestrator starts them.
+add_executable(e2e-lazy lazy/main.cc)
+target_link_libraries(e2e-lazy PRIVATE skerry::service skerry::grpc_testing)
+skerry_use_pch(e2e-lazy)
+foreach(test secured_etcd_test.py service_test.py telemetry_test.py)
+  cmake_path(GET test STEM name)
+  add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
+    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+endforeach()
+
 # A service that calls itself by name, for calls_test.py.
 add_executable(e2e-relay relay/main.cc)
 target_include_directories(e2e-relay PRIVATE ${PROJECT_SOURCE_DIR})

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A service, the gateway, `skerry dev` and `skerry ctl` against a real etcd that requires client certificates."""
+
+import shutil
+import subprocess
+import sys
+
+import running
+from running import etcdctl, free_ports, wait_until
+from standalone import Standalone, binary
+
+
+class SecuredEtcd(Standalone):
+    def setUp(self) -> None:
+        super().setUp()
+        self.ca, server_key = self.certificate("etcd")
+        self.cert, self.key = self.certificate("client")
+        client_port, peer_port = free_ports(2)
+        self.url, peer = f"https://127.0.0.1:{client_port}", f"http://127.0.0.1:{peer_port}"
+        self.start("etcd", "--name", "one", "--listen-client-urls", self.url, "--advertise-client-urls", self.url,
+                   "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
+                   "--initial-cluster", f"one={peer}", "--cert-file", self.ca, "--key-file", server_key,
+                   "--client-cert-auth", "--trusted-ca-file", self.cert, "--bcrypt-cost", "4",
+                   "--heartbeat-interval", "20", "--election-timeout", "200").wait_for("ready to serve client")
+        wait_until("etcd answers", self.healthy)
+        self.options = ("--etcd", self.url, "--etcd-ca", self.ca, "--etcd-cert", self.cert, "--etcd-key", self.key)
+
+    def ctl(self, command: str) -> str:
+        return etcdctl(self.url, "--cacert", self.ca, "--cert", self.cert, "--key", self.key, *command.split())
+
+    def healthy(self) -> bool:
+        try:
+            self.ctl("endpoint health")
+        except subprocess.CalledProcessError:
+            return False
+        return True
+
+    def test_a_plaintext_service_and_gateway_connect_with_a_client_certificate(self) -> None:
+        self.service(*self.options)
+        gateway = self.server("gateway", self.project(), SKERRY_ETCD=self.url, SKERRY_ETCD_CA=self.ca,
+                              SKERRY_ETCD_CERT=self.cert, SKERRY_ETCD_KEY=self.key)
+        wait_until("the gateway finds the service", lambda: gateway.get("/name").body == b"lazy")
+        self.start(binary("e2e-lazy"), "--etcd", self.url, "--etcd-ca", self.ca).wait_for("not registered")
+
+    def test_the_tls_options_are_the_fallback(self) -> None:
+        self.service("--etcd", self.url, "--tls-ca", self.ca, "--tls-cert", self.cert, "--tls-key", self.key)
+        self.service("--etcd", self.url, "--tls-ca", self.ca, "--etcd-cert", self.cert, "--etcd-key", self.key)
+
+    def test_dev_and_ctl_connect_with_a_client_certificate(self) -> None:
+        with running.Running(self.project(), running.EndToEnd.binaries, self.options) as dev:
+            self.assertEqual(dev.request("GET", "/name").body, b"lazy")
+            self.assertIn("/lazy/", self.ctl("get --prefix --keys-only /skerry/services/"))
+            ctl = self.start(binary("skerry"), "ctl", "saga", "list", "--service", "lazy", *self.options)
+            ctl.wait_for("has no sagas")
+
+    def test_the_gateway_fails_when_the_registry_refuses_it(self) -> None:
+        for command in ("user add root:secret", "user add guest:apple", "auth enable"):
+            self.ctl(command)
+        for user, reason in (("root:hunter2", "authentication failed"), ("guest:apple", "permission denied")):
+            gateway = self.start(binary("skerry"), "gateway", self.project(), "--listen", "127.0.0.1:0",
+                                 "--etcd", self.url, "--tls-ca", self.ca, "--tls-cert", self.cert,
+                                 "--tls-key", self.key, SKERRY_ETCD_USER=user)
+            self.assertEqual(gateway.wait(), 1, gateway.output())
+            self.assertIn(reason, gateway.output())
+            self.assertNotIn(user, gateway.output())
+            # Only a registry that is too slow to answer lets the gateway announce itself first.
+            if "unreachable" not in gateway.output():
+                self.assertNotIn("ready:", gateway.output())
+
+
+if __name__ == "__main__":
+    if not shutil.which("etcd") or not shutil.which("etcdctl"):
+        print("etcd and etcdctl are not installed (Debian: etcd-server, etcd-client)")
+        sys.exit(running.SKIPPED)
+    running.main()

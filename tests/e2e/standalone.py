@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Starts single services and servers on free loopback ports, without `skerry dev`."""
+
+import json
+import os
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+import running
+from running import LIMIT_SECONDS, wait_until
+
+
+def binary(name: str) -> str:
+    return str((running.EndToEnd.binaries / name).resolve())
+
+
+def environment(**variables: str) -> dict[str, str]:
+    """No program contacts a default address."""
+    kept = {name: value for name, value in os.environ.items() if not name.startswith(("SKERRY_", "OTEL_", "ETCD"))}
+    return kept | {"SKERRY_ETCD": "none", "SKERRY_KAFKA": "none", "OTEL_EXPORTER_OTLP_ENDPOINT": "none"} | variables
+
+
+class Program:
+    def __init__(self, command: list[str], log: pathlib.Path, variables: dict[str, str]) -> None:
+        self.log = log
+        with log.open("wb") as output:
+            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                            cwd=log.parent, env=environment(**variables))
+        self.url = ""
+        self.admin = ""
+
+    def output(self) -> str:
+        return self.log.read_text(errors="replace")
+
+    def wait_for(self, pattern: str) -> re.Match[str]:
+        def search() -> re.Match[str] | None:
+            ended = self.process.poll() is not None
+            match = re.search(pattern, self.output())
+            assert match or not ended, f"exit code {self.process.returncode} without {pattern}:\n{self.output()}"
+            return match
+
+        return wait_until(f"output that matches {pattern}", search)
+
+    def get(self, path: str, **headers: str) -> running.Answer:
+        return running.request(self.url, "GET", path, headers=headers)
+
+    def ready(self) -> bool:
+        return running.request(self.admin, "GET", "/ready").status == 200
+
+    def wait(self) -> int:
+        return self.process.wait(LIMIT_SECONDS)
+
+    def stop(self) -> int:
+        self.process.terminate()
+        return self.wait()
+
+    def close(self) -> None:
+        self.process.kill()
+        self.process.wait()
+        assert "Sanitizer" not in self.output(), self.output()
+
+
+class Standalone(unittest.TestCase):
+    def setUp(self) -> None:
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-")))
+        self.started = 0
+
+    def start(self, *command: str, **variables: str) -> Program:
+        self.started += 1
+        program = Program(list(command), self.folder / f"{self.started}.log", variables)
+        self.addCleanup(program.close)
+        return program
+
+    def service(self, *options: str, **variables: str) -> Program:
+        """A ready instance of lazy/main.cc."""
+        program = self.start(binary("e2e-lazy"), *options, **variables)
+        match = program.wait_for(r'"address":"([^"]+)","admin":"([^"]+)"')
+        program.url, program.admin = f"http://{match[1]}", f"http://{match[2]}"
+        wait_until("the service is ready", program.ready)
+        return program
+
+    def server(self, *words: str, listen: str = "127.0.0.1:0", **variables: str) -> Program:
+        """`skerry WORDS`, once it has announced itself."""
+        program = self.start(binary("skerry"), *words, "--listen", listen, **variables)
+        match = program.wait_for(r"ready: .*?(127\.0\.0\.1:\d+).*admin (\S+)\n")
+        program.url, program.admin = f"http://{match[1]}", match[2]
+        return program
+
+    def project(self, **target: str) -> str:
+        """A project file with the service "lazy" and the route /name, which leads to `target` or to that service."""
+        path = self.folder / "skerry.yaml"
+        path.write_text(json.dumps({"gateway": {"routes": [{"path_prefix": "/name"} | (target or {"service": "lazy"})]},
+                                    "services": [{"name": "lazy", "program": "e2e-lazy"}]}))
+        return str(path)
+
+    def certificate(self, name: str) -> tuple[str, str]:
+        """The files of a self-signed certificate for 127.0.0.1 and of its key."""
+        cert, key = str(self.folder / f"{name}.crt"), str(self.folder / f"{name}.key")
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                        "-days", "2", "-subj", f"/CN={name}", "-addext", "subjectAltName=IP:127.0.0.1",
+                        "-keyout", key, "-out", cert], check=True, capture_output=True)
+        return cert, key
