@@ -8,8 +8,6 @@
 #include <set>
 #include <utility>
 
-#include "cmd/skerry/project_routes.h"
-
 #include "platform/dashboard/page_files.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
