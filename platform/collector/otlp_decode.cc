@@ -8,6 +8,7 @@
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/json_writer.h"
+#include "skerry/base/saved_text.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -50,6 +51,7 @@ Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncodin
     }
     return request;
   }
+  body = without_bom(body);
   google::protobuf::util::JsonParseOptions options;
   options.ignore_unknown_fields = true;
   const auto status = google::protobuf::util::JsonStringToMessage(

@@ -11,6 +11,9 @@
 #include <string>
 #include <vector>
 
+#include "skerry/base/saved_text.h"
+#include "skerry/base/utf8.h"
+
 namespace skerry {
 namespace {
 
@@ -112,12 +115,31 @@ class DocumentBuilder {
   std::string problem_;
 };
 
+// The cause of a syntax error in a text that looks right to its author; empty if none is known.
+std::string hidden_cause(std::string_view text, std::size_t offset) {
+  if (text.starts_with("\x1F\x8B") || text.starts_with("\x28\xB5\x2F\xFD")) {
+    return "the data is compressed (gzip or zstd); send it uncompressed";
+  }
+  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) return "the text is UTF-16; save it as UTF-8";
+  if (!is_utf8(text)) return "the text is not UTF-8; save it as UTF-8";
+  const std::string_view rest = text.substr(std::min(offset, text.size()));
+  if (const auto lookalike = leading_lookalike(rest)) return "found " + lookalike->advice();
+  if (rest.starts_with("//") || rest.starts_with("/*") || rest.starts_with('#')) return "JSON has no comments";
+  if (rest.starts_with('\'')) return "JSON strings need double quotes";
+  const std::size_t last = text.substr(0, offset).find_last_not_of(" \t\r\n");
+  if ((rest.starts_with('}') || rest.starts_with(']')) && last != std::string_view::npos && text[last] == ',') {
+    return "remove the trailing comma";
+  }
+  return {};
+}
+
 Error parse_error(std::string_view text, std::size_t offset, std::string_view problem) {
   const std::string_view before = text.substr(0, std::min(offset, text.size()));
   const auto line = std::count(before.begin(), before.end(), '\n') + 1;
   const std::size_t line_start = before.rfind('\n') + 1;  // npos + 1 is 0
-  return Error::invalid_argument("not valid JSON at line {} column {}: {}", line, before.size() - line_start + 1,
-                                 problem);
+  const std::string cause = hidden_cause(text, offset);
+  return Error::invalid_argument("not valid JSON at line {} column {}: {}{}{}", line, before.size() - line_start + 1,
+                                 problem, cause.empty() ? "" : ": ", cause);
 }
 
 }  // namespace
@@ -127,6 +149,7 @@ Result<json::value> parse_json_value(std::string_view text, const JsonOptions& o
     return fail(
         Error::resource_exhausted("a JSON text of {} bytes, at most {} are read", text.size(), options.bytes_max));
   }
+  text = without_bom(text);  // RFC 8259 section 8.1 allows this.
   json::parse_options parse_options;
   parse_options.max_depth = options.depth_max;
   json::basic_parser<DocumentBuilder> parser(parse_options);

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "skerry/base/check.h"
+#include "skerry/base/saved_text.h"
 
 namespace skerry::config {
 namespace {
@@ -32,6 +33,12 @@ bool has_field(const json::value& document, std::string_view path) {
     if (at == nullptr) return false;
   }
   return true;
+}
+
+Result<json::value> parse_saved_json(std::string_view bytes) {
+  const Result<std::string> text = decode_saved_text(bytes);
+  if (!text) return fail(text.error());
+  return parse_json_value(*text);
 }
 
 }  // namespace
@@ -119,7 +126,7 @@ Result<Applied> LayerStack::apply(Layer layer, const json::value* document) {
 }
 
 Result<Applied> LayerStack::apply_text(Layer layer, std::string_view text) {
-  Result<json::value> document = parse_json_value(text);
+  Result<json::value> document = parse_saved_json(text);
   if (!document) return fail(std::move(document).error().annotate(layer_name(layer)));
   return apply(layer, &*document);
 }
@@ -133,7 +140,7 @@ Result<Applied> LayerStack::start(const std::optional<std::string>& file,
   Documents next = *documents_;
   Applied applied;
   if (file) {
-    Result<json::value> document = parse_json_value(*file);
+    Result<json::value> document = parse_saved_json(*file);
     if (!document) return fail(std::move(document).error().annotate(layer_name(Layer::kFile)));
     Result<> put_file = put(Layer::kFile, &*document, next, applied.warnings);
     if (!put_file) return fail(std::move(put_file));

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "skerry/base/check.h"
+#include "skerry/base/saved_text.h"
 #include "skerry/grpc/message_stream.h"
 
 namespace skerry::grpc {
@@ -106,7 +107,7 @@ Result<> message_from_json(std::string_view json, google::protobuf::Message& mes
   if (has_growing_mask(json) && may_hold_mask(*message.GetDescriptor(), seen)) {
     return fail(Error::invalid_argument("malformed JSON: a field mask has too many parentheses"));
   }
-  const auto status = google::protobuf::util::JsonStringToMessage(piece(json), &message);
+  const auto status = google::protobuf::util::JsonStringToMessage(piece(without_bom(json)), &message);
   if (status.ok()) return {};
   return fail(json_error({status.message().data(), status.message().size()}));
 }

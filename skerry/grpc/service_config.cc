@@ -8,6 +8,7 @@
 
 #include "grpc/service_config/service_config.pb.h"
 
+#include "skerry/base/saved_text.h"
 #include "skerry/grpc/json.h"
 
 namespace skerry::grpc {
@@ -71,6 +72,7 @@ Result<std::string> key_of(const wire::MethodConfig::Name& name) {
 }  // namespace
 
 Result<ServiceConfig> ServiceConfig::parse(std::string_view json) {
+  json = without_bom(json);
   wire::ServiceConfig document;
   google::protobuf::util::JsonParseOptions options;
   options.ignore_unknown_fields = true;

@@ -104,5 +104,7 @@ TEST(GrpcCallRetry, throttle_ends_retries_while_many_calls_fail) {
   EXPECT_FALSE(CallRetry(kFourTimes, &throttle).next_delay(Code::kUnavailable, std::nullopt));
 }
 
+TEST(GrpcServiceConfig, may_begin_with_a_byte_order_mark) { EXPECT_TRUE(ServiceConfig::parse("\uFEFF{}")); }
+
 }  // namespace
 }  // namespace skerry::grpc

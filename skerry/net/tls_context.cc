@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "skerry/base/check.h"
+#include "skerry/base/saved_text.h"
 #include "skerry/net/tls_error.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -39,13 +40,36 @@ bool is_pem(std::string_view text) { return text.find(kPemBegin) != std::string_
 /// How a text is called in an error.
 std::string name_of(const std::string& text) { return is_pem(text) ? "the PEM text" : text; }
 
+/// Undoes what editors, web pages and `cat` do to PEM: OpenSSL silently skips a block whose first line is indented or
+/// follows a byte order mark, and stops at a blank line.
+Result<std::string> normalize_pem(std::string_view bytes) {
+  Result<std::string> text = decode_saved_text(bytes);
+  if (!text) return text;
+  std::string pem;
+  for (std::string_view rest = *text; !rest.empty();) {
+    const bool at_line_start = pem.empty() || pem.back() == '\n';
+    if (rest.starts_with(kPemBegin) && pem.ends_with("-----")) pem.push_back('\n');
+    const auto lookalike = leading_lookalike(rest);
+    const std::string_view character = lookalike ? lookalike->ascii : rest.substr(0, 1);
+    if (!at_line_start || character.find_first_of(" \t\n") != 0) pem.append(character);
+    rest.remove_prefix(lookalike ? lookalike->bytes.size() : 1);
+  }
+  return pem;
+}
+
+std::string_view format_hint(std::string_view content) {
+  return is_pem(content) ? "" : ": it is not PEM; convert DER or PKCS #12 with openssl";
+}
+
 Result<std::string> read_pem(const std::string& text) {
-  if (is_pem(text)) return text;
+  if (is_pem(text)) return normalize_pem(text);
   std::ifstream file(text);
   if (!file) return fail(system_error(errno, "cannot read " + text));
   std::ostringstream content;
   content << file.rdbuf();
-  return std::move(content).str();
+  Result<std::string> pem = normalize_pem(content.view());
+  if (!pem) return fail(std::move(pem).error().annotate(text));
+  return pem;
 }
 
 PemText open_pem(const std::string& text) {
@@ -62,8 +86,15 @@ Result<std::vector<Certificate>> read_certificates(const std::string& text) {
     certificates.emplace_back(certificate);
   }
   // The end of the text is an error too.
+  const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   ERR_clear_error();
-  if (certificates.empty()) return fail(Error::invalid_argument("there is no certificate in {}", name_of(text)));
+  if (certificates.empty()) {
+    return fail(Error::invalid_argument("there is no certificate in {}{}", name_of(text), format_hint(*pem)));
+  }
+  if (!at_end) {
+    return fail(Error::invalid_argument("certificate {} in {} is damaged or truncated; replace or remove it",
+                                        certificates.size() + 1, name_of(text)));
+  }
   return certificates;
 }
 
@@ -76,7 +107,10 @@ Result<Key> read_key(const std::string& text) {
   const PemText input = open_pem(*pem);
   Key key(PEM_read_bio_PrivateKey(input.get(), nullptr, &no_password, nullptr));
   ERR_clear_error();
-  if (!key) return fail(Error::invalid_argument("there is no key without a password in {}", name_of(text)));
+  if (!key) {
+    return fail(
+        Error::invalid_argument("there is no key without a password in {}{}", name_of(text), format_hint(*pem)));
+  }
   return key;
 }
 
