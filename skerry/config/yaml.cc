@@ -5,12 +5,17 @@
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <charconv>
 #include <cmath>
 #include <fstream>
 #include <optional>
 #include <sstream>
+
+#include "skerry/base/saved_text.h"
+#include "skerry/base/utf8.h"
 
 namespace skerry::config {
 namespace {
@@ -77,19 +82,63 @@ Result<json::value> plain_scalar(const YAML::Node& node) {
   return json::value(json::string(text));
 }
 
+Error too_deep() { return Error::resource_exhausted("the document is nested deeper than {}", kMaxYamlDepth); }
+
+// yaml-cpp gives the tag "?" to a plain node and "!" to a quoted scalar.
+bool has_known_tag(const YAML::Node& node) {
+  constexpr std::string_view kStandard = "tag:yaml.org,2002:";
+  constexpr std::array<std::string_view, 10> kTypes{"str", "int", "float", "bool",      "null",
+                                                    "seq", "map", "merge", "timestamp", "binary"};
+  const std::string_view tag = node.Tag();
+  if (tag.starts_with(kStandard)) return std::ranges::find(kTypes, tag.substr(kStandard.size())) != kTypes.end();
+  return tag.empty() || tag == "?" || tag == "!";
+}
+
+bool is_string(const YAML::Node& node) { return node.Tag() == "!" || node.Tag() == "tag:yaml.org,2002:str"; }
+
+// A lookalike that an unquoted scalar has where its author meant syntax. Inside prose such characters are content.
+std::optional<Lookalike> misplaced_lookalike(std::string_view text) {
+  const std::optional<Lookalike> first = leading_lookalike(text);
+  if (first && first->is_blank()) return first;
+  for (std::size_t i = 1; i < text.size(); ++i) {
+    const std::optional<Lookalike> found = leading_lookalike(text.substr(i));
+    if (!found) continue;
+    const std::string_view before = text.substr(0, i);
+    const std::string_view after = text.substr(i + found->bytes.size());
+    const bool follows_syntax = before == "-" || (before.ends_with(':') && !before.contains(' '));
+    if (found->is_blank() && (follows_syntax || after.empty() || after.starts_with('#'))) return found;
+    if (found->is_quote() && after.empty() && first && first->is_quote()) return first;
+  }
+  return std::nullopt;
+}
+
+// The messages do not quote the node: it may be a password.
+Result<> check_node(const YAML::Node& node) {
+  if (!has_known_tag(node)) {
+    return fail(at_mark(node.Mark(), "custom tags (!name) are not supported; quote a value that begins with !"));
+  }
+  if (!node.IsScalar()) return {};
+  if (!is_utf8(node.Scalar())) return fail(at_mark(node.Mark(), "the text is not UTF-8; save the file as UTF-8"));
+  if (is_string(node)) return {};
+  if (const std::optional<Lookalike> found = misplaced_lookalike(node.Scalar())) {
+    return fail(at_mark(node.Mark(), fmt::format("found {}, or quote the text to keep it", found->advice())));
+  }
+  return {};
+}
+
 class Converter {
  public:
+  explicit Converter(bool as_strings) : as_strings_(as_strings) {}
+
   Result<json::value> convert(const YAML::Node& node, std::size_t depth) {
-    if (depth > kMaxYamlDepth) {
-      return fail(Error::resource_exhausted("the document is nested deeper than {}", kMaxYamlDepth));
-    }
+    if (depth > kMaxYamlDepth) return fail(too_deep());
     if (++nodes_ > kMaxYamlNodes) {
       return fail(Error::resource_exhausted("the document has more than {} values", kMaxYamlNodes));
     }
+    if (Result<> checked = check_node(node); !checked) return fail(std::move(checked));
     switch (node.Type()) {
       case YAML::NodeType::Scalar:
-        // yaml-cpp marks a scalar that was quoted with the tag "!".
-        if (node.Tag() == "!" || node.Tag() == "tag:yaml.org,2002:str") return json::value(json::string(node.Scalar()));
+        if (as_strings_ || is_string(node)) return json::value(json::string(node.Scalar()));
         return plain_scalar(node);
       case YAML::NodeType::Sequence:
         return sequence(node, depth);
@@ -113,80 +162,127 @@ class Converter {
 
   Result<json::value> map(const YAML::Node& node, std::size_t depth) {
     json::object object;
+    std::optional<json::array> merged;
     for (const auto& member : node) {
-      if (!member.first.IsScalar()) return fail(at_mark(member.first.Mark(), "expected a name before the colon"));
+      const YAML::Mark mark = member.first.Mark();
+      if (!member.first.IsScalar()) return fail(at_mark(mark, "expected a name before the colon"));
+      if (Result<> checked = check_node(member.first); !checked) return fail(std::move(checked));
       const std::string& key = member.first.Scalar();
-      if (object.contains(key)) return fail(at_mark(member.first.Mark(), fmt::format("{} is there twice", key)));
+      const bool is_merge = key == "<<" && !is_string(member.first);
+      if (is_merge && merged) return fail(at_mark(mark, "duplicate merge key; write <<: [*first, *second]"));
+      if (object.contains(key)) return fail(at_mark(mark, fmt::format("{} is there twice", key)));
       Result<json::value> converted = convert(member.second, depth + 1);
       if (!converted) return converted;
-      object.emplace(key, *std::move(converted));
+      if (!is_merge) {
+        object.emplace(key, *std::move(converted));
+        continue;
+      }
+      merged = converted->is_array() ? std::move(converted->get_array()) : json::array(1, *converted);
+      if (!std::ranges::all_of(*merged, &json::value::is_object)) {
+        return fail(at_mark(mark, "the merge key << takes a mapping or a list of mappings, as in <<: *anchor"));
+      }
+    }
+    // emplace keeps an existing key, so the mapping's own keys win, and then those of earlier sources.
+    for (const json::value& source : std::move(merged).value_or(json::array())) {
+      for (const auto& member : source.get_object()) object.emplace(member.key(), member.value());
     }
     return json::value(std::move(object));
   }
 
+  const bool as_strings_;
   std::size_t nodes_ = 0;
 };
 
-// yaml-cpp descends by recursion while it parses, so the nesting is bounded before: flow brackets by counting them,
-// block indentation by the length of the longest run of leading spaces and dashes.
-bool may_nest_too_deep(std::string_view text) {
-  std::size_t open = 0;
-  std::size_t line_levels = 0;
-  bool at_line_start = true;
-  for (const char c : text) {
-    if (c == '[' || c == '{') ++open;
-    if ((c == ']' || c == '}') && open > 0) --open;
-    if (c == '\n') {
-      at_line_start = true;
-      line_levels = 0;
-    } else if (at_line_start && (c == ' ' || c == '-' || c == '?')) {
-      line_levels += c == ' ' ? 0 : 1;
-    } else {
-      at_line_start = false;
-    }
-    if (open > kMaxYamlDepth || line_levels > kMaxYamlDepth) return true;
-  }
-  return false;
-}
-
-class IgnoreEvents final : public YAML::EventHandler {
+// yaml-cpp limits its own recursion, but reports that limit as "bad file". The depth tells the two apart.
+class DepthCounter final : public YAML::EventHandler {
  public:
   void OnDocumentStart(const YAML::Mark&) override {}
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
   void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
   void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t, const std::string&) override {}
-  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
-  void OnSequenceEnd() override {}
-  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
-  void OnMapEnd() override {}
+  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
+    ++depth_;
+  }
+  void OnSequenceEnd() override { --depth_; }
+  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
+    ++depth_;
+  }
+  void OnMapEnd() override { --depth_; }
+
+  std::size_t depth() const { return depth_; }
+
+ private:
+  std::size_t depth_ = 0;
 };
 
 // Asks for two documents and no more: for some texts the parser gives empty documents for ever, so that YAML::LoadAll
 // does not end.
-bool has_second_document(std::string_view text) {
-  std::istringstream stream{std::string(text)};
+bool has_second_document(const std::string& text, DepthCounter& counter) {
+  // yaml-cpp overlooks an unclosed quote if the text ends with white space, and takes the rest of the file as a string.
+  const bool ends_blank = text.ends_with('\n') || text.ends_with(' ') || text.ends_with('\t');
+  std::istringstream stream(ends_blank ? text + "#" : text);
   YAML::Parser parser(stream);
-  IgnoreEvents ignore;
-  return parser.HandleNextDocument(ignore) && parser.HandleNextDocument(ignore);
+  return parser.HandleNextDocument(counter) && parser.HandleNextDocument(counter);
+}
+
+// What may have caused a syntax error in or after this line; empty if nothing is suspicious.
+std::string suspicion(std::string_view line) {
+  line = line.substr(0, line.find('#'));
+  const std::size_t indent = line.find_first_not_of(" \t");
+  if (indent == std::string_view::npos) return {};
+  if (line.substr(0, indent).contains('\t') || line.substr(indent).starts_with("-\t")) {
+    return "is indented with a tab: use spaces";
+  }
+  for (std::size_t i = indent; i < line.size(); ++i) {
+    if (const std::optional<Lookalike> found = leading_lookalike(line.substr(i))) return "has " + found->advice();
+  }
+  const std::size_t brace = line.rfind('{');
+  if (brace != std::string_view::npos && line.find_first_of("{[") < brace &&
+      (line.contains("${") || line.contains("/{"))) {
+    return "has a value with braces, which needs quotes inside {...} or [...]";
+  }
+  return {};
+}
+
+Error syntax_error(const std::string& text, const YAML::Exception& error) {
+  if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR) return at_mark(error.mark, "a quote above is never closed");
+  std::string hint;
+  std::istringstream lines(text);
+  std::string line;
+  for (int number = 0; number <= error.mark.line && std::getline(lines, line); ++number) {
+    if (const std::string found = suspicion(line); !found.empty()) {
+      hint = fmt::format("; line {} {}", number + 1, found);
+    }
+  }
+  return at_mark(error.mark, error.msg + hint);
+}
+
+Result<json::value> parse_document(std::string_view bytes, Converter converter) {
+  if (bytes.size() > kMaxYamlBytes) {
+    return fail(Error::resource_exhausted("the document is longer than {} bytes", kMaxYamlBytes));
+  }
+  const Result<std::string> text = decode_saved_text(bytes);
+  if (!text) return fail(text.error());
+  if (text->contains('\0')) {
+    return fail(Error::invalid_argument("the text has NUL bytes: it is binary or mixes encodings; save it as UTF-8"));
+  }
+  DepthCounter counter;
+  // yaml-cpp reports by exceptions, which end here.
+  try {
+    if (has_second_document(*text, counter)) return fail(Error::invalid_argument("expected one document, got several"));
+    return converter.convert(YAML::Load(*text), 0);
+  } catch (const YAML::Exception& error) {
+    return fail(counter.depth() > kMaxYamlDepth ? too_deep() : syntax_error(*text, error));
+  }
 }
 
 }  // namespace
 
-Result<boost::json::value> parse_yaml(std::string_view text) {
-  if (text.size() > kMaxYamlBytes) {
-    return fail(Error::resource_exhausted("the document is longer than {} bytes", kMaxYamlBytes));
-  }
-  if (may_nest_too_deep(text)) {
-    return fail(Error::resource_exhausted("the document is nested deeper than {}", kMaxYamlDepth));
-  }
-  // yaml-cpp reports by exceptions, which end here.
-  try {
-    if (has_second_document(text)) return fail(Error::invalid_argument("expected one document, got several"));
-    return Converter().convert(YAML::Load(std::string(text)), 0);
-  } catch (const YAML::Exception& error) {
-    return fail(at_mark(error.mark, error.msg));
-  }
+Result<boost::json::value> parse_yaml(std::string_view text) { return parse_document(text, Converter(false)); }
+
+Result<boost::json::value> parse_yaml_as_strings(std::string_view text) {
+  return parse_document(text, Converter(true));
 }
 
 Result<boost::json::value> read_yaml_file(const std::string& path) {

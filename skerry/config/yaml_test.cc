@@ -86,5 +86,48 @@ TEST(Yaml, the_error_of_a_file_begins_with_its_path) {
   unlink(path.c_str());
 }
 
+TEST(Yaml, applies_merge_keys) {
+  EXPECT_EQ(yaml_as_json("[&a {x: 1, y: 1}, {<<: *a, y: 2}]"), R"([{"x":1,"y":1},{"y":2,"x":1}])");
+  EXPECT_EQ(yaml_as_json("{<<: [{x: 1}, {x: 2, <<: {y: 3}}]}"), R"({"x":1,"y":3})");
+  EXPECT_EQ(yaml_as_json("{'<<': 1}"), R"({"<<":1})");
+  EXPECT_FALSE(config::parse_yaml("&a {<<: *a}"));
+}
+
+TEST(Yaml, brackets_and_dashes_in_text_are_not_nesting) {
+  for (const char character : {'-', '[', '{', '?'}) {
+    const std::string run(100, character);
+    EXPECT_EQ(yaml_as_json(fmt::format("# {0}\n- '{0}'\n- |-\n  {0}\n", run)), fmt::format(R"(["{0}","{0}"])", run));
+  }
+}
+
+TEST(Yaml, reads_carriage_returns_and_keeps_typography_in_prose) {
+  EXPECT_EQ(yaml_as_json("# caf\xE9\ra: 1\rb:\t2\r"), R"({"a":1,"b":2})");
+  EXPECT_EQ(yaml_as_json("- 5\u00A0km\n- '\u00A0'\n- say \u201Chi\u201D"),
+            "[\"5\u00A0km\",\"\u00A0\",\"say \u201Chi\u201D\"]");
+}
+
+TEST(Yaml, names_the_cause_instead_of_misreading) {
+  const std::pair<std::string_view, std::string_view> causes[] = {{"a:\n\tb: 1\n", "tab"},
+                                                                  {"a:\n\t- b\n", "tab"},
+                                                                  {"a:\n  b: 1\n\tc: 2\n", "tab"},
+                                                                  {"a:\u00A0\n  b: 1\n", "no-break space"},
+                                                                  {"a:\n\u00A0\u00A0b: 1\n", "no-break space"},
+                                                                  {"{a:\u00A01}", "no-break space"},
+                                                                  {"a: 1\u00A0\n", "no-break space"},
+                                                                  {"a: 1\n\uFEFFb: 2\n", "byte order mark"},
+                                                                  {"a: \u201Cb\u201D", "smart quote"},
+                                                                  {"a: caf\xE9", "UTF-8"},
+                                                                  {"a: !env HOME", "tags"},
+                                                                  {"a: !reset []", "tags"},
+                                                                  {"a: !secret\n", "tags"},
+                                                                  {"a: \"b\nc: d\n", "never closed"},
+                                                                  {"a: {b: ${C}}", "needs quotes"},
+                                                                  {"<<: name", "merge key"},
+                                                                  {"<<: {}\n<<: {}", "duplicate merge key"}};
+  for (const auto& [text, cause] : causes) {
+    EXPECT_TRUE(yaml_as_json(text).contains(cause)) << text << " gives " << yaml_as_json(text);
+  }
+}
+
 }  // namespace
 }  // namespace skerry
