@@ -3,6 +3,7 @@
 #include "skerry/http/http1_framing.h"
 #include "skerry/http/http1_parser.h"
 #include "skerry/http/limit.h"
+#include "skerry/http/request_target.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {
@@ -40,7 +41,7 @@ Result<> RequestParser::read_start_line(std::string_view line) {
 }
 
 Result<> RequestParser::read_target(std::string_view target) {
-  if (!internal::all_of_class(target, internal::kTargetCharacter)) {
+  if (!internal::has_only_target_characters(target)) {
     return fail(http_error(400, "the request target has a character that must be escaped"));
   }
   if (target.starts_with('/')) {

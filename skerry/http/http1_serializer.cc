@@ -7,6 +7,7 @@
 #include "skerry/http/characters.h"
 #include "skerry/http/chunked_decoder.h"
 #include "skerry/http/http1_framing.h"
+#include "skerry/http/request_target.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {
@@ -73,7 +74,7 @@ void append_status_line(std::string& output, int status) {
 
 bool is_valid_target(const RequestHead& head) {
   if (head.target == "*") return head.method == "OPTIONS";
-  return head.target.starts_with('/') && internal::all_of_class(head.target, internal::kTargetCharacter);
+  return head.target.starts_with('/') && internal::has_only_target_characters(head.target);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "skerry/http/characters.h"
 #include "skerry/http/http2_session.h"
 #include "skerry/http/limit.h"
+#include "skerry/http/request_target.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {
@@ -29,7 +30,7 @@ void join_cookies(Headers& headers) {
 std::optional<Error> find_refusal(RequestHead& head) {
   if (head.method == "CONNECT") return http_error(501, "CONNECT is not supported");
   const bool target_ok = head.target == "*" ? head.method == "OPTIONS" : head.target.starts_with('/');
-  if (!target_ok || !internal::all_of_class(head.target, internal::kTargetCharacter)) {
+  if (!target_ok || !internal::has_only_target_characters(head.target)) {
     return http_error(400, "invalid method or path");
   }
   if (head.headers.contains("host")) {

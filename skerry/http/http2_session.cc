@@ -8,6 +8,7 @@
 #include "skerry/http/characters.h"
 #include "skerry/http/http1_framing.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/request_target.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {
@@ -109,8 +110,8 @@ void Http2Session::send_continue(Http2Stream& stream) {
 
 Result<Http2Stream*> Http2Session::request(const RequestHead& head, bool end) {
   const bool target_ok = head.target == "*" ? head.method == "OPTIONS" : head.target.starts_with('/');
-  if (!internal::is_token(head.method) || !target_ok ||
-      !internal::all_of_class(head.target, internal::kTargetCharacter) || !is_valid_authority(head.authority)) {
+  if (!internal::is_token(head.method) || !target_ok || !internal::has_only_target_characters(head.target) ||
+      !is_valid_authority(head.authority)) {
     return fail(Error::invalid_argument("invalid method, target or host of a request"));
   }
   if (head.headers.list_size_bytes() > kMaxSentHeaderBytes) {

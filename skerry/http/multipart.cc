@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/multipart.h"
 
+#include "skerry/http/characters.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/media_type.h"
 
@@ -31,6 +32,10 @@ Result<MultipartReader> MultipartReader::open(Request& request, MultipartLimits 
   Result<ParameterizedValue> type = ParameterizedValue::parse(request.headers.get("content-type").value_or(""));
   if (!type || type->value != kFormType) {
     return fail(http_error(415, "expected a body with content-type {}", kFormType));
+  }
+  const std::string_view coding = request.headers.get("content-encoding").value_or("identity");
+  if (!internal::equals_ignoring_case(coding, "identity")) {
+    return fail(http_error(415, "a body with content-encoding {} is not accepted here", coding));
   }
   const std::string_view boundary = type->get("boundary").value_or("");
   if (boundary.empty() || boundary.size() > kMaxBoundaryBytes) {

@@ -115,5 +115,13 @@ TEST(Multipart, a_form_without_files_becomes_a_struct) {
   EXPECT_NE(file.body.bytes().find("title: a file is not expected here"), std::string::npos);
 }
 
+TEST(Multipart, a_compressed_form_is_refused_with_415) {
+  Request request = form_request("--xx--");
+  ASSERT_TRUE(request.headers.add("content-encoding", "gzip"));
+  const Result<MultipartReader> form = MultipartReader::open(request);
+  ASSERT_FALSE(form);
+  EXPECT_EQ(error_response(form.error()).status, 415);
+}
+
 }  // namespace
 }  // namespace skerry::http

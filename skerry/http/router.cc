@@ -57,7 +57,10 @@ Result<PatternPart> parse_variable(std::string_view text) {
     part.kind = PatternPart::Kind::kRest;
     text.remove_suffix(3);
   }
-  if (!is_variable_name(text)) return fail(Error::invalid_argument("a variable has no valid name"));
+  if (!is_variable_name(text)) {
+    return fail(Error::invalid_argument(
+        "a variable has no valid name; write {{name}} or {{name...}}, without a type or regex"));
+  }
   part.text = text;
   return part;
 }

@@ -7,6 +7,9 @@
 #include "skerry/base/check.h"
 #include "skerry/http/error_fields.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/route_warnings.h"
+#include "skerry/http/uri.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::http {
 namespace {
@@ -20,7 +23,34 @@ Handler wrap_all(const std::vector<Middleware>& chain, Handler handler) {
   return handler;
 }
 
+/// Advice for a valid route that is probably written in another framework's syntax; empty for any other route.
+std::string_view advice_on_route(std::string_view method, std::string_view pattern) {
+  if (std::ranges::any_of(method, [](char c) { return (c >= 'a' && c <= 'z') || c == '|'; })) {
+    return "write one method, in upper case";
+  }
+  if (method == "ANY" || method == "ALL") return "write * for any method";
+  if (pattern.contains("/:") || pattern.contains("/<") || pattern.contains("/[")) return "write a variable as {name}";
+  if (pattern.contains('*')) return "write {name} for one segment, or {name...} for the rest of the path";
+  if (pattern.find_first_of("^|\\") != std::string_view::npos || pattern.contains("/(") || pattern.ends_with('$')) {
+    return "regular expressions are not supported; use {name} and check the value in the handler";
+  }
+  if (pattern.contains('?') || pattern.contains('#')) return "a pattern has no query or fragment; use FromQuery";
+  if (pattern.contains("//")) return "remove the double slash";
+  if (const auto decoded = percent_decode(pattern); decoded && *decoded != pattern) {
+    return "write the pattern unescaped";
+  }
+  return {};
+}
+
 }  // namespace
+
+void internal::log_route_warnings(const Routes& routes) {
+  for (const auto& [method, pattern] : routes.names()) {
+    const std::string_view advice = advice_on_route(method, pattern);
+    if (advice.empty()) continue;
+    log::warning("this route only matches literally", {{"method", method}, {"pattern", pattern}, {"advice", advice}});
+  }
+}
 
 Result<> RouteGroup::add(std::string_view method, std::string_view pattern, RouteHandler handler,
                          const std::vector<Middleware>& around) {
@@ -71,6 +101,7 @@ Task<Response> Routes::handle(Request request) const {
 
 Handler Routes::handler() const {
   SKERRY_CHECK(!refused_, refused_->message().c_str());
+  internal::log_route_warnings(*this);
   return [this](Request&& request) { return handle(std::move(request)); };
 }
 

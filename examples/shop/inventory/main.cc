@@ -8,6 +8,7 @@
 #include "examples/shop/take_part.h"
 #include "examples/shop/topic_names.h"
 
+#include "skerry/http/compress.h"
 #include "skerry/service/service.h"
 
 int main(int argc, char** argv) {
@@ -33,6 +34,7 @@ int main(int argc, char** argv) {
           [inventory](http::Request request) { return shop::get_product(inventory, std::move(request)); });
   app.get("/api/products",
           [inventory](http::Request request) { return shop::list_products(inventory, std::move(request)); });
+  app.routes().use(http::decompress(shop::kMaxProductBytes));
   app.put("/api/products/{sku}",
           [changes](http::Request request) { return shop::put_product(changes, std::move(request)); });
   app.background("sweep of expired reservations", [inventory] { return inventory->sweep_expired(); });

@@ -7,6 +7,7 @@
 #include "examples/shop/take_part.h"
 #include "examples/shop/topic_names.h"
 
+#include "skerry/http/compress.h"
 #include "skerry/service/service.h"
 
 int main(int argc, char** argv) {
@@ -26,6 +27,7 @@ int main(int argc, char** argv) {
 
   auto logistics = std::make_shared<shop::Logistics>(store, config, participant);
   app.serve<shop::LogisticsService>(logistics);
+  app.routes().use(http::decompress(shop::kMaxShipmentBytes));
   app.post("/api/shipments", [logistics](http::Request request) { return logistics->post(std::move(request)); });
   app.get("/api/shipments/{order_id}",
           [logistics](http::Request request) { return logistics->get(std::move(request)); });

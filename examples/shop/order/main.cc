@@ -4,6 +4,7 @@
 // order that it is not placing itself for one that was left behind. With orders on events, several may.
 #include "examples/shop/order/order_routes.h"
 
+#include "skerry/http/compress.h"
 #include "skerry/saga/admin.h"
 #include "skerry/service/service.h"
 
@@ -31,6 +32,7 @@ int main(int argc, char** argv) {
   auto downstream = std::make_shared<shop::Downstream>(services, config);
   auto orders = std::make_shared<shop::Orders>(store, downstream, events_flow, config);
   app.serve<shop::OrderService>(orders);
+  app.routes().use(http::decompress(shop::kMaxOrderBytes));
   app.post("/api/orders", [orders](http::Request request) { return shop::create_order(orders, std::move(request)); });
   app.get("/api/orders/{id}", [orders](http::Request request) { return shop::get_order(orders, std::move(request)); });
   app.post("/api/orders/{id}/cancel",

@@ -6,6 +6,7 @@
 #include "examples/shop/take_part.h"
 #include "examples/shop/topic_names.h"
 
+#include "skerry/http/compress.h"
 #include "skerry/service/service.h"
 
 int main(int argc, char** argv) {
@@ -23,6 +24,7 @@ int main(int argc, char** argv) {
 
   auto points = std::make_shared<shop::Points>(store, config, participant);
   app.serve<shop::PointsService>(points);
+  app.routes().use(http::decompress(shop::kMaxGrantBytes));
   app.post("/api/points", [points](http::Request request) { return points->post(std::move(request)); });
   app.get("/api/points/orders/{order_id}",
           [points](http::Request request) { return points->get_grant(std::move(request)); });

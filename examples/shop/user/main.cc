@@ -5,6 +5,7 @@
 #include "examples/shop/user/user_changes.h"
 #include "examples/shop/user/users.h"
 
+#include "skerry/http/compress.h"
 #include "skerry/service/service.h"
 
 int main(int argc, char** argv) {
@@ -23,6 +24,7 @@ int main(int argc, char** argv) {
   });
 
   app.serve<shop::UserService>(std::make_shared<shop::Users>(store, config));
+  app.routes().use(http::decompress(shop::kMaxUserBytes));
   app.put("/api/users/{id}", [changes](http::Request request) { return shop::put_user(changes, std::move(request)); });
   app.background("events", [events] { return events->run(); });
   return app.run();
