@@ -42,7 +42,7 @@ void ClientSpan::finish(const http::RequestHead& sent, const Route& route, const
   // After the status: a span that records only because it failed takes attributes from there on.
   if (span_.recording()) {
     span_.set("http.request.method", sent.method);
-    span_.set("server.address", route.service);
+    span_.set("server.address", route.url.empty() ? route.service : sent.authority);
     span_.set("url.path", sent.path());
     if (received) span_.set("http.response.status_code", received->status);
   }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "skerry/base/ids.h"
 #include "skerry/http/websocket.h"
@@ -52,11 +53,23 @@ void add_via(http::Headers& headers, http::Version version) {
   append_to_list(headers, "via", hop, ", ");
 }
 
+bool is_forwarding_header(std::string_view name) {
+  return name.starts_with(kForwardedPrefix) || name == "forwarded" || name == "x-real-ip";
+}
+
+/// PHP, CGI and WSGI read X_Forwarded_For as X-Forwarded-For. Proxies pass that spelling on, but never set it.
+bool imitates_forwarding_header(std::string_view name) {
+  if (!name.contains('_')) return false;
+  std::string dashed(name);
+  std::ranges::replace(dashed, '_', '-');
+  return is_forwarding_header(dashed);
+}
+
 /// What a client may not say of itself.
-void remove_forwarded(http::Headers& headers) {
-  std::vector<std::string> names{"forwarded", "x-real-ip"};
+void remove_forwarded(http::Headers& headers, bool trusted) {
+  std::vector<std::string> names;
   for (const auto [name, value] : headers) {
-    if (name.starts_with(kForwardedPrefix)) names.emplace_back(name);
+    if ((!trusted && is_forwarding_header(name)) || imitates_forwarding_header(name)) names.emplace_back(name);
   }
   for (const std::string& name : names) headers.remove(name);
 }
@@ -96,14 +109,26 @@ std::string request_id(const http::Headers& headers) {
 http::RequestHead forwarded_request(const http::Request& request, const Route& route, ForwardedRules rules) {
   http::RequestHead head{
       .method = request.method, .target = request.target, .authority = route.service, .headers = request.headers};
+  if (!route.url.empty()) {
+    constexpr std::string_view kSeparator = "://";
+    head.scheme = route.url.substr(0, route.url.find(kSeparator));
+    head.authority = route.url.substr(head.scheme.size() + kSeparator.size());
+  }
   http::Headers& headers = head.headers;
   http::remove_hop_by_hop(headers);
   if (route.protocol == http::Protocol::kHttp1) headers.remove("te");
   // Meant for the gateway: it reads the body, and it is the proxy.
   for (const std::string_view name : {"expect", "proxy-authorization", "http2-settings"}) headers.remove(name);
-  if (!rules.trust_forwarded) remove_forwarded(headers);
+  const TrustedProxies* proxies = request.connection ? rules.trusted_proxies : nullptr;
+  remove_forwarded(headers,
+                   rules.trust_forwarded || (proxies != nullptr && proxies->contains(request.connection->peer)));
   join_cookies(headers);
+  // Some proxies name the client in X-Real-IP only.
+  const bool has_client = headers.contains("x-real-ip") && !headers.contains("x-forwarded-for");
   add_forwarded(headers, request);
+  if (proxies != nullptr && !has_client) {
+    (void)headers.set("x-real-ip", std::string(proxies->client_of(headers.get("x-forwarded-for").value_or(""))));
+  }
   add_via(headers, request.version);
   (void)headers.set(kRequestIdField, rules.request_id);
   if (http::asks_for_websocket(request)) headers.add_validated("upgrade", kWebSocket);
@@ -121,6 +146,16 @@ http::ResponseHead returned_response(http::ResponseHead received, std::string_vi
   add_via(headers, received.version);
   (void)headers.set(kRequestIdField, request_id);
   return received;
+}
+
+void rewrite_location(http::Headers& headers, const Route& route) {
+  if (route.url.empty()) return;
+  const std::string_view location = headers.get("location").value_or("");
+  if (!location.starts_with(route.url)) return;
+  std::string target(location.substr(route.url.size()));
+  if (target.empty() || target.starts_with('?') || target.starts_with('#')) target.insert(0, "/");
+  // Browsers read a second slash or a backslash, even after a tab, as the start of another host.
+  if (target.starts_with('/') && target.find_first_of("/\\\t", 1) != 1) (void)headers.set("location", target);
 }
 
 bool is_in_a_circle(const http::Headers& headers) {

@@ -15,6 +15,7 @@
 #include <string_view>
 
 #include "platform/gateway/route_table.h"
+#include "platform/gateway/trusted_proxies.h"
 #include "skerry/http/message.h"
 
 namespace skerry::platform::gateway {
@@ -36,14 +37,19 @@ struct ForwardedRules {
   std::string_view request_id;
   /// Keep and continue X-Forwarded-* and Forwarded of the request.
   bool trust_forwarded = false;
+  /// Keeps these headers only for peers in the list, and names the client in X-Real-IP. May be null.
+  const TrustedProxies* trusted_proxies = nullptr;
 };
 
-/// The head that the service is sent. Its authority is the service's name; the target is unchanged. It asks for a
-/// WebSocket where the request does.
+/// The head that the service is sent. Its authority is the service's name or the URL's; the target is unchanged. It
+/// asks for a WebSocket where the request does.
 http::RequestHead forwarded_request(const http::Request& request, const Route& route, ForwardedRules rules);
 
 /// The head that the client is sent.
 http::ResponseHead returned_response(http::ResponseHead received, std::string_view request_id);
+
+/// Makes a Location header that points at the route's URL relative, so that the client stays on the gateway.
+void rewrite_location(http::Headers& headers, const Route& route);
 
 /// Whether the request has been through kMaxViaHops gateways.
 bool is_in_a_circle(const http::Headers& headers);

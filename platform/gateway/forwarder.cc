@@ -3,6 +3,7 @@
 
 #include <charconv>
 #include <utility>
+#include <vector>
 
 #include "platform/gateway/client_span.h"
 #include "platform/gateway/request_pump.h"
@@ -19,11 +20,31 @@ namespace {
 /// A longer time limit of a gRPC client is none.
 constexpr std::chrono::hours kMaxGrpcTimeout{24 * 365};
 
+/// No registry announces that the server of a URL is back, so the gateway tries to reconnect at least this often.
+constexpr std::chrono::seconds kMaxUrlReconnectDelay{1};
+
+/// Offers only HTTP/1.1 by ALPN, so that a route's protocol also holds over TLS.
+class Http1TlsClient final : public net::TlsClient {
+ public:
+  explicit Http1TlsClient(std::shared_ptr<net::TlsClient> tls) : tls_(std::move(tls)) {}
+
+  Task<std::unique_ptr<net::Stream>> connect(std::unique_ptr<net::Stream> stream, std::string host,
+                                             std::vector<std::string> protocols) override {
+    protocols = {"http/1.1"};
+    return tls_->connect(std::move(stream), std::move(host), std::move(protocols));
+  }
+  Result<> update(net::TlsClientOptions options) override { return tls_->update(std::move(options)); }
+
+ private:
+  const std::shared_ptr<net::TlsClient> tls_;
+};
+
 http::ClientOptions client_options(const ForwarderLimits& limits, http::Protocol protocol,
                                    std::shared_ptr<http::Resolver> resolver, std::shared_ptr<http::Balancer> balancer,
                                    std::shared_ptr<net::TlsClient> tls) {
   http::ClientOptions options;
   options.protocol = protocol;
+  if (tls && protocol == http::Protocol::kHttp1) tls = std::make_shared<Http1TlsClient>(std::move(tls));
   options.tls = std::move(tls);
   options.resolver = std::move(resolver);
   options.balancer = std::move(balancer);
@@ -32,6 +53,14 @@ http::ClientOptions client_options(const ForwarderLimits& limits, http::Protocol
   options.keepalive_interval = kUpstreamKeepalive;
   options.http2.stream_window_bytes = kUpstreamWindowBytes;
   options.max_attempts = limits.max_attempts;
+  return options;
+}
+
+http::ClientOptions url_client_options(const ForwarderLimits& limits, http::Protocol protocol) {
+  http::ClientOptions options = client_options(limits, protocol, std::make_shared<http::AuthorityResolver>(), nullptr,
+                                               net::TlsClient::with_system_authorities());
+  options.max_connections_per_endpoint = limits.max_connections_per_url;
+  options.backoff.max = kMaxUrlReconnectDelay;
   return options;
 }
 
@@ -49,7 +78,8 @@ std::optional<std::uint64_t> content_length(const http::Headers& headers) {
 
 /// What the client is told. Addresses and the like stay in the cause, which is not shown.
 Error failure_to_answer(Error error, const Forwarding& forwarding) {
-  const std::string& service = forwarding.route->service;
+  const Route& route = *forwarding.route;
+  const std::string service = route.url.empty() ? route.service : "the upstream of " + route.path_prefix;
   switch (error.code()) {
     case Code::kDeadlineExceeded:
       return Error::deadline_exceeded("{} did not answer in time", service).caused_by(std::move(error));
@@ -63,6 +93,10 @@ Error failure_to_answer(Error error, const Forwarding& forwarding) {
   }
   // gRPC has a code for each way to reset a stream; HTTP has one status.
   if (forwarding.is_grpc) return Error(error.code(), service + " ended the call").caused_by(std::move(error));
+  if (error.code() == Code::kUnauthenticated) {
+    return Error::unavailable("the TLS handshake with {} failed; check its certificate", service)
+        .caused_by(std::move(error));
+  }
   if (http::is_retry_safe(error)) {
     return Error::unavailable("{} takes no more requests", service).caused_by(std::move(error));
   }
@@ -108,11 +142,15 @@ Forwarder::Forwarder(ForwarderLimits limits, std::shared_ptr<http::Resolver> res
                      const GatewayMetrics& metrics)
     : limits_(limits),
       scheme_(tls ? "https" : "http"),
-      resolver_(resolver),
-      tls_(tls),
       metrics_(metrics),
       http1_(client_options(limits, http::Protocol::kHttp1, resolver, balancer, tls)),
-      http2_(client_options(limits, http::Protocol::kHttp2, std::move(resolver), std::move(balancer), std::move(tls))) {
+      http2_(client_options(limits, http::Protocol::kHttp2, std::move(resolver), std::move(balancer), std::move(tls))),
+      url_http1_(url_client_options(limits, http::Protocol::kHttp1)),
+      url_http2_(url_client_options(limits, http::Protocol::kHttp2)) {}
+
+http::Client& Forwarder::client_for(const Route& route) {
+  if (route.protocol == http::Protocol::kHttp1) return route.url.empty() ? http1_ : url_http1_;
+  return route.url.empty() ? http2_ : url_http2_;
 }
 
 Forwarder::Time Forwarder::time_for(const Forwarding& forwarding) const {
@@ -126,9 +164,9 @@ Forwarder::Time Forwarder::time_for(const Forwarding& forwarding) const {
 
 Task<http::Response> Forwarder::forward(Forwarding forwarding) {
   const auto start = steady_now();
-  const std::string& service = forwarding.route->service;
+  const std::string& service = forwarding.route->upstream();
   const Time time = time_for(forwarding);
-  forwarding.head.scheme = scheme_;
+  if (forwarding.route->url.empty()) forwarding.head.scheme = scheme_;
   Task<http::Response> sending = forwarding.is_websocket ? open_tunnel(&forwarding) : send(&forwarding, time);
   // With a body that streams, the pump watches the clock.
   if (time && forwarding.body.is_complete()) sending = with_timeout(*time, std::move(sending));
@@ -166,15 +204,16 @@ Task<http::Response> Forwarder::send(Forwarding* forwarding, Time time) {
     if (!passage.exchange || client_failed || begun || !harmless || attempts >= limits_.max_attempts) {
       co_return passage.failure(std::move(head).error());
     }
-    metrics_.retried(forwarding->route->service);
+    metrics_.retried(forwarding->route->upstream());
   }
 }
 
 Task<http::Response> Forwarder::open_tunnel(Forwarding* forwarding) {
   ClientSpan span(forwarding->head);
+  const http::ClientOptions& client = client_for(*forwarding->route).options();
   Result<http::Response> response =
-      co_await http::open_tunnel(forwarding->head, {.resolver = resolver_,
-                                                    .tls = tls_,
+      co_await http::open_tunnel(forwarding->head, {.resolver = client.resolver,
+                                                    .tls = client.tls,
                                                     .connect_timeout = limits_.connect_timeout,
                                                     .max_silence = limits_.max_response_silence,
                                                     .keep = forwarding->keep})

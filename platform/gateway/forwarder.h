@@ -41,6 +41,8 @@ struct ForwarderLimits {
   std::chrono::milliseconds max_response_silence = kDefaultResponseSilence;
   /// Connections to one instance from one worker.
   std::size_t max_connections_per_endpoint = 64;
+  /// The same for a route with a URL. Over HTTP/1.1 every request in flight needs a connection.
+  std::size_t max_connections_per_url = 1024;
 };
 
 /// A request on its way, decided on but not sent.
@@ -78,15 +80,16 @@ class Forwarder {
   Task<http::ResponseHead> attempt(Forwarding* forwarding, Passage* passage);
   Task<http::ResponseHead> exchange_heads(Forwarding* forwarding, Passage* passage);
   http::Response respond(Forwarding* forwarding, http::ResponseHead head, Passage* passage) const;
-  http::Client& client_for(const Route& route) { return route.protocol == http::Protocol::kHttp1 ? http1_ : http2_; }
+  http::Client& client_for(const Route& route);
 
   const ForwarderLimits limits_;
   const std::string scheme_;
-  const std::shared_ptr<http::Resolver> resolver_;
-  const std::shared_ptr<net::TlsClient> tls_;
   const GatewayMetrics& metrics_;
   http::Client http1_;
   http::Client http2_;
+  /// For routes with a URL: these use DNS and the system's certificate authorities, and show no client certificate.
+  http::Client url_http1_;
+  http::Client url_http2_;
 };
 
 }  // namespace skerry::platform::gateway

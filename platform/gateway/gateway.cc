@@ -88,6 +88,7 @@ Result<std::unique_ptr<Gateway>> Gateway::make(GatewayOptions options) {
 
 Gateway::Gateway(GatewayOptions options, RouteTable table, telemetry::Metrics& metrics)
     : trust_forwarded_(options.trust_forwarded),
+      trusted_proxies_(std::move(options.trusted_proxies)),
       openapi_(options.openapi),
       metrics_(metrics),
       table_(std::move(table)),
@@ -134,10 +135,9 @@ Task<http::Response> Gateway::handle(http::Request request) {
 
 Task<http::Response> Gateway::answer(http::Request request, std::shared_ptr<Passage> passage) {
   if (is_in_a_circle(request.headers)) co_await http::http_error(508, "the request goes in a circle");
-  const std::string path = co_await canonical_path(request.path());
-  const RouteTable::Match match = passage->table->find(routed_method(request), path);
+  const RouteTable::Match match = co_await passage->table->match_request(routed_method(request), request.path());
   if (match.outcome == RouteTable::Outcome::kNotFound) {
-    if (openapi_ && path == kOpenApiPath && request.method == "GET") {
+    if (openapi_ && routing_key(request.path()) == kOpenApiPath && request.method == "GET") {
       request.set_route(kOpenApiPath);
       co_return co_await describe(std::string(request.headers.get("via").value_or("")), std::move(passage));
     }
@@ -153,7 +153,9 @@ Task<http::Response> Gateway::answer(http::Request request, std::shared_ptr<Pass
   const bool is_websocket = http::asks_for_websocket(request);
   Forwarding forwarding{
       .head = forwarded_request(request, *match.route,
-                                {.request_id = passage->request_id, .trust_forwarded = trust_forwarded_}),
+                                {.request_id = passage->request_id,
+                                 .trust_forwarded = trust_forwarded_,
+                                 .trusted_proxies = trusted_proxies_.empty() ? nullptr : &trusted_proxies_}),
       .body = std::move(request.body),
       .is_grpc = passage->is_grpc,
       .is_websocket = is_websocket,
@@ -162,6 +164,7 @@ Task<http::Response> Gateway::answer(http::Request request, std::shared_ptr<Pass
   http::Response response = co_await forwarder_.forward(std::move(forwarding));
   http::ResponseHead& head = response;
   head = returned_response(std::move(head), passage->request_id);
+  rewrite_location(head.headers, *match.route);
   co_return std::move(response);
 }
 

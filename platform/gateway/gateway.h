@@ -32,6 +32,7 @@
 #include "platform/gateway/forwarder.h"
 #include "platform/gateway/metrics.h"
 #include "platform/gateway/route_table.h"
+#include "platform/gateway/trusted_proxies.h"
 #include "skerry/async/live.h"
 #include "skerry/http/resolver.h"
 #include "skerry/http/server.h"
@@ -55,6 +56,8 @@ struct GatewayOptions {
   /// Whether GET /openapi.json is answered with the OpenAPI documents of all services in one, as far as the routes let
   /// through what these describe. Asks every service. A route for that path comes first.
   bool openapi = false;
+  /// Like `trust_forwarded`, but only for these peers. Services then find the client's address in X-Real-IP.
+  TrustedProxies trusted_proxies = {};
 };
 
 class Gateway {
@@ -89,6 +92,7 @@ class Gateway {
   Task<std::string> read_description(Forwarding forwarding);
 
   const bool trust_forwarded_;
+  const TrustedProxies trusted_proxies_;
   const bool openapi_;
   const GatewayMetrics metrics_;
   const Live<RouteTable> table_;

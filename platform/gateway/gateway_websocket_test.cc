@@ -118,5 +118,23 @@ TEST(GatewayEvents, come_through_one_by_one) {
   });
 }
 
+TEST(GatewayWebSocket, a_trusted_proxy_supplies_the_host_for_the_origin_check) {
+  for (const bool trusted : {true, false}) {
+    Chat chat;
+    with_gateway([&](Fixture* fixture) -> Task<> {
+      co_await fixture->serve("chat", chat.routes.handler());
+      GatewayOptions settings{.routes = {{.path_prefix = "/", .service = "chat"}}};
+      settings.trusted_proxies = TrustedProxies::parse({trusted ? "127.0.0.0/8" : "10.0.0.0/8"}).value();
+      co_await fixture->start(std::move(settings));
+      http::WebSocketClientOptions options;
+      co_await options.headers.add("origin", "https://shop.example");
+      co_await options.headers.add("x-forwarded-host", "shop.example");
+      const Result<http::WebSocket> opened =
+          co_await http::WebSocket::connect("ws://" + fixture->address.to_string() + "/chat", options).result();
+      EXPECT_EQ(opened.has_value(), trusted);
+    });
+  }
+}
+
 }  // namespace
 }  // namespace skerry::platform::gateway

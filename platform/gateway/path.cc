@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <utility>
 
 namespace skerry::platform::gateway {
 namespace {
@@ -72,7 +73,76 @@ bool equals_lower_case(std::string_view text, std::string_view lower) {
   return std::ranges::equal(text, lower, [](char a, char b) { return (a >= 'A' && a <= 'Z' ? a | 0x20 : a) == b; });
 }
 
+Result<> check_request_path(std::string_view path) {
+  if (!path.starts_with('/')) return fail(Error::invalid_argument("the path does not begin with '/'"));
+  if (path.starts_with("//")) return fail(ambiguous("two leading slashes, which some servers read as a host name"));
+  if (path.contains('\\')) return fail(ambiguous("a backslash"));
+  for (std::size_t at = path.find('%'); at != std::string_view::npos; at = path.find('%', at + 1)) {
+    const std::optional<unsigned char> octet = escaped_octet(path.substr(at));
+    if (!octet) return fail(ambiguous("a malformed escape; write a percent sign as %25"));
+    if (*octet == 0) return fail(ambiguous("an encoded NUL"));
+  }
+  return {};
+}
+
+/// One of `other_readings`. A path parameter ends at a slash, and at the escapes listed in `parameter_ends`.
+std::string lenient_reading(std::string_view key, std::string_view parameter_ends) {
+  std::string reading;
+  bool in_parameter = false;
+  while (!key.empty()) {
+    const std::string_view token = key.substr(0, key.front() == '%' ? 3 : 1);
+    key.remove_prefix(token.size());
+    const bool is_encoded_separator = token == "%2F" || token == "%5C";
+    if (token == "/" || (is_encoded_separator && (!in_parameter || parameter_ends.contains(token)))) {
+      in_parameter = false;
+      if (!reading.ends_with('/')) reading.push_back('/');
+    } else if (token == ";") {
+      in_parameter = true;
+    } else if (!in_parameter && !is_control(static_cast<unsigned char>(token.front()))) {
+      reading.append(token);
+    }
+  }
+  return reading;
+}
+
 }  // namespace
+
+std::string routing_key(std::string_view path) {
+  if (!path.contains('%')) return std::string(path);
+  std::string key;
+  for (std::size_t i = 0; i < path.size(); ++i) {
+    const std::optional<unsigned char> octet = path[i] == '%' ? escaped_octet(path.substr(i)) : std::nullopt;
+    if (!octet) {
+      key.push_back(path[i]);
+      continue;
+    }
+    if (std::string_view("/\\;%").contains(static_cast<char>(*octet))) {
+      key.append({'%', kUpperDigits[*octet >> 4], kUpperDigits[*octet & 0xf]});
+    } else {
+      key.push_back(static_cast<char>(*octet));
+    }
+    i += 2;
+  }
+  return key;
+}
+
+Result<std::vector<std::string>> other_readings(std::string_view path) {
+  if (Result<> checked = check_request_path(path); !checked) return fail(std::move(checked));
+  std::vector<std::string> readings;
+  const auto is_special = [](unsigned char c) { return c == '%' || c == ';' || is_control(c); };
+  if (std::ranges::none_of(path, is_special) && !path.contains("//") && !path.contains("/.")) return readings;
+  const std::string key = routing_key(path);
+  // Servers drop path parameters either before or after they decode separators.
+  for (const std::string_view parameter_ends : {"", "%2F", "%5C", "%2F%5C"}) {
+    std::string reading = lenient_reading(key, parameter_ends);
+    if (reading.contains("/./") || reading.contains("/../") || reading.ends_with("/.") || reading.ends_with("/..")) {
+      return fail(ambiguous("a dot segment"));
+    }
+    if (reading != key) readings.push_back(std::move(reading));
+    if (!key.contains(';')) break;
+  }
+  return readings;
+}
 
 Result<std::string> canonical_path(std::string_view path) {
   if (!path.starts_with('/')) return fail(Error::invalid_argument("the path does not begin with '/'"));

@@ -1,23 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Paths as the gateway decides by them. A path is passed on exactly as it came, so a path that two programs may read as
-// two different ones is refused before it is compared with anything: what the gateway let through under one name must
-// not be something else to the service.
+// Paths as the gateway routes them. A path is forwarded exactly as it came, and servers disagree about "%2F", "//" and
+// ";x". So the gateway works out how a server might read the path, and refuses it if a reading leaves the route.
 //
-//   Result<std::string> path = canonical_path("/%61pi/orders");      // "/api/orders"
-//   canonical_path("/api/../metrics");                               // INVALID_ARGUMENT
+//   routing_key("/%61pi/a%2fb");         // "/api/a%2Fb"
+//   other_readings("/api/a%2Fb");        // {"/api/a/b"}
+//   other_readings("/api/../metrics");   // INVALID_ARGUMENT
 //
 // Pure functions; they are fuzzed (path_fuzzer.cc).
 #pragma once
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "skerry/base/result.h"
 
 namespace skerry::platform::gateway {
 
-/// The path in the one form that routes are compared with: escapes of characters that need none are resolved, those
+/// The form in which paths and prefixes are compared. Escapes are decoded, except those of '/', '\\', ';' and '%',
+/// which get upper-case digits. A malformed escape is kept.
+std::string routing_key(std::string_view path);
+
+/// The routing keys of the path for a server that splits at encoded slashes and backslashes, merges slashes, and drops
+/// path parameters and control characters. A server that does only some of this matches no longer prefix than one of
+/// these readings does. Empty for a path with none of these features. INVALID_ARGUMENT for a path that could lead
+/// anywhere: one with a dot segment in any reading, a leading "//", a backslash, a NUL or a malformed escape.
+Result<std::vector<std::string>> other_readings(std::string_view path);
+
+/// The normal form of a route's prefix: escapes of characters that need none are resolved, those
 /// that stay have upper-case digits (RFC 3986 section 6.2.2). INVALID_ARGUMENT for what has more than one reading: dot
 /// segments in any spelling ("..", "%2e.", "..;x"), an empty segment but the last, an encoded or plain backslash, an
 /// encoded slash, an encoded control character, a malformed escape, and what does not begin with '/'.
@@ -25,7 +36,7 @@ Result<std::string> canonical_path(std::string_view path);
 
 /// Whether the path belongs to what a service tells its operators and nobody outside: /metrics, /health, /ready, /debug
 /// and everything below them, in any case of letters and with or without path parameters (";x"). Precondition: the path
-/// is canonical.
+/// is canonical or a routing key.
 bool is_internal_path(std::string_view canonical);
 
 }  // namespace skerry::platform::gateway

@@ -38,6 +38,12 @@ void check_path(std::string_view text) {
 void check_routes(std::string_view text) {
   static const Result<RouteTable> kTable = RouteTable::make({{.path_prefix = "/", .service = "all"}});
   SKERRY_CHECK(kTable, "the table is valid");
+  if (const auto match = kTable->match_request("GET", text); match && match->route != nullptr) {
+    const std::string read = careless_reading(std::string(text)) + "/";
+    for (const std::string_view internal : {"/metrics/", "/health/", "/ready/", "/debug/"}) {
+      SKERRY_CHECK(!read.starts_with(internal), "no forwarded path can be read as an internal one");
+    }
+  }
   const Result<std::string> canonical = canonical_path(text);
   if (!canonical) return;
   const bool found = kTable->find("GET", *canonical).outcome == RouteTable::Outcome::kFound;

@@ -132,5 +132,33 @@ TEST(RouteTable, refuses_more_routes_than_its_limit) {
 
 TEST(RouteTable, has_no_route_while_it_is_empty) { EXPECT_EQ(service_of(RouteTable(), "GET", "/"), "404"); }
 
+TEST(RouteTable, refuses_a_request_only_if_another_reading_changes_its_route) {
+  const RouteTable table = table_of({{.path_prefix = "/", .service = "page"},
+                                     {.path_prefix = "/a/b", .service = "b"},
+                                     {.path_prefix = "/v;x=1", .service = "v"},
+                                     {.path_prefix = "/c:d", .service = "c"}});
+  const auto routed = [&](std::string_view path) {
+    const auto match = table.match_request("GET", path);
+    return match && match->route != nullptr ? match->route->service : "refused";
+  };
+  for (const char* path : {"/a%2Fc", "/a//c", "/a;x/c", "/;jsessionid=1", "/a%252Fb"}) {
+    EXPECT_EQ(routed(path), "page") << path;
+  }
+  for (const char* path : {"/a/b/c%2Fd", "/a/b//", "/a/b/x%5Cy", "/a/b/x%0Ay"}) EXPECT_EQ(routed(path), "b") << path;
+  EXPECT_EQ(routed("/v;x=1/y"), "v");
+  EXPECT_EQ(routed("/c%3ad"), "c");
+  for (const char* path :
+       {"/a%2fb", "/a//b", "/a%5Cb", "/a;x/b", "/a/b;x", "/a;x%2Fy/b", "/a;x%2Fb", "/a;x%5Cy%2Fb", "/a/b%0A",
+        "/%2Fmetrics", "/debug%2Ftasks", "/a/b/..%2Fc", "/a/b/;x%2F..", "//x/y", "/x%00", "/x%", "*"}) {
+    EXPECT_EQ(routed(path), "refused") << path;
+  }
+}
+
+TEST(RouteTable, literal_prefixes_may_have_punctuation) {
+  for (const char* prefix : {"/$metadata", "/Products(1)", "/books:search", "/c++", "/~me", "/@scope", "/%2A"}) {
+    EXPECT_EQ(service_of(table_of({{.path_prefix = prefix, .service = "a"}}), "GET", prefix), "a");
+  }
+}
+
 }  // namespace
 }  // namespace skerry::platform::gateway
