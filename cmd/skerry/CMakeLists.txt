@@ -2,6 +2,7 @@
 skerry_library(cmd
   SRCS dev_command.cc dev_session.cc endpoints_file.cc platform.cc process.cc project_file.cc project_routes.cc
        server_commands.cc server_process.cc supervised_instance.cc terminal.cc dev_finder.cc dev_settings.cc
+       project_file_reader.cc project_file_values.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::service skerry::disk skerry::kafka_properties
   TESTS endpoints_file_test.cc process_test.cc project_file_test.cc project_routes_test.cc

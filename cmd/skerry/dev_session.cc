@@ -62,6 +62,7 @@ Result<> DevSession::lock_data_directory() {
 }
 
 Task<> DevSession::start(Scope& scope) {
+  for (const std::string& warning : settings_.project.warnings) terminal_->say("warning: " + warning);
   PlatformOptions platform{.data = settings_.data, .gateway = settings_.project.gateway, .terminal = terminal_};
   if (settings_.free_ports) platform.ports = PlatformPorts::free();
   platform.etcd = settings_.project.platform.etcd;

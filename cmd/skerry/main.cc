@@ -107,7 +107,8 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
   CLI::App* command = app.add_subcommand("gateway", "Run the API gateway alone");
   add_server_options(*command, options, "127.0.0.1:8080", "");
   command->add_option("FILE", options.project_file, "The project file with the routes")->required();
-  command->add_option("--etcd", options.etcd, "URL of the registry")->envname("SKERRY_ETCD")->capture_default_str();
+  command->add_option("--etcd", options.etcd, "URL of the registry; default: platform.etcd, else http://127.0.0.1:2379")
+      ->envname("SKERRY_ETCD");
   command->add_option("--etcd-user", options.etcd_user, "name:password for the registry; better in the variable")
       ->envname("SKERRY_ETCD_USER");
   add_etcd_tls_options(*command, options.etcd_tls.ca, options.etcd_tls.cert, options.etcd_tls.key);

@@ -7,8 +7,7 @@
 #include <set>
 
 #include "cmd/skerry/process.h"
-
-#include "skerry/config/yaml.h"
+#include "cmd/skerry/project_routes.h"
 
 namespace skerry::cmd {
 namespace {
@@ -19,17 +18,43 @@ bool is_service_name(std::string_view name) {
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == std::string_view::npos;
 }
 
+bool is_file(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(path, ignored);
+}
+
 }  // namespace
 
 Result<> RouteEntry::validate() const {
   if (!path_prefix.empty() && !path_prefix.starts_with('/')) {
-    return fail(invalid_field("path_prefix", "expected a path that begins with /"));
+    return fail(invalid_field("path_prefix",
+                              "expected a literal path that begins with /, such as /api; hosts, rules and regular "
+                              "expressions are not supported"));
   }
   if (path_prefix.empty() && !methods.empty()) {
     return fail(invalid_field("methods", "without a path_prefix the service says which methods there are"));
   }
-  if (!is_service_name(service)) return fail(invalid_field("service", "expected the name of a service"));
+  if (!url.empty() && path_prefix.empty()) {
+    return fail(invalid_field("path_prefix", "a route with a url needs one; / matches every path"));
+  }
+  if (url.empty() && !is_service_name(service)) {
+    return fail(invalid_field("service",
+                              "expected the name of a service in lower case (a-z, 0-9, - and _); for an address, write "
+                              "url: http://host:port"));
+  }
   if (deadline_ms == 0U) return fail(invalid_field("deadline_ms", "expected at least 1"));
+  return {};
+}
+
+Result<> GatewayEntry::validate() const {
+  if (idle_timeout_ms == 0U) return fail(invalid_field("idle_timeout_ms", "expected at least 1"));
+  if (stream_idle_timeout_ms == 0U) return fail(invalid_field("stream_idle_timeout_ms", "expected at least 1"));
+  if (const auto proxies = platform::gateway::TrustedProxies::parse(trusted_proxies); !proxies) {
+    return fail(invalid_field("trusted_proxies", proxies.error().message()));
+  }
+  if (const auto table = platform::gateway::RouteTable::make(routes_of(*this)); !table) {
+    return fail(invalid_field("routes", table.error().message()));
+  }
   return {};
 }
 
@@ -57,37 +82,38 @@ Result<> ProjectFile::validate() const {
   return {};
 }
 
-namespace {
-
-Result<ProjectFile> project_of(Result<boost::json::value> document) {
-  if (!document) return fail(std::move(document));
-  if (document->is_null()) *document = boost::json::object();
-  return from_json<ProjectFile>(*document, {.unknown_fields = UnknownFields::kReject});
-}
-
-}  // namespace
-
-Result<ProjectFile> parse_project_file(const std::string& text) { return project_of(config::parse_yaml(text)); }
-
-Result<ProjectFile> read_project_file(const std::string& path) {
-  Result<boost::json::value> document = config::read_yaml_file(path);
-  if (!document) return fail(std::move(document));
-  Result<ProjectFile> project = project_of(std::move(document));
-  if (!project) return fail(std::move(project).error().annotate(path));
-  if (std::optional<GatewayTlsEntry>& tls = project->gateway.tls) {
-    const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
-    for (std::string* file : {&tls->cert, &tls->key, &tls->client_ca}) {
-      if (!file->empty()) *file = (folder / *file).string();
+void add_warnings(ProjectFile& project) {
+  if (project.gateway.max_body_bytes == 0) {
+    project.warnings.emplace_back("gateway.max_body_bytes: 0 does not mean unlimited; every request body is refused");
+  }
+  std::set<std::string_view> without_prefix;
+  for (std::size_t i = 0; i < project.gateway.routes.size(); ++i) {
+    const RouteEntry& route = project.gateway.routes[i];
+    const auto warn = [&](std::string_view text) {
+      project.warnings.push_back(fmt::format("gateway.routes[{}]: {}", i, text));
+    };
+    if (route.url.ends_with('/') && route.path_prefix != "/") {
+      warn("the url's trailing slash does not strip the prefix; the path is forwarded unchanged");
+    }
+    if (route.path_prefix.empty() && !without_prefix.insert(route.service).second) {
+      warn("this route is shadowed by an earlier route to the same service; remove one");
     }
   }
-  return project;
 }
 
 Result<std::string> find_program(const std::string& program, const std::string& project_path) {
   const std::filesystem::path beside_file = std::filesystem::absolute(project_path).parent_path() / program;
   const std::filesystem::path beside_binary = this_program().parent_path() / program;
   for (const auto& candidate : {beside_file, beside_binary}) {
-    if (::access(candidate.c_str(), X_OK) == 0) return candidate.string();
+    if (::access(candidate.c_str(), X_OK) == 0 && is_file(candidate)) return candidate.string();
+  }
+  if (is_file(beside_file)) {
+    return fail(Error::not_found("the program {} is not executable; run chmod +x on it", beside_file.string()));
+  }
+  if (program.contains(' ')) {
+    return fail(
+        Error::not_found("there is no program {}; a program takes no arguments here, so put the command in a script",
+                         beside_file.string()));
   }
   return fail(Error::not_found("the program \"{}\" is neither {} nor {}; build it, or correct its name", program,
                                beside_file.string(), beside_binary.string()));

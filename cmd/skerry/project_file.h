@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The project file of `skerry dev`: which services run, how often, behind which routes, and which parts of the platform
-// stand elsewhere.
+// stand elsewhere. docs/project-file.md is the reference.
 //
 //   platform: {etcd: "http://127.0.0.1:2379", kafka: "127.0.0.1:9092"}       # absent: embedded
 //   gateway:
@@ -39,6 +39,9 @@ struct PlatformEntry {
 };
 BOOST_DESCRIBE_STRUCT(PlatformEntry, (), (etcd, kafka))
 
+enum class RouteProtocol : std::uint8_t { kHttp1, kHttp2 };
+BOOST_DESCRIBE_ENUM(RouteProtocol, kHttp1, kHttp2)
+
 struct RouteEntry {
   /// Empty: what the REST paths of the service's gRPC methods begin with.
   std::string path_prefix;
@@ -49,10 +52,11 @@ struct RouteEntry {
   std::optional<std::uint32_t> deadline_ms;
   /// A server that is not in the registry, such as "http://127.0.0.1:3000". `service` is then empty.
   std::string url = {};
-  static constexpr std::array<std::string_view, 1> kRequiredFields{"service"};
+  /// Absent: HTTP/2 for a service, HTTP/1.1 for a URL.
+  std::optional<RouteProtocol> protocol = std::nullopt;
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(RouteEntry, (), (path_prefix, methods, service, deadline_ms))
+BOOST_DESCRIBE_STRUCT(RouteEntry, (), (path_prefix, methods, service, deadline_ms, url, protocol))
 
 /// PEM files, which are looked up beside the project file.
 struct GatewayTlsEntry {
@@ -71,8 +75,16 @@ struct GatewayEntry {
   std::uint64_t max_body_bytes = http::ServerOptions().max_body_bytes;
   /// GET /openapi.json tells what the routes lead to.
   bool openapi = false;
+  /// Addresses and CIDR ranges of the load balancers whose X-Forwarded-* headers are believed.
+  std::vector<std::string> trusted_proxies = {};
+  /// How long a client's connection stays open without a request.
+  std::optional<std::uint32_t> idle_timeout_ms = std::nullopt;
+  /// How long a WebSocket or a response body may be silent.
+  std::optional<std::uint32_t> stream_idle_timeout_ms = std::nullopt;
+  Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(GatewayEntry, (), (routes, tls, max_body_bytes, openapi))
+BOOST_DESCRIBE_STRUCT(GatewayEntry, (),
+                      (routes, tls, max_body_bytes, openapi, trusted_proxies, idle_timeout_ms, stream_idle_timeout_ms))
 
 struct ServiceEntry {
   std::string name;
@@ -91,6 +103,8 @@ struct ProjectFile {
   PlatformEntry platform;
   GatewayEntry gateway;
   std::vector<ServiceEntry> services;
+  /// Settings that are valid but probably do not do what their author meant. The caller prints them.
+  std::vector<std::string> warnings = {};
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ProjectFile, (), (platform, gateway, services))
@@ -99,8 +113,14 @@ BOOST_DESCRIBE_STRUCT(ProjectFile, (), (platform, gateway, services))
 /// mistake here: nobody else writes this file.
 Result<ProjectFile> parse_project_file(const std::string& text);
 
+/// kGateway skips `services` and `platform.kafka`, so that a gateway on its own does not need their secrets.
+enum class ProjectUse : std::uint8_t { kEverything, kGateway };
+
 /// Reads and parses the file. NOT_FOUND says which file is missing.
-Result<ProjectFile> read_project_file(const std::string& path);
+Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use = ProjectUse::kEverything);
+
+/// Adds the warnings about the gateway. The two functions above call it.
+void add_warnings(ProjectFile& project);
 
 /// The path of a service's program: beside the project file, else beside this binary. NOT_FOUND names both places.
 Result<std::string> find_program(const std::string& program, const std::string& project_path);

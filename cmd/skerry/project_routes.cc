@@ -17,7 +17,9 @@ namespace {
 using platform::gateway::Route;
 
 Route route_of(const RouteEntry& entry) {
-  Route route{.path_prefix = entry.path_prefix, .methods = entry.methods, .service = entry.service};
+  Route route{.path_prefix = entry.path_prefix, .methods = entry.methods, .service = entry.service, .url = entry.url};
+  const RouteProtocol usual = entry.url.empty() ? RouteProtocol::kHttp2 : RouteProtocol::kHttp1;
+  if (entry.protocol.value_or(usual) == RouteProtocol::kHttp1) route.protocol = http::Protocol::kHttp1;
   if (entry.deadline_ms) route.deadline = std::chrono::milliseconds(*entry.deadline_ms);
   return route;
 }
@@ -84,6 +86,7 @@ Task<> follow_rest_paths(platform::gateway::Gateway* gateway, const GatewayEntry
 
 Result<http::ServerOptions> server_options_of(const GatewayEntry& gateway) {
   http::ServerOptions options{.max_body_bytes = gateway.max_body_bytes};
+  if (gateway.idle_timeout_ms) options.idle_timeout = std::chrono::milliseconds(*gateway.idle_timeout_ms);
   if (!gateway.tls) return options;
   Result<std::shared_ptr<net::TlsServer>> tls = net::TlsServer::make(
       {.certificates = {{.chain = gateway.tls->cert, .key = gateway.tls->key}}, .client_ca = gateway.tls->client_ca});
@@ -99,6 +102,12 @@ Result<platform::gateway::GatewayOptions> gateway_options_of(const GatewayEntry&
   options.routes = routes_of(gateway);
   options.server = *std::move(server);
   options.openapi = gateway.openapi;
+  if (gateway.stream_idle_timeout_ms) {
+    options.limits.max_response_silence = std::chrono::milliseconds(*gateway.stream_idle_timeout_ms);
+  }
+  auto proxies = platform::gateway::TrustedProxies::parse(gateway.trusted_proxies);
+  if (!proxies) return fail(std::move(proxies));
+  options.trusted_proxies = *std::move(proxies);
   return options;
 }
 

@@ -24,6 +24,7 @@
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/settings.h"
 #include "skerry/service/service_options.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::cmd {
 namespace {
@@ -207,9 +208,12 @@ int run_gateway(const GatewayCommand& command) {
   if (settings) options.telemetry_name = settings->service_name;
   return run_server(std::move(options), [&](ServerProcess& process) -> Task<> {
     if (!settings) co_await Error::invalid_argument("{}", settings.error().message());
-    ProjectFile project = co_await read_project_file(command.project_file);
+    ProjectFile project = co_await read_project_file(command.project_file, ProjectUse::kGateway);
+    for (const std::string& warning : project.warnings) log::warning(warning, {{"file", command.project_file}});
+    GatewayCommand resolved = command;
+    if (resolved.etcd.empty()) resolved.etcd = project.platform.etcd.value_or("http://127.0.0.1:2379");
     const std::unique_ptr<otlp::Exporter> exporter = otlp::start_export(process.telemetry(), *settings);
-    Result<> ended = co_await serve_gateway(command, process, project.gateway).result();
+    Result<> ended = co_await serve_gateway(std::move(resolved), process, project.gateway).result();
     if (exporter != nullptr) co_await exporter->stop(kServerGrace);
     co_await std::move(ended);
   });

@@ -67,7 +67,8 @@ int run_collector(const CollectorCommand& command);
 struct GatewayCommand : ServerCommand {
   /// The project file with the routes.
   std::string project_file;
-  std::string etcd = "http://127.0.0.1:2379";
+  /// Empty: platform.etcd of the file, or else the local default.
+  std::string etcd;
   /// "name:password".
   std::string etcd_user;
   /// "none": no export.

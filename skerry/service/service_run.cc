@@ -8,6 +8,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/http/route_warnings.h"
 #include "skerry/otlp/settings.h"
 #include "skerry/service/service_state.h"
 #include "skerry/telemetry/runtime_metrics.h"
@@ -83,6 +84,7 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   });
   co_await load_configs();
   co_await run_start_hooks();
+  http::internal::log_route_warnings(routes_);
   co_await listen();
   initial_background_ = background_.take();
   for (const NamedTask& task : initial_background_) run_beside(scope, task.name, task.run);

@@ -15,6 +15,19 @@ foreach(test secured_etcd_test.py service_test.py telemetry_test.py)
   set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
 
+# A service with routes in other frameworks' syntax, for project_file_test.py.
+add_executable(e2e-patterns patterns_main.cc)
+target_include_directories(e2e-patterns PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(e2e-patterns PRIVATE skerry::service)
+skerry_use_pch(e2e-patterns)
+
+foreach(test gateway_test.py project_file_test.py)
+  cmake_path(GET test STEM name)
+  add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
+    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600)
+endforeach()
+
 # A service that calls itself by name, for calls_test.py.
 add_executable(e2e-relay relay/main.cc)
 target_include_directories(e2e-relay PRIVATE ${PROJECT_SOURCE_DIR})

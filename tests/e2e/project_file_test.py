@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Project files, configuration, certificates and request bodies, as editors and other tools write them."""
+
+import base64
+import codecs
+import gzip
+import json
+import pathlib
+import re
+import ssl
+import subprocess
+import tempfile
+import textwrap
+import unittest
+
+from gateway_test import project, self_signed
+from running import LIMIT_SECONDS, EndToEnd, main, request, wait_until
+
+
+class ProjectFiles(unittest.TestCase):
+    def setUp(self) -> None:
+        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+
+    def test_a_service_gets_what_the_file_says(self) -> None:
+        pathlib.Path(self.folder, "secret").write_bytes("pässword\r\n".encode("utf-16"))
+        text = """
+x-shared: &shared {limit: 5}
+gateway:
+services:
+  - name: hello
+    program: hello
+    instances: ${COUNT:-1}
+    env:
+      VERSION: 1.10
+      DATABASE: file:x.db
+      LOGIN: me:${PASSWORD}
+      FROM_FILE: ${file:FOLDER/secret}
+      LITERAL: $${PASSWORD} $$ $PASSWORD
+    config: {<<: *shared, template: "Dear ${customer}", password: "${PASSWORD}"}
+  - {name: patterns, program: e2e-patterns, env: [A=b=c, PASSWORD]}
+""".replace("FOLDER", self.folder).replace("\n", "\r").encode("utf-16")
+        password = "a: '${HOME} #"
+        with project(text, {"PASSWORD": password}) as running:
+            def environment(service: str) -> dict[str, str]:
+                (pid,) = running.pids(service).values()
+                pairs = pathlib.Path(f"/proc/{pid}/environ").read_text(errors="replace").split("\0")
+                return dict(pair.split("=", 1) for pair in pairs if pair)
+
+            got = environment("hello")
+            self.assertEqual([got[name] for name in ("VERSION", "DATABASE", "LOGIN", "FROM_FILE", "LITERAL")],
+                             ["1.10", "file:x.db", "me:" + password, "pässword", "${PASSWORD} $$ $PASSWORD"])
+            self.assertEqual(json.loads(got["SKERRY_SERVICE_CONFIG"]),
+                             {"limit": 5, "template": "Dear ${customer}", "password": password})
+            self.assertEqual([environment("patterns")[name] for name in ("A", "PASSWORD")], ["b=c", password])
+            self.assertIn("customer is not set", running.output())
+            self.assertNotIn(password, running.output())
+
+    def test_a_service_warns_about_patterns_of_other_frameworks(self) -> None:
+        with project("services: [{name: patterns, program: e2e-patterns}]") as running:
+            pass
+        warnings = [line for line in running.lines if "only matches literally" in line]
+        self.assertEqual(["/odd" in line for line in warnings], [True] * 8, running.output())
+
+    def test_a_gateway_alone_uses_the_files_registry_and_needs_no_service_secrets(self) -> None:
+        with project("services: [{name: hello, program: hello}]") as running:
+            file = pathlib.Path(self.folder, "skerry.yaml")
+            file.write_text(json.dumps({
+                "platform": {"etcd": running.endpoints["etcd"]},
+                "gateway": {"routes": [{"path_prefix": "/", "service": "hello"}]},
+                "services": [{"name": "hello", "program": "hello", "env": {"A": "${file:missing}"}}]}))
+            log = pathlib.Path(self.folder, "log")
+            command = [EndToEnd.binaries / "skerry", "gateway", file, "--listen", "127.0.0.1:0", "--otlp", "none"]
+            with log.open("w") as out, subprocess.Popen(command, stdout=out, env=running.environment) as gateway:
+                try:
+                    url = wait_until("the address", lambda: re.search(r"gateway (http://[\d.:]+)", log.read_text()))[1]
+                    wait_until("a greeting", lambda: request(url, "GET", "/hello/you").status == 200)
+                finally:
+                    gateway.terminate()
+
+    def test_reads_pem_files_however_they_were_saved(self) -> None:
+        cert, key = self_signed(self.folder, "gateway")
+        both = key.read_text() + cert.read_text()
+        saved = pathlib.Path(self.folder, "saved.pem")
+        for name, content in {
+            "UTF-16": both.replace("\n", "\r\n").encode("utf-16"),
+            "CR": both.replace("\n", "\r").encode(),
+            "pasted": textwrap.indent(both, "  ").replace(" ", "\u00a0").replace("\n", "\n\n").encode(),
+            "concatenated": b"".join(codecs.BOM_UTF8 + file.read_bytes().strip() for file in (key, cert)),
+        }.items():
+            saved.write_bytes(content)
+            with self.subTest(name), project(f"gateway: {{tls: {{cert: {saved}, key: {saved}}}}}") as running:
+                self.assertEqual(running.request("GET", "/", authority=cert).status, 404)
+
+    def test_explains_unusable_certificates(self) -> None:
+        cert, key = self_signed(self.folder, "gateway")
+        pem = cert.read_text()
+        for content, cause in ((ssl.PEM_cert_to_DER_cert(pem), "not PEM"), ((pem + pem[:200]).encode(), "damaged")):
+            cert.write_bytes(content)
+            file = pathlib.Path(self.folder, "skerry.yaml")
+            file.write_text(f"gateway: {{tls: {{cert: {cert}, key: {key}}}}}")
+            done = subprocess.run([EndToEnd.binaries / "skerry", "dev", file, "--ports", "auto"], text=True,
+                                  capture_output=True, timeout=LIMIT_SECONDS, check=False)
+            self.assertIn(cause, done.stderr)
+
+
+class Documents(EndToEnd):
+    def test_reads_configuration_saved_on_windows(self) -> None:
+        key = base64.b64encode(b"/skerry/config/public/shop/user").decode()
+
+        def reports() -> list[str]:
+            return [line for line in self.shop.lines if "layer=registry" in line]
+
+        for number, encoding in enumerate(("utf-8-sig", "utf-16"), 7):
+            before = len(reports())
+            value = base64.b64encode(json.dumps({"processing_time_ms": number}).encode(encoding)).decode()
+            self.shop.request("POST", "/v3/kv/put", {"key": key, "value": value}, to="etcd")
+            self.assertNotIn("refused", wait_until("a report", lambda before=before: reports()[before:])[0])
+
+    def test_json_bodies_may_begin_with_a_byte_order_mark(self) -> None:
+        (user,) = self.shop.instances("user").values()
+        for base, path in ((self.shop.endpoints["otlp_http"], "/v1/traces"),
+                           ("http://" + user["address"], "/grpc.health.v1.Health/Check")):
+            with self.subTest(path):
+                answer = request(base, "POST", path, codecs.BOM_UTF8 + b"{}", {"content-type": "application/json"})
+                self.assertEqual(answer.status, 200, answer.body)
+
+    def test_the_shop_reads_compressed_bodies(self) -> None:
+        for method, path in (("PUT", "/api/products/SKU-0001"), ("PUT", "/api/users/u1"), ("POST", "/api/orders"),
+                             ("POST", "/api/points"), ("POST", "/api/shipments")):
+            with self.subTest(path):
+                answer = self.shop.request(method, path, gzip.compress(b"17"), {"content-encoding": "gzip"})
+                self.assertEqual(answer.error["message"], "expected an object, got 17")
+                self.assertEqual(self.shop.request(method, path, b"x", {"content-encoding": "lzma"}).status, 415)
+
+
+if __name__ == "__main__":
+    main()
