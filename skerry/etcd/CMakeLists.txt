@@ -5,4 +5,4 @@ skerry_library(etcd
   DEPS skerry::resilience skerry::grpc skerry::http skerry::proto_etcd
   TESTS
     client_test.cc client_watch_test.cc endpoints_test.cc errors_test.cc key_range_test.cc
-    lease_clock_test.cc login_test.cc session_test.cc txn_test.cc watch_tracker_test.cc)
+    lease_clock_test.cc login_test.cc session_test.cc txn_test.cc failover_test.cc watch_tracker_test.cc)

@@ -6,17 +6,10 @@
 #include "skerry/etcd/login.h"
 #include "skerry/etcd/member.h"
 #include "skerry/etcd/wire.h"
-#include "skerry/http/http_error.h"
 
 namespace skerry::etcd {
 
 namespace pb = etcdserverpb;
-
-bool is_endpoints_fault(const Error& error) {
-  return error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
-}
-
-bool was_never_sent(const Error& error) { return http::is_retry_safe(error); }
 
 Client::Client(std::vector<Endpoint> endpoints, ClientOptions options) : options_(options) {
   SKERRY_CHECK(!endpoints.empty(), "a client needs an endpoint");

@@ -4,7 +4,6 @@
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/member.h"
 #include "skerry/etcd/watch_tracker.h"
-#include "skerry/grpc/call.h"
 #include "skerry/grpc/pipe.h"
 
 namespace skerry::etcd {
@@ -52,10 +51,20 @@ Task<> Client::watch(WatchOptions options, WatchHandler handler) {
 Task<> Client::read_watch(std::shared_ptr<const WatchOptions> options, Channel<std::shared_ptr<WatchBatch>> batches) {
   WatchRun run{.options = options, .batches = std::move(batches), .tracker = WatchTracker(*options)};
   Backoff backoff(options_.backoff);
+  bool was_denied = false;
   for (;;) {
     const std::size_t at = current();
     run.was_established = false;
     Result<> ended = co_await read_watch_on(at, run).result();
+    // etcd before 3.4.22 and 3.5.6 answers an expired token with "permission denied", so a denial counts only if the
+    // next attempt, with a new token, is denied too.
+    const bool had_new_token = was_denied && !run.was_established;
+    was_denied = ended.error().code() == Code::kPermissionDenied;
+    if (login_ && was_denied && !had_new_token) {
+      login_->forget(run.token);
+      co_await sleep(backoff.next());
+      continue;
+    }
     if (!is_worth_another_try(ended.error(), run.token)) co_await std::move(ended);
     if (options->on_connection) options->on_connection(ended);
     leave(at);
@@ -75,7 +84,7 @@ Task<> Client::read_watch_on(std::size_t at, WatchRun& run) {
       // A member that has lost its cluster ends the stream, where it would otherwise stay silent. How the call ends
       // comes out of the responses, behind those that were received before.
       Task<> watch = member(at).watch.Watch_(std::move(requests.receiver), std::move(responses.sender));
-      co_await grpc::with_metadata({{"hasleader", "true"}}, with_token(run.token, std::move(watch))).result();
+      co_await require_leader(with_token(run.token, std::move(watch))).result();
     });
     co_await requests.sender.send(run.tracker.begin()).result();
     std::optional<pb::WatchResponse> response =

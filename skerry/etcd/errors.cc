@@ -3,6 +3,10 @@
 
 #include <string_view>
 
+#include "skerry/etcd/failover.h"
+#include "skerry/http/http_error.h"
+#include "skerry/http/unsent.h"
+
 namespace skerry::etcd {
 namespace {
 
@@ -16,6 +20,9 @@ constexpr std::string_view kInvalidToken = "etcdserver: invalid auth token";
 constexpr std::string_view kOldAuthRevision = "etcdserver: revision of auth store is old";
 constexpr std::string_view kNoUserName = "etcdserver: user name is empty";
 constexpr std::string_view kAuthDisabled = "etcdserver: authentication is not enabled";
+constexpr std::string_view kLearner = "etcdserver: rpc not supported for learner";
+constexpr std::string_view kNotCapable = "etcdserver: not capable";
+constexpr std::string_view kProposalDropped = "raft proposal dropped";
 // Before the text of an error in the reason of a canceled watch: "rpc error: code = PermissionDenied desc = ...".
 constexpr std::string_view kDescription = " desc = ";
 // What the errors made here are told apart by.
@@ -23,7 +30,25 @@ constexpr std::string_view kReason = "etcd_reason";
 constexpr std::string_view kNotRenewed = "lease_not_renewed";
 constexpr std::string_view kWentBack = "history_went_back";
 
+// The member is a learner, is starting, has no leader, or is handing over its leadership. The codes of these errors
+// differ between versions of etcd; the texts do not.
+bool is_rejected_by_member(const Error& error) {
+  const std::string_view text = error.message();
+  return text == kLearner || text == kNotCapable || text == kNoLeader || text == kProposalDropped;
+}
+
 }  // namespace
+
+bool is_endpoints_fault(const Error& error) {
+  // etcd has a code for what can be wrong with a request. UNKNOWN is a member's internal error, such as "not a primary
+  // lessor" during a leader change.
+  return error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded ||
+         error.code() == Code::kUnknown || is_rejected_by_member(error);
+}
+
+bool was_not_executed(const Error& error) {
+  return http::is_retry_safe(error) || http::internal::was_cancelled_unsent(error) || is_rejected_by_member(error);
+}
 
 bool is_compacted(const Error& error) { return error.code() == Code::kOutOfRange && error.message() == kCompacted; }
 
@@ -45,6 +70,7 @@ bool is_auth_disabled(const Error& error) { return error.message() == kAuthDisab
 
 bool is_transient(const Error& error) {
   if (error.detail(kReason) == kNotRenewed) return false;
+  if (is_rejected_by_member(error)) return true;
   switch (error.code()) {
     case Code::kUnavailable:
     case Code::kDeadlineExceeded:

@@ -6,6 +6,7 @@
 // of it runs on one worker.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -105,6 +106,8 @@ class FakeMember final : public etcdserverpb::KV,
   std::optional<int> cut_after;
   /// The newest revision that this member knows; nullopt all.
   std::optional<Revision> behind_at;
+  /// Runs before each call and each step of a stream, and may delay or fail it. May be empty.
+  std::function<Task<>()> before_call;
   int calls = 0;
   int watches = 0;
   int renewals = 0;
@@ -229,6 +232,7 @@ class FakeMember final : public etcdserverpb::KV,
  private:
   Task<> enter() {
     ++calls;
+    if (before_call) co_await before_call();
     while (silent) co_await sleep(std::chrono::milliseconds(1));
     if (down) co_await Error::unavailable("connection refused");
   }

@@ -2,9 +2,22 @@
 #include "skerry/etcd/lock.h"
 
 #include "skerry/etcd/errors.h"
+#include "skerry/etcd/failover.h"
 
 namespace skerry::etcd {
 namespace {
+
+constexpr int kMaxEnterAttempts = 3;
+
+// The transaction is idempotent, so it is retried even if its outcome is unknown, as after a leader change.
+Task<TxnResult> enter_queue(std::shared_ptr<Client> client, Txn enter) {
+  for (int attempt = 1;; ++attempt) {
+    Result<TxnResult> entered = co_await client->commit(enter).result();
+    if (entered || attempt == kMaxEnterAttempts || !is_endpoints_fault(entered.error())) {
+      co_return co_await std::move(entered);
+    }
+  }
+}
 
 // Waits until the key is deleted, beginning after the revision at which it was seen.
 Task<> wait_for_deletion(std::shared_ptr<Client> client, std::string key, Revision seen) {
@@ -33,7 +46,7 @@ Task<LockHeld> acquire_lock(std::shared_ptr<Client> client, LockOptions options,
   enter.when(create_revision_of(held.key) == 0)
       .then(Operation::put(held.key, options.value, {.lease = lease}))
       .otherwise(Operation::range(held.key));
-  TxnResult entered = co_await client->commit(enter);
+  TxnResult entered = co_await enter_queue(client, std::move(enter));
   held.token = entered.succeeded ? entered.header.revision : entered.range(0).key_values.at(0).create_revision;
   for (;;) {
     // The one that came last before this one: waiting for it alone, a lock that is given back wakes one and not all.

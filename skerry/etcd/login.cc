@@ -17,7 +17,8 @@ std::optional<std::string> Login::known() {
 
 Task<std::string> Login::token(std::shared_ptr<grpc::Channel> channel) {
   if (auto token = known()) co_return *std::move(token);
-  std::string token = co_await logins_.run(0, [channel, request = request_] { return log_in(channel, request); });
+  std::string token =
+      co_await logins_.run(channel.get(), [channel, request = request_] { return log_in(channel, request); });
   std::lock_guard lock(mutex_);
   token_ = token;
   co_return std::move(token);

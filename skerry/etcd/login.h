@@ -45,8 +45,9 @@ class Login {
   std::optional<std::string> known();
 
   etcdserverpb::AuthenticateRequest request_;
-  SingleFlight<int, std::string> logins_;  // one key: there is one user
-  std::mutex mutex_;                       // of the following
+  // By member, so that a login that hangs on one member does not hold up calls that have moved to another.
+  SingleFlight<const grpc::Channel*, std::string> logins_;
+  std::mutex mutex_;  // of the following
   std::optional<std::string> token_;
 };
 

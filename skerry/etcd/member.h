@@ -19,7 +19,9 @@
 #include "skerry/base/clock.h"
 #include "skerry/etcd/client.h"
 #include "skerry/etcd/errors.h"
+#include "skerry/etcd/failover.h"
 #include "skerry/etcd/login.h"
+#include "skerry/grpc/call.h"
 
 namespace skerry::etcd {
 
@@ -40,10 +42,11 @@ struct Client::Member {
   etcdserverpb::MaintenanceClient maintenance;
 };
 
-/// Whether the failed attempt speaks of the endpoint rather than of the request.
-bool is_endpoints_fault(const Error& error);
-/// Whether the request of the failed attempt certainly never left this process.
-bool was_never_sent(const Error& error);
+/// Asks a member that has no leader to reject the call, where the member would otherwise stay silent.
+template <class R>
+Task<R> require_leader(Task<R> call) {
+  return grpc::with_metadata(grpc::Metadata{{"hasleader", "true"}}, std::move(call));
+}
 
 /// Makes the call with the token of the client's user, and tells which one that is. `*token` stays unset if the login
 /// does not succeed.
@@ -64,7 +67,10 @@ Task<R> Client::call(Repeat repeat, std::function<Task<R>(Member&)> attempt, Lim
     const std::size_t at = current();
     const auto started = steady_now();
     std::optional<std::string> token;
-    Task<R> task = login_ ? in_users_name(at, attempt(member(at)), &token) : attempt(member(at));
+    Task<R> task = attempt(member(at));
+    // A rejected write can be retried; a write that times out cannot.
+    if (repeat == Repeat::kIfNotExecuted) task = require_leader(std::move(task));
+    if (login_) task = in_users_name(at, std::move(task), &token);
     if (limit == Limit::kAttemptTimeout) {
       task = with_deadline(std::min(deadline, started + options_.attempt_timeout), std::move(task));
     }
@@ -80,7 +86,8 @@ Task<R> Client::call(Repeat repeat, std::function<Task<R>(Member&)> attempt, Lim
     const bool other_endpoint = is_endpoints_fault(result.error());
     if (other_endpoint) leave(at);
     const auto wait = backoff.next();
-    const bool again = other_endpoint && (repeat == Repeat::kSafe || was_never_sent(result.error()));
+    const bool login_failed = login_ && !token;
+    const bool again = other_endpoint && (repeat == Repeat::kSafe || login_failed || was_not_executed(result.error()));
     if (!again || steady_now() + wait >= deadline) {
       co_await std::move(result).error().with_detail("endpoint", member(at).name);
     }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <coroutine>
 
 #include "skerry/async/go.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/http/client_pool.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/unsent.h"
 #include "skerry/net/happy_eyeballs.h"
 
 namespace skerry::http::internal {
@@ -24,6 +27,19 @@ Task<std::unique_ptr<net::Stream>> within(std::chrono::milliseconds limit, std::
   }
   co_return co_await std::move(stream);
 }
+
+Task<> wait_for_connection(Signal* done) { co_await done->wait("connection"); }
+
+/// Passes on a cancellation that at_boundary has caught, with this error.
+struct ResumeCancellation {
+  Error error;
+  bool await_ready() const noexcept { return false; }
+  template <class P>
+  std::coroutine_handle<> await_suspend(std::coroutine_handle<P> frame) noexcept {
+    return skerry::internal::end_with_error(&frame.promise(), std::move(error), true);
+  }
+  void await_resume() const noexcept {}
+};
 
 ClientSettings settings_for(ClientSettings settings, const ClientRoute& route) {
   if (route.tunnel_to.empty()) settings.proxy = route.proxy;
@@ -111,7 +127,14 @@ Task<std::shared_ptr<ClientExchange>> EndpointPool::start(const RequestHead* hea
     }
   });
   connect_as_needed();
-  while (!waiter.result) co_await waiter.done.wait("connection");
+  while (!waiter.result) {
+    auto woken = co_await skerry::internal::at_boundary(wait_for_connection(&waiter.done));
+    if (woken.result) continue;
+    Error cancelled = std::move(woken.result).error();
+    const bool started = waiter.result && waiter.result->has_value();
+    if (!started) cancelled = mark_cancelled_unsent(std::move(cancelled));
+    co_await ResumeCancellation{std::move(cancelled)};
+  }
   leave.cancel();
   co_return co_await std::move(*waiter.result);
 }

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Which failed attempts the client retries on another member. Defined in errors.cc, beside the server's error texts.
+// Internal to etcd/.
+#pragma once
+
+#include "skerry/base/error.h"
+
+namespace skerry::etcd {
+
+/// Whether the failure is caused by the endpoint rather than by the request.
+bool is_endpoints_fault(const Error& error);
+/// Whether the request certainly had no effect: it never left this process, or the member rejected it before raft.
+bool was_not_executed(const Error& error);
+
+}  // namespace skerry::etcd
