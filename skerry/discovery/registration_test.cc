@@ -11,6 +11,7 @@
 #include "skerry/discovery/registrar.h"
 #include "skerry/discovery/resolver.h"
 #include "skerry/etcd/fake_server.h"
+#include "skerry/grpc/call.h"
 #include "skerry/http/client.h"
 #include "skerry/http/server.h"
 
@@ -246,6 +247,85 @@ TEST(Registration, watchers_of_a_service_do_not_wake_for_other_services) {
     fixture.store.put("/skerry/services/public/user/u", R"({"id":"u","service":"user","address":"h:1"})");
     co_await until([&] { return count_of(directory.endpoints("user")) == 1; });
     EXPECT_EQ(orders.get(), before);
+  });
+}
+
+TEST(Registration, a_deleted_or_overwritten_entry_is_restored) {
+  RegistryFixture fixture;
+  FakeStore& store = fixture.store;
+  Registrar registrar(fixture.client, {.session = {.ttl = 60s}});
+  const std::string key = instance_key(order_instance("a"));
+  const std::string value = to_json(order_instance("a"));
+  fixture.run([&](Scope& scope) -> Task<> {
+    scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
+    co_await until([&] { return *registrar.registered().get(); });
+    const etcd::LeaseId lease = store.keys.at(key).lease();
+    const auto restored = [&] {
+      return store.keys.contains(key) && store.keys.at(key).value() == value && store.keys.at(key).lease() == lease;
+    };
+    store.remove(etcd::KeyRange::prefix("/skerry/services/"));
+    co_await until(restored);
+    for (const etcd::LeaseId under : {etcd::LeaseId{0}, lease, lease + 1}) {
+      store.put(key, "not an instance", under);
+      co_await until(restored);
+    }
+    // Without its lease the entry would outlive the process.
+    store.put(key, value);
+    co_await until(restored);
+  });
+  EXPECT_TRUE(store.keys.empty());
+}
+
+TEST(Registration, a_second_process_with_the_same_id_has_the_entry_until_it_stops) {
+  RegistryFixture fixture;
+  Code reason = Code::kUnknown;
+  Registrar registrar(fixture.client, {.session = {.ttl = 60s}, .on_state = [&](const Result<>& state) {
+                                         if (!state) reason = state.error().code();
+                                       }});
+  const std::string key = instance_key(order_instance("a"));
+  fixture.run([&](Scope& scope) -> Task<> {
+    scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
+    co_await until([&] { return *registrar.registered().get(); });
+    fixture.store.put(key, to_json(order_instance("a")), 7);
+    co_await until([&] { return reason == Code::kAlreadyExists; });
+    EXPECT_FALSE(*registrar.registered().get());
+    EXPECT_EQ(fixture.store.keys.at(key).lease(), 7);
+    fixture.store.end_lease(7);
+    co_await until([&] { return *registrar.registered().get(); });
+    EXPECT_TRUE(fixture.store.keys.contains(key));
+  });
+}
+
+TEST(Registration, unconfirmed_renewals_do_not_delete_the_entry) {
+  RegistryFixture fixture;
+  Registrar registrar(fixture.client, {.session = {.ttl = 1s}});
+  fixture.member->before_call = []() -> Task<> {
+    if (grpc::call().method().path.ends_with("/LeaseKeepAlive")) {
+      co_await Error::unavailable("etcdserver: no leader");
+    }
+  };
+  fixture.run([&](Scope& scope) -> Task<> {
+    Live<bool>::Watcher states = registrar.registered().watch();
+    scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
+    for (bool registered = true; registered;) registered = *co_await states.changed();
+    fixture.member->before_call = nullptr;
+    co_await until([&] { return *registrar.registered().get() && fixture.member->renewals > 0; });
+    for (const mvccpb::Event& event : fixture.store.history) EXPECT_EQ(event.type(), mvccpb::Event::PUT);
+  });
+  EXPECT_TRUE(fixture.store.keys.empty());
+}
+
+TEST(Registration, works_without_permission_to_read) {
+  RegistryFixture fixture;
+  Registrar registrar(fixture.client, {.session = {.ttl = 1s}});
+  fixture.member->before_call = []() -> Task<> {
+    if (grpc::call().method().path.ends_with("/Range"))
+      co_await Error::permission_denied("etcdserver: permission denied");
+  };
+  fixture.run([&](Scope& scope) -> Task<> {
+    scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
+    co_await until([&] { return fixture.member->renewals > 0 && *registrar.registered().get(); });
+    EXPECT_EQ(fixture.store.keys.size(), 1U);
   });
 }
 
