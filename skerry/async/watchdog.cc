@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/watchdog.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <pthread.h>
 #include <sys/timerfd.h>
@@ -11,12 +12,14 @@
 #include <csignal>
 #include <cstdlib>
 #include <string_view>
+#include <utility>
 
 #include "skerry/async/blocking_pool.h"
 #include "skerry/async/inspection.h"
 #include "skerry/async/runtime.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/standard_streams.h"
 
 namespace skerry::internal {
 namespace {
@@ -31,8 +34,6 @@ constexpr bool kDebugBuild = false;
 #endif
 
 constexpr int kSampleSignal = SIGURG;
-// How long a worker's thread may take to answer the signal.
-constexpr auto kSampleLimit = 100ms;
 constexpr auto kShortestPeriod = 5ms;
 constexpr auto kLongestPeriod = 100ms;
 
@@ -46,14 +47,27 @@ std::chrono::milliseconds period_of(const RuntimeOptions& options) {
   return std::clamp<std::chrono::milliseconds>(wanted, kShortestPeriod, kLongestPeriod);
 }
 
-// The sample that is asked for; one at a time in the process. A signal that comes late finds null.
-std::atomic<StackSample*> wanted_sample{nullptr};
-std::mutex sampling;
+std::chrono::nanoseconds cpu_time_of(clockid_t clock) {
+  timespec time{};
+  ::clock_gettime(clock, &time);
+  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
+}
 
-void write_sample(StackSample& sample, const void* context) {
-  const Worker* worker = Worker::current();
-  const Fiber* fiber = worker != nullptr ? worker->fiber() : nullptr;
-  sample.found = fiber != nullptr && worker->steps() == sample.step;
+// Whether the thread sleeps in the kernel, as opposed to running, waiting for a CPU or being stopped. True if /proc
+// cannot be read, so that a task that blocks is still found.
+bool is_thread_blocked(pid_t thread) {
+  const UniqueFd file(::open(fmt::format("/proc/self/task/{}/stat", thread).c_str(), O_RDONLY | O_CLOEXEC));
+  // "id (name) state ...", with a name of at most 15 bytes.
+  std::array<char, 64> buffer{};
+  if (!file || ::read(file.get(), buffer.data(), buffer.size() - 1) <= 0) return true;
+  const std::string_view line(buffer.data());
+  const std::string_view state = line.substr(line.rfind(')') + 1);
+  return state.starts_with(" S") || state.starts_with(" D");
+}
+
+void write_sample(const Worker& worker, StackSample& sample, const void* context) {
+  const Fiber* fiber = worker.fiber();
+  sample.found = fiber != nullptr && worker.steps() == sample.step;
   if (!sample.found) return;
   sample.task = fiber->id();
   sample.spawned_at = fiber->spawned_at();
@@ -64,12 +78,7 @@ void write_sample(StackSample& sample, const void* context) {
 
 void on_sample_signal(int, siginfo_t*, void* context) {
   const int error = errno;
-  StackSample* sample = wanted_sample.load(std::memory_order_acquire);
-  auto expected = StackSample::State::kAsked;
-  if (sample != nullptr && sample->state.compare_exchange_strong(expected, StackSample::State::kWriting)) {
-    write_sample(*sample, context);
-    sample->state.store(StackSample::State::kWritten, std::memory_order_release);
-  }
+  if (const Worker* worker = Worker::current()) worker->runtime().watchdog().answer_signal(*worker, context);
   errno = error;
 }
 
@@ -82,7 +91,8 @@ void handle_sample_signal() {
 
 }  // namespace
 
-Watchdog::Watchdog(Runtime& runtime) : runtime_(runtime), period_(period_of(runtime.options())) {}
+Watchdog::Watchdog(Runtime& runtime)
+    : runtime_(runtime), period_(period_of(runtime.options())), threads_(runtime.worker_count()) {}
 
 Watchdog::~Watchdog() { join(); }
 
@@ -109,6 +119,24 @@ void Watchdog::stop() {
 
 void Watchdog::join() {
   if (thread_.joinable()) thread_.join();
+  for (WorkerThread& thread : threads_) {
+    thread.id = 0;
+    thread.sample.state = StackSample::State::kNone;
+  }
+}
+
+void Watchdog::attach_thread(const Worker& worker) {
+  WorkerThread& thread = threads_[worker.index()];
+  ::pthread_getcpuclockid(::pthread_self(), &thread.cpu_clock);
+  thread.id = ::gettid();
+}
+
+void Watchdog::answer_signal(const Worker& worker, const void* context) {
+  StackSample& sample = threads_[worker.index()].sample;
+  auto expected = StackSample::State::kAsked;
+  if (!sample.state.compare_exchange_strong(expected, StackSample::State::kWriting)) return;
+  write_sample(worker, sample, context);
+  sample.state = StackSample::State::kWritten;
 }
 
 void Watchdog::look_in(std::chrono::nanoseconds time) {
@@ -159,71 +187,82 @@ bool Watchdog::look() {
     all_quiet = look_at(runtime_.worker(i), watched_[i], passed) && all_quiet;
   }
   quiet_ = all_quiet ? quiet_ + passed : Clock::duration();
-  if (!looks_for_deadlocks(runtime_.options())) return true;
   if (!all_quiet) looked_for_deadlock_ = false;
+  if (std::ranges::any_of(watched_, &Watched::asked)) return false;
+  if (!looks_for_deadlocks(runtime_.options())) return true;
   if (quiet_ >= kQuietTime && !std::exchange(looked_for_deadlock_, true)) look_for_deadlock();
   return looked_for_deadlock_;
 }
 
 bool Watchdog::look_at(Worker& worker, Watched& watched, Clock::duration passed) {
+  WorkerThread& thread = threads_[worker.index()];
+  if (thread.id == 0) return false;
   const bool sleeping = worker.is_sleeping();
   const std::uint64_t step = worker.steps();
   const bool same = step == watched.step;
-  if (sleeping || !same) {
-    watched = {.step = step};
+  if (thread.sample.state == StackSample::State::kWritten) {
+    if (thread.sample.found) report_stall(worker, watched, &thread.sample);
+    thread.sample.state = StackSample::State::kNone;
+  }
+  const auto cpu_time = sleeping ? 0ns : cpu_time_of(thread.cpu_clock);
+  if (sleeping || !same || watched.cpu_time == 0ns) {
+    // Withdraws a request that was never answered.
+    auto expected = StackSample::State::kAsked;
+    thread.sample.state.compare_exchange_strong(expected, StackSample::State::kNone);
+    watched = {.step = step, .cpu_time = cpu_time};
     return sleeping && same;
   }
-  watched.held += passed;
   const auto threshold = runtime_.options().stall_threshold;
-  if (threshold > 0ms && watched.held >= threshold && !std::exchange(watched.told, true)) report_stall(worker, step);
+  if (threshold <= 0ms) return false;
+  const auto computed = cpu_time - std::exchange(watched.cpu_time, cpu_time);
+  // The state is a sample, which stands for one period however late this look is.
+  watched.held += std::min<Clock::duration>(passed, is_thread_blocked(thread.id) ? period_ : computed);
+  if (watched.held >= threshold && !std::exchange(watched.asked, true)) ask_for_sample(worker, step);
+  const bool unanswered = thread.sample.state == StackSample::State::kAsked;
+  if (unanswered && !watched.counted && watched.held >= threshold + kSampleTimeout)
+    report_stall(worker, watched, nullptr);
   return false;
 }
 
-void Watchdog::report_stall(Worker& worker, std::uint64_t step) {
-  const bool found = take_sample(worker, step);
-  // Between two tasks it is the system that lets the worker wait.
-  const bool answered = sample_.state == StackSample::State::kWritten;
-  if (!found && answered && worker.steps() == step) return;
-  stalls_.fetch_add(1, std::memory_order_relaxed);
-  const auto now = steady_now();
-  if (reported_ != TimePoint() && now - reported_ < kReportInterval) return;
-  reported_ = now;
-  runtime_.report(stall_text(worker));
-}
-
-bool Watchdog::take_sample(Worker& worker, std::uint64_t step) {
-  std::lock_guard one_at_a_time(sampling);
-  sample_.step = step;
-  sample_.found = false;
-  sample_.state = StackSample::State::kAsked;
-  wanted_sample.store(&sample_, std::memory_order_release);
+void Watchdog::ask_for_sample(const Worker& worker, std::uint64_t step) {
+  StackSample& sample = threads_[worker.index()].sample;
+  // The handler is still answering an earlier request.
+  if (sample.state != StackSample::State::kNone) return;
+  sample.step = step;
+  sample.state = StackSample::State::kAsked;
   ::pthread_kill(worker.thread(), kSampleSignal);
-  const auto deadline = steady_now() + kSampleLimit;
-  auto expected = StackSample::State::kAsked;
-  while (sample_.state.load(std::memory_order_acquire) != StackSample::State::kWritten) {
-    const bool late = steady_now() > deadline;
-    if (late && sample_.state.compare_exchange_strong(expected, StackSample::State::kNone)) break;
-    expected = StackSample::State::kAsked;
-    std::this_thread::sleep_for(100us);
-  }
-  wanted_sample.store(nullptr, std::memory_order_release);
-  return sample_.found;
 }
 
-std::string Watchdog::stall_text(const Worker& worker) const {
+void Watchdog::report_stall(const Worker& worker, Watched& watched, const StackSample* sample) {
+  // A late answer completes a stall that has been counted, and is always reported.
+  if (!std::exchange(watched.counted, true)) {
+    stalls_.fetch_add(1, std::memory_order_relaxed);
+    const auto now = steady_now();
+    if (reported_ != TimePoint() && now - reported_ < kReportInterval) return;
+    reported_ = now;
+  }
+  runtime_.report(stall_text(worker, sample));
+}
+
+std::string Watchdog::stall_text(const Worker& worker, const StackSample* sample) const {
   constexpr std::string_view kAdvice =
       "the other tasks of that worker wait. Move what blocks to blocking(), and let long computations yield()";
   const auto limit = runtime_.options().stall_threshold.count();
-  if (!sample_.found) return fmt::format("a task holds worker {} for over {} ms: {}", worker.index(), limit, kAdvice);
-  std::string text = fmt::format("task {} \"{}\" holds worker {} for over {} ms: {}\n", sample_.task,
-                                 sample_.task_name.data(), worker.index(), limit, kAdvice);
-  for (std::size_t i = 0; i < sample_.stack_size; ++i) {
-    const CodePlace place = call_place(sample_.stack[i]);
+  if (sample == nullptr) {
+    return fmt::format(
+        "a task holds worker {} for over {} ms in a call that cannot be interrupted; its name and stack follow when "
+        "the call returns",
+        worker.index(), limit);
+  }
+  std::string text = fmt::format("task {} \"{}\" holds worker {} for over {} ms: {}\n", sample->task,
+                                 sample->task_name.data(), worker.index(), limit, kAdvice);
+  for (std::size_t i = 0; i < sample->stack_size; ++i) {
+    const CodePlace place = call_place(sample->stack[i]);
     // Below it is the same for all.
     if (place.function == "skerry::internal::Fiber::resume") break;
     text += "    " + place.text() + "\n";
   }
-  if (sample_.spawned_at != nullptr) text += "  spawned by " + call_place(sample_.spawned_at).text() + "\n";
+  if (sample->spawned_at != nullptr) text += "  spawned by " + call_place(sample->spawned_at).text() + "\n";
   return text;
 }
 
@@ -246,7 +285,7 @@ void Watchdog::judge(const Inspected& found, std::uint64_t steps) {
       fmt::format("deadlock: all {} tasks wait, and no timer, descriptor or blocking call can wake one\n{}",
                   found.tasks.size(), tasks_text(found.tasks));
   if (runtime_.options().on_deadlock != OnDeadlock::kAbort) return runtime_.report(text);
-  fmt::print(stderr, "{}", text);
+  print_to(stderr, "{}", text);
   std::abort();
 }
 

@@ -4,13 +4,19 @@
 // task that holds its worker too long, and asks that worker's thread for its stack by a signal (SIGURG, which nothing
 // else needs and which is ignored where it comes late); and it finds that every task waits while nothing can wake one.
 // While all workers sleep it rests. The workers pay for it with one counter, and the first of them to wake up after a
-// rest with setting a timer. Internal to async/.
+// rest with setting a timer.
+//
+// A task holds its worker while the thread uses the CPU or is blocked. Time in which the thread waits for a CPU or the
+// process is stopped does not count. Internal to async/.
 #pragma once
+
+#include <sys/types.h>
 
 #include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <ctime>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -47,6 +53,8 @@ class Watchdog {
  public:
   /// Stalls are counted all, and reported no more often than this.
   static constexpr std::chrono::seconds kReportInterval{1};
+  /// A worker that is held this much longer without answering the signal is reported without the task's name.
+  static constexpr std::chrono::seconds kSampleTimeout{1};
   /// How long nothing must have happened before a deadlock is looked for.
   static constexpr std::chrono::milliseconds kQuietTime{200};
 
@@ -62,6 +70,11 @@ class Watchdog {
   /// Waits for the thread's end.
   void join();
 
+  /// On the worker's thread, before its first task.
+  void attach_thread(const Worker& worker);
+  /// In the signal handler of the worker's thread.
+  void answer_signal(const Worker& worker, const void* context);
+
   /// On a worker that has just woken up, and says so by Worker::is_sleeping. The fence, and the one of rest(), order
   /// "awake, but does the watchdog rest?" against "resting, but do all workers still sleep?".
   void work_begins() {
@@ -75,8 +88,18 @@ class Watchdog {
   using TimePoint = std::chrono::steady_clock::time_point;
   struct Watched {
     std::uint64_t step = 0;
+    /// The thread's CPU time at the last look; zero if the worker was sleeping.
+    std::chrono::nanoseconds cpu_time{};
     std::chrono::steady_clock::duration held{};
-    bool told = false;
+    bool asked = false;
+    bool counted = false;
+  };
+  /// Shared with a worker's thread.
+  struct WorkerThread {
+    /// 0 while the worker has no thread.
+    std::atomic<pid_t> id{0};
+    clockid_t cpu_clock{};
+    StackSample sample;
   };
 
   void run();
@@ -91,9 +114,12 @@ class Watchdog {
   bool look();
   /// True when the worker has done nothing since the last look and sleeps.
   bool look_at(Worker& worker, Watched& watched, std::chrono::steady_clock::duration passed);
-  void report_stall(Worker& worker, std::uint64_t step);
-  bool take_sample(Worker& worker, std::uint64_t step);
-  std::string stall_text(const Worker& worker) const;
+  /// Signals the worker. A later look finds the answer: a thread that waits for a CPU or for the disk answers late, but
+  /// before its task continues.
+  void ask_for_sample(const Worker& worker, std::uint64_t step);
+  /// `sample` is null if the worker has not answered.
+  void report_stall(const Worker& worker, Watched& watched, const StackSample* sample);
+  std::string stall_text(const Worker& worker, const StackSample* sample) const;
   void look_for_deadlock();
   void judge(const Inspected& found, std::uint64_t steps);
   std::uint64_t all_steps() const;
@@ -106,12 +132,12 @@ class Watchdog {
   UniqueFd timer_;
   std::atomic<bool> resting_{false};
   std::atomic<std::uint64_t> stalls_{0};
+  std::vector<WorkerThread> threads_;
   // From here on of the thread alone.
   std::vector<Watched> watched_;
   TimePoint last_look_{};
   std::chrono::steady_clock::duration quiet_{};
   bool looked_for_deadlock_ = false;
-  StackSample sample_;
   // When the last report was.
   TimePoint reported_{};
 };

@@ -5,8 +5,12 @@
 
 #include <gtest/gtest.h>
 #include <poll.h>
+#include <sched.h>
 
 #include <atomic>
+#include <csignal>
+#include <ctime>
+#include <thread>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/channel.h"
@@ -23,6 +27,12 @@ namespace watchdog_test {
 /// Blocks its thread until there is a report.
 Task<> block_until(std::atomic<bool>* reported) {
   while (!*reported) ::poll(nullptr, 0, 1);
+  co_return;
+}
+
+/// Computes until there is a report.
+Task<> spin_until(std::atomic<bool>* reported) {
+  while (!*reported) (void)steady_now();
   co_return;
 }
 
@@ -85,6 +95,62 @@ TEST(Watchdog, says_nothing_of_tasks_that_wait_or_take_turns) {
   });
   EXPECT_TRUE(result);
   EXPECT_EQ(reports.text(), "");
+}
+
+TEST(Watchdog, reports_a_task_that_spins_with_its_name_and_stack) {
+  Reports reports;
+  Runtime runtime(reports.options({.workers = 1, .stall_threshold = 10ms}));
+  EXPECT_TRUE(runtime.run([&] { return watchdog_test::spin_until(&reports.any); }));
+  const std::string text = reports.text();
+  EXPECT_TRUE(text.contains("\"main\" holds worker 0")) << text;
+  EXPECT_TRUE(text.contains("watchdog_test::spin_until at ")) << text;
+}
+
+TEST(Watchdog, names_a_task_that_answers_the_signal_late) {
+  Reports reports;
+  Runtime runtime(reports.options({.workers = 1, .stall_threshold = 10ms}));
+  const Result<> result = runtime.run([&]() -> Task<> {
+    // Delays the signal as a wait for the disk does.
+    sigset_t signals;
+    sigemptyset(&signals);
+    sigaddset(&signals, SIGURG);
+    ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    while (!reports.any) ::poll(nullptr, 0, 10);
+    ::pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
+    co_await with_timeout(60s, async_test::until([&] { return reports.text().contains("\"main\" holds worker 0"); }));
+  });
+  EXPECT_TRUE(result) << reports.text();
+}
+
+std::chrono::nanoseconds own_cpu_time() {
+  timespec time{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
+}
+
+TEST(Watchdog, does_not_count_time_spent_waiting_for_a_cpu) {
+  Reports reports;
+  Runtime runtime(reports.options({.workers = 1, .stall_threshold = 300ms}));
+  cpu_set_t allowed;
+  ASSERT_EQ(::sched_getaffinity(0, sizeof allowed, &allowed), 0);
+  const Result<> result = runtime.run([]() -> Task<> {
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    CPU_SET(::sched_getcpu(), &one);
+    EXPECT_EQ(::sched_setaffinity(0, sizeof one, &one), 0);
+    // The rival inherits the affinity, and the task leaves the CPU to the rival.
+    const auto end = steady_now() + 1s;
+    std::thread rival([end] {
+      while (steady_now() < end) continue;
+    });
+    const auto cpu_limit = own_cpu_time() + 100ms;
+    while (steady_now() < end && own_cpu_time() < cpu_limit) ::sched_yield();
+    co_await blocking([&] { rival.join(); });
+  });
+  EXPECT_EQ(::sched_setaffinity(0, sizeof allowed, &allowed), 0);
+  EXPECT_TRUE(result);
+  EXPECT_EQ(reports.text(), "");
+  EXPECT_EQ(runtime.stalls(), 0U);
 }
 
 // Each has what the other waits for.

@@ -160,6 +160,7 @@ void Worker::run() {
   Worker* outer = std::exchange(internal::current_worker, this);
   const internal::SignalStack signal_stack;
   thread_.store(::pthread_self(), std::memory_order_release);
+  runtime_.watchdog().attach_thread(*this);
   for (;;) {
     drain_inbox();
     begin_turn();
