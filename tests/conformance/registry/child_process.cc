@@ -60,6 +60,12 @@ void ChildProcess::ask_to_stop() {
   if (pid_ > 0) ::kill(pid_, SIGTERM);
 }
 
+void ChildProcess::freeze() {
+  ASSERT_GT(pid_, 0);
+  ::kill(pid_, SIGSTOP);
+  waitpid(pid_, nullptr, WUNTRACED);
+}
+
 void ChildProcess::wait_for_end() {
   waitpid(pid_, nullptr, 0);
   pid_ = 0;

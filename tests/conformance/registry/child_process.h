@@ -30,6 +30,8 @@ class ChildProcess {
   void kill();
   /// SIGTERM, without waiting.
   void ask_to_stop();
+  /// SIGSTOP, and waits until the process has stopped. Precondition: running.
+  void freeze();
   /// Waits for the end; true when it came. Precondition: running.
   bool ends_within(int milliseconds);
   bool is_running() const { return pid_ > 0; }

@@ -41,7 +41,8 @@ class RegistryTest : public testing::TestWithParam<ServerKind> {
   /// A client of the server, or of the endpoints given. Call from a task.
   std::shared_ptr<etcd::Client> connect(std::vector<std::string> endpoints = {}, etcd::ClientOptions options = {}) {
     if (endpoints.empty()) endpoints = {server->endpoint()};
-    Result<std::shared_ptr<etcd::Client>> client = etcd::connect({.endpoints = endpoints, .client = options});
+    Result<std::shared_ptr<etcd::Client>> client =
+        etcd::connect({.endpoints = endpoints, .client = options, .shuffle_endpoints = false});
     EXPECT_TRUE(client.has_value()) << client.error().to_string();
     return *std::move(client);
   }

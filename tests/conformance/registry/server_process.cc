@@ -27,18 +27,6 @@ constexpr std::uint64_t kFirstPort = 20'000;
 constexpr std::uint64_t kPortCount = 12'000;
 constexpr int kPortTries = 100;
 
-const char* program_of(ServerKind kind) {
-  switch (kind) {
-    case ServerKind::kSkerry:
-      return SKERRY_PROGRAM;
-    case ServerKind::kEtcd:
-      return "/usr/bin/etcd";
-    case ServerKind::kNewestEtcd:
-      return SKERRY_NEWEST_ETCD;
-  }
-  return "";
-}
-
 sockaddr_in loopback(std::uint16_t port) {
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -56,6 +44,18 @@ std::string tail_of(const std::string& path) {
 }
 
 }  // namespace
+
+const char* program_of(ServerKind kind) {
+  switch (kind) {
+    case ServerKind::kSkerry:
+      return SKERRY_PROGRAM;
+    case ServerKind::kEtcd:
+      return "/usr/bin/etcd";
+    case ServerKind::kNewestEtcd:
+      return SKERRY_NEWEST_ETCD;
+  }
+  return "";
+}
 
 // Takes the port among all test programs that run at the same time, for as long as this one runs.
 bool hold_port(std::uint16_t port) {

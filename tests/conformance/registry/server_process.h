@@ -67,6 +67,9 @@ class ServerProcess {
   ChildProcess process_;
 };
 
+/// The path of the server's program, which may not exist.
+const char* program_of(ServerKind kind);
+
 /// A port of the loopback that nobody listens on at the moment.
 std::uint16_t free_port();
 
