@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The OTEL_* variables and --log-format, for a service and for the gateway."""
 
+import contextlib
 import dataclasses
 import gzip
 import http.server
@@ -24,6 +25,11 @@ class Export:
 
 class Receiver(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+
+    def handle(self) -> None:
+        # A test may end by killing the program.
+        with contextlib.suppress(ConnectionError):
+            super().handle()
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["content-length"]))
