@@ -3,11 +3,14 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 
 #include "cmd/skerry/process.h"
 #include "cmd/skerry/project_routes.h"
+
+#include "skerry/http/characters.h"
 
 namespace skerry::cmd {
 namespace {
@@ -16,6 +19,14 @@ namespace {
 bool is_service_name(std::string_view name) {
   return !name.empty() && name.size() <= 63 &&
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == std::string_view::npos;
+}
+
+bool is_known_method(std::string_view method) {
+  constexpr std::string_view kMethods[] = {"GET",     "HEAD",  "POST",  "PUT",      "PATCH",     "DELETE",
+                                           "OPTIONS", "QUERY", "PURGE", "PROPFIND", "PROPPATCH", "MKCOL",
+                                           "COPY",    "MOVE",  "LOCK",  "UNLOCK",   "REPORT",    "SEARCH"};
+  return std::ranges::any_of(
+      kMethods, [&](std::string_view known) { return http::internal::equals_ignoring_case(known, method); });
 }
 
 bool is_file(const std::filesystem::path& path) {
@@ -92,6 +103,9 @@ void add_warnings(ProjectFile& project) {
     const auto warn = [&](std::string_view text) {
       project.warnings.push_back(fmt::format("gateway.routes[{}]: {}", i, text));
     };
+    for (const std::string& method : route.methods) {
+      if (!is_known_method(method)) warn(fmt::format("\"{}\" is not a common HTTP method; check its spelling", method));
+    }
     if (route.url.ends_with('/') && route.path_prefix != "/") {
       warn("the url's trailing slash does not strip the prefix; the path is forwarded unchanged");
     }

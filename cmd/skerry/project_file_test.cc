@@ -125,6 +125,7 @@ TEST(ProjectFile, explains_other_settings_without_printing_secrets) {
 TEST(ProjectFile, warns_about_valid_settings_that_are_probably_mistakes) {
   const std::pair<std::string, std::string> causes[] = {
       {"", "empty"},
+      {"gateway: {routes: [{path_prefix: /, service: a, methods: [get, PSOT]}]}", "PSOT"},
       {"platform: {etcd: $ETCD}", "write ${NAME}"},
       {"gateway: {max_body_bytes: 0}", "unlimited"},
       {"gateway: {routes: [{service: a}, {service: a}]}", "shadowed"},

@@ -76,10 +76,18 @@ std::optional<std::uint64_t> content_length(const http::Headers& headers) {
   return length;
 }
 
+bool is_tls_refusal(const Error& error) {
+  return error.code() == Code::kUnauthenticated || (error.cause() != nullptr && is_tls_refusal(*error.cause()));
+}
+
 /// What the client is told. Addresses and the like stay in the cause, which is not shown.
 Error failure_to_answer(Error error, const Forwarding& forwarding) {
   const Route& route = *forwarding.route;
   const std::string service = route.url.empty() ? route.service : "the upstream of " + route.path_prefix;
+  if (is_tls_refusal(error)) {
+    return Error::unavailable("{} is not available: the TLS handshake failed; check the certificates", service)
+        .caused_by(std::move(error));
+  }
   switch (error.code()) {
     case Code::kDeadlineExceeded:
       return Error::deadline_exceeded("{} did not answer in time", service).caused_by(std::move(error));
@@ -93,10 +101,6 @@ Error failure_to_answer(Error error, const Forwarding& forwarding) {
   }
   // gRPC has a code for each way to reset a stream; HTTP has one status.
   if (forwarding.is_grpc) return Error(error.code(), service + " ended the call").caused_by(std::move(error));
-  if (error.code() == Code::kUnauthenticated) {
-    return Error::unavailable("the TLS handshake with {} failed; check its certificate", service)
-        .caused_by(std::move(error));
-  }
   if (http::is_retry_safe(error)) {
     return Error::unavailable("{} takes no more requests", service).caused_by(std::move(error));
   }

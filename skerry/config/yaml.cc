@@ -234,6 +234,8 @@ std::string suspicion(std::string_view line) {
   if (line.substr(0, indent).contains('\t') || line.substr(indent).starts_with("-\t")) {
     return "is indented with a tab: use spaces";
   }
+  if (line.substr(indent).starts_with("```")) return "is a Markdown code fence: delete it";
+  if (line.substr(indent).starts_with("//")) return "begins with //, but YAML comments begin with #";
   for (std::size_t i = indent; i < line.size(); ++i) {
     if (const std::optional<Lookalike> found = leading_lookalike(line.substr(i))) return "has " + found->advice();
   }

@@ -122,6 +122,8 @@ TEST(Yaml, names_the_cause_instead_of_misreading) {
                                                                   {"a: !secret\n", "tags"},
                                                                   {"a: \"b\nc: d\n", "never closed"},
                                                                   {"a: {b: ${C}}", "needs quotes"},
+                                                                  {"```yaml\na: 1", "Markdown"},
+                                                                  {"// x\na: 1", "comments"},
                                                                   {"<<: name", "merge key"},
                                                                   {"<<: {}\n<<: {}", "duplicate merge key"}};
   for (const auto& [text, cause] : causes) {

@@ -61,6 +61,13 @@ class Echo(http.server.BaseHTTPRequestHandler):
         if frame := self.rfile.read(8):
             self.wfile.write(b"\x81\x02" + frame[6:])
 
+    def finish(self) -> None:
+        super().finish()
+        if isinstance(self.connection, ssl.SSLSocket):
+            # Without close_notify, a response that has no length counts as truncated (RFC 9112 section 9.8).
+            with contextlib.suppress(OSError):
+                self.connection.unwrap()
+
     def log_message(self, *_: object) -> None:
         pass
 
