@@ -336,7 +336,7 @@ class Environment(DevTest):
         self.start(self.script(f"cd project; {RUN_HELLO}"), options=["--etcd", url, *files])
         self.assert_serves()
         listed = self.command("ctl", "saga", "list", *files)
-        self.assertEqual(listed.returncode, 0, listed.stderr)
+        self.assertRegex(listed.stderr, "none of the services has sagas: .*hello")  # the name is from the registry
 
 
 class Output(DevTest):
