@@ -8,7 +8,7 @@ import time
 
 import clang_tidy
 import suites
-from record import PATH, Part, Pass, Record, clean_commit
+from record import CODE, PATH, Part, Pass, Record, changed_files, clean_commit
 
 # Time estimates, which err on the long side. A compilation is of up to eight files, with a sanitizer.
 CPU_SECONDS_PER_COMPILATION = 15
@@ -31,7 +31,7 @@ def run_part(part: Part, record: Record) -> int | None:
         return 0 if clang_tidy.run(clang_tidy.changed_sources(part, clang_tidy.base_commit(part, record))) else None
     if not suites.build(part):
         return None
-    if part.suite == "debug":
+    if part.suite == "plain":
         return 0
     start = time.monotonic()
     return math.ceil(time.monotonic() - start) if suites.run_tests(*part, allow_skips=False) else None
@@ -60,7 +60,7 @@ def run_and_record(names: list[str], everything: bool) -> bool:
         commit = clean_commit()
         seconds = run_part(part, record)
         (failed if seconds is None else passed).append(part)
-        if commit is None or commit != clean_commit():
+        if commit is None or changed_files(commit, CODE):
             print("not recorded: the code has uncommitted changes, or changed while this part ran")
         elif seconds is not None:
             record.update(part, Pass(commit, seconds))

@@ -70,6 +70,7 @@ class Record:
 
     def update(self, part: Part, result: Pass | None) -> None:
         """Records a pass, or withdraws the earlier one. The file is replaced atomically."""
+        self.passes = Record().passes  # another suite may be running in a second terminal
         if result:
             self.passes[part] = result
         else:

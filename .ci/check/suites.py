@@ -11,9 +11,9 @@ from xml.etree import ElementTree
 from record import Part
 
 JOBS = len(os.sched_getaffinity(0))
-# Each is named after its CMake preset, except for clang-tidy. The debug suite only builds: it compiles every file on
-# its own, which finds the missing includes that the unity builds hide.
-SUITES = ("release", "clang-tidy", "tsan", "asan", "debug")
+# Each is named after its CMake preset, except for clang-tidy. The plain suite has no tests: it compiles every file of
+# the libraries and programs on its own, which finds the missing includes that the unity builds hide.
+SUITES = ("release", "clang-tidy", "tsan", "asan", "plain")
 SANITIZERS = ("tsan", "asan")
 # ThreadSanitizer covers the folders in which several threads share an object.
 TSAN_FOLDERS = ("skerry/async", "skerry/net", "skerry/http", "skerry/grpc", "platform/kafka", "skerry/saga",
@@ -38,13 +38,15 @@ def folders(group: str = ".") -> list[str]:
 
 
 def parts(suite: str) -> list[Part]:
-    return [Part(suite, folder) for folder in folders() if suite != "tsan" or folder in TSAN_FOLDERS]
+    return [Part(suite, folder) for folder in folders()
+            if (suite != "tsan" or folder in TSAN_FOLDERS) and (suite != "plain" or not folder.startswith("tests/"))]
 
 
 @functools.cache
 def configured(preset: str) -> Path:
     """The build directory of the preset, configured on first use."""
-    done = subprocess.run(["cmake", "--preset", preset, "-DSKERRY_BUILD_TESTS=ON"], stdout=subprocess.PIPE,
+    tests = "OFF" if preset == "plain" else "ON"
+    done = subprocess.run(["cmake", "--preset", preset, f"-DSKERRY_BUILD_TESTS={tests}"], stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, check=False)
     if done.returncode != 0:
         raise SystemExit(f"{done.stdout}\ncannot configure build/{preset}")
@@ -57,7 +59,7 @@ def ninja(preset: str, *arguments: str) -> list[str]:
 
 def target(part: Part) -> str:
     # The tests below tests/ start programs of other folders.
-    return "all" if part.folder.startswith("tests/") and part.suite != "debug" else f"{part.folder}/all"
+    return "all" if part.folder.startswith("tests/") else f"{part.folder}/all"
 
 
 def pending_compilations(part: Part) -> int:
@@ -70,7 +72,7 @@ def build(part: Part) -> bool:
 
 
 def run_tests(preset: str, folder: str, *options: str, allow_skips: bool) -> bool:
-    report = configured(preset) / "tests.xml"
+    report = configured(preset) / folder / "tests.xml"
     report.unlink(missing_ok=True)
     command = ["ctest", "--test-dir", str(configured(preset) / folder), f"-j{JOBS}", "--output-on-failure",
                "--output-junit", str(report), "--no-tests=ignore", *options]

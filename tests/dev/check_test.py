@@ -26,7 +26,7 @@ class CheckTest(unittest.TestCase):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.record = self.root / ".ci/passed.tsv"
         presets = [{"name": name, "generator": "Ninja", "binaryDir": f"build/{name}"}
-                   for name in ("release", "asan", "debug")]
+                   for name in ("release", "asan", "plain")]
         files = {".gitignore": "/build/", ".ci/passed.tsv": "",
                  "CMakePresets.json": json.dumps({"version": 6, "configurePresets": presets}),
                  "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(p NONE)\nenable_testing()\n"
@@ -64,7 +64,7 @@ class CheckTest(unittest.TestCase):
 
     def test_records_every_part_and_repeats_none_for_the_same_code(self) -> None:
         parts = self.check("record", "--all")
-        self.assertEqual(parts, [f"{suite} skerry/{name}" for suite in ("release", "clang-tidy", "asan", "debug")
+        self.assertEqual(parts, [f"{suite} skerry/{name}" for suite in ("release", "clang-tidy", "asan", "plain")
                                  for name in ("base", "sql")])
         self.assertEqual(self.recorded(), dict.fromkeys(parts, self.first))
         self.commit({"README.md": "# Title"})
