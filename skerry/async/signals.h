@@ -37,6 +37,7 @@ class SignalSet {
 
 /// Calls `stop` with the first signal's number, which is to begin an orderly stop; the next one ends the process at
 /// once, with exit code 128 plus that number. Ends by cancellation alone. `signals` must outlive the task.
+/// A later SIGHUP is ignored, and so is the same signal from another sender within 5 s (a launcher forwarding it).
 Task<> stop_by_signal(SignalSet& signals, std::function<void(int)> stop);
 
 }  // namespace skerry
