@@ -41,7 +41,6 @@ Task<> spin_until(std::atomic<bool>* reported) {
 namespace {
 
 using namespace std::chrono_literals;
-using async_test::run_on;
 
 class Reports {
  public:

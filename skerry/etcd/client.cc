@@ -11,7 +11,8 @@ namespace skerry::etcd {
 
 namespace pb = etcdserverpb;
 
-Client::Client(std::vector<Endpoint> endpoints, ClientOptions options) : options_(options) {
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is public
+Client::Client(std::vector<Endpoint> endpoints, ClientOptions options) : options_(std::move(options)) {
   SKERRY_CHECK(!endpoints.empty(), "a client needs an endpoint");
   if (!options_.user.empty()) login_ = std::make_unique<Login>(options_.user, options_.password);
   members_.reserve(endpoints.size());

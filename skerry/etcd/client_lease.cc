@@ -61,7 +61,7 @@ Task<> Client::keep_alive(Lease lease, std::chrono::steady_clock::time_point gra
     std::string token;
     // Every step of it has a limit, so it fails at the latest a moment after the lease is over.
     Result<> ended = co_await keep_alive_on(at, lease, clock, token).result();
-    if (!ended && is_lease_lost(ended.error())) co_await std::move(ended);
+    if (!ended && is_lease_lost(ended.error())) co_await Error(ended.error());
     if (clock.expired(steady_now())) co_await lease_not_renewed(lease.id);
     if (!ended && !is_worth_another_try(ended.error(), token)) co_await std::move(ended);
     leave(at);

@@ -65,7 +65,7 @@ Task<> Client::read_watch(std::shared_ptr<const WatchOptions> options, Channel<s
       co_await sleep(backoff.next());
       continue;
     }
-    if (!is_worth_another_try(ended.error(), run.token)) co_await std::move(ended);
+    if (!is_worth_another_try(ended.error(), run.token)) co_await Error(ended.error());
     if (options->on_connection) options->on_connection(ended);
     leave(at);
     if (run.was_established) backoff.reset();

@@ -71,9 +71,10 @@ void BusState::add(std::string topic, std::string group, ErasedHandler handler, 
         "the subscription of \"{}\" to {} needs BusOptions::database: it has a transaction or an ordering", group,
         topic));
   }
-  const auto [subscription, added] =
-      groups_[group].try_emplace(topic, TopicSubscription{.options = options, .handlers = {}});
-  if (!added && subscription->second.options != options) {
+  const auto [subscription, added] = groups_[group].try_emplace(topic);
+  if (added) {
+    subscription->second.options = std::move(options);
+  } else if (subscription->second.options != options) {
     refuse(Error::failed_precondition("the group \"{}\" subscribes to {} with two different options", group, topic));
   }
   std::string type = handler.type;

@@ -209,7 +209,7 @@ TEST_F(BusTest, buries_lists_and_redrives_a_dead_letter) {
   run([this]() -> Task<> {
     const std::string topic = cluster_.new_topic("orders", 1);
     const std::string group = Cluster::unique("payment");
-    const std::string made = cluster_.new_topic("unused", 1);
+    (void)cluster_.new_topic("unused", 1);
     auto bus = co_await make_bus("order");
     std::atomic<bool> healed = false;
     std::atomic<int> handled = 0;

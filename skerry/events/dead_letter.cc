@@ -29,9 +29,8 @@ constexpr std::string_view kRedriveActions[] = {"handle", "discard"};
 template <class N>
 std::optional<N> parse_number(std::string_view text) {
   N number{};
-  const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  if (error != std::errc() || stop != end || number < 0) return std::nullopt;
+  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || stop != text.data() + text.size() || number < 0) return std::nullopt;
   return number;
 }
 

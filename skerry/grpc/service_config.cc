@@ -116,9 +116,9 @@ std::optional<nanoseconds> CallRetry::next_delay(Code code, std::optional<std::s
   std::optional<std::uint32_t> milliseconds;
   if (pushback) {
     std::uint32_t value = 0;
-    const char* end = pushback->data() + pushback->size();
-    const auto [stop, error] = std::from_chars(pushback->data(), end, value);
-    if (error == std::errc() && stop == end) milliseconds = value;
+    const std::string_view text = *pushback;
+    const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+    if (error == std::errc() && stop == text.data() + text.size()) milliseconds = value;
   }
   const bool refused = pushback && !milliseconds;
   if (!policy_.has(code) && !refused) return std::nullopt;

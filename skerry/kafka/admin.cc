@@ -204,15 +204,16 @@ Task<TopicDescription> Admin::topic(std::string name) {
 }
 
 Task<Watermarks> Admin::watermarks(TopicPartition partition) {
-  return AdminCore::run_blocking(core_, [partition](rd_kafka_t* client, int timeout_ms) -> Result<Watermarks> {
-    Watermarks marks;
-    const auto code = rd_kafka_query_watermark_offsets(client, partition.topic.c_str(), partition.partition,
-                                                       &marks.first, &marks.end, timeout_ms);
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      return fail(to_error(code, fmt::format("read the ends of {}", to_string(partition))));
-    }
-    return marks;
-  });
+  return AdminCore::run_blocking(
+      core_, [partition = std::move(partition)](rd_kafka_t* client, int timeout_ms) -> Result<Watermarks> {
+        Watermarks marks;
+        const auto code = rd_kafka_query_watermark_offsets(client, partition.topic.c_str(), partition.partition,
+                                                           &marks.first, &marks.end, timeout_ms);
+        if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
+          return fail(to_error(code, fmt::format("read the ends of {}", to_string(partition))));
+        }
+        return marks;
+      });
 }
 
 Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {

@@ -117,7 +117,7 @@ ConnectionState ConnectionWatch::state() const {
 Instance::Instance(std::shared_ptr<Doorbell> doorbell, std::shared_ptr<ConnectionWatch> watch)
     : doorbell_(std::move(doorbell)), watch_(std::move(watch)) {}
 
-Result<std::shared_ptr<Instance>> Instance::make(Kind kind, Settings settings, int events,
+Result<std::shared_ptr<Instance>> Instance::make(Kind kind, const Settings& settings, int events,
                                                  std::shared_ptr<Doorbell> doorbell,
                                                  std::shared_ptr<ConnectionWatch> watch) {
   auto merged = settings.merged();

@@ -59,7 +59,7 @@ class Instance {
 
   /// Blocks. `events` is a set of RD_KAFKA_EVENT_...; errors and logs are always among them. The watch lives on when an
   /// instance is replaced.
-  static Result<std::shared_ptr<Instance>> make(Kind kind, Settings settings, int events,
+  static Result<std::shared_ptr<Instance>> make(Kind kind, const Settings& settings, int events,
                                                 std::shared_ptr<Doorbell> doorbell,
                                                 std::shared_ptr<ConnectionWatch> watch);
   /// Blocks until librdkafka's threads have ended, for kMaxDestroyWait at most; then leaves them behind.

@@ -85,7 +85,7 @@ class Runner {
   /// is taken, INVALID_ARGUMENT for an id that is not a valid_id or data above 1 MiB or not in UTF-8, NOT_FOUND for an
   /// unknown definition, INTERNAL if T is not its type; what the first commands fail with.
   template <class T>
-  Task<> start(sql::Transaction& tx, std::string definition, std::string id, T data) {
+  Task<> start(sql::Transaction& tx, std::string definition, std::string id, const T& data) {
     return start_erased(tx, std::move(definition), std::move(id), to_json(data), internal::type_of<T>());
   }
 

@@ -99,15 +99,16 @@ Task<> RunnerLoop::take_turn(std::string id) {
 }
 
 Task<std::vector<PendingCall>> RunnerLoop::turn_transaction(std::string id) {
-  return state_.database().transaction([this, id](sql::Transaction& tx) -> Task<std::vector<PendingCall>> {
-    std::optional<Turn> turn = co_await Turn::load(state_, tx, id);
-    if (!turn) co_return std::vector<PendingCall>();
-    const bool claimed = co_await turn->claim();
-    if (!claimed) co_return std::vector<PendingCall>();
-    co_await turn->feed({EventKind::kTimer});
-    co_await turn->save();
-    co_return turn->take_calls();
-  });
+  return state_.database().transaction(
+      [this, id = std::move(id)](sql::Transaction& tx) -> Task<std::vector<PendingCall>> {
+        std::optional<Turn> turn = co_await Turn::load(state_, tx, id);
+        if (!turn) co_return std::vector<PendingCall>();
+        const bool claimed = co_await turn->claim();
+        if (!claimed) co_return std::vector<PendingCall>();
+        co_await turn->feed({EventKind::kTimer});
+        co_await turn->save();
+        co_return turn->take_calls();
+      });
 }
 
 void RunnerLoop::defer(const std::string& id, const Error& error) {
@@ -169,7 +170,8 @@ Task<> RunnerLoop::conclude(PendingCall call, SagaEvent event, Change change) {
 
 Task<std::vector<PendingCall>> RunnerLoop::conclude_transaction(PendingCall call, SagaEvent event, Change change) {
   return state_.database().transaction(
-      [this, call, event, change](sql::Transaction& tx) -> Task<std::vector<PendingCall>> {
+      [this, call = std::move(call), event = std::move(event),
+       change = std::move(change)](sql::Transaction& tx) -> Task<std::vector<PendingCall>> {
         std::optional<Turn> turn = co_await Turn::load(state_, tx, call.input.key.saga);
         if (!turn || !turn->keep_lease(call.fence)) co_return std::vector<PendingCall>();
         const Result<> fits = turn->check(change);

@@ -45,7 +45,7 @@ Task<http::Response> list_tasks(http::Request request) {
 void add_health_routes(http::Routes& routes, telemetry::Telemetry& telemetry, const Readiness& readiness) {
   add_if_free(routes, "/metrics", [&telemetry](http::Request) -> Task<http::Response> {
     http::Response response = http::text(telemetry.metrics().text());
-    response.headers.set("content-type", std::string(telemetry::kMetricsContentType));
+    co_await response.headers.set("content-type", std::string(telemetry::kMetricsContentType));
     co_return std::move(response);
   });
   add_if_free(routes, "/health",

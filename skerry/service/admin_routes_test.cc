@@ -20,7 +20,7 @@ class AdminRoutes : public ::testing::Test {
     Runtime runtime({.workers = 1});
     Result<AdminAnswer> answer = runtime.run([&]() -> Task<AdminAnswer> {
       http::RequestHead head{.method = "GET", .target = path, .authority = "localhost"};
-      head.headers.set("accept", accept);
+      co_await head.headers.set("accept", accept);
       http::Response response = co_await routes_.handle(http::Request(std::move(head)));
       std::string body = co_await response.body.read_all(std::size_t{1} << 20);
       const auto type = response.headers.get("content-type");

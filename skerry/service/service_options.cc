@@ -146,7 +146,7 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
 }  // namespace
 
 std::optional<std::string> process_variable(const std::string& name) {
-  const char* value = std::getenv(name.c_str());
+  const char* value = std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe): the library never sets a variable
   return value == nullptr ? std::nullopt : std::optional<std::string>(value);
 }
 

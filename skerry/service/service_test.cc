@@ -182,11 +182,11 @@ TEST(Service, a_taken_port_is_told) {
 }
 
 TEST(Service, a_configuration_that_is_wrong_keeps_it_from_starting) {
-  ::setenv("SKERRY_CONFIG_MAX_ITEMS", "0", 1);
+  ::setenv("SKERRY_CONFIG_MAX_ITEMS", "0", 1);  // NOLINT(concurrency-mt-unsafe)
   Arguments arguments;
   Service app("test", arguments.count(), arguments.values());
   (void)app.config<ServiceTestConfig>();
-  ::unsetenv("SKERRY_CONFIG_MAX_ITEMS");
+  ::unsetenv("SKERRY_CONFIG_MAX_ITEMS");  // NOLINT(concurrency-mt-unsafe)
   EXPECT_EQ(app.run(), 2);
 }
 
@@ -237,14 +237,14 @@ TEST(Service, hooks_added_by_hooks_run) {
 }
 
 TEST(Service, a_configuration_has_the_layers_of_file_and_environment) {
-  ::setenv("SKERRY_SERVICE_CONFIG", R"({"max_items": 5})", 1);
+  ::setenv("SKERRY_SERVICE_CONFIG", R"({"max_items": 5})", 1);  // NOLINT(concurrency-mt-unsafe)
   Arguments arguments;
   Service from_file("test", arguments.count(), arguments.values());
   EXPECT_EQ(from_file.config<ServiceTestConfig>().get()->max_items, 5);
-  ::setenv("SKERRY_CONFIG_MAX_ITEMS", "7", 1);
+  ::setenv("SKERRY_CONFIG_MAX_ITEMS", "7", 1);  // NOLINT(concurrency-mt-unsafe)
   EXPECT_EQ(from_file.config<ServiceTestConfig>().get()->max_items, 7);
-  ::unsetenv("SKERRY_CONFIG_MAX_ITEMS");
-  ::unsetenv("SKERRY_SERVICE_CONFIG");
+  ::unsetenv("SKERRY_CONFIG_MAX_ITEMS");  // NOLINT(concurrency-mt-unsafe)
+  ::unsetenv("SKERRY_SERVICE_CONFIG");    // NOLINT(concurrency-mt-unsafe)
 }
 
 TEST(Service, a_service_of_this_process_is_called_without_the_network) {

@@ -42,7 +42,7 @@ class RegistryTest : public testing::TestWithParam<ServerKind> {
   std::shared_ptr<etcd::Client> connect(std::vector<std::string> endpoints = {}, etcd::ClientOptions options = {}) {
     if (endpoints.empty()) endpoints = {server->endpoint()};
     Result<std::shared_ptr<etcd::Client>> client =
-        etcd::connect({.endpoints = endpoints, .client = options, .shuffle_endpoints = false});
+        etcd::connect({.endpoints = endpoints, .client = std::move(options), .shuffle_endpoints = false});
     EXPECT_TRUE(client.has_value()) << client.error().to_string();
     return *std::move(client);
   }
@@ -80,9 +80,11 @@ inline std::string server_name(const testing::TestParamInfo<ServerKind>& info) {
   return info.param == ServerKind::kSkerry ? "skerry" : "etcd";
 }
 
+// NOLINTBEGIN(bugprone-macro-parentheses): the argument is a class name
 /// A suite of its own name over every server whose program is there.
 #define SKERRY_REGISTRY_SUITE(name)    \
   class name : public RegistryTest {}; \
   INSTANTIATE_TEST_SUITE_P(Server, name, testing::ValuesIn(ServerProcess::available()), server_name)
+// NOLINTEND(bugprone-macro-parentheses)
 
 }  // namespace skerry::conformance
