@@ -28,7 +28,7 @@ from typing import Any
 
 import apache_kafka
 from broker import SKIPPED, Broker, end_with_parent, wait_until
-from wire_client import CREATE, GROUP, READ, SASL_AUTHENTICATE, TOPIC, WRITE, WireClient
+from wire_client import CREATE, GROUP, READ, SASL_AUTHENTICATE, SASL_HANDSHAKE, TOPIC, WRITE, WireClient
 
 TIMEOUT_SECONDS = 120
 MAX_CONCURRENT_SCENARIOS = 6
@@ -292,7 +292,9 @@ def wrong_password(setup: Setup) -> None:
 
 
 def dropped_logins(setup: Setup) -> None:
-    drops = threading.Semaphore(8)  # enough to hit each client of the service
+    # librdkafka reports a dropped handshake as an authentication error, and the later step as a transport error.
+    # Eight drops of each are enough to hit every client of the service.
+    drops = {bytes([0, api]): threading.Semaphore(8) for api in (SASL_HANDSHAKE, SASL_AUTHENTICATE)}
     host, port = setup.sasl_address.split(":")
 
     class Proxy(socketserver.BaseRequestHandler):
@@ -301,8 +303,8 @@ def dropped_logins(setup: Setup) -> None:
                 while True:
                     source = select.select([self.request, broker], [], [])[0][0]
                     data = source.recv(65536)
-                    is_login = source is self.request and data[4:6] == bytes([0, SASL_AUTHENTICATE])
-                    if not data or (is_login and drops.acquire(blocking=False)):
+                    is_login = source is self.request and data[4:6] in drops
+                    if not data or (is_login and drops[data[4:6]].acquire(blocking=False)):
                         return
                     (broker if source is self.request else self.request).sendall(data)
 
@@ -312,7 +314,7 @@ def dropped_logins(setup: Setup) -> None:
         stack.callback(proxy.shutdown)
         with service(setup, address=f"127.0.0.1:{proxy.server_address[1]}",
                      SKERRY_KAFKA_PROPERTIES=properties) as clinic:
-            clinic.wait_for_log("consumer.*SASL.*transport failure")
+            clinic.wait_for_log("consumer.*SASL.*handshake failed.*transport failure")
             clinic.heal()
             setup.kafka.publish(setup.topic, ["after"])
             clinic.wait_for_events(["after"])
