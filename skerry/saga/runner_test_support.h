@@ -119,7 +119,7 @@ class RunnerTest : public testing::Test {
 
   /// Runs body(db, runner), a Task<>, beside the runner's loop.
   template <class F>
-  void run_with(Definition<Order> definition, F body, RunnerOptions options = {}) {
+  void run_with(const Definition<Order>& definition, F body, RunnerOptions options = {}) {
     run([&]() -> Task<> {
       auto db = co_await open();
       Runner runner(*db, options);
@@ -139,7 +139,9 @@ class RunnerTest : public testing::Test {
     });
   }
   static Task<ReplyResult> reply(sql::Database& db, Runner& runner, std::string key, Reply reply) {
-    return db.transaction([&runner, key, reply](sql::Transaction& tx) { return runner.reply(tx, key, reply); });
+    return db.transaction([&runner, key = std::move(key), reply = std::move(reply)](sql::Transaction& tx) {
+      return runner.reply(tx, key, reply);
+    });
   }
 
   /// Waits until the saga is in the state.
