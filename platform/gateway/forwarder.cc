@@ -13,9 +13,13 @@
 #include "skerry/grpc/timeout.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/tunnel.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::gateway {
 namespace {
+
+/// Upstream failures are all counted, but logged no more often than this.
+constexpr std::chrono::seconds kFailureLogInterval{1};
 
 /// A longer time limit of a gRPC client is none.
 constexpr std::chrono::hours kMaxGrpcTimeout{24 * 365};
@@ -167,6 +171,10 @@ Forwarder::Time Forwarder::time_for(const Forwarding& forwarding) const {
 }
 
 Task<http::Response> Forwarder::forward(Forwarding forwarding) {
+  if (forwarding.is_grpc && !forwarding.route->url.empty() && forwarding.route->protocol == http::Protocol::kHttp1) {
+    co_return Error::failed_precondition("gRPC needs HTTP/2: add `protocol: http2` to the gateway's route {}",
+                                         forwarding.route->path_prefix);
+  }
   const auto start = steady_now();
   const std::string& service = forwarding.route->upstream();
   const Time time = time_for(forwarding);
@@ -181,7 +189,18 @@ Task<http::Response> Forwarder::forward(Forwarding forwarding) {
   }
   metrics_.upstream_failed(service, code_name(response.error().code()));
   if (!response.error().detail(http::kStatusDetail).empty()) co_return std::move(response).error();
+  log_failure(*forwarding.route, response.error());
   co_return failure_to_answer(std::move(response).error(), forwarding);
+}
+
+void Forwarder::log_failure(const Route& route, const Error& error) {
+  const auto now = steady_now();
+  auto due = next_failure_log_.load();
+  if (now < due || !next_failure_log_.compare_exchange_strong(due, now + kFailureLogInterval)) return;
+  log::warning("upstream request failed", {{"route", route.path_prefix},
+                                           {"upstream", route.upstream()},
+                                           {"protocol", route.protocol == http::Protocol::kHttp1 ? "http1" : "http2"},
+                                           {"error", error.to_string()}});
 }
 
 Task<http::Response> Forwarder::send(Forwarding* forwarding, Time time) {

@@ -6,6 +6,7 @@
 // that streams.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <memory>
@@ -81,6 +82,8 @@ class Forwarder {
   Task<http::ResponseHead> exchange_heads(Forwarding* forwarding, Passage* passage);
   http::Response respond(Forwarding* forwarding, http::ResponseHead head, Passage* passage) const;
   http::Client& client_for(const Route& route);
+  /// Tells the operator the cause, which the client is not told.
+  void log_failure(const Route& route, const Error& error);
 
   const ForwarderLimits limits_;
   const std::string scheme_;
@@ -90,6 +93,7 @@ class Forwarder {
   /// For routes with a URL: these use DNS and the system's certificate authorities, and show no client certificate.
   http::Client url_http1_;
   http::Client url_http2_;
+  std::atomic<std::chrono::steady_clock::time_point> next_failure_log_{};
 };
 
 }  // namespace skerry::platform::gateway

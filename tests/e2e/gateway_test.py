@@ -8,6 +8,7 @@ import http.client
 import http.server
 import json
 import pathlib
+import re
 import socket
 import ssl
 import subprocess
@@ -17,7 +18,7 @@ import unittest
 import urllib.parse
 from collections.abc import Iterator
 
-from running import LIMIT_SECONDS, EndToEnd, Running, main
+from running import LIMIT_SECONDS, EndToEnd, Running, main, wait_until
 
 
 @contextlib.contextmanager
@@ -149,6 +150,19 @@ gateway:
             self.assertEqual(answer.status, 503)
             self.assertIn(cause, answer.error["message"])
             self.assertNotIn(b"127.0.0.1", answer.body)
+
+    def test_logs_the_cause_of_an_upstream_failure(self) -> None:
+        def is_logged() -> bool:
+            self.inner.request("GET", "/down")
+            return bool(re.search("upstream request failed.*route=/down.*refused", self.inner.output()))
+
+        wait_until("the failure is logged", is_logged)
+
+    def test_grpc_on_an_http1_route_names_the_missing_setting(self) -> None:
+        command = ["curl", "-si", "--http2-prior-knowledge", "-H", "content-type: application/grpc", "-X", "POST",
+                   self.inner.endpoints["gateway"] + "/plain"]
+        answer = subprocess.check_output(command, text=True, timeout=LIMIT_SECONDS)
+        self.assertRegex(urllib.parse.unquote(answer), "grpc-message: .*protocol: http2")
 
     def test_redirects_to_the_upstream_stay_on_the_gateway(self) -> None:
         for tail, rewritten in (("/plain/a?b", "/plain/a?b"), ("", "/"), ("0/a", None), ("//other", None)):
