@@ -9,10 +9,11 @@
 #include <fstream>
 #include <utility>
 
+#include "skerry/base/saved_text.h"
+
 namespace skerry::kafka {
 namespace {
 
-constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr std::string_view kKeyCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
 // Inside quotes, a backslash and kEscapeLetters[i] stand for kEscaped[i].
 constexpr std::string_view kEscapeLetters = "nr\"\\";
@@ -38,7 +39,8 @@ std::string unquote(std::string_view value) {
 }
 
 std::string quote_if_needed(std::string_view value) {
-  if (value == trim(value) && !is_quoted(value) && !value.contains('\n')) return std::string(value);
+  if (value == trim(value) && !is_quoted(value) && !value.contains('\n') && !value.contains('\r'))
+    return std::string(value);
   std::string text = "\"";
   for (const char character : value) {
     const std::size_t escape = kEscaped.find(character);
@@ -78,8 +80,10 @@ Result<Properties> read_properties(const std::string& path) {
 }  // namespace
 
 Result<Properties> parse_properties(std::string_view text) {
+  const Result<std::string> decoded = decode_saved_text(text);
+  if (!decoded) return fail(decoded.error());
+  text = *decoded;
   if (text.contains('\0')) return fail(Error::invalid_argument("the text contains NUL bytes: save it as UTF-8"));
-  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   Properties properties;
   for (int number = 1; !text.empty(); ++number) {
     const std::string_view whole_line = text.substr(0, text.find('\n'));

@@ -43,7 +43,7 @@ struct PropertySources {
 /// reading the file. INVALID_ARGUMENT, naming the source, for an unreadable file or a malformed line.
 Result<Properties> load_properties(const PropertySources& sources = {});
 
-/// Parses the text format; accepts a byte order mark and CRLF. INVALID_ARGUMENT with the line number.
+/// Parses the text format, in any encoding that decode_saved_text reads. INVALID_ARGUMENT with the line number.
 Result<Properties> parse_properties(std::string_view text);
 /// The inverse of parse_properties, for SKERRY_KAFKA_PROPERTIES.
 std::string format_properties(const Properties& properties);

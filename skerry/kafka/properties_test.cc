@@ -18,6 +18,15 @@ TEST(KafkaProperties, reads_text_as_editors_save_it) {
             (Properties{{"a", "b"}, {"password", "x=#\\n"}, {"empty", ""}}));
 }
 
+TEST(KafkaProperties, reads_cr_line_endings_and_utf16) {
+  const Properties expected{{"a", "1"}};
+  EXPECT_EQ(parse_properties("# comment\ra=1\r").value_or(Properties()), expected);
+  const std::string utf16{'\xFF', '\xFE', 'a', 0, '=', 0, '1', 0};
+  EXPECT_EQ(parse_properties(utf16).value_or(Properties()), expected);
+  const Properties with_cr{{"a", "x\ry"}};
+  EXPECT_EQ(parse_properties(format_properties(with_cr)).value_or(Properties()), with_cr);
+}
+
 TEST(KafkaProperties, any_value_survives_formatting) {
   const Properties all{{"a", "two\r\nlines\\"}, {"b", " padded "}, {"c", "\"quoted\\n\""}, {"d", "\""}, {"e", ""}};
   EXPECT_EQ(parse_properties(format_properties(all)).value(), all);
