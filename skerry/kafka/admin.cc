@@ -8,6 +8,8 @@
 #include <charconv>
 #include <utility>
 
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
 #include "skerry/kafka/admin_core.h"
 #include "skerry/kafka/errors.h"
 #include "skerry/kafka/read_range.h"
@@ -122,6 +124,26 @@ bool parse_count(std::string_view text, Number& count) {
   return error == std::errc() && end == text.data() + text.size() && (count > 0 || count == kBrokerDefault);
 }
 
+constexpr std::chrono::milliseconds kLeaderRetryDelay{100};
+
+// librdkafka does not retry an offset query while the partition's leader is moving or its topic is being created.
+template <class Query>
+auto ask_leader(std::shared_ptr<AdminCore> core, Query query) -> decltype(AdminCore::run_blocking(core, query)) {
+  const auto deadline = steady_now() + core->options().timeout;
+  for (;;) {
+    const auto left =
+        std::max(std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_now()), kLeaderRetryDelay);
+    const auto attempt = [query, left](rd_kafka_t* client, int) {
+      return query(client, static_cast<int>(left.count()));
+    };
+    auto answer = co_await AdminCore::run_blocking(core, attempt).result();
+    if (answer || answer.error().code() != Code::kUnavailable || steady_now() + kLeaderRetryDelay >= deadline) {
+      co_return co_await std::move(answer);
+    }
+    co_await sleep(kLeaderRetryDelay);
+  }
+}
+
 }  // namespace
 
 Result<TopicSpec> configure_topic(TopicSpec spec, const Properties& properties, std::string_view prefix) {
@@ -204,21 +226,21 @@ Task<TopicDescription> Admin::topic(std::string name) {
 }
 
 Task<Watermarks> Admin::watermarks(TopicPartition partition) {
-  return AdminCore::run_blocking(
-      core_, [partition = std::move(partition)](rd_kafka_t* client, int timeout_ms) -> Result<Watermarks> {
-        Watermarks marks;
-        const auto code = rd_kafka_query_watermark_offsets(client, partition.topic.c_str(), partition.partition,
-                                                           &marks.first, &marks.end, timeout_ms);
-        if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-          return fail(to_error(code, fmt::format("read the ends of {}", to_string(partition))));
-        }
-        return marks;
-      });
+  return ask_leader(core_,
+                    [partition = std::move(partition)](rd_kafka_t* client, int timeout_ms) -> Result<Watermarks> {
+                      Watermarks marks;
+                      const auto code = rd_kafka_query_watermark_offsets(
+                          client, partition.topic.c_str(), partition.partition, &marks.first, &marks.end, timeout_ms);
+                      if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
+                        return fail(to_error(code, fmt::format("read the ends of {}", to_string(partition))));
+                      }
+                      return marks;
+                    });
 }
 
 Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {
-  const std::int64_t found = co_await AdminCore::run_blocking(
-      core_, [partition, when](rd_kafka_t* client, int timeout_ms) -> Result<std::int64_t> {
+  const std::int64_t found =
+      co_await ask_leader(core_, [partition, when](rd_kafka_t* client, int timeout_ms) -> Result<std::int64_t> {
         const internal::ListPtr list =
             internal::to_list(std::vector<PartitionOffset>{{partition, when.time_since_epoch().count()}});
         auto code = rd_kafka_offsets_for_times(client, list.get(), timeout_ms);

@@ -78,6 +78,28 @@ TEST_F(AdminTest, refuses_requests_that_make_no_sense) {
   });
 }
 
+TEST_F(AdminTest, offset_queries_wait_for_a_leader_until_their_timeout) {
+  testing::Cluster mock(testing::Cluster::Kind::kMock);
+  const std::string topic = mock.new_topic("moving", 1);
+  const auto lose_leader = [&](std::size_t requests) {
+    mock.fail_next(testing::Api::kListOffsets, std::vector(requests, testing::Fault::kNotLeader));
+  };
+  run([&]() -> Task<> {
+    auto admin = co_await Admin::create({.connection = mock.connection()});
+    lose_leader(6);
+    const Watermarks marks = co_await admin->watermarks({topic, 0});
+    EXPECT_EQ(marks, (Watermarks{0, 0}));
+    lose_leader(3);
+    const std::int64_t offset = co_await admin->offset_at({topic, 0}, Timestamp());
+    EXPECT_EQ(offset, 0);
+
+    auto impatient = co_await Admin::create({.connection = mock.connection(), .timeout = 300ms});
+    lose_leader(1000);
+    const Code code = co_await code_of(impatient->watermarks({topic, 0}));
+    EXPECT_TRUE(code == Code::kUnavailable || code == Code::kDeadlineExceeded);
+  });
+}
+
 TEST_F(AdminTest, finds_positions_and_reads_ranges) {
   const std::string topic = cluster_.new_topic("range", 2);
   run([&]() -> Task<> {

@@ -41,6 +41,7 @@ enum class Fault : std::int16_t {
   /// Closes the connection.
   kDisconnect = -195,
   kUnknownTopic = 3,
+  kNotLeader = 6,
   kRequestTimedOut = 7,
   kMessageTooLarge = 10,
   kNotCoordinator = 16,
