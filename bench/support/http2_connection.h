@@ -14,7 +14,7 @@
 
 #include "bench/support/load_connection.h"
 
-#include "skerry/http/http2_session.h"
+#include "skerry/http/http2/session.h"
 
 namespace skerry::bench {
 

@@ -11,7 +11,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
-#include "skerry/base/standard_streams.h"
+#include "skerry/base/internal/standard_streams.h"
 
 namespace skerry::cmd {
 

@@ -10,7 +10,7 @@
 #include "cmd/skerry/server_commands.h"
 
 #include "skerry/async/crash_report.h"
-#include "skerry/base/standard_streams.h"
+#include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/version.h"
 
 namespace {

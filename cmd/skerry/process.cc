@@ -13,7 +13,7 @@
 #include <csignal>
 #include <cstring>
 
-#include "skerry/async/ready_wait.h"
+#include "skerry/async/internal/ready_wait.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 

@@ -10,7 +10,7 @@
 #include "cmd/skerry/process.h"
 #include "cmd/skerry/project_routes.h"
 
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::cmd {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "skerry/base/saved_text.h"
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/yaml.h"
 #include "skerry/service/service_options.h"

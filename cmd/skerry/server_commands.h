@@ -21,7 +21,7 @@ struct ServerCommand {
   /// For /metrics, /health, /ready and /debug.
   std::string admin = "127.0.0.1:0";
   TlsFiles tls;
-  /// See skerry/service/process_options.h.
+  /// See skerry/service/internal/process_options.h.
   std::string drain_delay = "0";
   std::string log_format = "json";
 };

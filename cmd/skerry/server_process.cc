@@ -10,9 +10,9 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
 #include "skerry/async/sleep.h"
-#include "skerry/base/standard_streams.h"
+#include "skerry/base/internal/standard_streams.h"
 #include "skerry/http/server.h"
-#include "skerry/service/process_options.h"
+#include "skerry/service/internal/process_options.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
 namespace skerry::cmd {

@@ -7,8 +7,8 @@
 #include <google/protobuf/util/json_util.h>
 
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/base/json_writer.h"
-#include "skerry/base/saved_text.h"
 
 namespace skerry::platform::collector {
 namespace {

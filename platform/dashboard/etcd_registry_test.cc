@@ -5,7 +5,7 @@
 
 #include "skerry/async/runtime.h"
 #include "skerry/discovery/instance.h"
-#include "skerry/etcd/fake_server.h"
+#include "skerry/etcd/testing/fake_server.h"
 
 namespace skerry::platform::dashboard {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "platform/etcd/errors.h"
 #include "skerry/async/blocking.h"
-#include "skerry/async/recycled.h"
+#include "skerry/async/internal/recycled.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/check.h"
 #include "skerry/base/defer.h"

@@ -15,7 +15,7 @@
 
 #include "platform/gateway/gateway.h"
 #include "skerry/async/scope.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/socket.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform::gateway {

@@ -11,7 +11,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "skerry/async/blocking_pool.h"
+#include "skerry/async/internal/blocking_pool.h"
 #include "skerry/async/task.h"
 
 namespace skerry {

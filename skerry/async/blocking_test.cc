@@ -13,7 +13,7 @@
 #include <thread>
 
 #include "skerry/async/scope.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 
 namespace skerry {
 namespace {

@@ -20,7 +20,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "skerry/async/channel_state.h"
+#include "skerry/async/internal/channel_state.h"
 #include "skerry/async/panic.h"
 
 namespace skerry {

@@ -12,7 +12,7 @@
 
 #include "skerry/async/go.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 
 namespace skerry {
 namespace {

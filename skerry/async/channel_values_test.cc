@@ -12,7 +12,7 @@
 #include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/select.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 
 namespace skerry {
 namespace {

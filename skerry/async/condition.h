@@ -9,9 +9,9 @@
 
 #include <cstddef>
 
+#include "skerry/async/internal/wait_queue.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
-#include "skerry/async/wait_queue.h"
 
 namespace skerry {
 

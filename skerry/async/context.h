@@ -9,8 +9,8 @@
 #include <chrono>
 #include <optional>
 
-#include "skerry/async/context_values.h"
-#include "skerry/async/fiber.h"
+#include "skerry/async/internal/context_values.h"
+#include "skerry/async/internal/fiber.h"
 
 namespace skerry {
 

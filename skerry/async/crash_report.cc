@@ -13,10 +13,10 @@
 #include <csignal>
 #include <cstring>
 
-#include "skerry/async/code_place.h"
-#include "skerry/async/live_view.h"
+#include "skerry/async/diagnostics/code_place.h"
+#include "skerry/async/diagnostics/signal_writer.h"
+#include "skerry/async/internal/live_view.h"
 #include "skerry/async/runtime.h"
-#include "skerry/async/signal_writer.h"
 
 namespace skerry {
 

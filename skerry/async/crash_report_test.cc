@@ -8,7 +8,7 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 
 namespace skerry {
 

@@ -8,8 +8,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "skerry/async/internal/wait_queue.h"
 #include "skerry/async/task.h"
-#include "skerry/async/wait_queue.h"
 
 namespace skerry {
 

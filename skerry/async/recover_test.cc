@@ -8,7 +8,7 @@
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 #include "skerry/async/timeout.h"
 
 namespace skerry {

@@ -10,17 +10,17 @@
 #include <cstdlib>
 #include <thread>
 
-#include "skerry/async/blocking_pool.h"
-#include "skerry/async/code_place.h"
+#include "skerry/async/diagnostics/code_place.h"
+#include "skerry/async/diagnostics/watchdog.h"
 #include "skerry/async/go.h"
-#include "skerry/async/inspection.h"
-#include "skerry/async/live_view.h"
+#include "skerry/async/internal/blocking_pool.h"
+#include "skerry/async/internal/inspection.h"
+#include "skerry/async/internal/live_view.h"
 #include "skerry/async/panic.h"
 #include "skerry/async/sync.h"
-#include "skerry/async/watchdog.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/standard_streams.h"
+#include "skerry/base/internal/standard_streams.h"
 
 namespace skerry {
 namespace {

@@ -16,10 +16,10 @@
 #include <string>
 #include <vector>
 
-#include "skerry/async/spawn.h"
+#include "skerry/async/internal/spawn.h"
+#include "skerry/async/internal/worker.h"
 #include "skerry/async/task.h"
 #include "skerry/async/task_info.h"
-#include "skerry/async/worker.h"
 
 namespace skerry {
 

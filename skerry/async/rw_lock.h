@@ -10,7 +10,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "skerry/async/wait_queue.h"
+#include "skerry/async/internal/wait_queue.h"
 
 namespace skerry {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "skerry/async/sync.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 
 namespace skerry {
 namespace {

@@ -9,8 +9,8 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "skerry/async/ready_wait.h"
-#include "skerry/async/worker.h"
+#include "skerry/async/internal/ready_wait.h"
+#include "skerry/async/internal/worker.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 

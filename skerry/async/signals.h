@@ -12,7 +12,7 @@
 #include <functional>
 #include <initializer_list>
 
-#include "skerry/async/reactor.h"
+#include "skerry/async/internal/reactor.h"
 #include "skerry/async/task.h"
 #include "skerry/base/unique_fd.h"
 

@@ -17,7 +17,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "skerry/async/spawn.h"
+#include "skerry/async/internal/spawn.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 

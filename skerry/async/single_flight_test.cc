@@ -8,7 +8,7 @@
 
 #include "skerry/async/panic.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 
 namespace skerry {
 namespace {

@@ -7,7 +7,7 @@
 #include <coroutine>
 
 #include "skerry/async/context.h"
-#include "skerry/async/worker.h"
+#include "skerry/async/internal/worker.h"
 
 namespace skerry {
 

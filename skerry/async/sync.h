@@ -14,8 +14,8 @@
 #include <optional>
 #include <utility>
 
-#include "skerry/async/wait_queue.h"
-#include "skerry/async/worker.h"
+#include "skerry/async/internal/wait_queue.h"
+#include "skerry/async/internal/worker.h"
 
 namespace skerry {
 

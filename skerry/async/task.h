@@ -24,8 +24,8 @@
 #include <type_traits>
 #include <utility>
 
-#include "skerry/async/promise.h"
-#include "skerry/async/task_outcome.h"
+#include "skerry/async/internal/promise.h"
+#include "skerry/async/internal/task_outcome.h"
 #include "skerry/base/check.h"
 #include "skerry/base/result.h"
 

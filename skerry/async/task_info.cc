@@ -5,7 +5,7 @@
 
 #include <iterator>
 
-#include "skerry/async/code_place.h"
+#include "skerry/async/diagnostics/code_place.h"
 
 namespace skerry {
 namespace {

@@ -10,10 +10,10 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/async/go.h"
+#include "skerry/async/internal/worker.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
-#include "skerry/async/test_util.h"
-#include "skerry/async/worker.h"
+#include "skerry/async/testing/helpers.h"
 
 namespace skerry {
 

@@ -5,7 +5,7 @@
 
 #include "skerry/async/panic.h"
 #include "skerry/async/sleep.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 #include "skerry/base/clock.h"
 
 namespace skerry {

@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "skerry/async/context.h"
+#include "skerry/async/internal/worker.h"
 #include "skerry/async/task.h"
-#include "skerry/async/worker.h"
 
 namespace skerry {
 

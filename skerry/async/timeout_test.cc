@@ -9,7 +9,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 #include "skerry/base/defer.h"
 
 namespace skerry {

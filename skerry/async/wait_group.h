@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "skerry/async/wait_queue.h"
+#include "skerry/async/internal/wait_queue.h"
 
 namespace skerry {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "skerry/async/channel.h"
-#include "skerry/async/test_util.h"
+#include "skerry/async/testing/helpers.h"
 
 namespace skerry {
 namespace {

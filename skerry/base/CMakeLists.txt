@@ -1,17 +1,9 @@
 skerry_library(base
-  SRCS check.cc clock.cc encoding.cc error.cc ids.cc json.cc json_mapping.cc json_tape.cc json_writer.cc utf8.cc
-       saved_text.cc
+  SRCS check.cc clock.cc encoding.cc error.cc ids.cc json.cc json_mapping.cc json_writer.cc utf8.cc
+       internal/saved_text.cc json/tape.cc
   DEPS fmt::fmt Boost::json
   PRIVATE_DEPS simdjson::simdjson
-  TESTS
-    clock_test.cc
-    encoding_test.cc
-    error_test.cc
-    ids_test.cc
-    json_mapping_test.cc
-    json_test.cc
-    json_writer_test.cc
-    utf8_test.cc
-    saved_text_test.cc)
+  TESTS clock_test.cc encoding_test.cc error_test.cc ids_test.cc json_mapping_test.cc json_test.cc json_writer_test.cc
+        utf8_test.cc internal/saved_text_test.cc)
 
 skerry_fuzzer(json SRC json_fuzzer.cc DEPS skerry::base CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/json)

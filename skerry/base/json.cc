@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "skerry/base/saved_text.h"
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry {

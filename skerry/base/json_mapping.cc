@@ -9,7 +9,7 @@
 
 #include "skerry/base/check.h"
 #include "skerry/base/json.h"
-#include "skerry/base/json_tape.h"
+#include "skerry/base/json/tape.h"
 
 namespace skerry::internal {
 namespace {

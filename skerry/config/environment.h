@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "skerry/config/schema.h"
+#include "skerry/config/internal/schema.h"
 
 namespace skerry::config {
 

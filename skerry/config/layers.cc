@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "skerry/base/check.h"
-#include "skerry/base/saved_text.h"
+#include "skerry/base/internal/saved_text.h"
 
 namespace skerry::config {
 namespace {

@@ -34,7 +34,7 @@
 
 #include "skerry/base/json.h"
 #include "skerry/config/environment.h"
-#include "skerry/config/schema.h"
+#include "skerry/config/internal/schema.h"
 
 namespace skerry::config {
 

@@ -14,7 +14,7 @@
 #include <optional>
 #include <sstream>
 
-#include "skerry/base/saved_text.h"
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::config {

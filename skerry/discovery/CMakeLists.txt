@@ -1,4 +1,5 @@
 skerry_library(discovery
-  SRCS balancer.cc directory.cc directory_state.cc endpoints.cc instance.cc outlier.cc registrar.cc resolver.cc
+  SRCS balancer.cc directory.cc endpoints.cc instance.cc outlier.cc registrar.cc resolver.cc
+       internal/directory_state.cc
   DEPS skerry::etcd skerry::http skerry::net
-  TESTS balancer_test.cc directory_state_test.cc instance_test.cc outlier_test.cc registration_test.cc)
+  TESTS balancer_test.cc instance_test.cc outlier_test.cc registration_test.cc internal/directory_state_test.cc)

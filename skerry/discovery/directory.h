@@ -22,8 +22,8 @@
 #include "skerry/async/live.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
-#include "skerry/discovery/directory_state.h"
 #include "skerry/discovery/endpoints.h"
+#include "skerry/discovery/internal/directory_state.h"
 #include "skerry/etcd/client.h"
 
 namespace skerry {

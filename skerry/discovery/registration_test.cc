@@ -10,7 +10,7 @@
 #include "skerry/discovery/directory.h"
 #include "skerry/discovery/registrar.h"
 #include "skerry/discovery/resolver.h"
-#include "skerry/etcd/fake_server.h"
+#include "skerry/etcd/testing/fake_server.h"
 #include "skerry/grpc/call.h"
 #include "skerry/http/client.h"
 #include "skerry/http/server.h"

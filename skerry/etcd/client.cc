@@ -2,10 +2,10 @@
 #include "skerry/etcd/client.h"
 
 #include "skerry/base/check.h"
+#include "skerry/etcd/client/login.h"
+#include "skerry/etcd/client/member.h"
+#include "skerry/etcd/client/wire.h"
 #include "skerry/etcd/errors.h"
-#include "skerry/etcd/login.h"
-#include "skerry/etcd/member.h"
-#include "skerry/etcd/wire.h"
 
 namespace skerry::etcd {
 

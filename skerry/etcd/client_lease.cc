@@ -2,9 +2,9 @@
 #include "skerry/async/scope.h"
 #include "skerry/base/clock.h"
 #include "skerry/etcd/client.h"
+#include "skerry/etcd/client/lease_clock.h"
+#include "skerry/etcd/client/member.h"
 #include "skerry/etcd/errors.h"
-#include "skerry/etcd/lease_clock.h"
-#include "skerry/etcd/member.h"
 #include "skerry/grpc/pipe.h"
 
 namespace skerry::etcd {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/scope.h"
 #include "skerry/etcd/client.h"
+#include "skerry/etcd/client/member.h"
+#include "skerry/etcd/client/watch_tracker.h"
 #include "skerry/etcd/errors.h"
-#include "skerry/etcd/member.h"
-#include "skerry/etcd/watch_tracker.h"
 #include "skerry/grpc/pipe.h"
 
 namespace skerry::etcd {

@@ -6,8 +6,8 @@
 #include "skerry/async/timeout.h"
 #include "skerry/etcd/client.h"
 #include "skerry/etcd/errors.h"
-#include "skerry/etcd/fake_server.h"
 #include "skerry/etcd/mirror.h"
+#include "skerry/etcd/testing/fake_server.h"
 
 namespace skerry {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <string_view>
 
-#include "skerry/etcd/failover.h"
+#include "skerry/etcd/client/failover.h"
 #include "skerry/http/http_error.h"
-#include "skerry/http/unsent.h"
+#include "skerry/http/internal/unsent.h"
 
 namespace skerry::etcd {
 namespace {

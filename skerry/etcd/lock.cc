@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/etcd/lock.h"
 
+#include "skerry/etcd/client/failover.h"
 #include "skerry/etcd/errors.h"
-#include "skerry/etcd/failover.h"
 
 namespace skerry::etcd {
 namespace {

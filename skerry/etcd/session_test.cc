@@ -6,7 +6,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
 #include "skerry/etcd/errors.h"
-#include "skerry/etcd/fake_server.h"
+#include "skerry/etcd/testing/fake_server.h"
 
 namespace skerry {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/etcd/wire.h"
+#include "skerry/etcd/client/wire.h"
 
 namespace skerry {
 namespace {

@@ -9,18 +9,18 @@ if(SKERRY_BUILD_TESTS)
 endif()
 
 skerry_library(events
-  SRCS
-    attempts.cc bus.cc bus_state.cc cloud_event.cc dead_letter.cc dead_letters.cc event_metrics.cc event_span.cc
-    event_time.cc flow.cc group_handler.cc handling.cc inbox.cc keyed_dispatcher.cc offset_tracker.cc ordering.cc
-    ordering_guard.cc outbox.cc outbox_relay.cc outbox_store.cc publish.cc record_source.cc record_storage.cc
-    subscriber.cc dead_letter_store.cc
+  SRCS bus.cc cloud_event.cc dead_letter.cc dead_letters.cc event_time.cc inbox.cc outbox.cc publish.cc bus/state.cc
+       dead_letters/store.cc outbox/record_storage.cc outbox/relay.cc outbox/store.cc subscriber/attempts.cc
+       subscriber/group_handler.cc subscriber/handling.cc subscriber/keyed_dispatcher.cc subscriber/offset_tracker.cc
+       subscriber/ordering.cc subscriber/ordering_guard.cc subscriber/record_source.cc subscriber/subscriber.cc
+       telemetry/flow.cc telemetry/metrics.cc telemetry/span.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
-  TESTS
-    bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc keyed_dispatcher_test.cc
-    offset_tracker_test.cc ordering_guard_test.cc ordering_test.cc outbox_relay_test.cc outbox_test.cc
-    publish_test.cc subscriber_dead_letter_test.cc subscriber_model_test.cc
-    subscriber_ordering_test.cc subscriber_span_test.cc subscriber_test.cc testing/simulated_kafka.cc
+  TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc
+        outbox/relay_test.cc subscriber/dead_letter_test.cc subscriber/keyed_dispatcher_test.cc
+        subscriber/model_test.cc subscriber/offset_tracker_test.cc subscriber/ordered_delivery_test.cc
+        subscriber/ordering_guard_test.cc subscriber/ordering_test.cc subscriber/span_test.cc
+        subscriber/subscriber_test.cc testing/simulated_kafka.cc
   TEST_DEPS skerry::disk skerry::kafka_testing skerry_events_guide_proto protobuf::libprotobuf)
 
 skerry_fuzzer(cloud_event

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "skerry/base/check.h"
-#include "skerry/events/bus_state.h"
+#include "skerry/events/bus/state.h"
 
 namespace skerry::events {
 

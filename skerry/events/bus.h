@@ -31,7 +31,7 @@
 
 #include "skerry/async/task.h"
 #include "skerry/events/dead_letters.h"
-#include "skerry/events/erased_handler.h"
+#include "skerry/events/internal/erased_handler.h"
 #include "skerry/events/outbox.h"
 #include "skerry/events/subscribe.h"
 #include "skerry/kafka/properties.h"

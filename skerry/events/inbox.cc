@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "skerry/events/wall_clock.h"
+#include "skerry/events/bus/wall_clock.h"
 
 namespace skerry::events {
 

@@ -3,10 +3,10 @@
 
 #include <utility>
 
-#include "skerry/events/event_metrics.h"
-#include "skerry/events/event_span.h"
-#include "skerry/events/outbox_relay.h"
-#include "skerry/events/outbox_store.h"
+#include "skerry/events/outbox/relay.h"
+#include "skerry/events/outbox/store.h"
+#include "skerry/events/telemetry/metrics.h"
+#include "skerry/events/telemetry/span.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::events {

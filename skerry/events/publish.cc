@@ -5,7 +5,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
-#include "skerry/events/flow.h"
+#include "skerry/events/telemetry/flow.h"
 
 namespace skerry::events {
 namespace {

@@ -4,7 +4,7 @@
 #include <google/protobuf/wrappers.pb.h>
 #include <gtest/gtest.h>
 
-#include "skerry/events/flow.h"
+#include "skerry/events/telemetry/flow.h"
 
 namespace skerry::events {
 namespace {

@@ -15,7 +15,7 @@
 #include <string_view>
 #include <utility>
 
-#include "skerry/async/context_values.h"
+#include "skerry/async/internal/context_values.h"
 #include "skerry/async/task.h"
 #include "skerry/grpc/compression.h"
 #include "skerry/grpc/metadata.h"

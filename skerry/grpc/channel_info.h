@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "skerry/grpc/call_record.h"
+#include "skerry/grpc/internal/call_record.h"
 #include "skerry/http/client.h"
 
 namespace skerry::grpc {

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "skerry/grpc/message_stream.h"
+#include "skerry/grpc/internal/message_stream.h"
 #include "skerry/grpc/method.h"
 #include "skerry/grpc/stream.h"
 

@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "skerry/grpc/call.h"
-#include "skerry/grpc/call_record.h"
 #include "skerry/grpc/definition.h"
+#include "skerry/grpc/internal/call_record.h"
 #include "skerry/grpc/service.h"
 
 namespace skerry::grpc {

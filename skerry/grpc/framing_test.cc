@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "skerry/grpc/message_stream.h"
+#include "skerry/grpc/internal/message_stream.h"
 #include "skerry/grpc/testing/echo_service.h"
 
 namespace skerry::grpc {

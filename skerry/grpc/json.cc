@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "skerry/base/check.h"
-#include "skerry/base/saved_text.h"
-#include "skerry/grpc/message_stream.h"
+#include "skerry/base/internal/saved_text.h"
+#include "skerry/grpc/internal/message_stream.h"
 
 namespace skerry::grpc {
 namespace {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/grpc/local.h"
 
-#include "skerry/async/recycled.h"
+#include "skerry/async/internal/recycled.h"
 #include "skerry/base/defer.h"
-#include "skerry/grpc/untraced_call.h"
+#include "skerry/grpc/internal/untraced_call.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::grpc {

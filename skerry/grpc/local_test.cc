@@ -8,7 +8,7 @@
 
 #include <stdexcept>
 
-#include "skerry/async/result_in_place.h"
+#include "skerry/async/internal/result_in_place.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/testing/echo_service.h"

@@ -10,9 +10,9 @@
 #include <unordered_map>
 
 #include "skerry/base/json.h"
-#include "skerry/grpc/descriptors.h"
-#include "skerry/grpc/json_schema.h"
-#include "skerry/grpc/rest_routes.h"
+#include "skerry/grpc/rest/json_schema.h"
+#include "skerry/grpc/rest/routes.h"
+#include "skerry/grpc/wire/descriptors.h"
 
 namespace skerry::grpc {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "skerry/base/json.h"
 #include "skerry/grpc/server.h"
-#include "skerry/http/handler_test_util.h"
+#include "skerry/http/testing/handler.h"
 
 namespace skerry::grpc {
 namespace {

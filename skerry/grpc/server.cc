@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/grpc/server.h"
 
-#include "skerry/grpc/connect_call.h"
-#include "skerry/grpc/descriptors.h"
-#include "skerry/grpc/protocols.h"
-#include "skerry/grpc/rest_routes.h"
-#include "skerry/grpc/server_stream.h"
+#include "skerry/grpc/rest/routes.h"
+#include "skerry/grpc/server/connect_call.h"
+#include "skerry/grpc/server/protocols.h"
+#include "skerry/grpc/server/stream.h"
+#include "skerry/grpc/wire/descriptors.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/routes.h"
 

@@ -8,7 +8,7 @@
 
 #include "grpc/service_config/service_config.pb.h"
 
-#include "skerry/base/saved_text.h"
+#include "skerry/base/internal/saved_text.h"
 #include "skerry/grpc/json.h"
 
 namespace skerry::grpc {

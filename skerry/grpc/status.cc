@@ -7,7 +7,7 @@
 #include <charconv>
 
 #include "skerry/base/encoding.h"
-#include "skerry/grpc/status_details.h"
+#include "skerry/grpc/wire/status_details.h"
 
 namespace skerry::grpc {
 namespace {

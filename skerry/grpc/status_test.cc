@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "skerry/base/encoding.h"
-#include "skerry/grpc/status_details.h"
+#include "skerry/grpc/wire/status_details.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::grpc {

@@ -11,9 +11,9 @@
 
 #include "skerry/async/task.h"
 #include "skerry/grpc/channel.h"
-#include "skerry/grpc/message_stream.h"
+#include "skerry/grpc/internal/message_stream.h"
+#include "skerry/grpc/internal/untraced_call.h"
 #include "skerry/grpc/service.h"
-#include "skerry/grpc/untraced_call.h"
 
 namespace skerry::grpc {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "skerry/grpc/call.h"
-#include "skerry/grpc/typed_suite.h"
+#include "skerry/grpc/testing/typed_suite.h"
 
 namespace skerry::grpc {
 namespace {

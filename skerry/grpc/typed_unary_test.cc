@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/call.h"
-#include "skerry/grpc/typed_suite.h"
+#include "skerry/grpc/testing/typed_suite.h"
 
 namespace skerry::grpc {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::http {

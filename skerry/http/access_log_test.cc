@@ -7,7 +7,7 @@
 #include "skerry/async/panic.h"
 #include "skerry/base/json.h"
 #include "skerry/http/routes.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/socket.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::http {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "skerry/http/http_error.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/socket.h"
 
 namespace skerry::http {
 namespace {

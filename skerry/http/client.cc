@@ -10,8 +10,8 @@
 #include "skerry/async/go.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
-#include "skerry/http/client_pool.h"
-#include "skerry/http/client_send.h"
+#include "skerry/http/client/pool.h"
+#include "skerry/http/client/send.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {

@@ -3,7 +3,7 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/http/http_error.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/socket.h"
 
 namespace skerry::http {
 namespace {

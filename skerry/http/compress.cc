@@ -4,10 +4,10 @@
 #include <algorithm>
 
 #include "skerry/async/sleep.h"
-#include "skerry/http/characters.h"
-#include "skerry/http/content_coding.h"
-#include "skerry/http/http1_framing.h"
+#include "skerry/http/compression/content_coding.h"
+#include "skerry/http/http1/framing.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/characters.h"
 #include "skerry/http/media_type.h"
 
 namespace skerry::http {

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "skerry/async/channel.h"
-#include "skerry/http/content_coding.h"
-#include "skerry/http/handler_test_util.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/compression/content_coding.h"
+#include "skerry/http/testing/handler.h"
+#include "skerry/http/testing/socket.h"
 
 namespace skerry::http {
 namespace {

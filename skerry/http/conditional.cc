@@ -5,9 +5,9 @@
 #include <array>
 #include <charconv>
 
-#include "skerry/http/characters.h"
 #include "skerry/http/http1_serializer.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
 namespace {

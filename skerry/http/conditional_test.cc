@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/http/handler_test_util.h"
+#include "skerry/http/testing/handler.h"
 
 namespace skerry::http {
 namespace {

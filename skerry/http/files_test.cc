@@ -8,8 +8,8 @@
 
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/conditional.h"
-#include "skerry/http/handler_test_util.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/handler.h"
+#include "skerry/http/testing/socket.h"
 
 namespace skerry::http {
 namespace {

@@ -11,10 +11,10 @@
 #include "skerry/http/conditional.h"
 #include "skerry/http/cookie.h"
 #include "skerry/http/cors.h"
-#include "skerry/http/handler_test_util.h"
 #include "skerry/http/multipart.h"
 #include "skerry/http/server_sent_events.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/handler.h"
+#include "skerry/http/testing/socket.h"
 #include "skerry/http/websocket.h"
 
 namespace books {

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
 namespace {

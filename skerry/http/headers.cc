@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "skerry/base/check.h"
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
 namespace {

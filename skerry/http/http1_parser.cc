@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "skerry/http/characters.h"
-#include "skerry/http/http1_framing.h"
+#include "skerry/http/http1/framing.h"
+#include "skerry/http/internal/characters.h"
 #include "skerry/http/limit.h"
 
 namespace skerry::http::internal {

@@ -4,10 +4,10 @@
 #include <charconv>
 #include <chrono>
 
-#include "skerry/http/characters.h"
 #include "skerry/http/chunked_decoder.h"
-#include "skerry/http/http1_framing.h"
-#include "skerry/http/request_target.h"
+#include "skerry/http/http1/framing.h"
+#include "skerry/http/internal/characters.h"
+#include "skerry/http/transport/request_target.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {

@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "skerry/async/panic.h"
-#include "skerry/http/socket_test_util.h"
-#include "skerry/http/trace.h"
+#include "skerry/http/testing/socket.h"
+#include "skerry/http/transport/trace.h"
 #include "skerry/http/websocket.h"
 #include "skerry/telemetry/telemetry.h"
 

@@ -5,7 +5,7 @@
 
 #include "skerry/http/http_error.h"
 #include "skerry/http/routes.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/socket.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::http {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/limit.h"
 
-#include "skerry/http/server_telemetry.h"
+#include "skerry/http/server/telemetry.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::http {

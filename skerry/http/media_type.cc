@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
 namespace {

@@ -5,10 +5,10 @@
 #include <fmt/ranges.h>
 
 #include "skerry/base/json.h"
-#include "skerry/http/error_fields.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/limit.h"
-#include "skerry/http/trace.h"
+#include "skerry/http/transport/error_fields.h"
+#include "skerry/http/transport/trace.h"
 #include "skerry/http/uri.h"
 #include "skerry/resilience/retry_after.h"
 

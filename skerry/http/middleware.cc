@@ -2,8 +2,8 @@
 #include "skerry/http/middleware.h"
 
 #include "skerry/async/timeout.h"
-#include "skerry/http/error_fields.h"
 #include "skerry/http/limit.h"
+#include "skerry/http/transport/error_fields.h"
 
 namespace skerry::http {
 namespace {

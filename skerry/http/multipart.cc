@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/multipart.h"
 
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/media_type.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "skerry/http/http1_framing.h"
+#include "skerry/http/http1/framing.h"
 #include "skerry/http/limit.h"
 
 namespace skerry::http {

@@ -9,7 +9,7 @@
 #include <cstring>
 
 #include "skerry/base/encoding.h"
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
 namespace {

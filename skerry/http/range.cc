@@ -7,7 +7,7 @@
 #include <charconv>
 #include <limits>
 
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/socket.h"
 
 namespace skerry::http {
 namespace {

@@ -5,7 +5,7 @@
 #include <array>
 #include <optional>
 
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http::internal {

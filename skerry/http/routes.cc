@@ -5,9 +5,9 @@
 #include <ranges>
 
 #include "skerry/base/check.h"
-#include "skerry/http/error_fields.h"
 #include "skerry/http/http_error.h"
-#include "skerry/http/route_warnings.h"
+#include "skerry/http/internal/route_warnings.h"
+#include "skerry/http/transport/error_fields.h"
 #include "skerry/http/uri.h"
 #include "skerry/telemetry/log.h"
 

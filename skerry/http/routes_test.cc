@@ -5,7 +5,7 @@
 
 #include "skerry/async/panic.h"
 #include "skerry/async/sleep.h"
-#include "skerry/http/handler_test_util.h"
+#include "skerry/http/testing/handler.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::http {

@@ -15,7 +15,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
-#include "skerry/http/server_connection.h"
+#include "skerry/http/server/connection.h"
 #include "skerry/net/listener.h"
 #include "skerry/resilience/backoff.h"
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "skerry/base/defer.h"
-#include "skerry/http/socket_test_util.h"
+#include "skerry/http/testing/socket.h"
 
 namespace skerry::http {
 namespace {

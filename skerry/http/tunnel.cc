@@ -3,8 +3,8 @@
 
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
-#include "skerry/http/client_upgrade.h"
-#include "skerry/http/upgrade.h"
+#include "skerry/http/client/upgrade.h"
+#include "skerry/http/transport/upgrade.h"
 
 namespace skerry::http {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "skerry/http/characters.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/characters.h"
 #include "skerry/http/media_type.h"
 #include "skerry/http/multipart.h"
 

@@ -26,8 +26,8 @@
 #include <utility>
 
 #include "skerry/base/json.h"
+#include "skerry/http/internal/parameters.h"
 #include "skerry/http/message.h"
-#include "skerry/http/parameters.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {

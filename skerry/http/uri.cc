@@ -3,7 +3,7 @@
 
 #include <charconv>
 
-#include "skerry/http/characters.h"
+#include "skerry/http/internal/characters.h"
 #include "skerry/http/limit.h"
 
 namespace skerry::http {

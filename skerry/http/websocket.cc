@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/websocket.h"
 
-#include "skerry/http/websocket_session.h"
+#include "skerry/http/websocket/session.h"
 
 namespace skerry::http {
 

@@ -10,8 +10,8 @@
 #include "skerry/base/defer.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/routes.h"
-#include "skerry/http/socket_test_util.h"
-#include "skerry/http/websocket_test_util.h"
+#include "skerry/http/testing/socket.h"
+#include "skerry/http/testing/websocket.h"
 #include "skerry/net/testing/test_authority.h"
 #include "skerry/sim/simulation.h"
 

@@ -4,15 +4,15 @@ skerry_library(kafka_properties
   DEPS skerry::base)
 
 skerry_library(kafka
-  SRCS
-    admin.cc admin_core.cc assigned_partitions.cc commit_queue.cc consumer.cc consumer_core.cc consumer_serve.cc
-    consumer_wire.cc doorbell.cc errors.cc instance.cc library.cc producer.cc producer_core.cc producer_serve.cc
-    producer_wire.cc read_range.cc record.cc settings.cc
+  SRCS admin.cc consumer.cc producer.cc record.cc admin/core.cc admin/read_range.cc consumer/assigned_partitions.cc
+       consumer/commit_queue.cc consumer/core.cc consumer/serve.cc consumer/wire.cc librdkafka/doorbell.cc
+       librdkafka/errors.cc librdkafka/instance.cc librdkafka/library.cc librdkafka/settings.cc producer/core.cc
+       producer/serve.cc producer/wire.cc
   DEPS skerry::async skerry::kafka_properties skerry::resilience skerry::telemetry
   PRIVATE_DEPS PkgConfig::rdkafka
-  TESTS
-    admin_test.cc commit_queue_test.cc consumer_fault_test.cc consumer_pause_test.cc consumer_rebalance_test.cc
-    consumer_test.cc errors_test.cc producer_fault_test.cc producer_test.cc instance_test.cc properties_test.cc
+  TESTS admin_test.cc consumer_test.cc producer_test.cc properties_test.cc consumer/commit_queue_test.cc
+        consumer/fault_test.cc consumer/pause_test.cc consumer/rebalance_test.cc librdkafka/errors_test.cc
+        librdkafka/instance_test.cc producer/fault_test.cc
   TEST_DEPS skerry::disk skerry::kafka_testing PkgConfig::rdkafka)
 if(TARGET skerry_tsan_librdkafka)
   target_link_libraries(skerry_kafka INTERFACE $<BUILD_INTERFACE:$<TARGET_OBJECTS:skerry_tsan_librdkafka>>)

@@ -10,9 +10,9 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
-#include "skerry/kafka/admin_core.h"
-#include "skerry/kafka/errors.h"
-#include "skerry/kafka/read_range.h"
+#include "skerry/kafka/admin/core.h"
+#include "skerry/kafka/admin/read_range.h"
+#include "skerry/kafka/librdkafka/errors.h"
 
 namespace skerry::kafka {
 

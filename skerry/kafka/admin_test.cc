@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "skerry/async/sleep.h"
-#include "skerry/kafka/kafka_test_support.h"
+#include "skerry/kafka/testing/helpers.h"
 
 namespace skerry::kafka {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "skerry/kafka/consumer_core.h"
+#include "skerry/kafka/consumer/core.h"
 
 namespace skerry::kafka {
 

@@ -2,7 +2,7 @@
 #include "skerry/kafka/consumer.h"
 
 #include "skerry/async/timeout.h"
-#include "skerry/kafka/kafka_test_support.h"
+#include "skerry/kafka/testing/helpers.h"
 
 namespace skerry::kafka {
 namespace {

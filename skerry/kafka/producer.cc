@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "skerry/kafka/producer_core.h"
+#include "skerry/kafka/producer/core.h"
 
 namespace skerry::kafka {
 

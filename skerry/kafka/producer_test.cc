@@ -5,7 +5,7 @@
 
 #include "skerry/async/go.h"
 #include "skerry/async/timeout.h"
-#include "skerry/kafka/kafka_test_support.h"
+#include "skerry/kafka/testing/helpers.h"
 
 namespace skerry::kafka {
 namespace {

@@ -9,7 +9,7 @@
 #include <fstream>
 #include <utility>
 
-#include "skerry/base/saved_text.h"
+#include "skerry/base/internal/saved_text.h"
 
 namespace skerry::kafka {
 namespace {

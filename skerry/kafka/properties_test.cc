@@ -7,8 +7,8 @@
 
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/kafka/admin.h"
-#include "skerry/kafka/consumer_wire.h"
-#include "skerry/kafka/producer_wire.h"
+#include "skerry/kafka/consumer/wire.h"
+#include "skerry/kafka/producer/wire.h"
 
 namespace skerry::kafka {
 namespace {

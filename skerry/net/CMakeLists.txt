@@ -1,10 +1,10 @@
 skerry_library(net
-  SRCS address.cc dns_cache.cc happy_eyeballs.cc listener.cc network.cc socket_file.cc stream.cc tcp.cc tls_client.cc
-       tls_context.cc tls_error.cc tls_server.cc tls_stream.cc
+  SRCS address.cc dns_cache.cc happy_eyeballs.cc listener.cc network.cc stream.cc socket/socket_file.cc socket/tcp.cc
+       tls/client.cc tls/context.cc tls/error.cc tls/server.cc tls/stream.cc
   DEPS skerry::async skerry::telemetry
   PRIVATE_DEPS OpenSSL::SSL
-  TESTS address_test.cc dns_cache_test.cc happy_eyeballs_test.cc stream_test.cc tls_attack_test.cc tls_test.cc
-        unix_socket_test.cc
+  TESTS address_test.cc dns_cache_test.cc happy_eyeballs_test.cc stream_test.cc tls_test.cc socket/unix_socket_test.cc
+        tls/attack_test.cc
   TEST_DEPS skerry::disk skerry::net_testing skerry::sim OpenSSL::SSL)
 if(SKERRY_BUILD_TESTS OR SKERRY_BUILD_BENCHMARKS)
   add_subdirectory(testing)

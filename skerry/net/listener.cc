@@ -6,11 +6,11 @@
 #include <cerrno>
 #include <utility>
 
+#include "skerry/async/internal/worker.h"
 #include "skerry/async/sleep.h"
-#include "skerry/async/worker.h"
 #include "skerry/net/network.h"
-#include "skerry/net/socket_file.h"
-#include "skerry/net/tcp.h"
+#include "skerry/net/socket/socket_file.h"
+#include "skerry/net/socket/tcp.h"
 
 namespace skerry::net {
 namespace {

@@ -22,7 +22,7 @@
 #include <span>
 #include <string_view>
 
-#include "skerry/async/ready_wait.h"
+#include "skerry/async/internal/ready_wait.h"
 #include "skerry/async/task.h"
 #include "skerry/base/unique_fd.h"
 #include "skerry/net/address.h"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "skerry/saga/runner_state.h"
-#include "skerry/saga/saga_table.h"
+#include "skerry/saga/runner/state.h"
+#include "skerry/saga/runner/table.h"
 #include "skerry/telemetry/span_context.h"
 
 namespace skerry::saga {

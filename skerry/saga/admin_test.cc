@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/saga/admin.h"
 
-#include "skerry/saga/runner_test_support.h"
+#include "skerry/saga/testing/runner.h"
 
 namespace skerry::saga {
 namespace {

@@ -2,9 +2,9 @@
 #include "skerry/saga/runner.h"
 
 #include "skerry/async/timeout.h"
-#include "skerry/saga/runner_loop.h"
-#include "skerry/saga/runner_state.h"
-#include "skerry/saga/turn.h"
+#include "skerry/saga/runner/loop.h"
+#include "skerry/saga/runner/state.h"
+#include "skerry/saga/runner/turn.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::saga {

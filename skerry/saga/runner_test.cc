@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "skerry/saga/runner_test_support.h"
+#include "skerry/saga/testing/runner.h"
 
 namespace skerry::saga {
 namespace {

@@ -5,7 +5,7 @@
 #include "skerry/http/routes.h"
 #include "skerry/saga/admin.h"
 #include "skerry/saga/barrier.h"
-#include "skerry/saga/runner_test_support.h"
+#include "skerry/saga/testing/runner.h"
 
 namespace skerry::saga_guide {
 namespace {

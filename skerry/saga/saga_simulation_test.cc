@@ -10,7 +10,7 @@
 #include <random>
 #include <set>
 
-#include "skerry/saga/saga_test_support.h"
+#include "skerry/saga/testing/sagas.h"
 
 namespace skerry::saga {
 namespace {

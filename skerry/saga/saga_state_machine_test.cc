@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/saga/saga_state_machine.h"
 
-#include "skerry/saga/saga_test_support.h"
+#include "skerry/saga/testing/sagas.h"
 
 namespace skerry::saga {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/runtime.h"
-#include "skerry/service/call_report.h"
-#include "skerry/service/task_report.h"
+#include "skerry/service/reports/call_report.h"
+#include "skerry/service/reports/task_report.h"
 
 namespace skerry {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/service/service.h"
 
-#include "skerry/service/service_state.h"
+#include "skerry/service/lifecycle/state.h"
 
 namespace skerry {
 

@@ -10,7 +10,7 @@
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
 #include "skerry/kafka/properties.h"
-#include "skerry/service/process_options.h"
+#include "skerry/service/internal/process_options.h"
 
 namespace skerry {
 

@@ -8,9 +8,9 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
-#include "skerry/http/route_warnings.h"
-#include "skerry/otlp/settings.h"
-#include "skerry/service/service_state.h"
+#include "skerry/http/internal/route_warnings.h"
+#include "skerry/otlp/internal/settings.h"
+#include "skerry/service/lifecycle/state.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
 namespace skerry::internal {

@@ -22,8 +22,8 @@
 #include "skerry/base/clock.h"
 #include "skerry/disk/memory_disk.h"
 #include "skerry/net/address.h"
-#include "skerry/sim/host_network.h"
-#include "skerry/sim/process.h"
+#include "skerry/sim/internal/host_network.h"
+#include "skerry/sim/internal/process.h"
 
 namespace skerry::sim {
 

@@ -8,8 +8,8 @@
 
 #include "skerry/base/check.h"
 #include "skerry/base/ids.h"
-#include "skerry/sim/connection.h"
 #include "skerry/sim/host.h"
+#include "skerry/sim/internal/connection.h"
 
 namespace skerry::sim {
 namespace {

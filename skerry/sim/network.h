@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "skerry/net/address.h"
-#include "skerry/sim/timeline.h"
+#include "skerry/sim/internal/timeline.h"
 
 namespace skerry::sim {
 

@@ -19,7 +19,7 @@
 
 #include <cstdint>
 
-#include "skerry/sim/seed_range.h"
+#include "skerry/sim/internal/seed_range.h"
 
 namespace skerry::sim {
 

@@ -29,10 +29,10 @@
 #include <utility>
 #include <vector>
 
-#include "skerry/async/spawn.h"
+#include "skerry/async/internal/spawn.h"
 #include "skerry/sim/host.h"
+#include "skerry/sim/internal/timeline.h"
 #include "skerry/sim/network.h"
-#include "skerry/sim/timeline.h"
 
 namespace skerry::sim {
 

@@ -6,7 +6,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/base/check.h"
 #include "skerry/base/encoding.h"
-#include "skerry/sql/pool.h"
+#include "skerry/sql/sqlite/pool.h"
 
 namespace skerry::sql {
 namespace internal {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "skerry/async/scope.h"
-#include "skerry/sql/sql_test_support.h"
+#include "skerry/sql/testing/helpers.h"
 
 namespace skerry::sql {
 namespace database_test {

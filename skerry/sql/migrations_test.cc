@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "skerry/sql/database.h"
-#include "skerry/sql/sql_test_support.h"
+#include "skerry/sql/testing/helpers.h"
 
 namespace skerry::sql {
 namespace {

@@ -8,7 +8,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
 #include "skerry/sql/database.h"
-#include "skerry/sql/sql_test_support.h"
+#include "skerry/sql/testing/helpers.h"
 
 namespace skerry::sql {
 namespace {

@@ -1,38 +1,11 @@
 skerry_library(telemetry
-  SRCS
-    ambient.cc
-    attribute.cc
-    baggage.cc
-    log.cc
-    log_sink.cc
-    metrics.cc
-    metrics_registry.cc
-    metrics_text.cc
-    process_metrics.cc
-    runtime_metrics.cc
-    sampler.cc
-    span.cc
-    span_context.cc
-    span_data.cc
-    telemetry.cc
-    trace_id.cc
-    ecs_log.cc
-    sampling_rule.cc
+  SRCS ambient.cc attribute.cc baggage.cc log.cc log_sink.cc metrics.cc metrics_text.cc process_metrics.cc
+       runtime_metrics.cc sampler.cc span.cc span_context.cc span_data.cc telemetry.cc trace_id.cc internal/ecs_log.cc
+       internal/metrics_registry.cc internal/sampling_rule.cc
   DEPS skerry::async
   PRIVATE_DEPS fmt::fmt spdlog::spdlog prometheus-cpp::core
-  TESTS
-    ambient_test.cc
-    attribute_test.cc
-    baggage_test.cc
-    export_queue_test.cc
-    log_test.cc
-    metrics_test.cc
-    runtime_metrics_test.cc
-    sampler_test.cc
-    span_context_test.cc
-    span_test.cc
-    telemetry_test.cc
-    trace_id_test.cc)
+  TESTS ambient_test.cc attribute_test.cc baggage_test.cc export_queue_test.cc log_test.cc metrics_test.cc
+        runtime_metrics_test.cc sampler_test.cc span_context_test.cc span_test.cc telemetry_test.cc trace_id_test.cc)
 
 skerry_fuzzer(propagation SRC propagation_fuzzer.cc DEPS skerry::telemetry
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/propagation)

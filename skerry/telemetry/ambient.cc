@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/telemetry/ambient.h"
 
-#include "skerry/async/recycled.h"
+#include "skerry/async/internal/recycled.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::telemetry {

@@ -12,7 +12,7 @@
 #include <memory>
 #include <utility>
 
-#include "skerry/async/context_values.h"
+#include "skerry/async/internal/context_values.h"
 #include "skerry/telemetry/baggage.h"
 #include "skerry/telemetry/span_context.h"
 

@@ -5,7 +5,7 @@
 
 #include "skerry/base/check.h"
 #include "skerry/telemetry/attribute.h"
-#include "skerry/telemetry/metrics_registry.h"
+#include "skerry/telemetry/internal/metrics_registry.h"
 
 namespace skerry::telemetry {
 namespace {

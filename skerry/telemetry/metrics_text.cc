@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <prometheus/text_serializer.h>
 
-#include "skerry/telemetry/metrics_registry.h"
+#include "skerry/telemetry/internal/metrics_registry.h"
 
 namespace skerry::telemetry::internal {
 namespace {

@@ -11,7 +11,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "skerry/telemetry/metrics_registry.h"
+#include "skerry/telemetry/internal/metrics_registry.h"
 
 namespace skerry::telemetry::internal {
 namespace {

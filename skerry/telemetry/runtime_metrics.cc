@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/telemetry/runtime_metrics.h"
 
-#include "skerry/async/blocking_pool.h"
+#include "skerry/async/internal/blocking_pool.h"
 #include "skerry/async/runtime.h"
 
 namespace skerry::telemetry {

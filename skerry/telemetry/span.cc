@@ -8,7 +8,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/telemetry/in_span.h"
-#include "skerry/telemetry/sampling_rule.h"
+#include "skerry/telemetry/internal/sampling_rule.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::telemetry {

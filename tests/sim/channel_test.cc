@@ -4,7 +4,7 @@
 // order of operations that Go's rules allow. The tasks are spread over workers whose steps overtake each other.
 #include <gtest/gtest.h>
 
-#include "skerry/async/channel_history_test_support.h"
+#include "skerry/async/testing/channel_history.h"
 #include "skerry/sim/seeds.h"
 #include "skerry/sim/simulation.h"
 

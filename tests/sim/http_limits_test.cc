@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "skerry/http/attack_test_util.h"
+#include "skerry/http/testing/attack.h"
 #include "skerry/sim/simulation.h"
 
 namespace skerry::http {

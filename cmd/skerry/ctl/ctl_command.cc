@@ -10,7 +10,7 @@
 
 #include "skerry/async/runtime.h"
 #include "skerry/base/check.h"
-#include "skerry/base/standard_streams.h"
+#include "skerry/base/internal/standard_streams.h"
 
 namespace skerry::cmd {
 namespace {

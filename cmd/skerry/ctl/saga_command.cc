@@ -12,8 +12,8 @@
 #include "cmd/skerry/ctl/text_table.h"
 
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/json.h"
-#include "skerry/base/standard_streams.h"
 
 namespace skerry::cmd {
 namespace {

@@ -6,7 +6,7 @@
 #include "cmd/skerry/dev_finder.h"
 #include "cmd/skerry/endpoints_file.h"
 
-#include "skerry/base/standard_streams.h"
+#include "skerry/base/internal/standard_streams.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/service/service_options.h"
 #include "skerry/service/tls_files.h"

@@ -17,7 +17,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
 #include "skerry/disk/temporary_directory.h"
-#include "skerry/events/subscriber.h"
+#include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/testing/simulated_kafka.h"
 #include "skerry/telemetry/telemetry.h"
 

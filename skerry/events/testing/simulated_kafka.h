@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "skerry/events/record_source.h"
+#include "skerry/events/subscriber/record_source.h"
 
 namespace skerry::events::testing {
 

@@ -13,7 +13,7 @@
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
-#include "skerry/kafka/library.h"
+#include "skerry/kafka/librdkafka/library.h"
 
 namespace skerry::kafka::testing {
 namespace {

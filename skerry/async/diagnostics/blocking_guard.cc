@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// In debug builds the calls of the C library that do nothing but block are caught when a task makes them on its worker.
+// These definitions stand before the library's own, which they call. Other builds leave it to the watchdog to find what
+// blocks for long; so do the sanitizers, which have definitions of their own.
+#include "skerry/async/blocking.h"
+#include "skerry/async/internal/worker.h"
+#include "skerry/base/check.h"
+
+#if defined(SKERRY_DEBUG) && !defined(SKERRY_SANITIZED)
+#define SKERRY_GUARD_BLOCKING 1
+#include <dlfcn.h>
+#include <netdb.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <ctime>
+#endif
+
+namespace skerry {
+
+void check_may_block([[maybe_unused]] const char* call) {
+#if defined(SKERRY_DEBUG) || defined(SKERRY_SANITIZED)
+  if (internal::Fiber::current() == nullptr) return;
+  internal::check_failed(call, "skerry/async/blocking.h", 0,
+                         "a task blocks its worker, and all other tasks there: use co_await sleep or blocking()");
+#endif
+}
+
+}  // namespace skerry
+
+#if defined(SKERRY_GUARD_BLOCKING)
+
+namespace {
+
+template <class F>
+F* next_definition(const char* name) {
+  return reinterpret_cast<F*>(::dlsym(RTLD_NEXT, name));
+}
+
+}  // namespace
+
+extern "C" {
+
+unsigned sleep(unsigned seconds) {
+  skerry::check_may_block("sleep");
+  static auto* const next = next_definition<unsigned(unsigned)>("sleep");
+  return next(seconds);
+}
+
+int usleep(useconds_t time) {
+  skerry::check_may_block("usleep");
+  static auto* const next = next_definition<int(useconds_t)>("usleep");
+  return next(time);
+}
+
+// What std::this_thread::sleep_for calls.
+int nanosleep(const timespec* time, timespec* left) {
+  skerry::check_may_block("nanosleep");
+  static auto* const next = next_definition<int(const timespec*, timespec*)>("nanosleep");
+  return next(time, left);
+}
+
+int system(const char* command) {
+  skerry::check_may_block("system");
+  static auto* const next = next_definition<int(const char*)>("system");
+  return next(command);
+}
+
+int getaddrinfo(const char* node, const char* service, const addrinfo* hints, addrinfo** found) {
+  const bool looks_up = hints == nullptr || (hints->ai_flags & AI_NUMERICHOST) == 0;
+  if (looks_up) skerry::check_may_block("getaddrinfo");
+  static auto* const next = next_definition<int(const char*, const char*, const addrinfo*, addrinfo**)>("getaddrinfo");
+  return next(node, service, hints, found);
+}
+
+}  // extern "C"
+
+#endif

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/async/diagnostics/code_place.h"
+
+#include <backtrace.h>
+#include <fmt/format.h>
+#include <ucontext.h>
+#include <unwind.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <cstring>
+#include <mutex>
+#include <unordered_map>
+
+#include "skerry/async/diagnostics/signal_writer.h"
+#include "skerry/async/diagnostics/symbol_name.h"
+
+namespace skerry::internal {
+namespace {
+
+// How many places are remembered; further ones are looked up each time.
+constexpr std::size_t kMaxKnownPlaces = 10'000;
+
+// What the library finds, without memory of the heap.
+struct Found {
+  std::array<char, kMaxSymbolName> name_buffer;
+  std::string_view function;
+  std::array<char, kMaxSymbolName> file_buffer;
+  std::string_view file;
+  int line = 0;
+};
+
+void ignore_error(void*, const char*, int) {}
+
+backtrace_state* symbols() {
+  static backtrace_state* const state = backtrace_create_state(nullptr, 1, ignore_error, nullptr);
+  return state;
+}
+
+void take_symbol(void* data, std::uintptr_t, const char* symbol, std::uintptr_t, std::uintptr_t) {
+  auto& found = *static_cast<Found*>(data);
+  if (symbol != nullptr) found.function = readable_symbol(symbol, found.name_buffer);
+}
+
+// Called for each function that was inlined at the address, and last for the one that the symbol names.
+int take_line(void* data, std::uintptr_t, const char* file, int line, const char*) {
+  auto& found = *static_cast<Found*>(data);
+  if (file == nullptr) return 0;
+  std::string_view path(file);
+  // A path below the sources was given from the folder of the build.
+  if (const std::size_t up = path.rfind("../"); up != std::string_view::npos) path.remove_prefix(up + 3);
+  const std::size_t size = std::min(path.size(), found.file_buffer.size());
+  std::memcpy(found.file_buffer.data(), path.data(), size);
+  found.file = {found.file_buffer.data(), size};
+  found.line = line;
+  return 0;
+}
+
+void find(const void* code, Found& found) {
+  const auto address = reinterpret_cast<std::uintptr_t>(code);
+  backtrace_syminfo(symbols(), address, take_symbol, ignore_error, &found);
+  backtrace_pcinfo(symbols(), address, take_line, ignore_error, &found);
+}
+
+// Null where this is not known; then the handler's own frames are in the stack as well.
+const void* interrupted_code(const void* context) {
+  const auto& machine = static_cast<const ucontext_t*>(context)->uc_mcontext;
+#if defined(__x86_64__)
+  return reinterpret_cast<const void*>(machine.gregs[REG_RIP]);
+#elif defined(__aarch64__)
+  return reinterpret_cast<const void*>(machine.pc);
+#else
+  return nullptr;
+#endif
+}
+
+struct StackCapture {
+  std::span<const void*> into;
+  /// The first frame that counts; null once it was found.
+  const void* from;
+  std::size_t size = 0;
+};
+
+_Unwind_Reason_Code take_frame(_Unwind_Context* context, void* data) {
+  auto& capture = *static_cast<StackCapture*>(data);
+  const auto* code = reinterpret_cast<const void*>(_Unwind_GetIP(context));
+  if (code == nullptr || capture.size == capture.into.size()) return _URC_END_OF_STACK;
+  if (capture.from != nullptr && capture.from != code) return _URC_NO_REASON;
+  capture.from = nullptr;
+  capture.into[capture.size++] = code;
+  return _URC_NO_REASON;
+}
+
+}  // namespace
+
+CodePlace code_place(const void* code) {
+  static std::mutex mutex;
+  static std::unordered_map<const void*, CodePlace> known;
+  if (code == nullptr) return {};
+  std::lock_guard lock(mutex);
+  if (const auto at = known.find(code); at != known.end()) return at->second;
+  Found found;
+  find(code, found);
+  CodePlace place{std::string(found.function), std::string(found.file), found.line};
+  if (place.function.empty()) place.function = fmt::format("{}", code);
+  if (known.size() < kMaxKnownPlaces) known.emplace(code, place);
+  return place;
+}
+
+CodePlace call_place(const void* return_address) {
+  return return_address == nullptr ? CodePlace() : code_place(static_cast<const char*>(return_address) - 1);
+}
+
+std::size_t capture_interrupted_stack(const void* context, std::span<const void*> into) noexcept {
+  StackCapture capture{.into = into, .from = interrupted_code(context)};
+  _Unwind_Backtrace(take_frame, &capture);
+  // Not to be found from here: better the handler's frames than none.
+  if (capture.size == 0 && std::exchange(capture.from, nullptr) != nullptr) _Unwind_Backtrace(take_frame, &capture);
+  return capture.size;
+}
+
+void write_code_place(SignalWriter& out, const void* code) noexcept {
+  Found found;
+  find(code, found);
+  if (found.function.empty()) {
+    out.write_address(code);
+  } else {
+    out.write(found.function);
+  }
+  if (found.file.empty()) return;
+  out.write(" at ");
+  out.write(found.file);
+  out.write(":");
+  out.write_number(static_cast<std::uint64_t>(found.line));
+}
+
+}  // namespace skerry::internal

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What channels and select share, whatever is sent: queues of waiting tasks, and the waits. Follows the algorithm of
+// Go's runtime: one lock for each channel; select looks at the cases in random order under all locks, taken in the
+// order of their addresses; a task that waits for several things is claimed by one compare-and-swap. Internal to
+// async/.
+#pragma once
+
+#include <atomic>
+#include <coroutine>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+
+#include "skerry/async/internal/biased_lock.h"
+#include "skerry/async/internal/fiber.h"
+#include "skerry/async/internal/timer_wheel.h"
+#include "skerry/async/internal/worker.h"
+
+namespace skerry::internal {
+
+/// A task's place in the queue of one channel. Lives in the waiting frame.
+struct Waiter {
+  enum class Direction : std::uint8_t { kSend, kReceive };
+  explicit Waiter(Direction of) : direction(of) {}
+  Waiter(const Waiter&) = delete;
+  Waiter& operator=(const Waiter&) = delete;
+
+  Waiter* previous = nullptr;
+  Waiter* next = nullptr;
+  Fiber* fiber = nullptr;
+  /// The value to send, or where to put the received one.
+  void* slot = nullptr;
+  const Direction direction;
+  /// The task waits for nothing else: whoever holds the lock may claim it.
+  bool alone = false;
+  bool queued = false;
+  /// The operation was done, or was ended by the closing of the channel: then it is not `ok`.
+  bool completed = false;
+  bool ok = false;
+
+  /// Tells the claimed task that its operation is over, and wakes it. The waiting frame may be gone right after it.
+  void complete(bool with_value) {
+    completed = true;
+    ok = with_value;
+    fiber->wake();
+  }
+};
+
+/// First in, first out. Under the channel's lock.
+class WaiterQueue {
+ public:
+  void push(Waiter& waiter) {
+    waiter.previous = last_;
+    waiter.next = nullptr;
+    (last_ != nullptr ? last_->next : first_) = &waiter;
+    last_ = &waiter;
+    waiter.queued = true;
+  }
+  void remove(Waiter& waiter) {
+    (waiter.previous != nullptr ? waiter.previous->next : first_) = waiter.next;
+    (waiter.next != nullptr ? waiter.next->previous : last_) = waiter.previous;
+    waiter.queued = false;
+  }
+  Waiter* first() const { return first_; }
+
+ private:
+  Waiter* first_ = nullptr;
+  Waiter* last_ = nullptr;
+};
+
+/// A channel lives as long as a handle (Channel<T>) or a wait refers to it.
+class ChannelCore {
+ public:
+  constexpr explicit ChannelCore(std::size_t channel_capacity) : capacity(channel_capacity) {}
+  ChannelCore(const ChannelCore&) = delete;
+  ChannelCore& operator=(const ChannelCore&) = delete;
+  static void* operator new(std::size_t size) { return allocate_frame(size); }
+  static void operator delete(void* channel, std::size_t size) noexcept { free_frame(channel, size); }
+
+  const std::size_t capacity;
+  BiasedLock lock;
+  /// Under the lock, as all that follows without a note.
+  bool closed = false;
+
+  virtual std::size_t buffered() const = 0;
+  void enqueue(Waiter& waiter) {
+    ++owners_;
+    queue_of(waiter).push(waiter);
+  }
+  /// Takes out the first waiter whose task could be claimed, or null; those whose task is already woken are dropped on
+  /// the way.
+  Waiter* claim_sender() { return senders_.first() != nullptr ? claim_first(senders_) : nullptr; }
+  Waiter* claim_receiver() { return receivers_.first() != nullptr ? claim_first(receivers_) : nullptr; }
+
+  /// These take the lock.
+  /// A task that waited leaves. False: a waiter that is alone is not in the queue any more, so that its task is
+  /// claimed.
+  bool leave(Waiter& waiter);
+  /// False when the channel was closed before.
+  bool close();
+  bool is_closed();
+  bool is_drained();
+  std::size_t size();
+
+  void add_handle() { handles_.fetch_add(1, std::memory_order_relaxed); }
+  void drop_handle();
+
+ protected:
+  virtual ~ChannelCore() = default;
+
+ private:
+  WaiterQueue& queue_of(const Waiter& waiter) {
+    return waiter.direction == Waiter::Direction::kSend ? senders_ : receivers_;
+  }
+  // Not inlined: a channel with room in its buffer has nobody waiting.
+  Waiter* claim_first(WaiterQueue& queue);
+
+  WaiterQueue senders_;
+  WaiterQueue receivers_;
+  // All handles together are one owner; each waiter is one until its task leaves, or is claimed where it waits alone.
+  std::uint32_t owners_ = 1;
+  std::atomic<std::uint32_t> handles_{1};
+};
+
+/// What a pointer to a channel points to after it was moved from. Nobody uses it.
+class MovedFromChannel final : public ChannelCore {
+ public:
+  constexpr MovedFromChannel() : ChannelCore(0) {}
+  ~MovedFromChannel() override = default;
+  std::size_t buffered() const override { return 0; }
+};
+extern MovedFromChannel moved_from_channel;
+/// Panics, and names the task that did it.
+[[noreturn]] void used_moved_from_channel();
+
+/// The wait of one send or receive. It does everything in await_suspend, under one lock.
+class ChannelWait : public Wait {
+ public:
+  bool await_ready() const noexcept { return false; }
+  bool cancel() noexcept override;
+  const void* object() const override { return channel_; }
+
+ protected:
+  ChannelWait(const char* what, ChannelCore* channel, Waiter::Direction direction)
+      : Wait(what), channel_(channel), waiter_(direction) {}
+  ~ChannelWait() = default;
+
+  /// The operation is done. True when the task has to suspend all the same: its budget is spent.
+  static bool completed(PromiseBase* frame) {
+    Worker* worker = Worker::current();
+    if (worker->spend_budget()) [[likely]]
+      return false;
+    worker->fiber()->go_to_end_of_queue(frame);
+    return true;
+  }
+  /// Suspends until somebody completes the operation; on a nil channel, for ever. Under the lock. Returns true.
+  bool wait(PromiseBase* frame);
+
+  ChannelCore* const channel_;
+  Waiter waiter_;
+};
+
+/// One alternative of a select.
+class SelectCase {
+ public:
+  enum class Kind : std::uint8_t { kChannel, kTimer, kCancellation, kDefault };
+  explicit SelectCase(Kind kind) : kind_(kind) {}
+  virtual ~SelectCase() = default;
+  SelectCase& operator=(const SelectCase&) = delete;
+  Kind kind() const { return kind_; }
+  /// The case was chosen: delivers, or panics. Runs in the resumed task.
+  virtual void finish() {}
+
+ protected:
+  SelectCase(const SelectCase&) = default;
+
+ private:
+  Kind kind_;
+};
+
+class ChannelCase : public SelectCase {
+ public:
+  using Direction = Waiter::Direction;
+  ChannelCase(Direction direction, ChannelCore* channel)
+      : SelectCase(Kind::kChannel), waiter(direction), channel_(channel) {}
+
+  /// Null for a nil channel.
+  ChannelCore* channel() const { return channel_; }
+  /// Under the channel's lock: completes the operation if it can be done now, and sets waiter.ok.
+  virtual bool try_complete() = 0;
+  Waiter waiter;
+
+ private:
+  ChannelCore* channel_;
+};
+
+class TimerCase : public SelectCase {
+ public:
+  explicit TimerCase(std::chrono::steady_clock::time_point until) : SelectCase(Kind::kTimer), until_(until) {}
+  TimerCase(TimerCase&& other) noexcept : SelectCase(Kind::kTimer), until_(other.until_) {}
+  std::chrono::steady_clock::time_point until() const { return until_; }
+  struct Timer : TimerNode {
+    Fiber* fiber = nullptr;
+    bool completed = false;
+  };
+  Timer timer;
+
+ private:
+  std::chrono::steady_clock::time_point until_;
+};
+
+class CancellationCase final : public SelectCase {
+ public:
+  CancellationCase() : SelectCase(Kind::kCancellation) {}
+};
+
+class DefaultCase final : public SelectCase {
+ public:
+  DefaultCase() : SelectCase(Kind::kDefault) {}
+};
+
+/// The wait for one of several cases, which outlive it.
+class SelectWait final : public Wait {
+ public:
+  static constexpr std::size_t kMaxCases = 64;
+
+  /// `has_default`: a default case is among the cases, so the wait never suspends.
+  SelectWait(std::span<SelectCase* const> cases, bool has_default)
+      : Wait("select"), cases_(cases), has_default_(has_default) {}
+
+  /// False when a case was completed at once, or the default case was chosen: the task goes on.
+  bool suspend(PromiseBase* frame);
+  /// Delivers the chosen case and returns its index. Panics if that was a send on a closed channel.
+  std::size_t finish();
+  bool cancel() noexcept override;
+
+ private:
+  class LockAll;
+  std::optional<std::size_t> find(SelectCase::Kind kind) const;
+  bool choose_ready();
+  void enqueue();
+  std::size_t leave_queues() noexcept;
+
+  std::span<SelectCase* const> cases_;
+  const bool has_default_;
+  Fiber* fiber_ = nullptr;
+  // kMaxCases: not known yet.
+  std::size_t chosen_ = kMaxCases;
+};
+
+}  // namespace skerry::internal

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/async/internal/fiber.h"
+
+#include <utility>
+
+#include "skerry/async/context.h"
+#include "skerry/async/internal/worker.h"
+#include "skerry/base/check.h"
+
+namespace skerry::internal {
+
+Fiber::Fiber(Worker& home, ScopeNode* scope, SpawnLabel label)
+    : Continuation(Delivery::kRoot), home_(&home), label_(label), scope_(scope) {
+  StepItem::run = &Fiber::run_step;
+  // Comes last: from then on another worker may cancel the scope and poke this fiber.
+  if (scope_ != nullptr) scope_->add(*this);
+}
+
+Fiber::Failure::~Failure() = default;
+
+Fiber* Fiber::current() {
+  const Worker* worker = Worker::current();
+  return worker != nullptr ? worker->fiber() : nullptr;
+}
+
+void Fiber::wake() { home_->post(static_cast<StepItem&>(*this)); }
+
+void Fiber::poke() {
+  if (poke_pending_.exchange(true, std::memory_order_acq_rel)) return;
+  references_.fetch_add(1, std::memory_order_relaxed);
+  PokeItem::run = &Fiber::run_poke;
+  home_->post(static_cast<PokeItem&>(*this));
+}
+
+void Fiber::drop_reference() {
+  // Who has the only reference needs no atomic operation to find that out.
+  if (references_.load(std::memory_order_acquire) == 1 || references_.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+    delete this;
+  }
+}
+
+void Fiber::go_to_end_of_queue(PromiseBase* frame) {
+  frame_ = frame;
+  home_->make_ready(static_cast<StepItem&>(*this));
+}
+
+void Fiber::end_in_turn(PromiseBase* frame) {
+  next_step_ = NextStep::kEndCancelled;
+  go_to_end_of_queue(frame);
+}
+
+bool Fiber::sees_cancellation() const {
+  const Fiber* fiber = this;
+  const CancelNode* node = cancel_top_;
+  for (;;) {
+    for (; node != nullptr; node = node->outer_) {
+      if (node->state_.load(std::memory_order_acquire) != CancelState::kLive) return true;
+      if (node->link_ == CancelNode::Link::kShield) return false;
+    }
+    if (fiber->cancel_state_.load(std::memory_order_acquire) != CancelState::kLive) return true;
+    if (fiber->scope_ == nullptr) return false;
+    node = fiber->scope_;
+    fiber = &node->fiber_;
+  }
+}
+
+void Fiber::cancel(CancelState cause) {
+  CancelState expected = CancelState::kLive;
+  if (cancel_state_.compare_exchange_strong(expected, cause, std::memory_order_acq_rel)) context_cancelled();
+}
+
+void Fiber::context_cancelled() {
+  // On another worker's thread the poke sees to it.
+  if (Worker::current() == home_) tell_children();
+  poke();
+}
+
+void Fiber::tell_children() {
+  for (CancelNode* node = cancel_top_; node != nullptr; node = node->outer_) {
+    if (!node->has_children_) continue;
+    const CancelState state = node->state();
+    if (state != CancelState::kLive) static_cast<ScopeNode*>(node)->cancel_children(state);
+  }
+}
+
+void Fiber::run_step(WorkItem* item) { static_cast<Fiber*>(static_cast<StepItem*>(item))->resume(); }
+
+void Fiber::run_poke(WorkItem* item) {
+  auto* fiber = static_cast<Fiber*>(static_cast<PokeItem*>(item));
+  // Cleared first: a cancellation from now on pokes again. By an exchange and not a store, so that it is ordered after
+  // the exchange of a poke that found this one pending: what that one reports is seen below.
+  fiber->poke_pending_.exchange(false, std::memory_order_acq_rel);
+  fiber->tell_children();
+  fiber->cancel_wait();
+  fiber->drop_reference();
+}
+
+void Fiber::cancel_wait() {
+  if (!is_waiting() || !cancelled() || !wait_->cancel()) return;
+  next_step_ = NextStep::kEndCancelled;
+  home_->make_ready(static_cast<StepItem&>(*this));
+}
+
+void Fiber::resume() {
+  home_->fiber_ = this;
+  home_->budget_ = Worker::kOperationBudget;
+  home_->count_step();
+  std::coroutine_handle<> next;
+  const NextStep step = std::exchange(next_step_, NextStep::kGoOn);
+  if (step == NextStep::kBegin) {
+    home_->add_live(*this);
+    root_ = start();
+    if (root_ != nullptr) next = root_->handle();
+  } else {
+    PromiseBase* frame = std::exchange(frame_, nullptr);
+    wait_ = nullptr;
+    next = step == NextStep::kEndCancelled ? end_cancelled(frame) : frame->handle();
+  }
+  if (next) next.resume();
+  after_step();
+}
+
+void Fiber::after_step() {
+  const bool ended = root_ == nullptr || root_->handle().done();
+  if (!ended) {
+    stopped_running_ = home_->turn_time_;
+    home_->fiber_ = nullptr;
+    return;
+  }
+  finished();
+  // Nothing of the scope may be used from here on.
+  if (scope_ != nullptr) std::exchange(scope_, nullptr)->remove(*this);
+  home_->fiber_ = nullptr;
+  home_->remove_live(*this);
+  drop_reference();
+}
+
+void Fiber::drop_child() noexcept { destroy_root(); }
+
+void Fiber::deliver(Error&& error, bool) noexcept { failure_ = std::make_unique<Failure>(std::move(error), nullptr); }
+
+}  // namespace skerry::internal

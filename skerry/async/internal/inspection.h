@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Inspection: asks every worker for its live tasks. Takes part in nothing that it looks at: it starts no task. Internal
+// to async/.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "skerry/async/internal/fiber.h"
+#include "skerry/async/task_info.h"
+
+namespace skerry {
+class Runtime;
+class Worker;
+}  // namespace skerry
+
+namespace skerry::internal {
+
+/// What was found, in the order of the workers' answers.
+struct Inspected {
+  std::vector<TaskInfo> tasks;
+  /// A timer or a descriptor may still wake a task.
+  bool expects_events = false;
+};
+
+/// Calls `done` on the worker that answers last. Any thread, while the workers run.
+void inspect(Runtime& runtime, std::function<void(Inspected)> done);
+
+/// The live tasks of one worker. On that worker.
+void append_tasks(const Worker& worker, std::vector<TaskInfo>& tasks);
+
+}  // namespace skerry::internal

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// WorkerSteps: runs a worker piece by piece, in the order that the caller chooses, in place of Worker::run with its
+// thread and its reactor. skerry/sim drives all workers of a simulation with it, from one thread.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <vector>
+
+#include "skerry/async/internal/worker.h"
+
+namespace skerry::internal {
+
+class WorkerSteps {
+ public:
+  /// The worker belongs to a runtime with a simulated network (RuntimeOptions) and outlives this object.
+  explicit WorkerSteps(Worker& worker) : worker_(worker) { worker_.begin_turn(); }
+
+  /// Takes out what is ready and appends it, oldest first. Each item is to be run once.
+  void take_ready(std::vector<WorkItem*>& items);
+  void run(WorkItem& item);
+  /// Whether something waits for the end of the turn, and that end.
+  bool has_end_of_turn() const { return !worker_.end_of_turn_.empty(); }
+  void end_turn();
+  /// Makes ready what waits for a time that has passed by steady_now().
+  void advance_timers();
+  /// No timer is due before this time, but one may be due later; nullopt without timers.
+  std::optional<std::chrono::steady_clock::time_point> next_timer() const;
+  /// Cancels all tasks, and those that are started from now on.
+  void cancel_all();
+
+ private:
+  class AsWorker;
+  Worker& worker_;
+};
+
+}  // namespace skerry::internal

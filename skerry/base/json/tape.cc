@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/base/json/tape.h"
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "skerry/base/json.h"
+
+namespace skerry::internal {
+namespace {
+
+namespace dom = simdjson::dom;
+
+// A parser keeps memory of some 13 times its largest text. One that had more goes with its text.
+constexpr std::size_t kMaxKeptText = std::size_t{16} << 10;
+// Objects with more keys are sorted to find one that stands twice.
+constexpr std::size_t kFewKeys = 16;
+
+thread_local std::unique_ptr<dom::parser> kept_parser;
+
+// The parser of this thread, or a new one while that is in use: a struct's `validate` may read JSON itself.
+class BorrowedParser {
+ public:
+  BorrowedParser() : parser_(std::exchange(kept_parser, nullptr)) {
+    if (parser_ == nullptr) parser_ = std::make_unique<dom::parser>();
+  }
+  ~BorrowedParser() {
+    if (parser_->capacity() <= kMaxKeptText) kept_parser = std::move(parser_);
+  }
+  BorrowedParser(const BorrowedParser&) = delete;
+  BorrowedParser& operator=(const BorrowedParser&) = delete;
+
+  simdjson::error_code parse(std::string_view text, dom::element& root) {
+    return parser_->parse(text.data(), text.size()).get(root);
+  }
+
+ private:
+  std::unique_ptr<dom::parser> parser_;
+};
+
+bool has_key_twice(const dom::object& object) {
+  std::array<std::string_view, kFewKeys> few;
+  if (object.size() <= few.size()) {
+    auto* end = few.begin();
+    for (const auto& member : object) {
+      if (std::find(few.begin(), end, member.key) != end) return true;
+      *end++ = member.key;
+    }
+    return false;
+  }
+  std::vector<std::string_view> keys;
+  for (const auto& member : object) keys.push_back(member.key);
+  std::ranges::sort(keys);
+  return std::ranges::adjacent_find(keys) != keys.end();
+}
+
+// Whether what simdjson lets pass is all right: the depth, and that no object has a key twice.
+bool is_acceptable(const dom::element& value, std::size_t depth_left) {
+  if (dom::array array; !value.get(array)) {
+    if (depth_left == 0) return false;
+    for (const dom::element element : array) {
+      if (!is_acceptable(element, depth_left - 1)) return false;
+    }
+  } else if (dom::object object; !value.get(object)) {
+    if (depth_left == 0 || has_key_twice(object)) return false;
+    for (const dom::key_value_pair member : object) {
+      if (!is_acceptable(member.value, depth_left - 1)) return false;
+    }
+  }
+  return true;
+}
+
+}  // namespace
+
+boost::json::value document_of(const dom::element& element) {
+  switch (element.type()) {
+    case dom::element_type::ARRAY: {
+      boost::json::array array;
+      for (const auto& each : element.get_array().value_unsafe()) array.push_back(document_of(each));
+      return array;
+    }
+    case dom::element_type::OBJECT: {
+      boost::json::object object;
+      for (const auto& each : element.get_object().value_unsafe()) object.emplace(each.key, document_of(each.value));
+      return object;
+    }
+    case dom::element_type::INT64:
+      return element.get_int64().value_unsafe();
+    case dom::element_type::UINT64:
+      return element.get_uint64().value_unsafe();
+    case dom::element_type::DOUBLE:
+      return element.get_double().value_unsafe();
+    case dom::element_type::STRING:
+      return boost::json::value(element.get_string().value_unsafe());
+    case dom::element_type::BOOL:
+      return element.get_bool().value_unsafe();
+    case dom::element_type::NULL_VALUE:
+      break;
+  }
+  return nullptr;
+}
+
+Result<> parse_and_read(std::string_view text, const JsonOptions& options, JsonVisitor read) {
+  if (!text.empty() && text.size() <= options.bytes_max) {
+    BorrowedParser parser;
+    dom::element root;
+    if (!parser.parse(text, root) && is_acceptable(root, options.depth_max)) {
+      return read({.value = node_of(root), .options = options});
+    }
+  }
+  // Slower, but it knows the place of an error, and takes integers beyond 64 bits for doubles.
+  auto document = parse_json_value(text, options);
+  if (!document) return fail(std::move(document));
+  return read_from_document(*document, options, read);
+}
+
+Result<> read_from_document(const boost::json::value& document, const JsonOptions& options, JsonVisitor read) {
+  BorrowedParser parser;
+  dom::element root;
+  if (const auto error = parser.parse(json_text(document), root)) {
+    return fail(Error::invalid_argument("not a JSON document: {}", simdjson::error_message(error)));
+  }
+  return read({.value = node_of(root), .options = options});
+}
+
+}  // namespace skerry::internal

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/events/bus/state.h"
+
+#include <utility>
+
+#include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/events/subscriber/subscriber.h"
+#include "skerry/events/telemetry/span.h"
+#include "skerry/telemetry/log.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::events::internal {
+namespace {
+
+constexpr std::chrono::minutes kPruneInterval{10};
+constexpr std::chrono::minutes kHoldCheckInterval{10};
+constexpr std::chrono::seconds kResendInterval{5};
+
+Result<> check_names(const std::string& topic, const std::string& group) {
+  if (group.empty()) return fail(Error::invalid_argument("the group needs a name"));
+  if (Result<> checked = check_topic(topic); !checked) return checked;
+  Result<> checked = check_topic(dead_letter_topic(topic, group));
+  if (!checked) return fail(std::move(checked).error().annotate("the name of the dead letter topic is too long"));
+  return {};
+}
+
+// Ends only by cancellation, and closes the channel then.
+Task<> close_when_cancelled(Channel<bool> stop) {
+  Defer close([&stop] { stop.close_once(); });
+  Event never;
+  co_await never.wait();
+}
+
+}  // namespace
+
+BusState::BusState(BusOptions options) : options_(std::move(options)), metrics_(telemetry::current().metrics()) {}
+
+Task<> BusState::connect() {
+  connection_ = {.brokers = options_.brokers, .client_id = options_.source, .properties = options_.properties};
+  connection_.properties.merge(co_await blocking([] { return kafka::load_properties(); }));
+  producer_ = co_await kafka::Producer::create(
+      {.connection = connection_, .max_record_bytes = kMaxDeadLetterBytes, .open_on_first_use = true});
+  admin_ = co_await kafka::Admin::create({.connection = connection_});
+  dead_letters_ = std::make_unique<DeadLetters>(*producer_, *admin_);
+  // One partition keeps dead letters in order, and they stay until somebody has dealt with them.
+  kafka::TopicSpec queue{.partitions = 1, .config = {{"retention.ms", "-1"}, {"retention.bytes", "-1"}}};
+  queue = co_await kafka::configure_topic(queue, connection_.properties, kafka::kDeadLetterPropertyPrefix);
+  dead_letter_store_ = std::make_unique<DeadLetterStore>(*producer_, *admin_, options_.database, std::move(queue));
+  if (options_.database == nullptr) co_return;
+  co_await dead_letter_store_->create_tables();
+  OutboxOptions outbox = options_.outbox;
+  outbox.source = options_.source;
+  outbox_ = co_await Outbox::create(*options_.database, std::move(outbox));
+  GroupStore store(*options_.database, "");
+  co_await store.create_tables();
+}
+
+void BusState::refuse(Error error) {
+  if (!refusal_) refusal_ = std::move(error);
+}
+
+void BusState::add(std::string topic, std::string group, ErasedHandler handler, SubscribeOptions options) {
+  if (Result<> named = check_names(topic, group); !named) {
+    refuse(std::move(named).error().annotate(fmt::format("the subscription of \"{}\" to {}", group, topic)));
+  }
+  if (options_.database == nullptr && (handler.transactional || options.ordering != Ordering::kAsReceived)) {
+    refuse(Error::failed_precondition(
+        "the subscription of \"{}\" to {} needs BusOptions::database: it has a transaction or an ordering", group,
+        topic));
+  }
+  const auto [subscription, added] = groups_[group].try_emplace(topic);
+  if (added) {
+    subscription->second.options = std::move(options);
+  } else if (subscription->second.options != options) {
+    refuse(Error::failed_precondition("the group \"{}\" subscribes to {} with two different options", group, topic));
+  }
+  std::string type = handler.type;
+  if (!subscription->second.handlers.emplace(std::move(type), std::move(handler)).second) {
+    refuse(Error::failed_precondition("the group \"{}\" has two handlers for one type in {}", group, topic));
+  }
+}
+
+Task<> BusState::send(OutgoingEvent event) {
+  telemetry::Span span = telemetry::Span::start(publish_span_name(event), publish_span_options());
+  event.event.trace = span.context();
+  describe_publish(span, event);
+  const std::string topic = event.topic;
+  Result<> sent = co_await send_record(to_record(std::move(event))).result();
+  if (!sent) span.fail(sent.error());
+  span.end();
+  co_await std::move(sent);
+  metrics_.sent.with({topic}).increment();
+}
+
+Task<> BusState::send_record(kafka::Record record) {
+  co_await producer_->prepare(record.topic);
+  (void)co_await producer_->send(std::move(record));
+}
+
+Task<> BusState::resend_dead_letters() {
+  for (;;) {
+    const Result<std::int64_t> left = co_await dead_letter_store_->send_unsent().result();
+    if (left) {
+      metrics_.unsent_dead_letters.set(static_cast<double>(*left));
+    } else {
+      log::warning("cannot read the unsent dead letters", {{"error", left.error().to_string()}});
+    }
+    co_await sleep(kResendInterval);
+  }
+}
+
+Task<> BusState::check_holds(std::string topic, std::string group) {
+  for (;;) {
+    const Result<> checked = co_await dead_letter_store_->release_orphaned_holds(topic, group).result();
+    if (!checked) {
+      log::warning("cannot check whether the dead letters of held keys still exist",
+                   {{"topic", topic}, {"group", group}, {"error", checked.error().to_string()}});
+    }
+    co_await sleep(kHoldCheckInterval);
+  }
+}
+
+Task<> BusState::run() {
+  if (refusal_) co_await *refusal_;
+  Channel<bool> stop(1);
+  co_await with_scope([this, stop](Scope& scope) -> Task<> {
+    scope.go(close_when_cancelled, stop);
+    co_await work(scope, stop);
+  });
+}
+
+// The groups are shielded: they see the cancellation as `stop` and end in order.
+Task<> BusState::work(Scope& scope, Channel<bool> stop) {
+  if (outbox_) scope.go([this] { return relay(); });
+  if (outbox_) scope.go([this] { return prune(); });
+  if (outbox_) scope.go([this] { return resend_dead_letters(); });
+  for (const auto& [group, topics] : groups_) {
+    for (const auto& [topic, subscription] : topics) {
+      if (!outbox_ || subscription.options.after_dead_letter != AfterDeadLetter::kHoldKey) continue;
+      scope.go([this, topic, group] { return check_holds(topic, group); });
+    }
+    scope.go(
+        [this](std::string name, Topics of_group, Channel<bool> stopping) {
+          return shielded(std::chrono::nanoseconds::max(),
+                          serve_group(std::move(name), std::move(of_group), std::move(stopping)));
+        },
+        group, topics, stop);
+  }
+  Event never;
+  co_await never.wait();
+}
+
+Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop) {
+  kafka::ConsumerOptions options{.connection = connection_, .group = group, .detect_recreated_topics = true};
+  for (const auto& [topic, subscription] : topics) options.topics.push_back(topic);
+  std::unique_ptr<GroupStore> store;
+  if (options_.database != nullptr) store = std::make_unique<GroupStore>(*options_.database, group);
+  GroupHandler handler({.group = std::move(group),
+                        .topics = std::move(topics),
+                        .store = store.get(),
+                        .bury = [this](kafka::Record record) { return dead_letter_store_->write(std::move(record)); },
+                        .metrics = &metrics_});
+  std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
+  Subscriber subscriber(source_of(std::move(consumer)), handler,
+                        {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},
+                         .stop_limit = options_.stop_limit});
+  co_await subscriber.run(std::move(stop));
+}
+
+Task<> BusState::relay() {
+  return outbox_->relay([this](kafka::Record record) { return send_record(std::move(record)); });
+}
+
+Task<> BusState::prune() {
+  Inbox inbox(*options_.database);
+  for (;;) {
+    const auto more = co_await prune_some(inbox).result();
+    if (!more) log::warning("the inbox could not be pruned", {{"error", more.error().to_string()}});
+    co_await sleep(more && *more ? std::chrono::seconds(1) : std::chrono::seconds(kPruneInterval));
+  }
+}
+
+// True if there may be more.
+Task<bool> BusState::prune_some(Inbox& inbox) {
+  sql::Database& database = *options_.database;
+  const Time now = system_now();
+  const std::int64_t ids = co_await inbox.prune(now - options_.inbox_retention);
+  co_await Attempts::prune(database, now - options_.inbox_retention);
+  const std::int64_t aggregates = co_await OrderingGuard::prune(database, now - options_.ordering_retention);
+  co_return ids == kMaxPrunedIds || aggregates == kMaxPrunedAggregates;
+}
+
+}  // namespace skerry::events::internal

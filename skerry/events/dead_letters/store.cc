@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/events/dead_letters/store.h"
+
+#include <boost/describe/class.hpp>
+
+#include <chrono>
+#include <optional>
+
+#include "skerry/async/timeout.h"
+#include "skerry/events/bus/wall_clock.h"
+#include "skerry/events/dead_letter.h"
+#include "skerry/events/outbox/record_storage.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::events::internal {
+namespace {
+
+constexpr std::chrono::seconds kCreateQueueTimeout{3};
+// How long other processes on the same database leave a letter alone while one process sends it.
+constexpr std::chrono::milliseconds kUnsentLease{45'000};
+
+struct UnsentRow {
+  std::int64_t id = 0;
+  sql::Blob record;
+};
+BOOST_DESCRIBE_STRUCT(UnsentRow, (), (id, record))
+
+// An outage ends without anybody's help; a refusal does not.
+bool is_outage(const Error& error) {
+  return error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded ||
+         error.code() == Code::kAborted || error.detail("retry") == "yes";
+}
+
+}  // namespace
+
+Task<> DeadLetterStore::create_tables() {
+  co_await database_->fill_once("skerry_unsent_dead_letters_1", [](sql::Transaction& tx) -> Task<> {
+    co_await tx.script(
+        "create table skerry_unsent_dead_letters (id integer primary key autoincrement, topic text not null, "
+        "leased_until integer not null default 0, record blob not null) strict;"
+        "create index skerry_unsent_dead_letters_by_topic on skerry_unsent_dead_letters (topic, id);");
+  });
+}
+
+kafka::TopicSpec DeadLetterStore::spec_for(std::string queue) const {
+  kafka::TopicSpec spec = spec_;
+  spec.name = std::move(queue);
+  return spec;
+}
+
+// Comes before the first write, which would make the broker create the topic with its default retention.
+Task<> DeadLetterStore::ensure_queue(std::string queue) {
+  const Result<> created = co_await with_timeout(kCreateQueueTimeout, admin_.ensure_topic(spec_for(queue))).result();
+  if (created) co_return;
+  if (is_outage(created.error()) && !admin_.connection().connected) {
+    co_await Error(created.error()).annotate("create topic " + queue);
+  }
+  log::warning("cannot create a dead letter topic; writing to it in case it exists",
+               {{"topic", queue}, {"error", created.error().to_string()}});
+}
+
+Task<> DeadLetterStore::send(kafka::Record letter) {
+  const std::string queue = letter.topic;
+  if (working_queues_.erase(queue) == 0) co_await ensure_queue(queue);
+  co_await producer_.prepare(queue);
+  Result<kafka::Delivery> sent = co_await producer_.send(letter).result();
+  if (!sent && sent.error().code() == Code::kResourceExhausted && !is_outage(sent.error())) {
+    log::warning("a dead letter is too large and is written without its value",
+                 {{"topic", queue}, {"error", sent.error().to_string()}});
+    sent = co_await producer_.send(truncate_letter(std::move(letter))).result();
+  }
+  (void)co_await std::move(sent);
+  working_queues_.insert(queue);
+}
+
+Task<std::int64_t> DeadLetterStore::count_unsent(std::string queue) {
+  if (database_ == nullptr) co_return 0;
+  const auto count = co_await database_->one<std::int64_t>(
+      "select count(*) from skerry_unsent_dead_letters where topic = ?", std::move(queue));
+  co_return count.value_or(0);
+}
+
+Task<> DeadLetterStore::write(kafka::Record letter) {
+  const auto guard = co_await sending_.lock();
+  const std::int64_t unsent = co_await count_unsent(letter.topic);
+  if (unsent >= kMaxUnsentDeadLetters) {
+    co_await Error::resource_exhausted("{} dead letters already wait in the database: make the topic {} writable",
+                                       unsent, letter.topic);
+  }
+  if (unsent == 0) {
+    const Result<> sent = co_await send(letter).result();
+    if (sent) co_return;
+    if (database_ == nullptr || is_outage(sent.error())) co_await sent.error();
+    log::error("Kafka refused a dead letter; it is kept in the database until the topic is writable",
+               {{"topic", letter.topic}, {"error", sent.error().to_string()}});
+  }
+  co_await database_->execute("insert into skerry_unsent_dead_letters (topic, record) values (?, ?)", letter.topic,
+                              sql::Blob{store_record(letter)});
+}
+
+Task<std::int64_t> DeadLetterStore::send_unsent() {
+  const auto queues = co_await database_->query<std::string>("select distinct topic from skerry_unsent_dead_letters");
+  std::int64_t left = 0;
+  for (const std::string& queue : queues) {
+    const Result<> sent = co_await send_unsent_of(queue).result();
+    if (!sent) {
+      log::warning("dead letters still wait in the database", {{"topic", queue}, {"error", sent.error().to_string()}});
+    }
+    left += co_await count_unsent(queue);
+  }
+  co_return left;
+}
+
+// Only the oldest letter can be leased, which keeps the order when several processes share the database.
+Task<> DeadLetterStore::send_unsent_of(std::string queue) {
+  for (;;) {
+    const auto guard = co_await sending_.lock();
+    const std::optional<UnsentRow> row = co_await database_->transaction([&queue](sql::Transaction& tx) {
+      return tx.one<UnsentRow>(
+          "update skerry_unsent_dead_letters set leased_until = ? where leased_until <= ? and "
+          "id = (select min(id) from skerry_unsent_dead_letters where topic = ?) returning id, record",
+          now_ms() + kUnsentLease.count(), now_ms(), queue);
+    });
+    if (!row) co_return;
+    kafka::Record letter = co_await load_record(row->record.bytes);
+    const Result<> sent = co_await send(std::move(letter)).result();
+    if (!sent) {
+      co_await database_->execute("update skerry_unsent_dead_letters set leased_until = 0 where id = ?", row->id);
+      co_await sent.error();
+    }
+    co_await database_->execute("delete from skerry_unsent_dead_letters where id = ?", row->id);
+  }
+}
+
+// A resolved letter counts as present: its redrive may still be on the way, and releases the hold in the right order.
+Task<std::set<HeldKeys::Hold>> DeadLetterStore::without_letter(std::string queue, std::set<HeldKeys::Hold> holds) {
+  auto found = co_await admin_.topic(queue).result();
+  if (!found && found.error().code() == Code::kNotFound) {
+    // Kafka also hides topics from users without permission. Only creating the topic proves that it was gone.
+    co_await admin_.create_topic(spec_for(queue));
+    co_return holds;
+  }
+  const kafka::TopicDescription description = co_await std::move(found);
+  if (description.partitions.empty()) co_return Error::unavailable("the partitions of {} are not known yet", queue);
+  for (const kafka::PartitionDescription& partition : description.partitions) {
+    const kafka::Watermarks marks = co_await admin_.watermarks({queue, partition.partition});
+    for (std::int64_t next = marks.first; next < marks.end && !holds.empty();) {
+      auto records = co_await admin_.read_range({queue, partition.partition}, next, marks.end);
+      if (records.empty()) break;
+      next = records.back().offset + 1;
+      for (kafka::Record& record : records) {
+        const Result<DeadLetter> letter = exhume(std::move(record));
+        if (letter) holds.erase(HeldKeys::Hold(letter->record.key.value_or(""), letter->death.position));
+      }
+    }
+  }
+  co_return holds;
+}
+
+// A letter is stored before its hold, and moves only from the database to Kafka. Reading the holds, the database and
+// Kafka in this order therefore misses no letter.
+Task<> DeadLetterStore::release_orphaned_holds(std::string topic, std::string group) {
+  const HeldKeys keys(group);
+  const std::string queue = dead_letter_topic(topic, group);
+  std::set<HeldKeys::Hold> holds = co_await keys.list(*database_, topic);
+  const std::int64_t unsent = co_await count_unsent(queue);
+  if (holds.empty() || unsent > 0) co_return;
+  const std::set<HeldKeys::Hold> orphans = co_await without_letter(queue, std::move(holds));
+  if (orphans.empty()) co_return;
+  co_await database_->transaction([&](sql::Transaction& tx) -> Task<> {
+    for (const auto& [key, position] : orphans) co_await keys.release(tx, key, position);
+  });
+  log::warning("released held keys whose dead letters no longer exist",
+               {{"topic", topic}, {"group", group}, {"holds", static_cast<std::int64_t>(orphans.size())}});
+}
+
+}  // namespace skerry::events::internal

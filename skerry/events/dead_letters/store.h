@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// DeadLetterStore: writes a bus's dead letters so that a letter that Kafka refuses does not block its partition. A
+// letter that is too large is written without its value. After any other refusal (no permission, no topic) the letter
+// waits in the service's database, with all later letters of its topic behind it. Thread-safe. Internal to events/.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "skerry/async/sync.h"
+#include "skerry/async/task.h"
+#include "skerry/events/subscriber/attempts.h"
+#include "skerry/kafka/admin.h"
+#include "skerry/kafka/producer.h"
+#include "skerry/sql/database.h"
+
+namespace skerry::events::internal {
+
+/// Refused letters of one topic that the database keeps. Beyond this, events wait in their partition.
+inline constexpr std::int64_t kMaxUnsentDeadLetters = 100'000;
+
+class DeadLetterStore {
+ public:
+  /// The clients and the database outlive the store. Without a database only write() may be called. `spec` describes
+  /// new dead letter topics.
+  DeadLetterStore(kafka::Producer& producer, kafka::Admin& admin, sql::Database* database, kafka::TopicSpec spec)
+      : producer_(producer), admin_(admin), database_(database), spec_(std::move(spec)) {}
+
+  Task<> create_tables();
+  /// Returns once the letter, a result of bury(), is durable in Kafka or in the database.
+  Task<> write(kafka::Record letter);
+  /// Sends the letters in the database that Kafka accepts now, and returns how many are left.
+  Task<std::int64_t> send_unsent();
+  /// Releases the group's holds whose dead letter has expired or was deleted.
+  Task<> release_orphaned_holds(std::string topic, std::string group);
+
+ private:
+  kafka::TopicSpec spec_for(std::string queue) const;
+  Task<> ensure_queue(std::string queue);
+  /// The caller holds `sending_`.
+  Task<> send(kafka::Record letter);
+  Task<std::int64_t> count_unsent(std::string queue);
+  Task<> send_unsent_of(std::string queue);
+  Task<std::set<HeldKeys::Hold>> without_letter(std::string queue, std::set<HeldKeys::Hold> holds);
+
+  kafka::Producer& producer_;
+  kafka::Admin& admin_;
+  sql::Database* const database_;
+  const kafka::TopicSpec spec_;
+  // Held while a letter is sent. The broker checks the size of a whole batch, so letters that shared a batch could be
+  // truncated although each of them fits.
+  Mutex sending_;
+  // The dead letter topics whose last write succeeded; at most one for each subscription.
+  std::set<std::string> working_queues_;
+};
+
+}  // namespace skerry::events::internal

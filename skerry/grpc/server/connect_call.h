@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The Connect protocol (https://connectrpc.com/docs/protocol): a unary call is an ordinary POST of one message, or GET
+// for methods without side effects, and its failure an HTTP status with an error in JSON; streams have frames, the last
+// of which states the outcome, in JSON too. Internal to this folder.
+#pragma once
+
+#include <string>
+
+#include "skerry/grpc/content_type.h"
+#include "skerry/grpc/server/call.h"
+#include "skerry/grpc/wire/frame_format.h"
+
+namespace skerry::grpc {
+
+/// The field by which a client says that it speaks Connect.
+inline constexpr std::string_view kConnectVersionField = "connect-protocol-version";
+
+class ConnectUnaryCall final : public HttpServerCall {
+ public:
+  ConnectUnaryCall(const MethodDefinition& definition, ContentType type, http::Request& request,
+                   const ServerOptions& options);
+
+  Result<std::string> decode(std::string piece) override;
+  std::size_t undecoded_bytes() const override { return request_.size(); }
+  Result<std::string> decode_end() override;
+  Result<std::string> encode(std::string frame, http::ResponseHead* head) override;
+  Result<std::string> encode_end(const Result<>& outcome, http::ResponseHead* head, http::Headers& trailers) override;
+
+ private:
+  const MethodDefinition& definition_;
+  const ContentType type_;
+  MessageBody request_;
+};
+
+class ConnectStreamCall final : public HttpServerCall {
+ public:
+  ConnectStreamCall(const MethodDefinition& definition, ContentType type, http::Request& request,
+                    const ServerOptions& options);
+
+  Result<std::string> decode(std::string piece) override { return format_.read(std::move(piece)); }
+  std::size_t undecoded_bytes() const override { return format_.buffered_bytes(); }
+  Result<std::string> decode_end() override;
+  Result<std::string> encode(std::string frame, http::ResponseHead* head) override;
+  Result<std::string> encode_end(const Result<>& outcome, http::ResponseHead* head, http::Headers& trailers) override;
+
+ private:
+  const ContentType type_;
+  FrameFormat format_;
+};
+
+/// Turns the GET request of a unary call, whose message is in the query, into the POST that it stands for.
+/// INVALID_ARGUMENT when the parameters `encoding` and `message` are not there, or are malformed.
+Result<> make_post(http::Request& request);
+
+}  // namespace skerry::grpc

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// gRPC-Web (PROTOCOL-WEB): gRPC for pages, which cannot read trailers. They are the last frame of the body, and the
+// whole body is base64 for clients that ask for text. Works with every version of HTTP. Internal to this folder.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "skerry/grpc/content_type.h"
+#include "skerry/grpc/server/call.h"
+#include "skerry/grpc/wire/frame_format.h"
+
+namespace skerry::grpc {
+
+/// Base64 that comes in pieces cut anywhere, and may be padded after every four characters.
+class Base64Reader {
+ public:
+  /// The bytes that are complete. INTERNAL for what is not base64.
+  Result<std::string> feed(std::string_view text);
+  /// INTERNAL when the text ended inside of four characters.
+  Result<> finish() const;
+
+ private:
+  std::string rest_;
+};
+
+class GrpcWebCall final : public HttpServerCall {
+ public:
+  GrpcWebCall(const MethodDefinition& definition, ContentType type, http::Request& request,
+              const ServerOptions& options);
+
+  Result<std::string> decode(std::string piece) override;
+  std::size_t undecoded_bytes() const override { return format_.buffered_bytes(); }
+  Result<std::string> decode_end() override;
+  Result<std::string> encode(std::string frame, http::ResponseHead* head) override;
+  Result<std::string> encode_end(const Result<>& outcome, http::ResponseHead* head, http::Headers& trailers) override;
+
+ private:
+  std::string as_sent(std::string bytes) const;
+
+  const ContentType type_;
+  Base64Reader text_;
+  FrameFormat format_;
+};
+
+}  // namespace skerry::grpc

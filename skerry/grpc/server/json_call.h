@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A call by plain JSON: the bodies are the messages themselves, in protobuf's JSON mapping, and a stream of messages is
+// an array. The outcome is the HTTP status, with the one error form of http::error_response; a stream that fails after
+// its first message is cut off. Internal to this folder.
+#pragma once
+
+#include <string>
+
+#include "skerry/grpc/definition.h"
+#include "skerry/grpc/server/call.h"
+#include "skerry/grpc/wire/json_array.h"
+
+namespace skerry::grpc {
+
+class JsonCall : public HttpServerCall {
+ public:
+  JsonCall(const MethodDefinition& definition, http::Request& request, const ServerOptions& options);
+
+  Result<std::string> decode(std::string piece) override;
+  std::size_t undecoded_bytes() const override { return request_.size() + requests_.buffered_bytes(); }
+  Result<std::string> decode_end() override;
+  Result<std::string> encode(std::string frame, http::ResponseHead* head) override;
+  Result<std::string> encode_end(const Result<>& outcome, http::ResponseHead* head, http::Headers& trailers) override;
+
+ protected:
+  /// A response message as it is answered.
+  struct Text {
+    std::string text;
+    std::string content_type = "application/json";
+  };
+  /// What a request or an element of the array means, as a frame.
+  virtual Result<std::string> request_frame(std::string_view text) const;
+  virtual Result<Text> response_text(std::string_view frame) const;
+  const MethodDefinition& definition() const { return definition_; }
+
+ private:
+  const MethodDefinition& definition_;
+  MessageBody request_;
+  JsonArrayReader requests_;
+};
+
+}  // namespace skerry::grpc

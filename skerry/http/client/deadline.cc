@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/http/client/send.h"
+
+namespace skerry::http::internal {
+namespace {
+
+using TimePoint = std::chrono::steady_clock::time_point;
+
+/// A deadline that is the client's own, and who kept it waiting.
+struct TotalDeadline {
+  TimePoint at;
+  std::chrono::milliseconds limit;
+  std::string authority;
+
+  /// The task within the deadline. An earlier failure stays as it is.
+  template <class T>
+  Task<T> keep(Task<T> task) const {
+    Result<T> result = co_await with_deadline(at, std::move(task)).result();
+    if (!result && result.error().code() == Code::kDeadlineExceeded && steady_now() >= at) {
+      co_return Error::deadline_exceeded("the request to {} was not complete within {} ms", authority, limit.count());
+    }
+    co_return co_await std::move(result);
+  }
+};
+
+/// A body that has to be read before the deadline.
+class TimedReader final : public BodyReader {
+ public:
+  TimedReader(Body body, TotalDeadline deadline) : body_(std::move(body)), deadline_(std::move(deadline)) {}
+  Task<std::optional<std::string>> read() override {
+    std::optional<std::string> chunk = co_await deadline_.keep(body_.read());
+    if (!chunk) trailers_ = body_.take_trailers();
+    co_return std::move(chunk);
+  }
+  Headers& trailers() override { return trailers_; }
+
+ private:
+  Body body_;
+  const TotalDeadline deadline_;
+  Headers trailers_;
+};
+
+}  // namespace
+
+Task<ResponseHead> head_in_time(std::shared_ptr<ClientExchange> exchange, std::string authority,
+                                std::chrono::milliseconds first_byte_timeout) {
+  Result<ResponseHead> head = co_await with_timeout(first_byte_timeout, exchange->head()).result();
+  if (!head && head.error().code() == Code::kDeadlineExceeded) {
+    co_return Error::deadline_exceeded("{} has not answered within {} ms of the request", authority,
+                                       first_byte_timeout.count());
+  }
+  co_return co_await std::move(head);
+}
+
+Task<Response> send_in_time(ClientCall call, Request request) {
+  const std::chrono::milliseconds limit = call.options().total_timeout;
+  TotalDeadline deadline{.at = steady_now() + limit, .limit = limit, .authority = request.authority};
+  Response response = co_await deadline.keep(send_by_policy(std::move(call), std::move(request)));
+  if (!response.body.is_complete()) {
+    const std::optional<std::uint64_t> size = response.body.size();
+    response.body = Body(std::make_unique<TimedReader>(std::move(response.body), std::move(deadline)), size);
+  }
+  co_return std::move(response);
+}
+
+}  // namespace skerry::http::internal

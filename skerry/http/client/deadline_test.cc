@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+
+#include "skerry/async/scope.h"
+#include "skerry/http/http_error.h"
+#include "skerry/http/testing/socket.h"
+
+namespace skerry::http {
+namespace {
+
+using namespace skerry::http::testing;
+using namespace std::chrono_literals;
+
+/// The request fails, and its error says all of this.
+void expect_error(const Result<Response>& response, Code code, std::initializer_list<std::string> parts) {
+  ASSERT_FALSE(response);
+  const std::string text = response.error().to_string();
+  EXPECT_EQ(response.error().code(), code) << text;
+  for (const std::string& part : parts) EXPECT_NE(text.find(part), std::string::npos) << text;
+}
+
+TEST(ClientDeadline, a_handshake_that_does_not_end_is_told_from_a_connection_that_does_not_come) {
+  run_limited([]() -> Task<> {
+    // Its kernel accepts, and nobody answers.
+    auto silent = co_await RawListener::open(any_port());
+    const std::string host = silent->address().to_string();
+    Client client({.tls_timeout = 20ms});
+    const Result<Response> response = co_await client.get("https://" + host + "/").result();
+    expect_error(response, Code::kUnavailable, {host, "TLS handshake", "20 ms"});
+    if (!response) EXPECT_TRUE(is_retry_safe(response.error()));
+  });
+}
+
+TEST(ClientDeadline, the_first_byte_has_a_limit_that_begins_when_the_request_is_sent) {
+  Handler handler = [](Request request) -> Task<Response> {
+    const std::string body = co_await request.body.read_all(1 << 20);
+    if (body.empty()) co_await sleep(1h);
+    co_return text(body);
+  };
+  // A body that takes longer to send than the answer may take to come.
+  class SlowReader final : public BodyReader {
+   public:
+    Task<std::optional<std::string>> read() override {
+      if (left_-- == 0) co_return std::nullopt;
+      co_await sleep(50ms);
+      co_return "x";
+    }
+    Headers& trailers() override { return trailers_; }
+
+   private:
+    int left_ = 4;
+    Headers trailers_;
+  };
+  run_served(handler, [](Served served) -> Task<> {
+    Client client({.first_byte_timeout = 150ms});
+    const Result<Response> late = co_await client.get(served.url("/")).result();
+    expect_error(late, Code::kDeadlineExceeded, {served.address.to_string(), "has not answered", "150 ms"});
+    Response slow = co_await client.send(served.request("POST", "/", Body(std::make_unique<SlowReader>())));
+    EXPECT_EQ(co_await slow.body.read_all(10), "xxxx");
+  });
+}
+
+TEST(ClientDeadline, the_total_limit_holds_for_the_answer_and_for_reading_it) {
+  Handler handler = [](Request request) -> Task<Response> {
+    if (request.target == "/late") co_await sleep(1h);
+    if (request.target == "/whole") co_return text("whole");
+    co_return Response::stream(200, {}, [](BodyWriter body) -> Task<> {
+      co_await body.write("first");
+      co_await sleep(1h);
+    });
+  };
+  run_served(handler, [](Served served) -> Task<> {
+    Client client({.total_timeout = 50ms});
+    const Result<Response> late = co_await client.get(served.url("/late")).result();
+    expect_error(late, Code::kDeadlineExceeded, {served.address.to_string(), "not complete", "50 ms"});
+    Response response = co_await client.get(served.url("/endless"));
+    EXPECT_EQ(co_await response.body.read(), "first");
+    const Result<std::optional<std::string>> rest = co_await response.body.read().result();
+    EXPECT_FALSE(rest);
+    if (!rest) EXPECT_EQ(rest.error().code(), Code::kDeadlineExceeded);
+    Response whole = co_await client.get(served.url("/whole"));
+    EXPECT_EQ(co_await whole.body.read_all(10), "whole");
+  });
+}
+
+}  // namespace
+}  // namespace skerry::http

@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <coroutine>
+
+#include "skerry/async/go.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/http/client/pool.h"
+#include "skerry/http/http_error.h"
+#include "skerry/http/internal/unsent.h"
+#include "skerry/net/happy_eyeballs.h"
+
+namespace skerry::http::internal {
+namespace {
+
+/// Streams that an HTTP/2 connection is counted on to take before it has said how many.
+constexpr std::size_t kExpectedStreams = 100;
+constexpr std::string_view kHttp2Protocol = "h2";
+
+/// One step towards a connection, whose error says that it was this step that took too long.
+Task<std::unique_ptr<net::Stream>> within(std::chrono::milliseconds limit, std::string_view step,
+                                          Task<std::unique_ptr<net::Stream>> task) {
+  Result<std::unique_ptr<net::Stream>> stream = co_await with_timeout(limit, std::move(task)).result();
+  if (!stream && stream.error().code() == Code::kDeadlineExceeded) {
+    co_return Error::deadline_exceeded("{} took longer than {} ms", step, limit.count());
+  }
+  co_return co_await std::move(stream);
+}
+
+Task<> wait_for_connection(Signal* done) { co_await done->wait("connection"); }
+
+/// Passes on a cancellation that at_boundary has caught, with this error.
+struct ResumeCancellation {
+  Error error;
+  bool await_ready() const noexcept { return false; }
+  template <class P>
+  std::coroutine_handle<> await_suspend(std::coroutine_handle<P> frame) noexcept {
+    return skerry::internal::end_with_error(&frame.promise(), std::move(error), true);
+  }
+  void await_resume() const noexcept {}
+};
+
+ClientSettings settings_for(ClientSettings settings, const ClientRoute& route) {
+  if (route.tunnel_to.empty()) settings.proxy = route.proxy;
+  return settings;
+}
+
+}  // namespace
+
+struct EndpointPool::LiveConnection final : ClientConnectionEvents {
+  LiveConnection(EndpointPool& of, Connection& what, ClientProtocol& speaks)
+      : pool(of), connection(what), protocol(speaks) {}
+  void on_slots_changed() override { pool.serve_waiters(); }
+  void on_alive() override {
+    alive = true;
+    pool.failures_ = 0;
+  }
+
+  EndpointPool& pool;
+  Connection& connection;
+  ClientProtocol& protocol;
+  bool alive = false;
+};
+
+EndpointPool::EndpointPool(std::shared_ptr<const ClientConfig> config, Endpoint endpoint, ClientRoute route)
+    : config_(std::move(config)),
+      endpoint_(std::move(endpoint)),
+      route_(std::move(route)),
+      settings_(settings_for(config_->settings, route_)),
+      speaks_http2_(!route_.tls_host.empty() || config_->options.protocol == Protocol::kHttp2) {}
+
+EndpointPool::~EndpointPool() = default;
+
+EndpointState EndpointPool::state() const {
+  return {.in_flight = in_flight_, .backing_off = live_.empty() && is_backing_off()};
+}
+
+ClientEndpoint EndpointPool::describe() const {
+  return {.address = endpoint_.address.to_string(),
+          .worker = Worker::current()->index(),
+          .connections = live_.size(),
+          .in_flight = in_flight_,
+          .waiting = waiters_.size(),
+          .failure = failures_ > 0 && last_failure_ ? last_failure_->message() : std::string()};
+}
+
+void EndpointPool::on_outcome(const Error* error, int status, std::chrono::nanoseconds latency) {
+  config_->options.balancer->record(endpoint_, {.error = error, .status = status, .latency = latency});
+}
+
+ClientProtocol* EndpointPool::free_connection() const {
+  for (LiveConnection* live : live_) {
+    if (live->protocol.free_slots() > 0) return &live->protocol;
+  }
+  return nullptr;
+}
+
+Result<std::shared_ptr<ClientExchange>> EndpointPool::start_on(ClientProtocol& protocol, const RequestHead& head,
+                                                               bool end) {
+  auto exchange = std::make_shared<ClientExchange>(shared_from_this());
+  ++in_flight_;
+  if (Result<> started = protocol.start(exchange, head, end); !started) {
+    exchange->withdraw();
+    return fail(std::move(started));
+  }
+  return exchange;
+}
+
+Task<std::shared_ptr<ClientExchange>> EndpointPool::start(const RequestHead* head, bool end) {
+  if (closed_) co_return mark_retry_safe(Error::unavailable("the client is closed"));
+  if (waiters_.empty()) {
+    if (ClientProtocol* protocol = free_connection()) co_return co_await start_on(*protocol, *head, end);
+  }
+  if (waiters_.size() >= config_->options.max_waiting_requests) {
+    co_return mark_retry_safe(
+        Error::resource_exhausted("{} requests wait for {}", waiters_.size(), endpoint_.address.to_string()));
+  }
+  Waiter waiter{.head = head, .end = end};
+  const auto place = waiters_.insert(waiters_.end(), &waiter);
+  // Cancelled, the request must not be started any more.
+  Defer leave([&] {
+    if (!waiter.result) {
+      waiters_.erase(place);
+    } else if (*waiter.result) {
+      (**waiter.result)->abandon(Error::cancelled("cancelled"));
+    }
+  });
+  connect_as_needed();
+  while (!waiter.result) {
+    auto woken = co_await skerry::internal::at_boundary(wait_for_connection(&waiter.done));
+    if (woken.result) continue;
+    Error cancelled = std::move(woken.result).error();
+    const bool started = waiter.result && waiter.result->has_value();
+    if (!started) cancelled = mark_cancelled_unsent(std::move(cancelled));
+    co_await ResumeCancellation{std::move(cancelled)};
+  }
+  leave.cancel();
+  co_return co_await std::move(*waiter.result);
+}
+
+void EndpointPool::finish_waiter(Waiter& waiter, Result<std::shared_ptr<ClientExchange>> result) {
+  waiters_.remove(&waiter);
+  waiter.result.emplace(std::move(result));
+  waiter.done.notify();
+}
+
+void EndpointPool::fail_waiters(const Error& error) {
+  while (!waiters_.empty()) finish_waiter(*waiters_.front(), fail(Error(error)));
+}
+
+void EndpointPool::serve_waiters() {
+  // Starting a request changes the slots, which leads back here.
+  if (std::exchange(serving_waiters_, true)) return;
+  while (!waiters_.empty()) {
+    ClientProtocol* protocol = free_connection();
+    if (protocol == nullptr) break;
+    Waiter& waiter = *waiters_.front();
+    finish_waiter(waiter, start_on(*protocol, *waiter.head, waiter.end));
+  }
+  serving_waiters_ = false;
+  connect_as_needed();
+}
+
+std::size_t EndpointPool::coming_connections() const {
+  const auto has_not_spoken = [](const LiveConnection* live) { return !live->alive; };
+  return connecting_ + static_cast<std::size_t>(std::ranges::count_if(live_, has_not_spoken));
+}
+
+void EndpointPool::connect_as_needed() {
+  while (!waiters_.empty() && coming_connections() * (speaks_http2_ ? kExpectedStreams : 1) < waiters_.size() &&
+         live_.size() + connecting_ < config_->options.max_connections_per_endpoint) {
+    if (is_backing_off()) {
+      // With connections at work, one of them will be free some time.
+      if (live_.empty() && connecting_ == 0) fail_waiters(mark_retry_safe(Error(*last_failure_)));
+      return;
+    }
+    ++connecting_;
+    go_named("http client connection", &EndpointPool::keep_connection, shared_from_this());
+  }
+}
+
+Task<> EndpointPool::keep_connection(std::shared_ptr<EndpointPool> self) {
+  Defer not_connecting([&] { --self->connecting_; });
+  Result<std::unique_ptr<net::Stream>> stream = co_await self->connect().result();
+  not_connecting.cancel();
+  --self->connecting_;
+  if (!stream) {
+    self->connect_failed(stream.error());
+  } else {
+    co_await self->run_connection(std::move(*stream));
+  }
+}
+
+Task<std::unique_ptr<net::Stream>> EndpointPool::reach_server() {
+  net::DnsCache& dns = *config_->options.dns;
+  std::vector<net::Address> addresses = co_await dns.resolve(endpoint_.address);
+  // Where none of them answers, the host may have moved.
+  Defer moved([&] { dns.forget(endpoint_.address); });
+  std::unique_ptr<net::Stream> stream = co_await net::connect_any(std::move(addresses));
+  moved.cancel();
+  if (route_.tunnel_to.empty()) co_return std::move(stream);
+  co_return co_await open_tunnel(std::move(stream), route_.tunnel_to, route_.proxy->authorization);
+}
+
+Task<std::unique_ptr<net::Stream>> EndpointPool::connect() {
+  const ClientOptions& options = config_->options;
+  std::unique_ptr<net::Stream> stream = co_await within(options.connect_timeout, "connecting", reach_server());
+  if (route_.tls_host.empty()) co_return std::move(stream);
+  std::vector<std::string> protocols;
+  if (options.protocol == Protocol::kHttp2) protocols.emplace_back(kHttp2Protocol);
+  co_return co_await within(options.tls_timeout, "the TLS handshake",
+                            options.tls->connect(std::move(stream), route_.tls_host, std::move(protocols)));
+}
+
+Task<> EndpointPool::run_connection(std::unique_ptr<net::Stream> stream) {
+  const std::shared_ptr<const net::TlsInfo> tls = stream->tls();
+  const bool http2 = config_->options.protocol == Protocol::kHttp2 || (tls && tls->protocol == kHttp2Protocol);
+  speaks_http2_ = http2;
+  Connection connection(std::move(stream), config_->options.write_timeout);
+  // The protocol needs its events and these need the protocol: the forwarder breaks the circle.
+  struct Forward final : ClientConnectionEvents {
+    LiveConnection* to = nullptr;
+    void on_slots_changed() override {
+      if (to != nullptr) to->on_slots_changed();
+    }
+    void on_alive() override {
+      if (to != nullptr) to->on_alive();
+    }
+  } forward;
+  const auto make = http2 ? &make_http2_client : &make_http1_client;
+  std::unique_ptr<ClientProtocol> protocol = make(connection, forward, settings_);
+  LiveConnection live(*this, connection, *protocol);
+  connection.set_protocol(std::move(protocol));
+  forward.to = &live;
+  live_.push_back(&live);
+  const Defer ended([&] {
+    forward.to = nullptr;
+    std::erase(live_, &live);
+    connection_ended(live);
+  });
+  // HTTP/1.1 says nothing before it is asked; that the port is open has to do.
+  if (!http2) live.on_alive();
+  if (closed_) live.protocol.drain();
+  serve_waiters();
+  co_await connection.run();
+}
+
+void EndpointPool::back_off() { next_attempt_ = steady_now() + backoff_delay(config_->options.backoff, ++failures_); }
+
+void EndpointPool::connect_failed(const Error& error) {
+  back_off();
+  last_failure_ =
+      Error::unavailable("cannot connect to {}: {}", endpoint_.address.to_string(), error.message()).caused_by(error);
+  if (live_.empty() && connecting_ == 0) fail_waiters(mark_retry_safe(Error(*last_failure_)));
+}
+
+void EndpointPool::connection_ended(const LiveConnection& connection) {
+  // A server that accepts and then does not speak is as good as none.
+  if (!connection.alive && !closed_) {
+    back_off();
+    last_failure_ = connection.connection.broken(endpoint_.address.to_string() + " closed the connection at once");
+  }
+  if (!closed_) connect_as_needed();
+}
+
+void EndpointPool::close() {
+  closed_ = true;
+  fail_waiters(mark_retry_safe(Error::unavailable("the client is closed")));
+  const std::vector<LiveConnection*> open = live_;
+  for (LiveConnection* live : open) live->protocol.drain();
+}
+
+}  // namespace skerry::http::internal

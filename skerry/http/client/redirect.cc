@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/http/client/send.h"
+#include "skerry/http/uri.h"
+
+namespace skerry::http::internal {
+namespace {
+
+/// The most of a redirect's own body that is read, so that its connection can serve the next request.
+constexpr std::size_t kMaxDrainedBytes = 16 * 1024;
+
+/// Whether the next request is a GET, whatever this one was (RFC 9110 section 15.4, as browsers have it).
+bool becomes_get(std::string_view method, int status) {
+  if (status == 303) return method != "GET" && method != "HEAD";
+  return method == "POST" && (status == 301 || status == 302);
+}
+
+bool is_same_origin(const Uri& a, const Uri& b) { return a.scheme == b.scheme && a.host == b.host && a.port == b.port; }
+
+/// Turns the request into the one that the response asks for.
+Result<> redirect(Request& request, bool has_body, const Response& response, const RedirectPolicy& policy) {
+  const std::string_view location = response.headers.get("location").value_or("");
+  const auto refuse = [&](std::string_view why) {
+    return fail(Error::failed_precondition("the redirect of {} to {} cannot be followed: {}", request.authority,
+                                           location, why));
+  };
+  const std::string scheme = request.scheme.empty() ? "http" : request.scheme;
+  const Result<Uri> from = Uri::parse(fmt::format("{}://{}{}", scheme, request.authority, request.target));
+  if (!from) return refuse(from.error().message());
+  const Result<Uri> to = from->resolve(location);
+  if (!to) return refuse(to.error().message());
+  if (from->scheme == "https" && to->scheme != "https" && !policy.allow_downgrade) {
+    return refuse("it leads from https to http, which RedirectPolicy::allow_downgrade would have to allow");
+  }
+  if (becomes_get(request.method, response.status)) {
+    request.method = "GET";
+    request.body = Body();
+    for (const std::string_view name : {"content-type", "content-encoding", "content-language", "content-location"}) {
+      request.headers.remove(name);
+    }
+  } else if (!has_body) {
+    return refuse("the request's body was a stream, which cannot be sent twice");
+  }
+  if (!is_same_origin(*from, *to)) {
+    for (const std::string_view name : {"authorization", "cookie", "proxy-authorization"}) request.headers.remove(name);
+  }
+  request.scheme = to->scheme;
+  request.authority = to->authority();
+  request.target = to->target();
+  return {};
+}
+
+}  // namespace
+
+bool is_redirect(const ResponseHead& response) {
+  switch (response.status) {
+    case 301:
+    case 302:
+    case 303:
+    case 307:
+    case 308:
+      return response.headers.contains("location");
+    default:
+      return false;
+  }
+}
+
+Task<Response> follow_redirects(ClientCall call, Request request, bool has_body, Response response) {
+  const RedirectPolicy& policy = call.options().redirects;
+  call.follows = false;
+  for (std::size_t count = 1; is_redirect(response); ++count) {
+    if (count > policy.max) {
+      co_return Error::failed_precondition("{} redirects once more after {}, and no more are followed",
+                                           request.authority, policy.max);
+    }
+    co_await redirect(request, has_body, response, policy);
+    has_body = has_body || request.method == "GET";
+    (void)co_await response.body.read_all(kMaxDrainedBytes).result();
+    Result<Response> next = co_await send_once(call, copy_of(request)).result();
+    if (!next) co_return after_attempt(std::move(next).error());
+    response = *std::move(next);
+  }
+  co_return std::move(response);
+}
+
+}  // namespace skerry::http::internal

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/resilience/retry.h"
+
+#include "skerry/http/client/send.h"
+#include "skerry/http/http_error.h"
+#include "skerry/http/response_error.h"
+#include "skerry/resilience/retry_after.h"
+
+namespace skerry::http::internal {
+namespace {
+
+/// What stands for an answer that may be another one next time; nullopt for any other answer.
+std::optional<Error> passing_refusal(const Response& response) {
+  if (response.status != 429 && response.status != 502 && response.status != 503 && response.status != 504) {
+    return std::nullopt;
+  }
+  Error refused = Error::unavailable("the server answered {}", response.status);
+  const std::optional<std::chrono::nanoseconds> pause = wanted_pause(response.headers);
+  return pause ? retry_after(*pause, std::move(refused)) : std::move(refused);
+}
+
+/// The attempts of one request, and what is known after them.
+class Attempts {
+ public:
+  /// Both outlive this.
+  Attempts(const ClientCall& call, const Request& request)
+      : call_(call),
+        request_(request),
+        repeatable_(is_idempotent(request.method)),
+        budget_(call.pool->retry_budget(request)) {}
+
+  /// The client's policy, for a request that may be sent again whatever came of it, or only if no server has seen it.
+  RetryPolicy policy() const {
+    RetryPolicy policy = *call_.options().retry;
+    if (policy.budget == nullptr) policy.budget = budget_.get();
+    if (!repeatable_) policy.retryable = is_retry_safe;
+    return policy;
+  }
+
+  Task<Response> next() {
+    refusal_.reset();
+    Result<Response> response = co_await send_once(call_, copy_of(request_)).result();
+    maybe_processed_ = maybe_processed_ || response || !is_retry_safe(response.error());
+    std::optional<Error> refused = response && repeatable_ ? passing_refusal(*response) : std::nullopt;
+    if (!refused) co_return co_await std::move(response);
+    refusal_ = *std::move(response);
+    co_return *std::move(refused);
+  }
+
+  /// What the caller gets when there is no better answer: the last one, or the failure.
+  Result<Response> give_up(Error last) {
+    if (refusal_) return *std::move(refusal_);
+    return fail(maybe_processed_ ? after_attempt(std::move(last)) : std::move(last));
+  }
+
+ private:
+  const ClientCall& call_;
+  const Request& request_;
+  const bool repeatable_;
+  const std::shared_ptr<RetryBudget> budget_;
+  std::optional<Response> refusal_;
+  bool maybe_processed_ = false;
+};
+
+}  // namespace
+
+Task<Response> send_with_retries(ClientCall call, Request request) {
+  if (!request.body.is_complete()) co_return co_await send_once(std::move(call), std::move(request));
+  Attempts attempts(call, request);
+  Result<Response> response = co_await retry(attempts.policy(), [&] { return attempts.next(); }).result();
+  if (!response) response = attempts.give_up(std::move(response).error());
+  co_return co_await std::move(response);
+}
+
+}  // namespace skerry::http::internal

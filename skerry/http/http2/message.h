@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Http2MessageRules: what the fields of an HTTP/2 message may be (RFC 9113 sections 8.1 to 8.3). A message that breaks
+// a rule is malformed as a whole: it must not be handled, in no reading. Pure; internal to http/.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "skerry/http/http2/hpack.h"
+
+namespace skerry::http::internal {
+
+class Http2MessageRules {
+ public:
+  enum class Block : std::uint8_t { kRequest, kResponse, kTrailers };
+  enum class Kind : std::uint8_t { kField, kMethod, kScheme, kPath, kAuthority, kStatus, kMalformed };
+
+  /// Begins a header block. The length of the body that an earlier block has told stays.
+  void begin(Block block);
+  /// What the next field is. `note` is HpackField::note: a field that was found to be an ordinary one is not looked at
+  /// again when it comes out of the table.
+  Kind check(std::string_view name, std::string_view value, bool is_static, std::uint8_t* note);
+  /// At the end of the head of a request: whether nothing is missing.
+  bool is_complete_request() const;
+  /// The response has no body whatever its Content-Length says: to HEAD, and 204 and 304.
+  void expect_no_body() { content_length_ = 0; }
+  /// Counts bytes of the body. False when they are more than Content-Length has told.
+  bool take_body(std::size_t bytes) {
+    body_bytes_ += bytes;
+    return !content_length_ || body_bytes_ <= *content_length_;
+  }
+  /// Whether the body that has ended is as long as Content-Length has told.
+  bool is_whole_body() const { return !content_length_ || body_bytes_ == *content_length_; }
+
+  /// Counts the field in the size of the block, as RFC 9113 section 6.5.2 does.
+  void count(std::size_t bytes) {
+    fields_ += 1;
+    bytes_ += bytes;
+  }
+  std::size_t fields() const { return fields_; }
+  std::size_t bytes() const { return bytes_; }
+
+ private:
+  Kind check_pseudo(std::string_view name, std::string_view value);
+  Kind check_named(std::string_view name, std::string_view value);
+  bool take_content_length(std::string_view value);
+
+  Block block_ = Block::kRequest;
+  bool regular_seen_ = false;
+  bool is_connect_ = false;
+  bool has_host_ = false;
+  /// The pseudo-header fields that were there, a bit for each Kind.
+  std::uint8_t seen_ = 0;
+  std::size_t fields_ = 0;
+  std::size_t bytes_ = 0;
+  std::optional<std::uint64_t> content_length_;
+  std::uint64_t body_bytes_ = 0;
+};
+
+/// Fields that HTTP/2 does not carry or that the session writes itself (RFC 9113 section 8.2.2).
+bool is_left_out_of_http2(std::string_view name, std::string_view value);
+
+/// Values that hardly occur twice stay out of the peer's table: they would only drive out what does.
+HpackEncoder::Indexing indexing_of(std::string_view name);
+
+}  // namespace skerry::http::internal

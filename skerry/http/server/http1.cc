@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/http/server/http1.h"
+
+#include "skerry/http/limit.h"
+
+namespace skerry::http::internal {
+namespace {
+
+/// Bytes of a body that are kept while the handler does not read; more make the client wait.
+constexpr std::size_t kMaxBufferedBodyBytes = 64 * 1024;
+/// How long a request may go on after the client has closed its direction: it may have gone, or only said that it has
+/// nothing to add.
+constexpr std::chrono::milliseconds kHalfCloseGrace{100};
+
+}  // namespace
+
+void Http1Server::on_bytes(std::string_view bytes) {
+  if (held_.empty()) {
+    const std::size_t read = read_messages(bytes);
+    if (read < bytes.size()) held_.assign(bytes.substr(read));
+  } else {
+    held_.append(bytes);
+    drop_held(read_messages(held_));
+  }
+  start_head_clock();
+}
+
+void Http1Server::start_head_clock() {
+  if (phase_ != Phase::kIdle || connection_.is_closing() || !has_room()) return;
+  const bool within_head = !held_.empty() || !parser_.between_messages();
+  // The first byte of a head starts its clock; further ones do not put it off.
+  if (within_head && !head_begun_) connection_.set_deadline(in(options_.header_timeout));
+  head_begun_ = within_head;
+}
+
+bool Http1Server::may_read() const {
+  if (connection_.is_closing()) return false;
+  // Who does not take the answers gets no more of them.
+  if (phase_ == Phase::kIdle) return has_room();
+  if (phase_ != Phase::kServing) return true;
+  // The next request waits until this one is answered, and a body until it is read.
+  if (message_ended_) return false;
+  return !inbound_ || inbound_->buffered_bytes() < kMaxBufferedBodyBytes;
+}
+
+std::size_t Http1Server::buffered_bytes() const {
+  const std::size_t request = inbound_ ? head_bytes_ + inbound_->buffered_bytes() + kept_bytes_ : 0;
+  return held_.size() + parser_.head_bytes() + request;
+}
+
+std::size_t Http1Server::read_messages(std::string_view input) {
+  std::size_t consumed = 0;
+  reading_ = true;
+  while (may_read()) {
+    const Result<Http1Step> step = parser_.next(input.substr(consumed));
+    if (!step) {
+      refuse(step.error());
+      break;
+    }
+    consumed += step->consumed;
+    if (!take_step(*step)) break;
+  }
+  reading_ = false;
+  return consumed;
+}
+
+bool Http1Server::take_step(const Http1Step& step) {
+  switch (step.event) {
+    case Http1Event::kNeedMore:
+      if (phase_ == Phase::kCollecting) serve(false);
+      return false;
+    case Http1Event::kHead:
+      static_cast<RequestHead&>(request_) = parser_.take_head();
+      body_.clear();
+      message_ended_ = false;
+      discarded_ = 0;
+      received_ = 0;
+      phase_ = Phase::kCollecting;
+      break;
+    case Http1Event::kData:
+      take_data(step.data);
+      break;
+    case Http1Event::kEnd:
+      message_ended_ = true;
+      if (phase_ == Phase::kCollecting) {
+        serve(true);
+      } else if (inbound_) {
+        inbound_->end(std::move(parser_.trailers()));
+        std::exchange(inbound_, nullptr)->detach(request_over());
+      }
+      break;
+  }
+  return true;
+}
+
+void Http1Server::take_data(std::string_view data) {
+  received_ += data.size();
+  if (phase_ == Phase::kCollecting) {
+    body_.append(data);
+  } else if (inbound_) {
+    inbound_->push(data);
+    end_wait();
+  } else {
+    discarded_ += data.size();
+    if (discarded_ > kMaxDiscardedBytes) {
+      keep_alive_ = false;
+      if (phase_ == Phase::kIdle) connection_.close_after_flush();
+    }
+  }
+}
+
+void Http1Server::end_wait() {
+  if (!pace_.is_waiting()) return;
+  connection_.set_deadline(Connection::kNever);
+  pace_.end_wait(steady_now());
+  if (pace_.keeps_up(received_, options_)) return;
+  refuse(limit_error("min_body_bytes_per_second", 408, "the body of the request comes too slowly"));
+}
+
+void Http1Server::serve(bool complete) {
+  phase_ = Phase::kServing;
+  head_begun_ = false;
+  ++request_count_;
+  worker_.requests.add();
+  connection_.set_deadline(Connection::kNever);
+  is_head_request_ = request_.method == "HEAD";
+  to_http10_ = request_.version == Version::kHttp10;
+  const bool last = options_.max_requests_per_connection > 0 && request_count_ >= options_.max_requests_per_connection;
+  if (last) worker_.telemetry->count_limit("max_requests_per_connection");
+  keep_alive_ = parser_.keep_alive() && !last;
+  continue_expected_ = !complete && body_.empty() && parser_.expects_continue();
+  if (complete) {
+    request_.body =
+        parser_.trailers().empty() ? Body(std::move(body_)) : Body(std::move(body_), std::move(parser_.trailers()));
+  } else {
+    inbound_ = std::make_shared<Inbound>(this);
+    kept_bytes_ = 0;
+    pace_ = {};
+    inbound_->push(std::exchange(body_, {}));
+    head_bytes_ = request_.headers.list_size_bytes();
+    request_.body = Body(std::make_unique<InboundReader>(inbound_), parser_.content_length());
+  }
+  if (!info_) info_ = connection_info(connection_.stream());
+  request_.connection = info_;
+  connection_.spawn(
+      "http request",
+      [this, number = request_count_](const skerry::internal::SpawnEnd<void>&) {
+        // Cancelled in the middle: there is no way to go on.
+        if (answered_count_ < number) connection_.close_now();
+      },
+      &serve_request, &worker_, static_cast<ServerExchange*>(this), &request_);
+}
+
+void Http1Server::refuse(const Error& error) {
+  worker_.refused_requests.add();
+  keep_alive_ = false;
+  if (phase_ == Phase::kServing) {
+    // The handler has the request and learns from its body what is wrong with it.
+    if (inbound_) std::exchange(inbound_, nullptr)->detach(worker_.telemetry->count_limit_of(error));
+    message_ended_ = true;
+    return;
+  }
+  phase_ = Phase::kServing;
+  is_head_request_ = false;
+  to_http10_ = false;
+  message_ended_ = true;
+  Response refusal = refusal_response(*worker_.telemetry, error);
+  respond(refusal);
+}
+
+void Http1Server::read_held() {
+  if (held_.empty() && message_ended_) return;
+  drop_held(read_messages(held_));
+  connection_.resume_reading();
+}
+
+void Http1Server::drop_held(std::size_t bytes) {
+  if (bytes < held_.size()) {
+    held_.erase(0, bytes);
+  } else {
+    // An idle connection keeps no buffer.
+    std::string().swap(held_);
+  }
+}
+
+void Http1Server::on_consumed(std::size_t) {
+  if (reading_) return;
+  read_held();
+}
+
+void Http1Server::on_kept(std::size_t bytes) {
+  kept_bytes_ = bytes;
+  connection_.count_memory();
+}
+
+void Http1Server::on_abandoned() {
+  inbound_.reset();
+  if (!reading_) read_held();
+}
+
+void Http1Server::on_wanted() {
+  say_continue();
+  pace_.begin_wait(steady_now());
+  connection_.set_deadline(in(options_.body_timeout));
+}
+
+bool Http1Server::on_peer_closed() {
+  if (phase_ != Phase::kServing) {
+    // It has closed one direction only, perhaps, and takes the rest of its answers.
+    if (connection_.unwritten_bytes() == 0) return true;
+    connection_.close_after_flush();
+    return false;
+  }
+  half_closed_ = true;
+  if (inbound_) inbound_->fail(Error::unavailable("the client closed the connection within the request"));
+  connection_.set_deadline(in(kHalfCloseGrace));
+  return false;
+}
+
+void Http1Server::on_deadline(TimePoint) {
+  if (half_closed_) return connection_.close_now();
+  if (phase_ == Phase::kServing) {
+    if (inbound_) refuse(limit_error("body_timeout", 408, "the body of the request did not come in time"));
+    return;
+  }
+  if (head_begun_ && message_ended_) {
+    return refuse(limit_error("header_timeout", 408, "the head of the request did not come in time"));
+  }
+  worker_.telemetry->count_limit("idle_timeout");
+  connection_.close_after_flush();
+}
+
+void Http1Server::drain() {
+  draining_ = true;
+  if (phase_ == Phase::kIdle && !head_begun_ && message_ended_) connection_.close_after_flush();
+}
+
+void Http1Server::on_closed() {
+  end_sink();
+  if (inbound_) std::exchange(inbound_, nullptr)->detach(Error::unavailable("the client has gone"));
+}
+
+std::unique_ptr<ConnectionProtocol> make_http1_server(Connection& connection, ServerWorker& worker) {
+  return std::make_unique<Http1Server>(connection, worker);
+}
+
+}  // namespace skerry::http::internal

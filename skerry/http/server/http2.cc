@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/http/server/http2.h"
+
+#include "skerry/http/http1/framing.h"
+
+namespace skerry::http::internal {
+namespace {
+
+/// Output made in one go; more is made when that was written.
+constexpr std::size_t kMaxOutputBytes = 256 * 1024;
+/// How often streams are looked at that may have stalled.
+constexpr std::chrono::milliseconds kTickInterval{1000};
+/// The same while no stream waits for its client.
+constexpr std::chrono::milliseconds kIdleTickInterval{10'000};
+/// Handlers that still run although their streams were reset, as a multiple of the streams that may be open. Streams
+/// beyond it are refused, so that resetting does not buy more work than the limit of streams allows.
+constexpr std::size_t kMaxHandlersPerStream = 2;
+
+}  // namespace
+
+void Http2Server::on_bytes(std::string_view bytes) {
+  const TimePoint now = connection_.turn_time();
+  keepalive_.received(now);
+  const bool was_idle = session_.open_streams() == 0;
+  const Result<> received = session_.receive(bytes, now);
+  std::vector<std::shared_ptr<Http2Exchange>> arrived = std::exchange(arrived_, {});
+  for (std::shared_ptr<Http2Exchange>& exchange : arrived) {
+    if (exchange->stream_ == nullptr) continue;
+    if (exchange->too_large_) {
+      refuse(*exchange->stream_, too_large());
+    } else {
+      serve(std::move(exchange));
+    }
+  }
+  arrived.clear();
+  if (arrived_.empty()) arrived_ = std::move(arrived);
+  if (!received || session_.finished()) return connection_.close_after_flush();
+  if (was_idle && session_.open_streams() > 0)
+    connection_.set_deadline(std::min(now + kTickInterval, keepalive_.next()));
+  connection_.schedule_flush();
+}
+
+bool Http2Server::produce(std::string& output) { return session_.produce(output, kMaxOutputBytes); }
+
+void Http2Server::on_head(Http2Stream& stream) {
+  if (stream.refusal()) return refuse(stream, *stream.refusal());
+  const std::optional<std::string_view> length = stream.headers().get("content-length");
+  if (length && parse_content_length(*length).value_or(0) > options_.max_body_bytes) {
+    return refuse(stream, too_large());
+  }
+  const std::size_t max_handlers = options_.http2.max_concurrent_streams * kMaxHandlersPerStream;
+  if (running_handlers_ + arrived_.size() >= max_handlers) {
+    on_limit("max_concurrent_streams");
+    return session_.reset(stream, Http2Error::kRefusedStream);
+  }
+  auto exchange = skerry::internal::make_recycled<Http2Exchange>(*this, stream);
+  exchange->self_ = exchange;
+  stream.context = exchange.get();
+  arrived_.push_back(std::move(exchange));
+}
+
+void Http2Server::refuse(Http2Stream& stream, const Error& error) {
+  worker_.refused_requests.add();
+  Response response = refusal_response(*worker_.telemetry, error);
+  const std::size_t size = response.body.bytes().size();
+  (void)session_.respond(stream, response, response.body.take_bytes(), {}, size);
+}
+
+void Http2Server::serve(std::shared_ptr<Http2Exchange> exchange) {
+  worker_.requests.add();
+  ++running_handlers_;
+  if (++request_count_ == options_.max_requests_per_connection) {
+    on_limit("max_requests_per_connection");
+    drain();
+  }
+  if (!info_) info_ = connection_info(connection_.stream());
+  exchange->take_request(info_);
+  Http2Exchange* raw = exchange.get();
+  raw->started_ = true;
+  raw->fiber_ = connection_.spawn(
+      "http request",
+      [this, exchange = std::move(exchange)](const skerry::internal::SpawnEnd<void>&) {
+        --running_handlers_;
+        exchange->fiber_ = nullptr;
+        exchange->close();
+      },
+      &serve_request, &worker_, static_cast<ServerExchange*>(raw), &raw->request_);
+}
+
+void Http2Server::on_data(Http2Stream& stream, std::string_view data) {
+  if (stream.context == nullptr) return session_.consume(stream, data.size());
+  Http2Exchange& exchange = *exchange_of(stream);
+  exchange.body_bytes_ += data.size();
+  if (exchange.limited_ && exchange.body_bytes_ > options_.max_body_bytes) {
+    exchange.too_large_ = true;
+    if (exchange.inbound_) exchange.inbound_->fail(worker_.telemetry->count_limit_of(too_large()));
+    return session_.consume(stream, data.size());
+  }
+  if (exchange.pace_.is_waiting() && !end_wait(exchange)) return session_.consume(stream, data.size());
+  if (exchange.inbound_) {
+    exchange.inbound_->push(data);
+  } else if (!exchange.started_) {
+    exchange.early_body_.append(data);
+  } else {
+    session_.consume(stream, data.size());
+  }
+}
+
+bool Http2Server::end_wait(Http2Exchange& exchange) {
+  exchange.pace_.end_wait(steady_now());
+  if (!exchange.limited_ || !exchange.inbound_ || exchange.pace_.keeps_up(exchange.body_bytes_, options_)) return true;
+  const Error slow = limit_error("min_body_bytes_per_second", 408, "the body of the request comes too slowly");
+  exchange.inbound_->fail(worker_.telemetry->count_limit_of(slow));
+  return false;
+}
+
+void Http2Server::on_end(Http2Stream& stream) {
+  if (stream.context == nullptr) return;
+  Http2Exchange& exchange = *exchange_of(stream);
+  if (exchange.inbound_) exchange.inbound_->end(std::move(stream.trailers()));
+}
+
+void Http2Server::on_drained(Http2Stream& stream) {
+  if (stream.context == nullptr) return;
+  if (const Http2Exchange* exchange = exchange_of(stream); exchange->sink) exchange->sink->notify_room();
+}
+
+void Http2Server::on_stream_closed(Http2Stream& stream, Http2Error) {
+  idle_since_ = {};
+  if (stream.context == nullptr) return;
+  const std::shared_ptr<Http2Exchange> held = std::move(exchange_of(stream)->self_);
+  stream.context = nullptr;
+  Http2Exchange& exchange = *held;
+  exchange.stream_ = nullptr;
+  exchange.close();
+  // A response that is complete ends its task by itself; of any other nobody wants the rest.
+  if (exchange.fiber_ != nullptr && !stream.local_ended()) {
+    exchange.fiber_->cancel(skerry::internal::CancelState::kCancelled);
+  }
+}
+
+void Http2Server::finish_drain() {
+  if (!draining_ || drained_) return;
+  drained_ = true;
+  session_.finish_shutdown();
+}
+
+void Http2Server::on_written() {
+  if (session_.finished()) return connection_.close_after_flush();
+  if (session_.open_streams() > 0) return;
+  if (draining_) return connection_.set_deadline(in(Connection::kLingerTime));
+  connection_.set_deadline(idle_end());
+}
+
+Http2Server::TimePoint Http2Server::idle_end() {
+  if (idle_since_ == TimePoint()) idle_since_ = connection_.turn_time();
+  return idle_since_ + options_.idle_timeout;
+}
+
+bool Http2Server::check_body_clocks(TimePoint now) {
+  bool any_waits = false;
+  session_.for_each_stream([&](Http2Stream& stream) {
+    if (stream.context == nullptr) return;
+    Http2Exchange& exchange = *exchange_of(stream);
+    if (!exchange.pace_.is_waiting() || !exchange.inbound_ || !exchange.limited_) return;
+    any_waits = true;
+    if (exchange.pace_.silence(now) <= options_.body_timeout) return;
+    const Error late = limit_error("body_timeout", 408, "the body of the request did not come in time");
+    exchange.inbound_->fail(worker_.telemetry->count_limit_of(late));
+  });
+  return any_waits;
+}
+
+void Http2Server::on_deadline(TimePoint now) {
+  if (session_.open_streams() == 0) {
+    // The last stream may have gone without an answer, as a cancelled request does.
+    if (!draining_ && now < idle_end()) return connection_.set_deadline(idle_end());
+    if (!draining_) worker_.telemetry->count_limit("idle_timeout");
+    session_.terminate(Http2Error::kNoError);
+    return connection_.close_after_flush();
+  }
+  // A client that does not answer the PING is told of the end all the same.
+  finish_drain();
+  const bool streams_wait = session_.tick(now);
+  const bool bodies_wait = check_body_clocks(now);
+  const Keepalive::Step step = keepalive_.step(now);
+  if (step == Keepalive::Step::kGone) {
+    on_limit("keepalive_timeout");
+    return connection_.close_now();
+  }
+  if (step == Keepalive::Step::kPing) session_.ping();
+  const TimePoint tick = now + (streams_wait || bodies_wait ? kTickInterval : kIdleTickInterval);
+  connection_.set_deadline(std::min(tick, keepalive_.next()));
+  connection_.schedule_flush();
+}
+
+void Http2Server::drain() {
+  if (std::exchange(draining_, true)) return;
+  session_.begin_shutdown();
+  connection_.set_deadline(in(Connection::kLingerTime));
+  connection_.schedule_flush();
+}
+
+void Http2Server::on_closed() {
+  session_.for_each_stream([this](Http2Stream& stream) { on_stream_closed(stream, Http2Error::kCancel); });
+}
+
+std::unique_ptr<ConnectionProtocol> make_http2_server(Connection& connection, ServerWorker& worker) {
+  return std::make_unique<Http2Server>(connection, worker);
+}
+
+}  // namespace skerry::http::internal

@@ -1,0 +1,300 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/net/tls/context.h"
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+
+#include <cerrno>
+#include <fstream>
+#include <sstream>
+
+#include "skerry/base/check.h"
+#include "skerry/base/internal/saved_text.h"
+#include "skerry/net/tls/error.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::net {
+namespace {
+
+/// With forward secrecy and authenticated encryption; those of TLS 1.3 all have both.
+constexpr const char* kTls12Ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
+constexpr const char* kGroups = "X25519:P-256:P-384";
+constexpr std::string_view kPemBegin = "-----BEGIN ";
+/// Resumed sessions belong to the server that made them.
+constexpr unsigned char kSessionContext[] = "skerry";
+constexpr std::size_t kMaxProtocolBytes = 255;
+
+struct FreePem {
+  void operator()(BIO* text) const { BIO_free(text); }
+  void operator()(X509* certificate) const { X509_free(certificate); }
+  void operator()(EVP_PKEY* key) const { EVP_PKEY_free(key); }
+};
+using Certificate = std::unique_ptr<X509, FreePem>;
+using Key = std::unique_ptr<EVP_PKEY, FreePem>;
+using PemText = std::unique_ptr<BIO, FreePem>;
+
+bool is_pem(std::string_view text) { return text.find(kPemBegin) != std::string_view::npos; }
+
+/// How a text is called in an error.
+std::string name_of(const std::string& text) { return is_pem(text) ? "the PEM text" : text; }
+
+/// Undoes what editors, web pages and `cat` do to PEM: OpenSSL silently skips a block whose first line is indented or
+/// follows a byte order mark, and stops at a blank line.
+Result<std::string> normalize_pem(std::string_view bytes) {
+  Result<std::string> text = decode_saved_text(bytes);
+  if (!text) return text;
+  std::string pem;
+  for (std::string_view rest = *text; !rest.empty();) {
+    const bool at_line_start = pem.empty() || pem.back() == '\n';
+    if (rest.starts_with(kPemBegin) && pem.ends_with("-----")) pem.push_back('\n');
+    const auto lookalike = leading_lookalike(rest);
+    const std::string_view character = lookalike ? lookalike->ascii : rest.substr(0, 1);
+    if (!at_line_start || character.find_first_of(" \t\n") != 0) pem.append(character);
+    rest.remove_prefix(lookalike ? lookalike->bytes.size() : 1);
+  }
+  return pem;
+}
+
+std::string_view format_hint(std::string_view content) {
+  return is_pem(content) ? "" : ": it is not PEM; convert DER or PKCS #12 with openssl";
+}
+
+Result<std::string> read_pem(const std::string& text) {
+  if (is_pem(text)) return normalize_pem(text);
+  std::ifstream file(text);
+  if (!file) return fail(system_error(errno, "cannot read " + text));
+  std::ostringstream content;
+  content << file.rdbuf();
+  Result<std::string> pem = normalize_pem(content.view());
+  if (!pem) return fail(std::move(pem).error().annotate(text));
+  return pem;
+}
+
+PemText open_pem(const std::string& text) {
+  return PemText(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
+}
+
+/// All certificates of a text, at least one.
+Result<std::vector<Certificate>> read_certificates(const std::string& text) {
+  const Result<std::string> pem = read_pem(text);
+  if (!pem) return fail(Error(pem.error()));
+  const PemText input = open_pem(*pem);
+  std::vector<Certificate> certificates;
+  while (X509* certificate = PEM_read_bio_X509(input.get(), nullptr, nullptr, nullptr)) {
+    certificates.emplace_back(certificate);
+  }
+  // The end of the text is an error too.
+  const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+  ERR_clear_error();
+  if (certificates.empty()) {
+    return fail(Error::invalid_argument("there is no certificate in {}{}", name_of(text), format_hint(*pem)));
+  }
+  if (!at_end) {
+    return fail(Error::invalid_argument("certificate {} in {} is damaged or truncated; replace or remove it",
+                                        certificates.size() + 1, name_of(text)));
+  }
+  return certificates;
+}
+
+/// For keys that ask for a password: there is none.
+int no_password(char*, int, int, void*) { return -1; }
+
+Result<Key> read_key(const std::string& text) {
+  const Result<std::string> pem = read_pem(text);
+  if (!pem) return fail(Error(pem.error()));
+  const PemText input = open_pem(*pem);
+  Key key(PEM_read_bio_PrivateKey(input.get(), nullptr, &no_password, nullptr));
+  ERR_clear_error();
+  if (!key) {
+    return fail(
+        Error::invalid_argument("there is no key without a password in {}{}", name_of(text), format_hint(*pem)));
+  }
+  return key;
+}
+
+Result<> use_certificate(SSL_CTX* context, const TlsCertificate& pair) {
+  Result<std::vector<Certificate>> chain = read_certificates(pair.chain);
+  if (!chain) return fail(std::move(chain));
+  std::size_t chain_bytes = 0;
+  for (const Certificate& certificate : *chain)
+    chain_bytes += static_cast<std::size_t>(i2d_X509(certificate.get(), nullptr));
+  if (chain_bytes > kMaxTlsChainBytes) {
+    return fail(
+        Error::invalid_argument("the {} certificates in {} have more than {} bytes: leave out those that do not "
+                                "lead from the first to its authority",
+                                chain->size(), name_of(pair.chain), kMaxTlsChainBytes));
+  }
+  const Result<Key> key = read_key(pair.key);
+  if (!key) return fail(Error(key.error()));
+  if (X509_check_private_key(chain->front().get(), key->get()) != 1) {
+    ERR_clear_error();
+    return fail(Error::invalid_argument("the key in {} is not that of the certificate in {}", name_of(pair.key),
+                                        name_of(pair.chain)));
+  }
+  if (SSL_CTX_use_certificate(context, chain->front().get()) != 1 || SSL_CTX_use_PrivateKey(context, key->get()) != 1) {
+    return fail(take_tls_error(Code::kInvalidArgument, "cannot use the certificate in " + name_of(pair.chain)));
+  }
+  for (std::size_t i = 1; i < chain->size(); ++i) SSL_CTX_add1_chain_cert(context, (*chain)[i].get());
+  return {};
+}
+
+Result<> trust(SSL_CTX* context, const std::string& authorities) {
+  const Result<std::vector<Certificate>> certificates = read_certificates(authorities);
+  if (!certificates) return fail(Error(certificates.error()));
+  for (const Certificate& certificate : *certificates) {
+    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), certificate.get());
+  }
+  return {};
+}
+
+Result<ContextPtr> new_context(const SSL_METHOD* method, TlsVersion min_version) {
+  ContextPtr context(SSL_CTX_new(method));
+  SKERRY_CHECK(context, "OpenSSL cannot make a context");
+  SSL_CTX_set_min_proto_version(context.get(), min_version == TlsVersion::kTls13 ? TLS1_3_VERSION : TLS1_2_VERSION);
+  SSL_CTX_set_options(context.get(), SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE |
+                                         SSL_OP_PRIORITIZE_CHACHA);
+  // An idle connection holds no buffers. What is sent with a certificate is the rest of its file: OpenSSL would look
+  // for a chain among the trusted authorities, in each handshake. A read takes what is there, not the head of a record
+  // first.
+  SSL_CTX_set_mode(context.get(), SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
+  SSL_CTX_set_read_ahead(context.get(), 1);
+  if (SSL_CTX_set_cipher_list(context.get(), kTls12Ciphers) != 1 ||
+      SSL_CTX_set1_groups_list(context.get(), kGroups) != 1) {
+    return fail(take_tls_error(Code::kInternal, "this OpenSSL lacks the ciphers that are needed"));
+  }
+  return context;
+}
+
+int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* chosen_size, const unsigned char* offered,
+                    unsigned offered_size, void* context) {
+  const std::string& ours = static_cast<const ServerContext*>(context)->protocols;
+  unsigned char* found = nullptr;
+  const int outcome = SSL_select_next_proto(&found, chosen_size, reinterpret_cast<const unsigned char*>(ours.data()),
+                                            static_cast<unsigned>(ours.size()), offered, offered_size);
+  *chosen = found;
+  return outcome == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+int choose_certificate(SSL* connection, int*, void* context) {
+  const char* name = SSL_get_servername(connection, TLSEXT_NAMETYPE_host_name);
+  if (name == nullptr) return SSL_TLSEXT_ERR_NOACK;
+  for (const ContextPtr& candidate : static_cast<const ServerContext*>(context)->by_certificate) {
+    if (X509_check_host(SSL_CTX_get0_certificate(candidate.get()), name, 0, 0, nullptr) != 1) continue;
+    SSL_set_SSL_CTX(connection, candidate.get());
+    break;
+  }
+  return SSL_TLSEXT_ERR_OK;
+}
+
+/// Told of what happens on a connection, here that a client was refused another handshake.
+void note_refusal(const SSL*, int event, int alert) {
+  constexpr int kDescription = 0xff;
+  if (event != SSL_CB_WRITE_ALERT || (alert & kDescription) != SSL_AD_NO_RENEGOTIATION) return;
+  count_tls_limit("renegotiation");
+}
+
+Result<> ask_for_certificates(SSL_CTX* context, const TlsServerOptions& options) {
+  if (options.client_ca.empty()) return {};
+  if (Result<> trusted = trust(context, options.client_ca); !trusted) return trusted;
+  const Result<std::vector<Certificate>> authorities = read_certificates(options.client_ca);
+  if (!authorities) return fail(Error(authorities.error()));
+  for (const Certificate& authority : *authorities) SSL_CTX_add_client_CA(context, authority.get());
+  const int strict = options.client_certificate_optional ? 0 : SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER | strict, nullptr);
+  return {};
+}
+
+void add_files(std::vector<std::string>& files, std::initializer_list<const std::string*> texts) {
+  for (const std::string* text : texts) {
+    if (!text->empty() && !is_pem(*text)) files.push_back(*text);
+  }
+}
+
+}  // namespace
+
+void count_tls_limit(std::string_view limit) {
+  telemetry::current()
+      .metrics()
+      .counters("tls_limits_total", "How often a limit of TLS has bitten", {"limit"})
+      .with({limit})
+      .increment();
+}
+
+void FreeTls::operator()(ssl_ctx_st* context) const { SSL_CTX_free(context); }
+void FreeTls::operator()(ssl_st* connection) const { SSL_free(connection); }
+
+Result<std::string> alpn_list(const std::vector<std::string>& protocols) {
+  std::string list;
+  for (const std::string& protocol : protocols) {
+    if (protocol.empty() || protocol.size() > kMaxProtocolBytes) {
+      return fail(Error::invalid_argument("\"{}\" is not the name of a protocol", protocol));
+    }
+    list.push_back(static_cast<char>(protocol.size()));
+    list.append(protocol);
+  }
+  return list;
+}
+
+Result<std::shared_ptr<ServerContext>> make_context(const TlsServerOptions& options) {
+  if (options.certificates.empty()) return fail(Error::invalid_argument("a TLS server needs a certificate"));
+  if (options.certificates.size() > kMaxTlsCertificates) {
+    return fail(Error::invalid_argument("more than {} certificates", kMaxTlsCertificates));
+  }
+  Result<std::string> protocols = alpn_list(options.protocols);
+  if (!protocols) return fail(std::move(protocols));
+  auto made = std::make_shared<ServerContext>();
+  made->protocols = *std::move(protocols);
+  for (const TlsCertificate& certificate : options.certificates) {
+    Result<ContextPtr> context = new_context(TLS_server_method(), options.min_version);
+    if (!context) return fail(std::move(context));
+    if (Result<> used = use_certificate(context->get(), certificate); !used) return fail(std::move(used));
+    made->by_certificate.push_back(*std::move(context));
+  }
+  // What is not about certificates is read from the context that connections begin with.
+  SSL_CTX* first = made->by_certificate.front().get();
+  if (Result<> asked = ask_for_certificates(first, options); !asked) return fail(std::move(asked));
+  SSL_CTX_set_session_cache_mode(first, SSL_SESS_CACHE_OFF);
+  for (const ContextPtr& context : made->by_certificate) {
+    SSL_CTX_set_session_id_context(context.get(), kSessionContext, sizeof kSessionContext - 1);
+    SSL_CTX_set_info_callback(context.get(), &note_refusal);
+  }
+  SSL_CTX_set_num_tickets(first, 1);
+  if (!made->protocols.empty()) SSL_CTX_set_alpn_select_cb(first, &choose_protocol, made.get());
+  if (made->by_certificate.size() > 1) {
+    SSL_CTX_set_tlsext_servername_callback(first, &choose_certificate);
+    SSL_CTX_set_tlsext_servername_arg(first, made.get());
+  }
+  return made;
+}
+
+Result<ContextPtr> make_client_context(const TlsClientOptions& options) {
+  Result<ContextPtr> made = new_context(TLS_client_method(), options.min_version);
+  if (!made) return made;
+  SSL_CTX* context = made->get();
+  if (options.ca.empty()) {
+    SSL_CTX_set_default_verify_paths(context);
+  } else if (Result<> trusted = trust(context, options.ca); !trusted) {
+    return fail(std::move(trusted));
+  }
+  if (!options.certificate.chain.empty()) {
+    if (Result<> used = use_certificate(context, options.certificate); !used) return fail(std::move(used));
+  }
+  return made;
+}
+
+std::vector<std::string> files_of(const TlsServerOptions& options) {
+  std::vector<std::string> files;
+  for (const TlsCertificate& pair : options.certificates) add_files(files, {&pair.chain, &pair.key});
+  add_files(files, {&options.client_ca});
+  return files;
+}
+
+std::vector<std::string> files_of(const TlsClientOptions& options) {
+  std::vector<std::string> files;
+  add_files(files, {&options.ca, &options.certificate.chain, &options.certificate.key});
+  return files;
+}
+
+}  // namespace skerry::net

@@ -1,0 +1,289 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/net/tls/stream.h"
+
+#include <openssl/bio.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include "skerry/base/check.h"
+#include "skerry/net/tls/error.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::net {
+namespace {
+
+/// Bytes that are encrypted in one attempt to write: few calls of the kernel, and all copies stay in the cache.
+constexpr std::size_t kMaxWriteBytes = 32 * 1024;
+/// Messages of the protocol that may wait to be sent. A peer that asks for answers and does not read them is cut off.
+constexpr std::size_t kMaxUnsentAnswers = 64 * 1024;
+/// Messages of the protocol that a peer may send without any data between them: OpenSSL reads on as long as they come.
+constexpr std::size_t kMaxBytesWithoutData = 64 * 1024;
+/// A browser that was sent to the wrong scheme can show this.
+constexpr std::string_view kPlainHttpAnswer =
+    "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 42\r\nConnection: close\r\n\r\n"
+    "This port speaks TLS: use an https:// URL\n";
+
+/// What OpenSSL writes in one attempt. One for all connections of a thread: it is sent before the attempt ends.
+std::string& written() {
+  thread_local std::string bytes;
+  return bytes;
+}
+
+int append_written(BIO*, const char* bytes, int size) {
+  written().append(bytes, static_cast<std::size_t>(size));
+  return size;
+}
+
+/// The parts as one piece, up to kMaxWriteBytes: small ones share a record. Valid until the next call on this thread.
+std::string_view joined(std::span<const iovec> parts) {
+  if (parts.size() == 1) {
+    return {static_cast<const char*>(parts[0].iov_base), std::min(parts[0].iov_len, kMaxWriteBytes)};
+  }
+  thread_local std::string all;
+  all.clear();
+  for (const iovec& part : parts) {
+    all.append(static_cast<const char*>(part.iov_base), std::min(part.iov_len, kMaxWriteBytes - all.size()));
+  }
+  return all;
+}
+
+}  // namespace
+
+const BIO_METHOD* TlsStream::method() {
+  static const BIO_METHOD* const made = [] {
+    BIO_METHOD* bio = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "skerry stream");
+    BIO_meth_set_write(bio, &append_written);
+    BIO_meth_set_read(bio, &TlsStream::read_below);
+    BIO_meth_set_ctrl(bio, &TlsStream::control);
+    return bio;
+  }();
+  return made;
+}
+
+TlsStream::TlsStream(std::unique_ptr<Stream> below, ConnectionPtr connection, std::shared_ptr<const void> context,
+                     std::shared_ptr<HandshakeCounts> counts)
+    : Stream(watch_of(*below)),
+      below_(std::move(below)),
+      context_(std::move(context)),
+      connection_(std::move(connection)),
+      counts_(std::move(counts)) {
+  if (counts_) counts_->begun.fetch_add(1, std::memory_order_relaxed);
+  BIO* bio = BIO_new(method());
+  SKERRY_CHECK(bio != nullptr, "OpenSSL cannot make a BIO");
+  BIO_set_data(bio, this);
+  BIO_set_init(bio, 1);
+  SSL_set_bio(connection_.get(), bio, bio);
+}
+
+TlsStream::~TlsStream() {
+  finish_handshake(false);
+  send_unsent();
+  // A session may be resumed whether its connection ended in good order or not.
+  SSL_set_shutdown(connection_.get(), SSL_SENT_SHUTDOWN | SSL_RECEIVED_SHUTDOWN);
+}
+
+int TlsStream::read_below(BIO* bio, char* buffer, int size) {
+  auto* self = static_cast<TlsStream*>(BIO_get_data(bio));
+  BIO_clear_retry_flags(bio);
+  if (self->bytes_without_data_ > kMaxBytesWithoutData) {
+    count_tls_limit("no_data");
+    self->below_ended_ = {IoResult::State::kFailed, 0, ENOBUFS};
+    return -1;
+  }
+  const IoResult result = self->below_->try_read({buffer, static_cast<std::size_t>(size)});
+  self->bytes_without_data_ += result.size;
+  if (result.state == IoResult::State::kDone) return static_cast<int>(result.size);
+  if (result.state == IoResult::State::kWouldBlock) {
+    BIO_set_retry_read(bio);
+  } else {
+    self->below_ended_ = result;
+  }
+  return -1;
+}
+
+long TlsStream::control(BIO* bio, int command, long, void*) {
+  if (command == BIO_CTRL_FLUSH) return 1;
+  if (command != BIO_CTRL_EOF) return 0;
+  return static_cast<const TlsStream*>(BIO_get_data(bio))->below_ended_.state != IoResult::State::kDone ? 1 : 0;
+}
+
+IoResult TlsStream::write_below(std::string_view& bytes) {
+  while (!bytes.empty()) {
+    const iovec part{const_cast<char*>(bytes.data()), bytes.size()};
+    const IoResult result = below_->try_write({&part, 1});
+    if (result.state != IoResult::State::kDone) return result;
+    bytes.remove_prefix(result.size);
+  }
+  return {};
+}
+
+void TlsStream::send() {
+  std::string_view bytes = written();
+  if (unsent_.empty()) {
+    write_below(bytes);
+    unsent_.append(bytes);
+  } else {
+    unsent_.append(bytes);
+    send_unsent();
+  }
+  written().clear();
+}
+
+IoResult TlsStream::send_unsent() {
+  if (unsent_.empty()) return {};
+  std::string_view bytes = unsent_;
+  const IoResult result = write_below(bytes);
+  unsent_.erase(0, unsent_.size() - bytes.size());
+  // Few connections ever have any, and those seldom.
+  if (unsent_.empty()) std::string().swap(unsent_);
+  return result;
+}
+
+void TlsStream::finish_handshake(bool succeeded) {
+  if (!counts_) return;
+  (succeeded ? counts_->succeeded : counts_->failed).fetch_add(1, std::memory_order_relaxed);
+  counts_.reset();
+  const bool resumed = succeeded && SSL_session_reused(connection_.get()) == 1;
+  telemetry::current()
+      .metrics()
+      .counters("tls_handshakes_total", "TLS handshakes of this process's servers, by how they ended", {"outcome"})
+      .with({resumed     ? "resumed"
+             : succeeded ? "full"
+                         : "failed"})
+      .increment();
+}
+
+IoResult TlsStream::outcome(int code) {
+  switch (SSL_get_error(connection_.get(), code)) {
+    case SSL_ERROR_WANT_READ:
+      return {IoResult::State::kWouldBlock, 0, 0};
+    case SSL_ERROR_ZERO_RETURN:
+      return {IoResult::State::kEnd, 0, 0};
+    default:
+      break;
+  }
+  if (ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST) written().assign(kPlainHttpAnswer);
+  if (below_ended_.state == IoResult::State::kFailed) {
+    ERR_clear_error();
+    return below_ended_;
+  }
+  // The end of the connection without that of TLS may be somebody's who cuts a message short.
+  if (!failure_) failure_ = take_tls_error(Code::kUnavailable, "TLS");
+  return {IoResult::State::kFailed, 0, EPROTO};
+}
+
+IoResult TlsStream::try_read(std::span<char> buffer) {
+  if (read_end_.state != IoResult::State::kDone) return read_end_;
+  if (!watch_.readable && SSL_has_pending(connection_.get()) == 0) return {IoResult::State::kWouldBlock, 0, 0};
+  ERR_clear_error();
+  IoResult result;
+  while (result.size < buffer.size()) {
+    std::size_t size = 0;
+    const std::span<char> rest = buffer.subspan(result.size);
+    const int code = SSL_read_ex(connection_.get(), rest.data(), rest.size(), &size);
+    if (code != 1) {
+      const IoResult end = outcome(code);
+      if (end.state != IoResult::State::kWouldBlock) read_end_ = end;
+      // What came before the end is given first.
+      if (result.size == 0) result = end;
+      break;
+    }
+    bytes_without_data_ = 0;
+    result.size += size;
+    if (!watch_.readable && SSL_has_pending(connection_.get()) == 0) break;
+  }
+  if (counts_ && SSL_is_init_finished(connection_.get()) == 1) {
+    finish_handshake(true);
+    // All that is left is a ticket for another session: it goes out with the first answer.
+    if (SSL_version(connection_.get()) == TLS1_3_VERSION) {
+      unsent_.append(written());
+      written().clear();
+    }
+  }
+  // The handshake's answers, and those to later messages of the protocol.
+  if (counts_ || !written().empty()) send();
+  if (unsent_.size() <= kMaxUnsentAnswers + (accepted_ > 0 ? kMaxWriteBytes : 0)) return result;
+  count_tls_limit("unread_answers");
+  return {IoResult::State::kFailed, 0, ENOBUFS};
+}
+
+std::optional<IoResult> TlsStream::finish_write() {
+  if (accepted_ == 0) return std::nullopt;
+  if (const IoResult result = send_unsent(); result.state != IoResult::State::kDone) return result;
+  return IoResult{IoResult::State::kDone, std::exchange(accepted_, 0), 0};
+}
+
+IoResult TlsStream::write(std::string_view bytes) {
+  if (SSL_is_init_finished(connection_.get()) != 1) return {IoResult::State::kFailed, 0, ENOTCONN};
+  ERR_clear_error();
+  std::size_t size = 0;
+  const int code = SSL_write_ex(connection_.get(), bytes.data(), bytes.size(), &size);
+  if (code != 1) return outcome(code);
+  send();
+  if (unsent_.empty()) return {IoResult::State::kDone, size, 0};
+  accepted_ = size;
+  return {IoResult::State::kWouldBlock, 0, 0};
+}
+
+IoResult TlsStream::try_write(std::span<const iovec> parts) {
+  if (const std::optional<IoResult> earlier = finish_write()) return *earlier;
+  return write(joined(parts));
+}
+
+IoResult TlsStream::try_send_file(const FileSlice& slice) {
+  if (const std::optional<IoResult> earlier = finish_write()) return *earlier;
+  thread_local const std::unique_ptr<char[]> buffer = std::make_unique<char[]>(kMaxWriteBytes);
+  const auto wanted = static_cast<std::size_t>(std::min<std::uint64_t>(slice.size, kMaxWriteBytes));
+  ssize_t size = 0;
+  do {
+    size = ::pread(slice.file->get(), buffer.get(), wanted, static_cast<off_t>(slice.offset));
+  } while (size < 0 && errno == EINTR);
+  // None where the file has become shorter: what was announced cannot be sent.
+  if (size <= 0) return {IoResult::State::kFailed, 0, size < 0 ? errno : EIO};
+  return write({buffer.get(), static_cast<std::size_t>(size)});
+}
+
+void TlsStream::shutdown_write() {
+  if (SSL_is_init_finished(connection_.get()) == 1 && !failure_) {
+    ERR_clear_error();
+    SSL_shutdown(connection_.get());
+    send();
+  }
+  // What is left goes out with the end of the stream, which then is the end for the peer too.
+  if (unsent_.empty()) below_->shutdown_write();
+}
+
+Task<> TlsStream::handshake(std::string host) {
+  while (true) {
+    ERR_clear_error();
+    const int code = SSL_do_handshake(connection_.get());
+    const bool waits = code != 1 && SSL_get_error(connection_.get(), code) == SSL_ERROR_WANT_READ;
+    std::optional<Error> failed;
+    if (code != 1 && !waits) failed = handshake_error(host);
+    send();
+    if (failed) co_await std::move(*failed);
+    if (code == 1) co_return;
+    if (unsent_.empty()) {
+      co_await readable();
+    } else {
+      co_await writable();
+      send_unsent();
+    }
+  }
+}
+
+std::shared_ptr<const TlsInfo> TlsStream::tls() const {
+  if (SSL_is_init_finished(connection_.get()) != 1) return nullptr;
+  return std::make_shared<const TlsInfo>(describe_connection(connection_.get()));
+}
+
+Error TlsStream::failure(const IoResult& result, std::string_view what) const {
+  return failure_ ? Error(*failure_).annotate(what) : Stream::failure(result, what);
+}
+
+}  // namespace skerry::net

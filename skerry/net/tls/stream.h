@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// TlsStream: one end of TLS over another stream. Internal to net/.
+//
+// OpenSSL never sees a socket. It reads from the stream below, and writes to memory from which everything that one
+// attempt made goes out in one call of the kernel, however many records it is. So it never waits to write, and reading
+// and writing do not get into each other's way.
+//
+// Invariant: unsent_ is what the stream below did not take, and what may wait for the next write. While bytes of a
+// writer are among it (accepted_), no more of his are encrypted; they are reported as written when all of them are
+// below.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "skerry/net/stream.h"
+#include "skerry/net/tls/context.h"
+
+struct bio_method_st;
+struct bio_st;
+
+namespace skerry::net {
+
+/// What TlsCounters are made of.
+struct HandshakeCounts {
+  std::atomic<std::uint64_t> begun{0};
+  std::atomic<std::uint64_t> succeeded{0};
+  std::atomic<std::uint64_t> failed{0};
+};
+
+class TlsStream final : public Stream {
+ public:
+  /// `context` stays while the stream does. The connection is set to the side that it plays. `counts` learns how a
+  /// server's handshake ends, which is a part of the first reads; null for a client.
+  TlsStream(std::unique_ptr<Stream> below, ConnectionPtr connection, std::shared_ptr<const void> context,
+            std::shared_ptr<HandshakeCounts> counts);
+  ~TlsStream() override;
+
+  IoResult try_read(std::span<char> buffer) override;
+  IoResult try_write(std::span<const iovec> parts) override;
+  bool can_send_files() const override { return true; }
+  /// Reads on this thread: the slice should be in the page cache.
+  IoResult try_send_file(const FileSlice& slice) override;
+  void shutdown_write() override;
+  Address local_address() const override { return below_->local_address(); }
+  Address peer_address() const override { return below_->peer_address(); }
+  std::shared_ptr<const TlsInfo> tls() const override;
+  Error failure(const IoResult& result, std::string_view what) const override;
+
+  /// For a client: shakes hands with `host`.
+  Task<> handshake(std::string host);
+
+ private:
+  static int read_below(bio_st* bio, char* buffer, int size);
+  static long control(bio_st* bio, int command, long number, void* pointer);
+  static const bio_method_st* method();
+
+  /// Writes until the stream below takes no more; `bytes` is what it did not take.
+  IoResult write_below(std::string_view& bytes);
+  /// Hands what OpenSSL has written to the stream below.
+  void send();
+  /// The same for what is left of earlier attempts. kDone when nothing is.
+  IoResult send_unsent();
+  /// What an earlier attempt to write comes to now; nullopt when there is none to be finished.
+  std::optional<IoResult> finish_write();
+  /// Encrypts and sends, after all earlier attempts are finished.
+  IoResult write(std::string_view bytes);
+  /// What an attempt came to that gave no bytes.
+  IoResult outcome(int code);
+  void finish_handshake(bool succeeded);
+
+  const std::unique_ptr<Stream> below_;
+  const std::shared_ptr<const void> context_;
+  const ConnectionPtr connection_;
+  /// Null once the handshake has ended.
+  std::shared_ptr<HandshakeCounts> counts_;
+  std::string unsent_;
+  std::size_t accepted_ = 0;
+  /// What came from below since the last data did.
+  std::size_t bytes_without_data_ = 0;
+  /// How reading ended; kDone before.
+  IoResult read_end_{};
+  /// The state of the stream below when it had nothing more to give.
+  IoResult below_ended_{};
+  std::optional<Error> failure_;
+};
+
+}  // namespace skerry::net

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// ServiceState: what is behind Service: the parts, and the order in which they start and stop. Internal to service/.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "skerry/async/scope.h"
+#include "skerry/async/signals.h"
+#include "skerry/async/sync.h"
+#include "skerry/config/registry_source.h"
+#include "skerry/discovery/directory.h"
+#include "skerry/discovery/registrar.h"
+#include "skerry/grpc/services/health.h"
+#include "skerry/http/server.h"
+#include "skerry/otlp/exporter.h"
+#include "skerry/otlp/internal/settings.h"
+#include "skerry/service/admin_routes.h"
+#include "skerry/service/lifecycle/task_queue.h"
+#include "skerry/service/service.h"
+
+namespace skerry::internal {
+
+class ServiceState {
+ public:
+  ServiceState(std::string service, int argc, char** argv);
+  ~ServiceState();
+  ServiceState(const ServiceState&) = delete;
+  ServiceState& operator=(const ServiceState&) = delete;
+
+  using Hook = std::function<Task<>()>;
+
+  const std::string& name() const { return name_; }
+  const ServiceOptions& options() const { return options_; }
+  telemetry::Telemetry& telemetry() { return *telemetry_; }
+  grpc::Server& grpc() { return grpc_; }
+  Readiness& readiness() { return readiness_; }
+  http::Routes& routes() { return routes_; }
+  http::Routes& admin_routes() { return admin_routes_; }
+  http::ServerOptions& server_options() { return server_options_; }
+  const std::filesystem::path& data_directory();
+  http::Client& http_client();
+  std::shared_ptr<grpc::Channel> grpc_channel(std::string service, grpc::ClientInterceptors interceptors);
+
+  void add_start_hook(Hook hook);
+  void add_stop_hook(Hook hook);
+  void add_background(std::string task_name, Hook task) { background_.push({std::move(task_name), std::move(task)}); }
+  void follow_config(config::ConfigKey key, ConfigurationApply apply);
+
+  /// Keeps the first reason why the service cannot start. After the start, logs the error instead.
+  void refuse(Error error);
+
+  int run();
+
+ private:
+  void load_certificates();
+  void connect_registry();
+  /// Starts the registry watch on first use. Requires clients_mutex_.
+  std::shared_ptr<http::Resolver> resolver();
+  /// What the registry has for the callers of a service; the same for all of them. Requires clients_mutex_.
+  Live<grpc::ServiceConfig> call_config(const std::string& service);
+
+  Task<> serve();
+  Task<> serve_observed();
+  Task<> start_and_stay(Scope& scope);
+  Task<> run_start_hooks();
+  /// Fails with the first error in the options, routes or configuration.
+  Result<> check_setup();
+  Task<> load_configs();
+  Task<> listen();
+  Task<> stay_registered();
+  Task<> report_health();
+  Task<> stop_serving();
+  Task<http::Response> handle(http::Request request);
+  /// Runs the task until the stop; its failure stops the service.
+  void run_beside(Scope& scope, std::string what, Hook task);
+  /// Starts the queue's tasks with run_beside as they arrive, until cancelled.
+  Task<> run_queued(TaskQueue* queue);
+  /// An element of a list that other threads may append to; null past the end.
+  template <class T>
+  T* element_at(std::deque<T>& list, std::size_t index) {
+    std::lock_guard lock(mutex_);
+    return index < list.size() ? &list[index] : nullptr;
+  }
+  discovery::Instance instance() const;
+  void add_grpc_routes();
+
+  SignalSet signals_;  // first: before any thread
+  const std::string name_;
+  ServiceOptions options_;
+  std::optional<CommandLineAnswer> answer_;
+  std::unique_ptr<telemetry::Telemetry> telemetry_;
+  Readiness readiness_;
+  Live<bool> started_;
+
+  http::Routes routes_;
+  http::Routes admin_routes_;
+  grpc::Server grpc_;
+  std::shared_ptr<grpc::HealthStatuses> health_ = std::make_shared<grpc::HealthStatuses>();
+  http::ServerOptions server_options_;
+  /// Made by `run`, when the options are known.
+  std::unique_ptr<http::Server> server_;
+  http::Server admin_server_;
+  /// As kRestPathsKey has them.
+  std::string rest_paths_;
+  std::string address_;
+  std::string admin_address_;
+
+  std::shared_ptr<net::TlsClient> tls_client_;  // null without --tls-ca
+  std::shared_ptr<etcd::Client> registry_;      // null without a registry
+  std::unique_ptr<discovery::Registrar> registrar_;
+
+  // Guards the clients. Taken before mutex_.
+  std::mutex clients_mutex_;
+  std::shared_ptr<http::Resolver> resolver_;
+  std::unique_ptr<http::Client> http_client_;
+  std::map<std::string, Live<grpc::ServiceConfig>> call_configs_;
+  // By target and number of interceptors, which identifies them because Service only appends to its list.
+  std::map<std::pair<std::string, std::size_t>, std::shared_ptr<grpc::Channel>> channels_;
+  Live<std::vector<std::weak_ptr<grpc::Channel>>> listed_channels_{std::vector<std::weak_ptr<grpc::Channel>>()};
+
+  // Guards the members of this group. The deques only grow, so references to their elements stay valid.
+  std::mutex mutex_;
+  bool start_hooks_done_ = false;
+  std::optional<Error> refusal_;
+  std::deque<config::RegistrySource> configs_;
+  std::deque<Hook> start_hooks_;
+  std::deque<Hook> stop_hooks_;
+
+  // The registry watches run from before the first start hook until after the last stop hook.
+  TaskQueue watches_;
+  TaskQueue background_;
+  // What the tasks added before the start have captured lives as long as the service.
+  std::vector<NamedTask> initial_background_;
+  std::size_t configs_awaited_ = 0;
+  otlp::Settings otlp_;
+  std::unique_ptr<otlp::Exporter> exporter_;
+
+  Event stop_;
+  std::optional<Error> failure_;
+  bool stopped_serving_ = false;
+};
+
+}  // namespace skerry::internal

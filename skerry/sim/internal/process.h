@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Process: one life of a simulated host: a runtime that has no thread, no clock and no descriptors, and does one thing
+// at a time when it is told to. Internal to sim/.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "skerry/async/internal/worker_steps.h"
+#include "skerry/async/runtime.h"
+#include "skerry/base/clock.h"
+
+namespace skerry::net {
+class Network;
+}
+
+namespace skerry::sim {
+
+class Process {
+ public:
+  Process(net::Network& network, unsigned workers);
+  /// Precondition: `end` was called.
+  ~Process();
+  Process(const Process&) = delete;
+  Process& operator=(const Process&) = delete;
+
+  Runtime& runtime() { return runtime_; }
+
+  /// How many things could be done next: tasks that are ready, and ends of turns.
+  std::size_t count_choices();
+  /// Does one of them. Precondition: count_choices() was called since the last one, and gave more than `choice`.
+  void run(std::size_t choice, const internal::SimulatedClock& clock);
+
+  /// Calls of blocking(f) that wait for a thread.
+  std::size_t blocking_calls();
+  /// Runs one of them, if there still is any.
+  void run_blocking_call(const internal::SimulatedClock& clock);
+
+  /// When a timer may be due next; nullopt without timers.
+  std::optional<std::chrono::steady_clock::time_point> next_timer() const;
+  void advance_timers(const internal::SimulatedClock& clock);
+
+  /// Cancels all tasks and runs until the last one has ended, in a time of its own that goes on at once.
+  void end(internal::SimulatedClock clock);
+
+  /// The live tasks and what they wait for.
+  std::string describe_tasks();
+
+ private:
+  struct Ready {
+    std::size_t worker;
+    internal::WorkItem* item;
+  };
+
+  Runtime runtime_;
+  std::vector<internal::WorkerSteps> workers_;
+  std::vector<Ready> ready_;
+  std::vector<std::size_t> open_turns_;
+  std::vector<internal::WorkItem*> taken_;
+};
+
+}  // namespace skerry::sim
