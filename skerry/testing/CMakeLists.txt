@@ -1,0 +1,1 @@
+skerry_library(testing DEPS skerry::async)
