@@ -18,7 +18,9 @@ def allowed_below():
     for name in MIDDLE:
         allowed[name] = set(STACK) | set(CLIENTS)
     allowed["saga"] = set(STACK) | set(CLIENTS) | {"events"}
-    allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga"}
+    allowed["process"] = set(STACK) | set(CLIENTS)
+    allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "process"}
+    allowed["testing"] = set(STACK)
     allowed["sim"] = {"base", "disk", "async", "net"}
     return allowed
 
@@ -66,7 +68,7 @@ def reason_against(file, target):
         return None if file.is_test else f"{source[0]}/ includes nothing from {target.split('/')[0]}/"
     if there is None or there == source:
         return None
-    if there == ("skerry", "sim") and file.is_test:
+    if there in (("skerry", "sim"), ("skerry", "testing")) and file.is_test:
         return None
     return reason_between(source, there)
 
@@ -76,7 +78,7 @@ def reason_between(source, there):
     if there[0] == "cmd":
         return f"nothing includes from {names[1]}"
     if source[0] == "cmd":
-        return None
+        return "skerry/service is for services; use skerry/process" if there == ("skerry", "service") else None
     if source[0] == "skerry":
         if source[1] not in ALLOWED:
             return f"skerry/{source[1]} has no layer in tests/tidy/layers.py"
@@ -87,8 +89,8 @@ def reason_between(source, there):
         return f"{names[0]} has no layer in tests/tidy/layers.py"
     if there[0] == "platform":
         return None if (source[1], there[1]) == ("etcd", "raft") else f"{names[0]} does not know {names[1]}"
-    if there[1] == "sim":
-        return "only tests use skerry/sim"
+    if there[1] in ("sim", "testing"):
+        return f"only tests use {names[1]}"
     if source[1] == "raft" and there[1] != "base":
         return "platform/raft is a pure state machine: it uses skerry/base alone"
     return None
@@ -142,5 +144,5 @@ def check_headers_are_used(tree):
     """A header that no file includes is dead, or has no test."""
     included = {target for file in tree.cpp for _, target, _ in includes(file)}
     for file in tree.ending(".h"):
-        if file.path not in included and not file.path.startswith("tests/install/"):
+        if file.path not in included and not file.path.startswith("tests/install/") and not file.is_forwarding_header:
             yield Problem(file.path, 1, "no file includes this header")

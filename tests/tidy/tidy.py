@@ -8,11 +8,16 @@ import coroutines
 import documents
 import layers
 import listing
+import modules
+import samples
 import sizes
 from tree import Tree
 
 CHECKS = {
-    "layers": [layers.check_layers, layers.check_confined_libraries, layers.check_headers_are_used],
+    "layers": [layers.check_layers, layers.check_confined_libraries, layers.check_headers_are_used,
+               modules.check_visibility, modules.check_public_headers],
+    "whole_classes": [modules.check_whole_classes],
+    "header_samples": [samples.check_header_samples],
     "sizes": [sizes.check_file_length, sizes.check_line_length, sizes.check_function_length],
     "banned_calls": [calls.check_banned_calls],
     "coroutines": [coroutines.check_lambda_captures, coroutines.check_parameters],

@@ -41,7 +41,23 @@ class File:
     def is_test(self):
         """Whether this is code that only tests run: such code may reach further and use threads."""
         name = self.path.rsplit("/", 1)[-1].rsplit(".", 1)[0]
-        return self.path.startswith(("tests/", "bench/")) or name.endswith(("_test", "_fuzzer", "_test_support"))
+        return (self.path.startswith(("tests/", "bench/")) or "/testing/" in self.path
+                or name.endswith(("_test", "_fuzzer", "_misuse", "header_samples")))
+
+    @property
+    def visibility(self) -> str | None:
+        """What the folder makes of a file in a module: public, internal, testing or private. None outside modules."""
+        parts = self.path.split("/")
+        if parts[0] not in ("skerry", "platform") or len(parts) < 3:
+            return None
+        if len(parts) == 3:
+            return "public"
+        return parts[2] if parts[2] in ("internal", "testing") else "private"
+
+    @property
+    def is_forwarding_header(self) -> bool:
+        """Whether this header only keeps a released include path working."""
+        return self.path.endswith(".h") and "\n// Forwarding header" in self.text
 
     @cached_property
     def lines(self):
