@@ -16,7 +16,7 @@
 
 namespace shop {
 
-class ShopTest : public testing::Test {
+class ShopTest : public ::testing::Test {
  protected:
   const std::filesystem::path& folder() const { return folder_.path(); }
   static std::filesystem::path data(const char* file) { return std::filesystem::path(SHOP_DATA) / file; }

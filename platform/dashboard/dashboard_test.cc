@@ -53,7 +53,7 @@ struct Ask {
   std::string accept = "*/*";
 };
 
-class DashboardTest : public testing::Test {
+class DashboardTest : public ::testing::Test {
  protected:
   /// Runs the requests one after the other against a dashboard before `traces`.
   std::vector<Answer> ask(std::vector<Ask> asks, ReadRegistry registry = one_user, http::Handler traces = echo_target) {

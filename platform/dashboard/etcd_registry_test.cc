@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class EtcdRegistry : public testing::Test {
+class EtcdRegistry : public ::testing::Test {
  protected:
   Result<std::vector<RegistryEntry>> read() {
     Runtime runtime({.workers = 1});

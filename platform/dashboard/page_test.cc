@@ -16,7 +16,7 @@ struct PageAnswer {
   std::string header(std::string_view name) const { return std::string(headers.get(name).value_or("")); }
 };
 
-class PageTest : public testing::Test {
+class PageTest : public ::testing::Test {
  protected:
   PageAnswer get(std::string target, std::string accept = "*/*", std::string if_none_match = "") {
     return *runtime_.run([&]() -> Task<PageAnswer> {

@@ -22,8 +22,8 @@
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/disk/posix_disk.h"
+#include "skerry/grpc/health.h"
 #include "skerry/grpc/server.h"
-#include "skerry/grpc/services/health.h"
 #include "skerry/http/server.h"
 #include "skerry/net/address.h"
 

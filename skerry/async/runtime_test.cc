@@ -241,14 +241,14 @@ TEST(Go, a_panic_in_a_detached_task_ends_the_process_with_its_name_and_text) {
 }
 
 TEST(Go, an_error_of_a_detached_task_is_reported_and_a_cancellation_is_not) {
-  testing::internal::CaptureStderr();
+  ::testing::internal::CaptureStderr();
   (void)run_on(1, []() -> Task<> {
     go_named("reported", []() -> Task<> { co_await Error::data_loss("disk on fire"); });
     go_named("silent", []() -> Task<> { co_await sleep(24h); });
     co_await yield();
     co_await yield();
   });
-  const std::string report = testing::internal::GetCapturedStderr();
+  const std::string report = ::testing::internal::GetCapturedStderr();
   EXPECT_NE(report.find("reported"), std::string::npos);
   EXPECT_NE(report.find("disk on fire"), std::string::npos);
   EXPECT_EQ(report.find("silent"), std::string::npos);

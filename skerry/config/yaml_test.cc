@@ -77,7 +77,7 @@ TEST(Yaml, nesting_and_length_are_bounded) {
 }
 
 TEST(Yaml, the_error_of_a_file_begins_with_its_path) {
-  const std::string path = testing::TempDir() + fmt::format("/yaml_test_{}.yaml", getpid());
+  const std::string path = ::testing::TempDir() + fmt::format("/yaml_test_{}.yaml", getpid());
   EXPECT_EQ(config::read_yaml_file(path).error().code(), Code::kNotFound);
   std::ofstream(path) << "a: [1\n";
   EXPECT_TRUE(config::read_yaml_file(path).error().message().starts_with(path + ": line"));

@@ -62,8 +62,8 @@ struct Balanced {
 };
 
 template <class B>
-class BothBalancers : public testing::Test {};
-using BalancerTypes = testing::Types<RoundRobinBalancer, PowerOfTwoBalancer>;
+class BothBalancers : public ::testing::Test {};
+using BalancerTypes = ::testing::Types<RoundRobinBalancer, PowerOfTwoBalancer>;
 TYPED_TEST_SUITE(BothBalancers, BalancerTypes);
 
 TYPED_TEST(BothBalancers, have_nothing_to_pick_from_an_empty_set_or_a_drained_one) {

@@ -16,7 +16,14 @@ skerry_library(grpc
         testing/typed_suite.cc wire/http_call_test.cc wire/json_array_test.cc
   TEST_DEPS skerry::disk skerry::grpc_testing skerry::net_testing)
 add_subdirectory(testing)
-add_subdirectory(services)
+
+# The standard services that every server offers; their messages are in proto/grpc.
+skerry_library(grpc_services
+  SRCS health.cc reflection.cc
+  DEPS skerry::grpc
+  PRIVATE_DEPS skerry_grpc_services_proto
+  TESTS health_test.cc reflection_test.cc
+  TEST_DEPS skerry_grpc_services_proto)
 
 skerry_fuzzer(grpc_calls SRC server/calls_fuzzer.cc DEPS skerry::grpc_testing
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/grpc_calls)

@@ -257,7 +257,7 @@ TEST(SagaSimulation, every_saga_is_completed_or_leaves_nothing_behind_whatever_c
   for (std::uint64_t seed = 1; seed <= 20'000; ++seed) {
     SCOPED_TRACE(fmt::format("seed {}", seed));
     World(seed).run();
-    if (testing::Test::HasFailure()) return;
+    if (::testing::Test::HasFailure()) return;
   }
 }
 

@@ -26,7 +26,7 @@ namespace skerry::sim {
 template <class Test>
 void for_each_seed(std::uint64_t count, Test test) {
   const SeedRange seeds = seeds_to_run(count);
-  for (std::uint64_t seed = seeds.first; seed < seeds.end && !testing::Test::HasFailure(); ++seed) {
+  for (std::uint64_t seed = seeds.first; seed < seeds.end && !::testing::Test::HasFailure(); ++seed) {
     const SeedNotice notice(seed);
     SCOPED_TRACE(fmt::format("this seed again: SKERRY_SEED={}, or ./dev sim {}", seed, seed));
     test(seed);

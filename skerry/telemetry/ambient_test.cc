@@ -65,7 +65,7 @@ Seen look_around() { return {&current(), current_span(), current_baggage().heade
 
 Task<Seen> look_in_task() { co_return look_around(); }
 
-class AmbientTaskTest : public testing::Test {
+class AmbientTaskTest : public ::testing::Test {
  protected:
   template <class F>
   void run(F body) {

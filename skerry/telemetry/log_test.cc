@@ -32,7 +32,7 @@ class CollectingSink final : public LogSink {
   std::shared_ptr<CollectedLines> collected_;
 };
 
-class LogTest : public testing::Test {
+class LogTest : public ::testing::Test {
  protected:
   LogTest() : telemetry_(make_options(collected_)), attached_(telemetry_) {}
 
@@ -135,7 +135,7 @@ TEST(Log, level_names_are_read_and_written) {
 }
 
 TEST(Log, the_stream_sink_writes_every_line_before_it_ends) {
-  testing::internal::CaptureStderr();
+  ::testing::internal::CaptureStderr();
   {
     TelemetryOptions options;
     options.service = "order";
@@ -143,15 +143,15 @@ TEST(Log, the_stream_sink_writes_every_line_before_it_ends) {
     for (int i = 0; i < 100; ++i) telemetry.logger().write(LogLevel::kInfo, "line", {{"number", i}});
     EXPECT_EQ(telemetry.logger().dropped_lines(), 0U);
   }
-  const std::string text = testing::internal::GetCapturedStderr();
+  const std::string text = ::testing::internal::GetCapturedStderr();
   EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 100);
   EXPECT_LT(text.find("\"number\":3}"), text.find("\"number\":99}"));
 }
 
 TEST(Log, without_any_telemetry_writes_nothing) {
-  testing::internal::CaptureStderr();
+  ::testing::internal::CaptureStderr();
   log::error("nobody listens");
-  EXPECT_EQ(testing::internal::GetCapturedStderr(), "");
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ MetricsOptions own_metrics_only() {
   return options;
 }
 
-class MetricsTest : public testing::Test {
+class MetricsTest : public ::testing::Test {
  protected:
   bool has_line(std::string_view line) const {
     return metrics_.text().find(std::string(line) + "\n") != std::string::npos;

@@ -16,7 +16,7 @@ TelemetryOptions quiet_options(std::uint32_t new_traces_per_second = kDefaultNew
   return options;
 }
 
-class SpanTest : public testing::Test {
+class SpanTest : public ::testing::Test {
  protected:
   std::vector<std::unique_ptr<SpanData>> finished() { return telemetry_.spans().drain(1000); }
   static SpanContext remote_parent(bool sampled) {

@@ -51,7 +51,7 @@ void run_on_a_worker(Body body) {
 
 TEST(FrameReader, gives_frames_of_all_sizes_however_they_arrive) {
   run_on_a_worker([]() -> Task<> {
-    std::mt19937_64 random(static_cast<unsigned>(testing::UnitTest::GetInstance()->random_seed()));
+    std::mt19937_64 random(static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed()));
     for (int round = 0; round < 30; ++round) {
       std::vector<std::string> frames;
       std::string bytes;

@@ -51,7 +51,7 @@ void expect_round_trips(const Api& api, std::mt19937_64& random) {
 }
 
 TEST(KafkaMessages, come_back_as_they_went_in_every_version) {
-  std::mt19937_64 random(static_cast<unsigned>(testing::UnitTest::GetInstance()->random_seed()));
+  std::mt19937_64 random(static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed()));
   for_each_exchange([&]<class Exchange>(Exchange) {
     expect_round_trips<typename Exchange::Request>(api_of(Exchange::kKey), random);
     expect_round_trips<typename Exchange::Response>(api_of(Exchange::kKey), random);

@@ -167,7 +167,7 @@ TEST(RecordBatch, sequences_go_on_from_zero_after_the_largest) {
 }
 
 TEST(RecordBatch, random_records_come_back) {
-  std::mt19937_64 random(static_cast<unsigned>(testing::UnitTest::GetInstance()->random_seed()));
+  std::mt19937_64 random(static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed()));
   const auto text = [&]() -> std::optional<std::string> {
     if (random() % 4 == 0) return std::nullopt;
     return std::string(random() % 300, static_cast<char>(random()));

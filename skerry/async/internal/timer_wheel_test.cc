@@ -186,7 +186,7 @@ class WheelAndModel {
   }
 
   void play(int steps) {
-    for (int step = 0; step < steps && !testing::Test::HasFailure(); ++step) {
+    for (int step = 0; step < steps && !::testing::Test::HasFailure(); ++step) {
       const std::uint64_t dice = random_() % 10;
       if (dice < 6) {
         schedule_one();

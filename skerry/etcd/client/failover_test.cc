@@ -40,7 +40,7 @@ class CountingAuth final : public etcdserverpb::Auth {
   }
 };
 
-class EtcdFailover : public testing::Test {
+class EtcdFailover : public ::testing::Test {
  protected:
   static Client::Endpoint endpoint_of(const std::shared_ptr<FakeMember>& member,
                                       const std::shared_ptr<CountingAuth>& auth) {

@@ -96,7 +96,7 @@ inline Definition<Order> command_definition() {
   return order;
 }
 
-class RunnerTest : public testing::Test {
+class RunnerTest : public ::testing::Test {
  protected:
   /// Opens the database of the test.
   Task<std::unique_ptr<sql::Database>> open() {

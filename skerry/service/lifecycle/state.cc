@@ -12,7 +12,7 @@
 #include "skerry/etcd/connect.h"
 #include "skerry/grpc/content_type.h"
 #include "skerry/grpc/openapi.h"
-#include "skerry/grpc/services/reflection.h"
+#include "skerry/grpc/reflection.h"
 #include "skerry/service/internal/process_options.h"
 #include "skerry/service/rest_paths.h"
 

@@ -20,7 +20,7 @@
 #include "skerry/config/registry_source.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/discovery/registrar.h"
-#include "skerry/grpc/services/health.h"
+#include "skerry/grpc/health.h"
 #include "skerry/http/server.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"

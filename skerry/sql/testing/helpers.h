@@ -31,7 +31,7 @@ Task<> expect_equal(Task<T> task, U expected, std::source_location where = std::
 /// Fails the test where a body of coroutines failed.
 inline void expect_ran(const Result<>& result) { EXPECT_TRUE(result.has_value()) << result.error().to_string(); }
 
-class SqlTest : public testing::Test {
+class SqlTest : public ::testing::Test {
  protected:
   std::string path(const char* name = "test.db") const { return folder_.path(name); }
 

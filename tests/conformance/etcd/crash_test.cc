@@ -241,7 +241,7 @@ TEST(EtcdCrash, every_acknowledged_write_and_lease_survives_kills_under_load) {
   const int kills = wanted_kills();
   TemporaryDirectory directory;
   Knowledge knowledge;
-  std::mt19937 random(testing::UnitTest::GetInstance()->random_seed());
+  std::mt19937 random(::testing::UnitTest::GetInstance()->random_seed());
   std::uniform_int_distribution<int> kill_after(kMinAcknowledged, kMaxAcknowledged);
   for (int kill = 0; kill < kills; ++kill) {
     ServerProcess server("etcd", directory.path());

@@ -144,7 +144,7 @@ class Clients {
 
 TEST(EtcdLinearizability, each_key_is_one_register_for_all_clients_and_through_kills) {
   disk::TemporaryDirectory directory;
-  const auto seed = static_cast<std::uint32_t>(testing::UnitTest::GetInstance()->random_seed());
+  const auto seed = static_cast<std::uint32_t>(::testing::UnitTest::GetInstance()->random_seed());
   SCOPED_TRACE(seed);
   Clients clients(seed);
   for (int round = 0; round < kRounds; ++round) {

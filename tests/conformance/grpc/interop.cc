@@ -17,9 +17,9 @@
 #include "skerry/async/signals.h"
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/client.h"
+#include "skerry/grpc/health.h"
+#include "skerry/grpc/reflection.h"
 #include "skerry/grpc/server.h"
-#include "skerry/grpc/services/health.h"
-#include "skerry/grpc/services/reflection.h"
 #include "skerry/http/server.h"
 
 namespace skerry::conformance {

@@ -157,7 +157,7 @@ Task<> check(std::string endpoint, const Knowledge* knowledge) {
 TEST(KafkaCrash, every_acknowledged_record_survives_kills_under_load_and_none_is_written_twice) {
   const disk::TemporaryDirectory directory;
   Knowledge knowledge;
-  std::mt19937 random(static_cast<unsigned>(testing::UnitTest::GetInstance()->random_seed()));
+  std::mt19937 random(static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed()));
   std::uniform_int_distribution<int> kill_after(kMinAcknowledged, kMaxAcknowledged);
   for (int kill = 0; kill < kKills; ++kill) {
     ServerProcess server("kafka", directory.path());

@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class EtcdCluster : public testing::TestWithParam<ServerKind> {
+class EtcdCluster : public ::testing::TestWithParam<ServerKind> {
  protected:
   void SetUp() override {
     if (access(program_of(GetParam()), X_OK) != 0) {
@@ -105,7 +105,8 @@ class EtcdCluster : public testing::TestWithParam<ServerKind> {
   etcd::Revision created_ = 0;
 };
 
-INSTANTIATE_TEST_SUITE_P(Server, EtcdCluster, testing::Values(ServerKind::kEtcd, ServerKind::kNewestEtcd), server_name);
+INSTANTIATE_TEST_SUITE_P(Server, EtcdCluster, ::testing::Values(ServerKind::kEtcd, ServerKind::kNewestEtcd),
+                         server_name);
 
 TEST_P(EtcdCluster, a_service_survives_a_killed_leader) {
   run([&]() -> Task<> {

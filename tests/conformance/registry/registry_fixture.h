@@ -31,7 +31,7 @@ Task<> eventually(Condition condition) {
   while (!condition()) co_await sleep(std::chrono::milliseconds(2));
 }
 
-class RegistryTest : public testing::TestWithParam<ServerKind> {
+class RegistryTest : public ::testing::TestWithParam<ServerKind> {
  protected:
   void SetUp() override {
     server = std::make_unique<ServerProcess>(GetParam());
@@ -75,7 +75,7 @@ class RegistryTest : public testing::TestWithParam<ServerKind> {
   std::unique_ptr<ServerProcess> server;
 };
 
-inline std::string server_name(const testing::TestParamInfo<ServerKind>& info) {
+inline std::string server_name(const ::testing::TestParamInfo<ServerKind>& info) {
   if (info.param == ServerKind::kNewestEtcd) return "newest_etcd";
   return info.param == ServerKind::kSkerry ? "skerry" : "etcd";
 }
@@ -84,7 +84,7 @@ inline std::string server_name(const testing::TestParamInfo<ServerKind>& info) {
 /// A suite of its own name over every server whose program is there.
 #define SKERRY_REGISTRY_SUITE(name)    \
   class name : public RegistryTest {}; \
-  INSTANTIATE_TEST_SUITE_P(Server, name, testing::ValuesIn(ServerProcess::available()), server_name)
+  INSTANTIATE_TEST_SUITE_P(Server, name, ::testing::ValuesIn(ServerProcess::available()), server_name)
 // NOLINTEND(bugprone-macro-parentheses)
 
 }  // namespace skerry::conformance

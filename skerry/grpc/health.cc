@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/grpc/services/health.h"
+#include "skerry/grpc/health.h"
 
 #include "grpc/health/v1/health.skerry.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/grpc/services/reflection.h"
+#include "skerry/grpc/reflection.h"
 
 #include <google/protobuf/descriptor.pb.h>
 #include <gtest/gtest.h>
@@ -9,8 +9,8 @@
 
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
+#include "skerry/grpc/health.h"
 #include "skerry/grpc/open.h"
-#include "skerry/grpc/services/health.h"
 
 namespace skerry::grpc {
 namespace {
