@@ -3,10 +3,14 @@
 # One folder, one library: target skerry_NAME, alias skerry::NAME, and, where TESTS are given, one test program
 # NAME_test with a ctest entry for each test case. A library without SRCS is an interface library.
 #
-# skerry_misuse_test(NAME SRC)
+# skerry_misuse_test(NAME SRC FILE [OPTIONS ...])
 #
-# Tests the errors that a wrong use of the folder NAME gets: the source names them in comments (expected-error), and
-# clang fails when it finds others, or fewer.
+# Tests the compiler errors for misuse of the module NAME: the source lists them in expected-error comments, and the
+# test fails if clang reports others, or fewer.
+#
+# skerry_header_samples(NAME SRC header_samples.cc)
+#
+# Tests that the samples in the module's public headers compile. tests/tidy/samples.py keeps the copies identical.
 #
 # skerry_fuzzer(NAME SRC DEPS ... [CORPUS DIR])
 #
@@ -128,13 +132,28 @@ function(skerry_library name)
   endif()
 endfunction()
 
-function(skerry_misuse_test name)
-  cmake_parse_arguments(arg "" "SRC" "" ${ARGN})
-  if(SKERRY_BUILD_TESTS AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    add_test(NAME ${name}_test.${arg_SRC}
-      COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror -I${PROJECT_SOURCE_DIR} -fsyntax-only -ferror-limit=0
-        -Xclang -verify -Xclang -verify-ignore-unexpected=note ${CMAKE_CURRENT_SOURCE_DIR}/${arg_SRC})
+# A test that only parses a source file, with the include directories of NAME_test. Sanitizers would add nothing to it.
+function(skerry_syntax_test name source)
+  if(NOT SKERRY_BUILD_TESTS OR SKERRY_SANITIZE)
+    return()
   endif()
+  add_test(NAME ${name}_test.${source} COMMAND_EXPAND_LISTS
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror -fsyntax-only ${ARGN}
+      "-I$<JOIN:$<TARGET_PROPERTY:${name}_test,INCLUDE_DIRECTORIES>,;-I>" ${CMAKE_CURRENT_SOURCE_DIR}/${source})
+endfunction()
+
+function(skerry_misuse_test name)
+  cmake_parse_arguments(arg "" "SRC" "OPTIONS" ${ARGN})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    skerry_syntax_test(${name} ${arg_SRC} -ferror-limit=0 -Xclang -verify -Xclang -verify-ignore-unexpected=note
+      ${arg_OPTIONS})
+  endif()
+endfunction()
+
+function(skerry_header_samples name)
+  cmake_parse_arguments(arg "" "SRC" "" ${ARGN})
+  skerry_syntax_test(${name} ${arg_SRC}
+    -Wno-unused-variable -Wno-unused-but-set-variable -Wno-unused-function -Wno-unused-local-typedefs)
 endfunction()
 
 function(skerry_fuzzer name)
