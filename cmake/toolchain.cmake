@@ -38,8 +38,9 @@ find_program(SKERRY_CCACHE ccache)
 if(SKERRY_CCACHE)
   # Paths below the sources count as relative ones, so that another clone finds what this one has compiled. A
   # precompiled header holds absolute paths: it counts by the sum that skerry_sum_pch() writes beside it.
+  cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH repository)
   set(CMAKE_CXX_COMPILER_LAUNCHER
-    ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_PCH_EXTSUM=1
+    ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${repository} CCACHE_NOHASHDIR=1 CCACHE_PCH_EXTSUM=1
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${SKERRY_CCACHE})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # Without time stamps, so that a precompiled header from the cache is as good as a new one.

@@ -1,6 +1,7 @@
 # What needs more than one folder, and what looks at the repository itself.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
+add_subdirectory(compat)
 add_subdirectory(conformance)
 add_subdirectory(dev)
 add_subdirectory(e2e)

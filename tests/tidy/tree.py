@@ -12,6 +12,8 @@ from functools import cached_property
 from pathlib import Path
 
 SKIPPED_FOLDERS = {".git", "build", "node_modules", "dist", ".skerry", ".cache", "__pycache__"}
+# Released code, which today's rules do not apply to.
+FROZEN = ("tests/compat/9174211/", "tests/compat/support/")
 CPP_ENDINGS = (".h", ".cc")
 TEXT_ENDINGS = (".h", ".cc", ".go", ".ts", ".tsx", ".css", ".html", ".py", ".sh", ".cmake", ".txt", ".md", ".proto",
                 ".yaml", ".json", ".in")
@@ -88,7 +90,7 @@ class Tree:
         texts, others = {}, set()
         for path in walk(root):
             name = path.relative_to(root).as_posix()
-            if name in TEXT_NAMES or name.endswith(TEXT_ENDINGS):
+            if (name in TEXT_NAMES or name.endswith(TEXT_ENDINGS)) and not name.startswith(FROZEN):
                 texts[name] = path.read_text(encoding="utf-8", errors="replace")
             else:
                 others.add(name)

@@ -1,0 +1,57 @@
+# The shop: six services that call each other. Each folder is a library with its tests and the program made of it.
+skerry_proto_library(shop_proto ROOT proto GRPC
+  PROTOS proto/events.proto proto/inventory.proto proto/logistics.proto proto/order.proto proto/payment.proto
+    proto/points.proto proto/user.proto)
+
+# What the databases are filled from stands beside the programs, where they look for it.
+set(data_files)
+foreach(name IN ITEMS accounts addresses products users)
+  set(copy ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/shop-data/${name}.jsonl)
+  add_custom_command(OUTPUT ${copy}
+    COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/data/${name}.jsonl ${copy}
+    DEPENDS data/${name}.jsonl
+    VERBATIM)
+  list(APPEND data_files ${copy})
+endforeach()
+add_custom_target(shop_data DEPENDS ${data_files})
+
+# What several services share.
+add_library(shop_common STATIC ensure_topics.cc fields.cc seed.cc service_database.cc service_events.cc)
+target_include_directories(shop_common PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(shop_common PUBLIC skerry::async skerry::base skerry::events skerry::kafka skerry::sql)
+skerry_use_pch(shop_common)
+
+# What the services share that take part in the sagas of orders.
+add_library(shop_participant STATIC accepted_requests.cc participant.cc)
+target_link_libraries(shop_participant PUBLIC shop_proto shop_common skerry::saga)
+skerry_use_pch(shop_participant)
+if(SKERRY_BUILD_TESTS)
+  skerry_test(shop_participant_test SRCS participant_fault_test.cc participant_test.cc
+    DEPS shop_participant skerry::disk skerry::kafka_testing)
+  target_compile_definitions(shop_participant_test PRIVATE SHOP_DATA="${CMAKE_CURRENT_SOURCE_DIR}/data")
+endif()
+
+# shop_service(NAME SRCS file.cc ... MAIN file.cc TESTS file.cc ... [TEST_DEPS target ...]): the library shop_NAME, its
+# test shop_NAME_test and the program shop-NAME.
+function(shop_service name)
+  cmake_parse_arguments(arg "" "MAIN" "SRCS;TESTS;TEST_DEPS" ${ARGN})
+  add_library(shop_${name} STATIC ${arg_SRCS})
+  target_link_libraries(shop_${name} PUBLIC shop_proto shop_common shop_participant skerry::sql skerry::http)
+  skerry_use_pch(shop_${name})
+  add_executable(shop-${name} ${arg_MAIN})
+  target_link_libraries(shop-${name} PRIVATE shop_${name} skerry::service)
+  skerry_use_pch(shop-${name})
+  add_dependencies(shop-${name} shop_data)
+  if(SKERRY_BUILD_TESTS)
+    skerry_test(shop_${name}_test SRCS ${arg_TESTS}
+      DEPS shop_${name} skerry::disk skerry::kafka_testing ${arg_TEST_DEPS})
+    target_compile_definitions(shop_${name}_test PRIVATE SHOP_DATA="${PROJECT_SOURCE_DIR}/examples/shop/data")
+  endif()
+endfunction()
+
+add_subdirectory(user)
+add_subdirectory(inventory)
+add_subdirectory(payment)
+add_subdirectory(points)
+add_subdirectory(logistics)
+add_subdirectory(order)

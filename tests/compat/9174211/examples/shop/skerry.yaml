@@ -1,0 +1,29 @@
+# The shop: `skerry dev examples/shop/skerry.yaml` starts it together with the platform.
+gateway:
+  # GET /openapi.json describes all that the routes lead to.
+  openapi: true
+  routes:
+    - {path_prefix: /api/users, methods: [GET, PUT], service: user}
+    - {path_prefix: /api/inventory, methods: [GET], service: inventory}
+    - {path_prefix: /api/products, methods: [GET, PUT], service: inventory}
+    - {path_prefix: /api/orders, methods: [GET, POST], service: order}
+    - {path_prefix: /api/accounts, methods: [GET], service: payment}
+    - {path_prefix: /api/payments, methods: [GET], service: payment}
+    - {path_prefix: /api/points, methods: [GET, POST], service: points}
+    - {path_prefix: /api/shipments, methods: [GET, POST], service: logistics}
+
+services:
+  - {name: user, program: shop-user}
+  # Both instances work on one database.
+  - {name: inventory, program: shop-inventory, instances: 2}
+  - {name: payment, program: shop-payment}
+  - {name: points, program: shop-points}
+  - {name: logistics, program: shop-logistics}
+  # The configuration can be changed while it runs, and so can that of the other services, which is how long their work
+  # takes (processing_time_ms):
+  #   etcdctl put /skerry/config/public/shop/order '{"max_items": 5}'
+  # Orders on events, answered at once:
+  #   etcdctl put /skerry/config/public/shop/order '{"mode": "events"}'
+  - name: order
+    program: shop-order
+    config: {mode: sync, downstream_timeout_ms: 2000, max_items: 50}

@@ -1,0 +1,13 @@
+# A project outside of Skerry's tree, which uses what was installed: a library on its own, and a whole service with a
+# contract of its own.
+cmake_minimum_required(VERSION 3.25)
+project(consumer LANGUAGES CXX)
+
+find_package(skerry 0.1 CONFIG REQUIRED)
+
+add_executable(consumer main.cc)
+target_link_libraries(consumer PRIVATE skerry::sql skerry::base)
+
+skerry_proto_library(greeter_proto PROTOS greeter.proto GRPC CONTRACT greeter.protoset)
+add_executable(greeter greeter.cc)
+target_link_libraries(greeter PRIVATE greeter_proto skerry::service)

@@ -1,0 +1,11 @@
+add_test(NAME compat.data_test
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/data_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+set_tests_properties(compat.data_test PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/e2e)
+
+# The released programs are built as an outside project, which cannot link sanitized libraries.
+if(NOT SKERRY_SANITIZE)
+  add_test(NAME compat.programs_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/programs_test.py
+    ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER})
+  set_tests_properties(compat.programs_test PROPERTIES ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/e2e
+    TIMEOUT 1800 SKERRY_NEEDS skerry_installable)
+endif()
