@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Integers in files, always little endian.
+// Reads and writes little-endian integers, for file formats.
 //
 //   append_integer(bytes, std::uint32_t{7});
 //   auto seven = take_integer<std::uint32_t>(view);
@@ -18,7 +18,7 @@ void append_integer(std::string& out, T value) {
   for (std::size_t i = 0; i < sizeof(T); ++i) out.push_back(static_cast<char>(value >> (8 * i) & 0xff));
 }
 
-/// Takes the integer off the front. Precondition: its bytes are there.
+/// Removes an integer from the front of the bytes and returns it. Precondition: at least sizeof(T) bytes remain.
 template <std::unsigned_integral T>
 T take_integer(std::string_view& bytes) {
   T value = 0;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SKERRY_CHECK: what must never happen, checked in release builds too. A failure writes the condition, the place and
-// the message to standard error and aborts. For bugs alone: input from outside never trips one, it gets an Error.
+// SKERRY_CHECK is an assertion that is also enabled in release builds. On failure it prints the condition, the source
+// location and the message to standard error, then aborts. Use it only for bugs; report invalid input with an Error.
 #pragma once
 
 namespace skerry::internal {
 [[noreturn]] void check_failed(const char* condition, const char* file, int line, const char* message);
-/// Has a failed check call this before it aborts: to say in which task it happened. Any thread.
+/// Sets the function that prints the current task before a failed check aborts. Thread-safe.
 void set_check_context(void (*describe)());
 }  // namespace skerry::internal
 

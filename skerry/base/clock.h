@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What time it is. All code asks here and not the system, so that a simulation (skerry/sim) can give it a time of its
-// own:
+// The current time. Use these functions instead of the standard clocks, so that a simulation (skerry/sim) can
+// substitute virtual time:
 //
 //   const auto deadline = steady_now() + 200ms;
 #pragma once
@@ -10,22 +10,21 @@
 
 namespace skerry {
 
-/// For durations, deadlines and timers: never goes back.
+/// Monotonic time, for durations, deadlines and timers.
 std::chrono::steady_clock::time_point steady_now();
 
-/// For dates that others read: may be set, also back.
+/// Wall-clock time, for timestamps. May jump forwards or backwards.
 std::chrono::system_clock::time_point system_now();
 
 namespace internal {
 
-/// The time that a simulation gives to the code that it runs.
+/// The virtual time of a simulation.
 struct SimulatedClock {
   std::chrono::steady_clock::time_point steady;
   std::chrono::system_clock::time_point system;
 };
 
-/// From now on this thread has its time from `clock`, which must stay; null: from the system again. Gives the former
-/// one.
+/// Makes this thread read `clock`, which must stay alive, or the system clocks if null. Returns the previous clock.
 const SimulatedClock* set_thread_clock(const SimulatedClock* clock);
 
 }  // namespace internal

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Defer: runs a function when the scope ends, on every way out, as Go's `defer` does at the end of a function. For
-// clean-up that has to wait, see `with` in skerry/async/with.h.
+// Defer is a scope guard: like Go's `defer`, it runs a function on every exit path, but at the end of the enclosing
+// block. For clean-up that needs co_await, see skerry/async/finally.h.
 //
 //   Defer unlock([&] { file.unlock(); });
 #pragma once

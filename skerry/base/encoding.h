@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Text encodings of bytes, and the checksum of what is written to disk. Pure functions; the decoders accept bytes from
-// outside and answer nullopt for what is not well formed.
+// Hexadecimal, Base64 and CRC-32C. All functions are thread-safe. The decoders accept untrusted input and return
+// nullopt if it is malformed.
 #pragma once
 
 #include <cstdint>
@@ -11,18 +11,18 @@
 
 namespace skerry {
 
-/// Lower-case hexadecimal, two digits a byte.
+/// Encodes each byte as two lower-case hexadecimal digits.
 std::string hex_encode(std::string_view bytes);
-/// Accepts upper and lower case; nullopt for an odd length or another character.
+/// Accepts upper and lower case. Returns nullopt for an odd length or a non-hexadecimal character.
 std::optional<std::string> hex_decode(std::string_view text);
 
 /// Base64 with the standard alphabet (RFC 4648 section 4), with or without the `=` padding.
 std::string base64_encode(std::string_view bytes, bool padding = true);
-/// Accepts padded and unpadded text; nullopt for anything else.
+/// Accepts padded and unpadded Base64. Returns nullopt for anything else.
 std::optional<std::string> base64_decode(std::string_view text);
 
-/// CRC-32C (Castagnoli, RFC 3720 appendix B.4) of `bytes`, continuing `seed` where given: the checksum of a whole is
-/// crc32c(second, crc32c(first)).
+/// Returns the CRC-32C (Castagnoli, RFC 3720 appendix B.4) of `bytes`. To checksum data in parts, pass the previous
+/// result as `seed`: crc32c(second, crc32c(first)).
 std::uint32_t crc32c(std::string_view bytes, std::uint32_t seed = 0);
 
 }  // namespace skerry

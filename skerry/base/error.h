@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Error: what every operation that can fail in operation fails with. It carries a canonical gRPC code (so that it maps
-// one to one to a gRPC status, an HTTP status and an exit code), a message for people, structured details for programs
-// and the error that caused it. It is a value: cheap to move and to copy, comparable by code.
+// Error describes every run-time failure. It carries a canonical gRPC code, which maps to a gRPC status, an HTTP status
+// and an exit code, plus a human-readable message, structured details for programs, and its cause. Errors are values
+// that are cheap to move and copy.
 //
 //   return Error::not_found("no user {}", id);
-//   if (error.code() == Code::kNotFound) ...
+//
+//   if (error.code() == Code::kNotFound) create_user(id);
 #pragma once
 
 #include <fmt/core.h>
@@ -40,19 +41,19 @@ enum class Code : std::uint8_t {
   kUnauthenticated = 16,
 };
 
-/// The code's name as the field writes it: "NOT_FOUND".
+/// Returns the canonical name of the code, such as "NOT_FOUND".
 std::string_view code_name(Code code);
 
-/// The code with this number; kUnknown for a number that gRPC does not define (and for 0, which is no failure).
+/// Returns the code with this number, or kUnknown for 0 (OK) and for numbers that gRPC does not define.
 Code code_from_number(int number);
 
-/// The HTTP status that stands for the code: 404 for kNotFound, 409 for kAlreadyExists and kAborted, 503 for
-/// kUnavailable. Follows the table in google/rpc/code.proto, except kFailedPrecondition, which is 409 here: the shops
-/// and APIs of the field answer "out of stock" and its like with 409 Conflict, and 400 is kept for malformed requests.
+/// Returns the HTTP status for the code: 404 for kNotFound, 409 for kAlreadyExists and kAborted, 503 for kUnavailable.
+/// Follows google/rpc/code.proto, except that kFailedPrecondition maps to 409: APIs commonly report conditions such as
+/// "out of stock" as 409 Conflict and reserve 400 for malformed requests.
 int http_status(Code code);
 
-/// The code that stands for an HTTP status received where no gRPC status is known. 4xx map to their namesakes, 429 and
-/// 502 to 504 as in the gRPC HTTP mapping; anything else is kUnknown.
+/// Returns the code for an HTTP response that has no gRPC status. A 4xx status maps to the code of the same meaning,
+/// 429 and 502 to 504 follow gRPC's HTTP mapping, and anything else is kUnknown.
 Code code_from_http_status(int status);
 
 class Error {
@@ -93,19 +94,19 @@ class Error {
   Code code() const { return code_; }
   const std::string& message() const { return rep_->message; }
   const std::vector<Detail>& details() const { return rep_->details; }
-  /// The value of the first detail with this name, or empty.
+  /// Returns the value of the first detail with this name, or an empty string.
   std::string_view detail(std::string_view name) const;
-  /// The error behind this one, or null. Valid as long as this error or a copy of it lives.
+  /// Returns the underlying error, or null. The pointer is valid while this error or a copy of it exists.
   const Error* cause() const { return rep_->cause.get(); }
 
-  /// This error with one more detail.
+  /// Returns this error with an additional detail.
   Error with_detail(std::string name, std::string value) &&;
-  /// This error with the one that caused it.
+  /// Returns this error with its cause set.
   Error caused_by(Error cause) &&;
-  /// This error with "context: " before its message.
+  /// Returns this error with "context: " prepended to its message.
   Error annotate(std::string_view context) &&;
 
-  /// "NOT_FOUND: no user u9 (caused by UNAVAILABLE: connection refused)".
+  /// Formats the error: "NOT_FOUND: no user u9 (caused by UNAVAILABLE: connection refused)".
   std::string to_string() const;
 
   friend bool operator==(const Error& a, const Error& b) {
@@ -124,9 +125,9 @@ class Error {
   std::shared_ptr<Rep> rep_;
 };
 
-/// The Error for a failed system call: `errno_value` mapped to a code (ENOENT to kNotFound, EACCES to
-/// kPermissionDenied, ECONNREFUSED and its like to kUnavailable, ENOSPC to kResourceExhausted, else kInternal), `what`
-/// and strerror's text as the message.
+/// Returns the Error for a failed system call. The message is `what` followed by strerror's text. ENOENT maps to
+/// kNotFound, EACCES to kPermissionDenied, ECONNREFUSED and similar errors to kUnavailable, ENOSPC to
+/// kResourceExhausted, and anything else to kInternal.
 Error system_error(int errno_value, std::string_view what);
 
 }  // namespace skerry

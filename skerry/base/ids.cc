@@ -21,7 +21,8 @@ class Xoshiro {
 
   void seed_by_system() {
     // getrandom only fails for arguments that are wrong; a state of all zeros would be a fixed point.
-    SKERRY_CHECK(::getrandom(state_.data(), sizeof state_, 0) == sizeof state_, "no randomness from the system");
+    SKERRY_CHECK(::getrandom(state_.data(), sizeof state_, 0) == sizeof state_,
+                 "getrandom() failed, so the random generator cannot be seeded");
     state_[0] |= 1;
   }
 
@@ -69,7 +70,7 @@ void seed_thread_random(std::optional<std::uint64_t> seed) {
 }
 
 std::uint64_t random_below(std::uint64_t bound) {
-  SKERRY_CHECK(bound > 0, "an empty range has no random member");
+  SKERRY_CHECK(bound > 0, "random_below() needs a bound greater than 0");
   // Values in the incomplete last block of the range would make small results likelier: draw again.
   const std::uint64_t incomplete = (0 - bound) % bound;
   for (;;) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Random numbers and ids made of them. The generator is per thread and seeded from the system; it is for ids and
-// jitter, not for secrets. A simulation (skerry/sim) seeds it, so that all that is random can be replayed.
+// Random numbers and IDs. Each thread has its own generator, seeded by the operating system. It is not
+// cryptographically secure: use it for IDs and jitter, not for secrets. A simulation (skerry/sim) seeds it to make runs
+// reproducible.
 #pragma once
 
 #include <cstdint>
@@ -10,19 +11,20 @@
 
 namespace skerry {
 
-/// 64 random bits of the calling thread's generator (xoshiro256++, seeded by getrandom(2)).
+/// Returns 64 random bits from the calling thread's generator (xoshiro256++, seeded by getrandom(2)).
 std::uint64_t random_u64();
 
-/// A random number in [0, bound), without bias. Precondition: bound > 0.
+/// Returns a uniformly distributed number in [0, bound). Precondition: bound > 0.
 std::uint64_t random_below(std::uint64_t bound);
 
-/// From now on the calling thread's random numbers follow from the seed; nullopt: from the system again.
+/// Reseeds the calling thread's generator with `seed`, or from the operating system if `seed` is nullopt.
 void seed_thread_random(std::optional<std::uint64_t> seed);
 
-/// A random id of 32 lower-case hexadecimal digits.
+/// Returns a random ID of 32 lower-case hexadecimal digits.
 std::string random_id();
 
-/// `random_id` that sorts by time: 12 hexadecimal digits of milliseconds since 1970, then 20 random ones.
+/// Returns an ID that sorts by creation time: 12 hexadecimal digits of Unix time in milliseconds, then 20 random
+/// digits.
 std::string time_ordered_id();
 
 }  // namespace skerry

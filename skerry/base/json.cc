@@ -55,7 +55,7 @@ class DocumentBuilder {
   bool on_double(double number, json::string_view token, json::error_code& ec) {
     // The text was given to the parser as one piece, so the token is the whole number.
     std::from_chars(token.data(), token.data() + token.size(), number);
-    if (!std::isfinite(number)) return refuse("a number too large for a double", ec);
+    if (!std::isfinite(number)) return refuse("number out of range for a double", ec);
     return add(number, ec);
   }
   bool on_bool(bool value, json::error_code& ec) { return add(value, ec); }
@@ -100,7 +100,7 @@ class DocumentBuilder {
       return true;
     }
     if (top.container.get_object().emplace(top.key, std::move(value)).second) return true;
-    return refuse(fmt::format("the key {} stands twice in one object", json::serialize(json::string(top.key))), ec);
+    return refuse(fmt::format("duplicate key {}", json::serialize(json::string(top.key))), ec);
   }
 
   bool refuse(std::string problem, json::error_code& ec) {
@@ -146,8 +146,8 @@ Error parse_error(std::string_view text, std::size_t offset, std::string_view pr
 
 Result<json::value> parse_json_value(std::string_view text, const JsonOptions& options) {
   if (text.size() > options.bytes_max) {
-    return fail(
-        Error::resource_exhausted("a JSON text of {} bytes, at most {} are read", text.size(), options.bytes_max));
+    return fail(Error::resource_exhausted("JSON document of {} bytes exceeds the limit of {} bytes", text.size(),
+                                          options.bytes_max));
   }
   text = without_bom(text);  // RFC 8259 section 8.1 allows this.
   json::parse_options parse_options;
@@ -159,7 +159,7 @@ Result<json::value> parse_json_value(std::string_view text, const JsonOptions& o
     const std::string& problem = parser.handler().problem();
     return fail(parse_error(text, used, problem.empty() ? ec.message() : problem));
   }
-  if (used != text.size()) return fail(parse_error(text, used, "something follows the document"));
+  if (used != text.size()) return fail(parse_error(text, used, "unexpected text after the document"));
   return std::move(parser.handler().document());
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// JSON to and from described structs: request bodies, configuration, what is stored in the registry. One
-// BOOST_DESCRIBE_STRUCT line per struct is all that is needed; a document that does not fit gets an error that names
-// the place. A key that is missing keeps the default of the struct, unless the struct lists it as required.
+// Converts between JSON and structs, for request bodies, configuration and registry values. Each struct needs one
+// BOOST_DESCRIBE_STRUCT line. If a document does not match the struct, the error names the field. A missing key leaves
+// the member's default, unless the struct lists the field as required.
 //
 //   struct Item {
 //     std::string sku;
@@ -14,7 +14,7 @@
 //   Result<Item> item = parse_json<Item>(R"({"sku":"pear","quantity":-1})");
 //   // INVALID_ARGUMENT: quantity: expected an integer from 0 to 4294967295, got -1
 //
-// What maps to what:
+// Type mapping:
 //   bool                        true, false
 //   integers                    a number without a fraction, in the range of the type (2.0 and 1e3 are integers)
 //   double, float               a number that the type can hold
@@ -26,9 +26,9 @@
 //   described struct            an object; a trailing underscore of a member is not part of its key (namespace_)
 //   boost::json::value          anything, as it is
 //
-// A struct may have `Result<> validate() const`, called once all its fields are read; `invalid_field` makes its errors.
-// This header includes no more of Boost.JSON than its forward declarations; who handles a boost::json::value includes
-// <boost/json/value.hpp>.
+// If a struct defines `Result<> validate() const`, it is called after all fields are read; create its errors with
+// `invalid_field`. This header only forward-declares Boost.JSON: include <boost/json/value.hpp> to use
+// boost::json::value.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -48,33 +48,33 @@
 
 namespace skerry {
 
-/// The longest text that `parse_json` reads, unless told otherwise.
+/// The default size limit of `parse_json`.
 inline constexpr std::size_t kMaxJsonBytes = std::size_t{8} << 20;
-/// The deepest nesting of arrays and objects, unless told otherwise.
+/// The default nesting limit for arrays and objects.
 inline constexpr std::size_t kMaxJsonDepth = 32;
 
-/// What happens to a key that the struct does not have.
+/// How to handle a key that the struct does not declare.
 enum class UnknownFields : std::uint8_t {
-  kIgnore,   ///< Two versions run side by side: the newer one's field means nothing to the older one.
-  kReject,   ///< INVALID_ARGUMENT, naming it.
-  kCollect,  ///< Its path is appended to JsonOptions::unknown, for a log line.
+  kIgnore,   ///< Skip the key, so that an older version can read what a newer version wrote.
+  kReject,   ///< Fail with INVALID_ARGUMENT, naming the key.
+  kCollect,  ///< Append the key's path to JsonOptions::unknown, for example to log it.
 };
 
 struct JsonOptions {
   UnknownFields unknown_fields = UnknownFields::kIgnore;
-  /// Where kCollect puts the paths; not null with kCollect, and outlives the call.
+  /// Receives the paths of unknown keys. Required with kCollect, and must outlive the call.
   std::vector<std::string>* unknown = nullptr;
   std::size_t bytes_max = kMaxJsonBytes;
   std::size_t depth_max = kMaxJsonDepth;
 };
 
-/// Reads one JSON document (RFC 8259, no extensions, UTF-8 only). An object that has the same key twice is refused,
-/// because readers of such an object disagree on which value counts.
-/// Errors: INVALID_ARGUMENT with line and column; RESOURCE_EXHAUSTED for a text that is longer than `bytes_max`.
+/// Parses one JSON document (RFC 8259, no extensions, UTF-8 only). Duplicate keys are rejected, because parsers
+/// disagree on which value wins.
+/// Errors: INVALID_ARGUMENT with line and column; RESOURCE_EXHAUSTED if the text exceeds `bytes_max`.
 Result<boost::json::value> parse_json_value(std::string_view text, const JsonOptions& options = {});
 
-/// Maps a document to T.
-/// Errors: INVALID_ARGUMENT whose message begins with the path of the field, which is also its detail "field":
+/// Converts a parsed document to T.
+/// Errors: INVALID_ARGUMENT, with the field's path at the start of the message and in the detail "field":
 /// `items[2].quantity: expected an integer, got "x"`.
 template <class T>
 Result<T> from_json(const boost::json::value& value, const JsonOptions& options = {}) {
@@ -85,7 +85,7 @@ Result<T> from_json(const boost::json::value& value, const JsonOptions& options 
   return out;
 }
 
-/// Maps a text to T, without a document between. Fails as `parse_json_value` and `from_json` do.
+/// Parses text directly into T. Fails with the errors of `parse_json_value` and `from_json`.
 template <class T>
 Result<T> parse_json(std::string_view text, const JsonOptions& options = {}) {
   T out{};
@@ -95,9 +95,8 @@ Result<T> parse_json(std::string_view text, const JsonOptions& options = {}) {
   return out;
 }
 
-/// The text for a T, on one line. Fields come in the order of the struct's description. A number that JSON has no form
-/// for (NaN, infinity) becomes null. Strings are taken to be UTF-8: bytes that are not stay, and readers refuse the
-/// text.
+/// Serializes a T on one line, with fields in the order of the struct's description. NaN and infinity become null.
+/// Strings must be UTF-8: invalid bytes are copied unchanged, and parsers will reject the result.
 template <class T>
 std::string to_json(const T& source) {
   JsonWriter out(BrokenUtf8::kKeep);
@@ -105,15 +104,15 @@ std::string to_json(const T& source) {
   return std::move(out).text();
 }
 
-/// The text for a document, on one line.
+/// Serializes a document on one line.
 std::string json_text(const boost::json::value& value);
 
-/// Lays `layer` over `target`: objects are merged key by key at every depth, and everything else, null and arrays
-/// included, replaces what was there. Keys that only `target` has stay.
+/// Merges `layer` into `target`. Objects are merged recursively; any other value, including null and arrays, replaces
+/// the target's value. Keys that exist only in `target` are kept.
 void merge_json(boost::json::value& target, const boost::json::value& layer);
 
-/// The error for a field whose value is of the right type and yet not acceptable, for `validate`:
-/// `return fail(invalid_field("max_items", "expected 1 to 1000"))`. The mapping puts the path of the struct before it.
+/// Creates the error that `validate` returns for a field with the right type but an invalid value: `return
+/// fail(invalid_field("max_items", "expected 1 to 1000"))`. The parser prepends the struct's path.
 Error invalid_field(std::string_view field, std::string_view problem);
 
 }  // namespace skerry

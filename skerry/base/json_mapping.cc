@@ -202,7 +202,7 @@ Result<> handle_unknown_fields(const JsonPlace& place, std::span<const std::stri
     if (std::ranges::find(known, member.key) != known.end()) continue;
     std::string path = path_of(place.member(member.key, node_of(member.value)));
     if (place.options.unknown_fields == UnknownFields::kReject) return fail(field_error(path, "unknown field"));
-    SKERRY_CHECK(place.options.unknown != nullptr, "kCollect without a place to collect in");
+    SKERRY_CHECK(place.options.unknown != nullptr, "kCollect requires JsonOptions::unknown");
     place.options.unknown->push_back(std::move(path));
   }
   return {};

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The templates behind skerry/base/json.h, which is the header to include. Everything here that does not depend on the
-// mapped type is in json_mapping.cc, so that a mapped struct costs its users little compile time.
+// The templates that implement skerry/base/json.h; include that header instead. Code that does not depend on the mapped
+// type is in json_mapping.cc, to keep compile times low.
 #pragma once
 
 #include <boost/describe/enumerators.hpp>
@@ -34,15 +34,14 @@ struct JsonOptions;
 
 namespace skerry::internal {
 
-/// A value of a text that is being read, see json_tape.h. Valid until parse_and_read returns.
+/// A value in the document being parsed (see json/tape.h). Valid until parse_and_read returns.
 struct JsonNode {
   const void* document = nullptr;
   std::size_t index = 0;
   explicit operator bool() const { return document != nullptr; }
 };
 
-/// A value together with its way from the root, which lives on the stack of the readers and becomes text only when
-/// there is an error to tell.
+/// A value and its path from the root. The path is a linked list on the stack and is only formatted for an error.
 struct JsonPlace {
   JsonNode value;
   const JsonOptions& options;
@@ -60,7 +59,7 @@ struct JsonPlace {
   }
 };
 
-/// Refers to what is called for each element or member. Lives no longer than that.
+/// A non-owning reference to the callback for each element or member. Must not outlive the callback.
 class JsonVisitor {
  public:
   template <class F>
@@ -74,7 +73,7 @@ class JsonVisitor {
   Result<> (*call_)(const void*, const JsonPlace&);
 };
 
-// Readers of what does not depend on the mapped type. They fail with the place's path and what was found there.
+// Type-independent readers. Their errors contain the path and the value that was found.
 Result<bool> read_bool(const JsonPlace& place);
 Result<std::int64_t> read_signed(const JsonPlace& place, std::int64_t min, std::int64_t max);
 Result<std::uint64_t> read_unsigned(const JsonPlace& place, std::uint64_t max);
@@ -83,26 +82,26 @@ Result<std::string> read_string(const JsonPlace& place);
 Result<std::size_t> read_enumerator(const JsonPlace& place, std::span<const char* const> names);
 Result<std::size_t> read_array_size(const JsonPlace& place);
 bool is_null(const JsonPlace& place);
-/// Calls `visit` for each element of an array, whose size was read, until it fails.
+/// Calls `visit` for each element of an array whose size has been read. Stops at the first error.
 Result<> visit_elements(const JsonPlace& array, JsonVisitor visit);
-/// The same for the members of an object. Fails for what is no object.
+/// Calls `visit` for each member of an object. Fails if the value is not an object.
 Result<> visit_members(const JsonPlace& place, JsonVisitor visit);
-/// Finds the members of an object by their keys. True when it has others too. Fails for what is no object.
+/// Looks up members by key. Returns true if the object has other members too. Fails if the value is not an object.
 Result<bool> find_members(const JsonPlace& place, std::span<const std::string_view> keys, std::span<JsonNode> found);
 void read_document(const JsonPlace& place, boost::json::value& out);
 
 Error missing_field(const JsonPlace& place, std::string_view key);
 Result<> handle_unknown_fields(const JsonPlace& place, std::span<const std::string_view> known);
-/// The error of a struct's `validate`, with the struct's place before the field that it names.
+/// Prepends the struct's path to the field in an error from `validate`.
 Error at_place(const JsonPlace& place, Error error);
 
 /// Parses the text and calls `read` with its root.
 Result<> parse_and_read(std::string_view text, const JsonOptions& options, JsonVisitor read);
-/// The same for a document.
+/// Calls `read` with the root of a parsed document.
 Result<> read_from_document(const boost::json::value& document, const JsonOptions& options, JsonVisitor read);
 
-// Writers of what takes more than a call of JsonWriter.
-/// Null for what JSON has no number for.
+// Writers for values that need more than one JsonWriter call.
+/// Writes null for NaN and infinity.
 void write_double(JsonWriter& out, double value);
 void write_document(JsonWriter& out, const boost::json::value& value);
 void write_enumerator(JsonWriter& out, const char* name);
@@ -156,7 +155,7 @@ constexpr bool is_required(std::string_view key) {
   return false;
 }
 
-/// Whether each required field is a field: a misspelt name would otherwise make nothing required.
+/// Checks that each name in kRequiredFields is a field; a misspelled name would otherwise be ignored.
 template <class T>
 consteval bool required_fields_exist() {
   if constexpr (requires { T::kRequiredFields; }) {
@@ -232,8 +231,7 @@ Result<> read_map(const JsonPlace& place, T& out) {
 
 template <class T>
 Result<> read_struct(const JsonPlace& place, T& out) {
-  static_assert(required_fields_exist<T>(),
-                "kRequiredFields names a field that the struct's description does not have");
+  static_assert(required_fields_exist<T>(), "kRequiredFields names a field that BOOST_DESCRIBE_STRUCT does not list");
   static constexpr auto kKeys = json_keys<T>();
   std::array<JsonNode, kKeys.size()> found;
   const Result<bool> others = find_members(place, kKeys, found);

@@ -78,19 +78,19 @@ TEST(JsonParse, reads_a_real_as_the_nearest_double) {
 
 TEST(JsonParse, refuses_a_number_that_no_double_can_hold) {
   EXPECT_EQ(json_test_problem("[1e999]"),
-            "INVALID_ARGUMENT: not valid JSON at line 1 column 7: a number too large for a double");
+            "INVALID_ARGUMENT: not valid JSON at line 1 column 7: number out of range for a double");
 }
 
 TEST(JsonParse, refuses_a_key_that_stands_twice_in_one_object) {
   EXPECT_EQ(json_test_problem(R"({"a":1,"b":{"a":2},"a":3})"),
-            "INVALID_ARGUMENT: not valid JSON at line 1 column 25: the key \"a\" stands twice in one object");
+            "INVALID_ARGUMENT: not valid JSON at line 1 column 25: duplicate key \"a\"");
   EXPECT_NE(json_test_problem(R"({"a":1,"\u0061":2})"), "no error");
   EXPECT_NE(json_test_problem(R"([{"x":{"a":[],"a":[]}}])"), "no error");
 }
 
 TEST(JsonParse, refuses_a_text_over_the_limit_before_reading_it) {
   EXPECT_EQ(json_test_problem("[1,2,3]", {.bytes_max = 6}),
-            "RESOURCE_EXHAUSTED: a JSON text of 7 bytes, at most 6 are read");
+            "RESOURCE_EXHAUSTED: JSON document of 7 bytes exceeds the limit of 6 bytes");
   EXPECT_EQ(json_test_problem("[1,2,3]", {.bytes_max = 7}), "no error");
 }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// JsonWriter: JSON written from front to back, for answers that are too big to build as a tree first.
+// JsonWriter is a streaming JSON serializer, for responses that are too large to build as a tree first.
 //
 //   JsonWriter json;
 //   json.begin_object().key("data").begin_array().value("a").value(1).end_array().end_object();
-//   std::move(json).text();                              // {"data":["a",1]}
+//   std::string text = std::move(json).text();  // {"data":["a",1]}
 #pragma once
 
 #include <array>
@@ -18,7 +18,7 @@
 
 namespace skerry {
 
-/// The caller sees to it that keys and values alternate in objects and that what begins ends.
+/// The caller must alternate keys and values in objects, and close every object and array. Not thread-safe.
 class JsonWriter {
  public:
   explicit JsonWriter(BrokenUtf8 broken = BrokenUtf8::kRepair) : broken_(broken) {}
@@ -38,10 +38,10 @@ class JsonWriter {
     char* const end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
     return raw({digits.data(), end});
   }
-  /// An infinity or a not-a-number, which JSON cannot write, becomes a string.
+  /// Writes NaN and infinity as strings, because JSON has no numbers for them.
   JsonWriter& value(double number);
   JsonWriter& null() { return raw("null"); }
-  /// `json` is written as it is.
+  /// Writes `json` verbatim.
   JsonWriter& raw(std::string_view json);
 
   std::string text() && { return std::move(text_); }

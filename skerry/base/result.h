@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Result<T>: a T, or the Error that stands in its way. In a coroutine `co_await result` gives the T or ends the task
-// with the error (skerry/async/task.h); in a plain function, return early:
+// Result<T> holds either a T or an Error. In a coroutine, `co_await result` returns the T or fails the task with the
+// error (skerry/async/task.h). In a plain function, return early:
 //
 //   Result<int> port = parse_port(text);
 //   if (!port) return fail(std::move(port));
@@ -17,14 +17,14 @@ namespace skerry {
 template <class T = void>
 using Result = std::expected<T, Error>;
 
-/// The error of a failed result, in the form that a function with any other Result type can return.
-/// Precondition: the result failed.
+/// Propagates the error of a failed result from a function that returns any Result type.
+/// Precondition: `result` holds an error.
 template <class T>
 [[nodiscard]] std::unexpected<Error> fail(Result<T>&& result) {
   return std::unexpected<Error>(std::move(result).error());
 }
 
-/// An error in the form that a function returning a Result can return.
+/// Wraps an error so that it converts to any Result type.
 [[nodiscard]] inline std::unexpected<Error> fail(Error error) { return std::unexpected<Error>(std::move(error)); }
 
 }  // namespace skerry

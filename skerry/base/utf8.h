@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Text from outside made safe to write down: UTF-8 with the broken parts replaced, and JSON strings of it.
+// Validates and repairs untrusted UTF-8, and escapes it as JSON strings.
 #pragma once
 
 #include <cstddef>
@@ -10,16 +10,16 @@
 
 namespace skerry {
 
-/// The length of the well-formed UTF-8 sequence (RFC 3629) at the start of `text`: 1 to 4, or 0 where there is none.
+/// Returns the length (1 to 4) of the UTF-8 sequence (RFC 3629) at the start of `text`, or 0 if it is invalid.
 std::size_t utf8_sequence_bytes(std::string_view text);
 
-/// Whether all of `text` is such sequences.
+/// Returns whether `text` is valid UTF-8.
 bool is_utf8(std::string_view text);
 
-/// Appends `text`; each byte that belongs to no well-formed sequence becomes U+FFFD.
+/// Appends `text`, replacing each invalid byte with U+FFFD.
 void append_valid_utf8(std::string& out, std::string_view text);
 
-/// What becomes of bytes that are no UTF-8: U+FFFD as above, or they stay, for a reader to refuse.
+/// Whether invalid UTF-8 is replaced with U+FFFD, or kept so that the reader rejects it.
 enum class BrokenUtf8 : std::uint8_t { kRepair, kKeep };
 
 /// Appends `text` as a JSON string with its quotes (RFC 8259 section 7).

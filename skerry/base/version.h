@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The version of Skerry, of its library and its programs alike. The build reads it from here.
+// The version of the Skerry library and programs. The build reads it from this file.
 #pragma once
 
 #include <string_view>

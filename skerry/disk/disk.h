@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Disk: all that the store asks of a file system, as an interface, so that the same code runs on a real one
-// (posix_disk.h) and on one in memory that loses what was not synced (memory_disk.h). The one thing to know is what is
-// durable when: bytes after File::sync, and names (of files created, renamed or removed) after sync_directory.
+// Disk is the file system interface of the stores, so that the same code runs on a real disk (posix_disk.h) and on an
+// in-memory one that loses unsynced data (memory_disk.h). File contents are durable after File::sync; creating,
+// renaming or removing a file is durable after sync_directory.
 //
 //   auto file = disk.create("data/log");
-//   (*file)->append("record");
-//   (*file)->sync();
-//   disk.sync_directory("data");
+//   if (!file) return fail(std::move(file));
+//   if (Result<> written = (*file)->append("record"); !written) return written;
+//   if (Result<> synced = (*file)->sync(); !synced) return synced;
+//   return disk.sync_directory("data");
 //
-// All calls block; they belong on a thread that may (skerry/async/blocking.h). Paths are plain strings with '/'.
+// All calls block, so run them on the blocking pool (skerry/async/blocking.h). Paths use '/' as the separator.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,7 @@
 
 namespace skerry::disk {
 
-/// A file open for writing at its end, by nobody else meanwhile. Closed by the destructor, which syncs nothing.
+/// A file open for appending, with no other writer. The destructor closes the file without syncing it.
 class File {
  public:
   File() = default;
@@ -31,21 +32,21 @@ class File {
   File& operator=(const File&) = delete;
   virtual ~File() = default;
 
-  /// Adds the bytes at the end. After an error any part of them may be there.
+  /// Appends the bytes. After an error, any part of them may have been written.
   virtual Result<> append(std::string_view bytes) = 0;
-  /// Returns when all bytes appended so far are on the medium. After an error nobody knows which of the bytes since the
-  /// last successful call are, and trying again proves nothing: the kernel may have dropped them.
+  /// Makes all appended bytes durable. After an error, the state of the bytes since the last successful sync is
+  /// unknown, and retrying does not help: the kernel may have dropped them.
   virtual Result<> sync() = 0;
-  /// Puts `size` zeros behind the end, which the bytes appended next take the place of. Until they are used up, sync()
-  /// has no new size of the file to make durable, which is a good part of its work. Whoever reads the file, or opens it
-  /// again, finds the zeros that are left; truncate() takes them away. After an error there are none.
+  /// Preallocates `size` zero bytes after the end, which later appends overwrite. This speeds up sync(), which then has
+  /// no change of file size to persist. Unused zeros are visible to readers and after reopening; truncate() removes
+  /// them. After an error, nothing is reserved.
   virtual Result<> reserve(std::uint64_t size) = 0;
-  /// Cuts the file to `size` bytes; durable after sync().
+  /// Truncates the file to `size` bytes. Durable after sync().
   virtual Result<> truncate(std::uint64_t size) = 0;
 };
 
-/// A file open for reading at any place. Any number of threads may use it at once, also while the file is written to;
-/// it goes on reading the same file when that was renamed, replaced or removed.
+/// A file open for random-access reads. Thread-safe, also while the file is being written. Keeps reading the same file
+/// after it is renamed, replaced or removed.
 class Reader {
  public:
   Reader() = default;
@@ -53,14 +54,14 @@ class Reader {
   Reader& operator=(const Reader&) = delete;
   virtual ~Reader() = default;
 
-  /// Fills `out` with the bytes from `offset` on. Fails with OutOfRange when the file ends before.
+  /// Fills `out` with the bytes at `offset`. Fails with OUT_OF_RANGE if the file is too short.
   virtual Result<> read(std::uint64_t offset, std::span<char> out) const = 0;
-  /// The same if that needs no waiting for the medium, so that it may be called where blocking is not allowed. False
-  /// when it would have to wait, or cannot tell, or fails: read() tells. `out` may be partly filled then.
+  /// A non-blocking read() from the page cache. Returns false if the read would block, might block, or fails; call
+  /// read() in that case. `out` may then be partly filled.
   virtual bool read_cached(std::uint64_t offset, std::span<char> out) const = 0;
 };
 
-/// May be used by several threads at once; a File by one at a time.
+/// Disk is thread-safe; File is not.
 class Disk {
  public:
   Disk() = default;
@@ -68,21 +69,21 @@ class Disk {
   Disk& operator=(const Disk&) = delete;
   virtual ~Disk() = default;
 
-  /// Makes a new file. Fails with AlreadyExists when the name is taken.
+  /// Creates a file. Fails with ALREADY_EXISTS if the path exists.
   virtual Result<std::unique_ptr<File>> create(const std::string& path) = 0;
-  /// Opens a file that exists. Fails with NotFound when it does not.
+  /// Opens an existing file for appending. Fails with NOT_FOUND if it is missing.
   virtual Result<std::unique_ptr<File>> open(const std::string& path) = 0;
-  /// At most `max_bytes` bytes from `offset` on; fewer only at the end of the file.
+  /// Reads `max_bytes` bytes at `offset`, or fewer at the end of the file.
   virtual Result<std::string> read(const std::string& path, std::uint64_t offset, std::size_t max_bytes) = 0;
-  /// Opens a file that exists. Fails with NotFound when it does not.
+  /// Opens an existing file for reading. Fails with NOT_FOUND if it is missing.
   virtual Result<std::unique_ptr<Reader>> open_reader(const std::string& path) = 0;
   virtual Result<std::uint64_t> size(const std::string& path) = 0;
   /// Replaces `to` if it exists. Durable after sync_directory.
   virtual Result<> rename(const std::string& from, const std::string& to) = 0;
   virtual Result<> remove(const std::string& path) = 0;
-  /// Names (not paths) of the files in the directory, sorted.
+  /// Returns the sorted names (not paths) of the files in the directory.
   virtual Result<std::vector<std::string>> list(const std::string& directory) = 0;
-  /// Makes the directory and those above it where missing.
+  /// Creates the directory and any missing parents.
   virtual Result<> create_directories(const std::string& directory) = 0;
   virtual Result<> sync_directory(const std::string& directory) = 0;
 };

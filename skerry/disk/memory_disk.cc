@@ -153,7 +153,7 @@ Result<> MemoryDisk::begin_change() {
 Result<std::shared_ptr<MemoryDisk::Inode>> MemoryDisk::find(const std::string& path) const {
   if (is_crashed()) return fail(Error::unavailable("the disk has crashed"));
   auto it = names_.find(path);
-  if (it == names_.end()) return fail(Error::not_found("no file {}", path));
+  if (it == names_.end()) return fail(Error::not_found("file {} does not exist", path));
   return it->second;
 }
 
@@ -250,7 +250,7 @@ void MemoryDisk::corrupt(const std::string& path, std::uint64_t offset, unsigned
 Result<std::unique_ptr<File>> MemoryDisk::create(const std::string& path) {
   std::lock_guard lock(mutex_);
   if (auto ready = begin_change(); !ready) return fail(std::move(ready));
-  if (names_.contains(path)) return fail(Error::already_exists("create {}: it exists", path));
+  if (names_.contains(path)) return fail(Error::already_exists("create {}: file already exists", path));
   auto inode = std::make_shared<Inode>();
   change_names({{path, inode}});
   return std::make_unique<MemoryFile>(*this, inode);
@@ -289,7 +289,7 @@ Result<> MemoryDisk::rename(const std::string& from, const std::string& to) {
   std::lock_guard lock(mutex_);
   if (auto ready = begin_change(); !ready) return ready;
   auto inode = names_.find(from);
-  if (inode == names_.end()) return fail(Error::not_found("no file {}", from));
+  if (inode == names_.end()) return fail(Error::not_found("file {} does not exist", from));
   change_names({{to, inode->second}, {from, nullptr}});
   return {};
 }
@@ -297,7 +297,7 @@ Result<> MemoryDisk::rename(const std::string& from, const std::string& to) {
 Result<> MemoryDisk::remove(const std::string& path) {
   std::lock_guard lock(mutex_);
   if (auto ready = begin_change(); !ready) return ready;
-  if (!names_.contains(path)) return fail(Error::not_found("no file {}", path));
+  if (!names_.contains(path)) return fail(Error::not_found("file {} does not exist", path));
   if (failing_removals_ > 0) {
     --failing_removals_;
     return fail(Error::internal("input/output error"));

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// MemoryDisk: a Disk in memory that behaves as badly as a real one may. What was not synced can be lost, wholly or
-// sector by sector, when it crashes; it can be full, it can fail to sync, and its bytes can rot.
+// MemoryDisk is an in-memory Disk with fault injection. A crash can lose unsynced data, entirely or sector by sector;
+// the disk can also fill up, fail to sync, or corrupt bytes.
 //
 //   MemoryDisk disk;
 //   disk.crash_after(12);        // the twelfth change from now on is the last one
-//   ...                          // run the store until it fails
-//   disk.restart(seed);          // what a machine would find after the power came back
+//   run_store_until_it_fails(disk);
+//   disk.restart(seed);          // the state after a power cycle
 //
-// The model: a file's bytes since its last sync come back in sectors of 512 bytes, each as written or as before (zeros
-// where the file was shorter), and the file may be shorter; of a directory's changes since its last sync a beginning
-// comes back.
+// Crash model: each 512-byte sector written since a file's last sync has either its new or its old content (zeros if
+// the file was shorter), and the file may be truncated. Only a prefix of a directory's unsynced changes survives.
 #pragma once
 
 #include <cstdint>
@@ -30,30 +29,29 @@ class MemoryDisk final : public Disk {
  public:
   MemoryDisk() = default;
 
-  /// From now on this many changes (appends, syncs, truncations, creations, renames, removals) succeed; the next one
-  /// and every call after it fail with Unavailable, until restart.
+  /// Lets this many more changes (appends, syncs, truncations, creations, renames, removals) succeed. The next change
+  /// and all later calls fail with UNAVAILABLE until a restart.
   void crash_after(int changes);
   bool crashed() const;
-  /// The power comes back: drops what the seed says is lost. Files that are still open fail from then on.
+  /// Simulates a power cycle; the seed determines which unsynced data is lost. Open files fail afterwards.
   void restart(std::uint32_t seed);
-  /// The process alone was killed: everything written is there to be read, synced or not. Files that are still open
-  /// fail from then on.
+  /// Simulates a killed process: all written data survives, synced or not. Open files fail afterwards.
   void restart_process();
 
-  /// The next `count` syncs of files fail with Internal, and what they should have made durable is lost at restart.
+  /// Makes the next `count` file syncs fail with INTERNAL. Their data is lost at the next restart.
   void fail_syncs(int count);
-  /// The next `count` removals fail with Internal and remove nothing.
+  /// Makes the next `count` removals fail with INTERNAL and remove nothing.
   void fail_removals(int count);
-  /// Appends that would take all files together above this fail with ResourceExhausted, after writing what fits.
+  /// Limits the total size of all files. An append beyond the limit writes what fits and fails with RESOURCE_EXHAUSTED.
   void set_capacity(std::uint64_t bytes);
-  /// Bytes of all files, with what they have reserved.
+  /// Returns the total size of all files, including reserved space.
   std::uint64_t used_bytes() const;
-  /// Inverts bits of one byte, durably. Precondition: the file has that byte.
+  /// Durably flips the bits in `mask` of one byte. Precondition: the byte exists.
   void corrupt(const std::string& path, std::uint64_t offset, unsigned char mask);
 
-  /// File syncs that succeeded so far.
+  /// Returns the number of successful file syncs.
   int syncs() const;
-  /// Changes that succeeded so far.
+  /// Returns the number of successful changes.
   int changes() const;
 
   Result<std::unique_ptr<File>> create(const std::string& path) override;
@@ -75,7 +73,7 @@ class MemoryDisk final : public Disk {
     std::uint64_t epoch = 0;
   };
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
-  // A change of one name: its new inode, or null where the name goes.
+  // A change to a directory entry: its new inode, or null if the entry is removed.
   struct NameChange {
     std::string path;
     std::shared_ptr<Inode> inode;
@@ -83,7 +81,7 @@ class MemoryDisk final : public Disk {
   class MemoryFile;
   class MemoryReader;
 
-  // The following expect that the mutex is held.
+  // The following functions require the mutex.
   bool is_crashed() const { return changes_left_ == 0; }
   Result<> begin_change();
   Result<std::shared_ptr<Inode>> find(const std::string& path) const;
@@ -93,10 +91,10 @@ class MemoryDisk final : public Disk {
   void forget_open_files();
   static std::string after_crash(const Inode& inode, std::mt19937& random);
 
-  mutable std::mutex mutex_;  // of the following
+  mutable std::mutex mutex_;  // guards the members below
   Names names_;
   Names durable_names_;
-  std::vector<std::vector<NameChange>> pending_;  // each element happens wholly or not at all
+  std::vector<std::vector<NameChange>> pending_;  // each element is applied atomically
   std::optional<int> changes_left_;
   int failing_syncs_ = 0;
   int failing_removals_ = 0;

@@ -211,8 +211,9 @@ Result<DirectoryLock> DirectoryLock::take(const std::string& directory) {
     if (errno != EWOULDBLOCK) return disk_failure("lock", path);
     char holder[32] = {};
     const ssize_t length = ::pread(fd.get(), holder, sizeof holder - 1, 0);
-    return fail(Error::failed_precondition("the data directory {} is in use by process {}", directory,
-                                           length > 0 ? holder : "(unknown)"));
+    return fail(Error::failed_precondition(
+        "the data directory {} is in use by process {}; stop that process or use another directory", directory,
+        length > 0 ? holder : "(unknown)"));
   }
   // For the message above, and for people; the lock is the flock.
   const std::string self = std::to_string(::getpid());

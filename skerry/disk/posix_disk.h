@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// PosixDisk: the file system of the machine, with real fdatasync and fsync. DirectoryLock keeps a second process out of
-// a data directory.
+// PosixDisk is the real file system, synced with fdatasync and fsync. DirectoryLock prevents a second process from
+// using a data directory.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace skerry::disk {
 
-/// Stateless: any number may be used side by side. Files are made readable by their owner alone.
+/// Stateless, so any number of instances can coexist. New files are readable only by their owner.
 class PosixDisk final : public Disk {
  public:
   Result<std::unique_ptr<File>> create(const std::string& path) override;
@@ -26,10 +26,10 @@ class PosixDisk final : public Disk {
   Result<> sync_directory(const std::string& directory) override;
 };
 
-/// Holds flock(2) on DIRECTORY/lock while it lives; the kernel lets go of it when the process ends, however it ends.
+/// Holds flock(2) on DIRECTORY/lock for its lifetime. The kernel releases the lock when the process exits or crashes.
 class DirectoryLock {
  public:
-  /// Fails with FailedPrecondition, naming the directory and the process that holds it, when it is taken.
+  /// Fails with FAILED_PRECONDITION, naming the directory and the owning process, if the directory is already locked.
   static Result<DirectoryLock> take(const std::string& directory);
 
  private:

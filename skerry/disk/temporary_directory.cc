@@ -10,7 +10,7 @@ namespace skerry::disk {
 
 TemporaryDirectory::TemporaryDirectory() {
   std::string pattern = (std::filesystem::temp_directory_path() / "skerry-XXXXXX").string();
-  SKERRY_CHECK(::mkdtemp(pattern.data()) != nullptr, "no directory for temporary files can be made");
+  SKERRY_CHECK(::mkdtemp(pattern.data()) != nullptr, "cannot create a temporary directory; check TMPDIR");
   path_ = pattern;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TemporaryDirectory: a directory below the system's for temporary files that goes, with all that is in it, when the
-// object does. For tests and tools.
+// TemporaryDirectory creates a directory in the system's temporary directory and removes it, with its contents, in the
+// destructor. For tests and tools.
 //
 //   disk::TemporaryDirectory directory;
 //   open_store(directory.path() / "data");
@@ -14,14 +14,14 @@ namespace skerry::disk {
 
 class TemporaryDirectory {
  public:
-  /// Precondition: the system's directory for temporary files can be written to.
+  /// Aborts if the system's temporary directory is not writable.
   TemporaryDirectory();
   ~TemporaryDirectory();
   TemporaryDirectory(const TemporaryDirectory&) = delete;
   TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
 
   const std::filesystem::path& path() const { return path_; }
-  /// The path of a name in it, for what takes paths as text.
+  /// Returns the path of `name` in this directory as a string.
   std::string path(const std::string& name) const { return (path_ / name).string(); }
 
  private:

@@ -84,7 +84,7 @@ Result<> Wal::replay_segments(std::uint64_t first_index, const Replay& replay) {
     const Segment segment = segments_[i];
     const std::string path = path_of(segment.first_index);
     if (i > 0 && segment.first_index != scan.next_index)
-      return fail(damaged_log(path, fmt::format("entry {} should come before it", scan.next_index)));
+      return fail(damaged_log(path, fmt::format("expected a segment that starts at entry {}", scan.next_index)));
     auto scanned = replay_segment(segment, first_index, replay);
     if (!scanned) return fail(std::move(scanned));
     scan = *std::move(scanned);
@@ -94,7 +94,7 @@ Result<> Wal::replay_segments(std::uint64_t first_index, const Replay& replay) {
       return fail(damaged_log(path, scan.problem));
   }
   if (scan.next_index < first_index)
-    return fail(damaged_log(directory_, fmt::format("it ends before entry {}", first_index)));
+    return fail(damaged_log(directory_, fmt::format("the log ends before entry {}", first_index)));
   next_index_ = scan.next_index;
   return repair_last(scan);
 }
@@ -138,7 +138,7 @@ Result<> Wal::begin_segment() {
 
 Result<> Wal::append(std::span<const std::string> entries) {
   if (entries.empty()) return {};
-  if (broken_) return fail(Error::internal("the log failed earlier and takes no more entries"));
+  if (broken_) return fail(Error::internal("the log rejects writes after an I/O error; check the disk and restart"));
   const std::uint64_t bytes = segments_.back().bytes;
   if (bytes >= max_segment_bytes_ && bytes > kSegmentHeaderBytes) {
     if (auto begun = begin_segment(); !begun) return begun;

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Wal: the write-ahead log in a directory of segment files. An entry is on the medium when append returns. Entries have
-// consecutive indexes from 1. Group commit: append takes all entries that are waiting and makes them durable with one
-// fdatasync; whoever calls it collects the next ones meanwhile, and nobody sleeps to collect more.
+// Wal is a write-ahead log in a directory of segment files. An entry is durable when append returns. Entries have
+// consecutive indexes starting at 1. For group commit, append makes a whole batch durable with one fdatasync while the
+// caller collects the next batch; there is no batching delay.
 //
 //   auto wal = Wal::open(disk, "data", 1, [&](std::uint64_t index, std::string_view entry) { return apply(entry); });
-//   Result<> durable = (*wal)->append({"first", "second"});
+//   const std::vector<std::string> entries{"first", "second"};
+//   Result<> durable = (*wal)->append(entries);
 //
-// A torn last write is cut off when the log is opened. Damage anywhere else is refused with DataLoss: an acknowledged
-// entry may be lost, and going on would hide it. All calls block; one thread at a time.
+// Opening the log truncates a torn final write. Corruption anywhere else fails with DATA_LOSS, because continuing could
+// hide the loss of an acknowledged entry. All calls block. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -25,38 +26,38 @@
 
 namespace skerry::disk {
 
-/// A segment that is larger is closed, and the next entries begin a new one.
+/// The size at which a segment is closed and a new one is started.
 inline constexpr std::uint64_t kMaxSegmentBytes = std::uint64_t{16} << 20;
-/// A segment grows by so much at once (see File::reserve), but for frames that would take a large part of it.
+/// The preallocation step (see File::reserve). Not used for frames that would fill most of it.
 inline constexpr std::uint64_t kReservedBytes = std::uint64_t{256} << 10;
 inline constexpr std::uint64_t kMaxReservingFrame = kReservedBytes / 8;
 
 class Wal {
  public:
-  /// Called for each entry, in order. An error ends open() with it.
+  /// Called for each entry, in order. If it fails, open() returns that error.
   using Replay = std::function<Result<>(std::uint64_t index, std::string_view entry)>;
 
-  /// Opens the log in the directory, which exists, or begins one at `first_index`. Replays the entries from
-  /// `first_index` on and skips those before; the log must reach without a gap to what comes before `first_index`. What
-  /// was replayed is durable when this returns. Fails with DataLoss for a damaged log. The disk outlives the log.
+  /// Opens the log in an existing directory, or starts a new log at `first_index`. Replays the entries from
+  /// `first_index` onwards; there must be no gap before that index. Replayed entries are durable on return. Fails with
+  /// DATA_LOSS if the log is corrupt. `disk` must outlive the log.
   static Result<std::unique_ptr<Wal>> open(Disk& disk, std::string directory, std::uint64_t first_index,
                                            const Replay& replay, std::uint64_t max_segment_bytes = kMaxSegmentBytes);
   Wal(const Wal&) = delete;
   Wal& operator=(const Wal&) = delete;
 
-  /// Makes the entries durable; they get the indexes from next_index() on. On an error none of them counts: nothing was
-  /// logged (a full disk: the log goes on when there is room again), or, after a failed sync, nobody knows, and every
-  /// later call fails too until the log is opened again. An empty list does nothing.
+  /// Makes the entries durable, with indexes starting at next_index(). On an error, none of them is acknowledged. If
+  /// the disk is full, nothing was logged and later calls can succeed. If the sync failed, the outcome is unknown and
+  /// all calls fail until the log is reopened. An empty list does nothing.
   Result<> append(std::span<const std::string> entries);
 
-  /// The index that the next entry gets.
+  /// Returns the index of the next entry.
   std::uint64_t next_index() const { return next_index_; }
   /// True after an error that the log cannot recover from.
   bool broken() const { return broken_; }
-  /// Bytes of all segments.
+  /// Returns the total size of all segments.
   std::uint64_t size_bytes() const;
 
-  /// Removes the segments that hold only entries up to `index`. The newest one always stays.
+  /// Removes the segments that hold only entries up to `index`. The newest segment is always kept.
   Result<> release(std::uint64_t index);
 
  private:
@@ -82,7 +83,7 @@ class Wal {
   std::uint64_t max_segment_bytes_;
   std::vector<Segment> segments_;  // ascending; the last one is written to
   std::unique_ptr<File> file_;     // the last segment
-  std::uint64_t reserved_ = 0;     // bytes behind its end
+  std::uint64_t reserved_ = 0;     // bytes preallocated in file_
   std::uint64_t next_index_ = 1;
   bool broken_ = false;
 };

@@ -123,8 +123,8 @@ std::size_t FrameBuilder::add(std::string_view head, std::string_view body) {
 }
 
 void FrameBuilder::finish() {
-  SKERRY_CHECK(entries_ > 0, "a frame holds at least one entry");
-  SKERRY_CHECK(payload_bytes() <= kMaxFrameBytes, "a frame is too large");
+  SKERRY_CHECK(entries_ > 0, "a frame must hold at least one entry");
+  SKERRY_CHECK(payload_bytes() <= kMaxFrameBytes, "the frame exceeds kMaxFrameBytes");
   std::string head;
   append_integer(head, kFrameMagic);
   append_integer(head, static_cast<std::uint32_t>(payload_bytes()));
@@ -148,7 +148,7 @@ SegmentScan scan_segment(std::string_view bytes, std::uint64_t first_index, cons
     // The header is made durable before the first frame is written.
     const bool torn = bytes.size() <= header.size() && !has_good_frame(bytes);
     scan.end = torn ? SegmentScan::End::kTorn : SegmentScan::End::kCorrupt;
-    scan.problem = fmt::format("the header is not that of a log segment that begins at entry {}", first_index);
+    scan.problem = fmt::format("invalid header for a log segment that starts at entry {}", first_index);
     return scan;
   }
   std::size_t at = header.size();
@@ -159,13 +159,13 @@ SegmentScan scan_segment(std::string_view bytes, std::uint64_t first_index, cons
     const auto payload = head ? good_payload(rest, *head) : std::nullopt;
     if (!payload) {
       scan.end = judge(bytes, at);
-      scan.problem = fmt::format("no good frame at byte {}, entry {}", at, scan.next_index);
+      scan.problem = fmt::format("invalid frame at byte {}, entry {}", at, scan.next_index);
       return scan;
     }
     // A frame whose checksums are good and whose contents are not was never written by this program in this place.
     if (head->first_index != scan.next_index || !visit_payload(*payload, *head, visit)) {
       scan.end = SegmentScan::End::kCorrupt;
-      scan.problem = fmt::format("the frame at byte {} is not the one of entry {}", at, scan.next_index);
+      scan.problem = fmt::format("the frame at byte {} does not start with entry {}", at, scan.next_index);
       return scan;
     }
     at += kFrameHeadBytes + head->payload_bytes;

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The bytes of a write-ahead log segment. Pure: bytes in, entries out. A segment begins with a header that names the
-// index of its first entry, and goes on with frames. A frame holds the entries of one commit and is written only after
-// the frame before it is on the medium; so a bad frame at the very end is a write that was cut off, and a bad frame
-// with a good one behind it is damage to something that was acknowledged. Zeros may follow the last frame: room that
-// was made for the next ones.
+// Encodes and decodes write-ahead log segments, without I/O. A segment is a header with the index of its first entry,
+// followed by frames. A frame holds the entries of one commit and is written only after the previous frame is durable.
+// An invalid last frame is therefore a torn write, while an invalid frame before a valid one is corruption of
+// acknowledged data. Preallocated zeros may follow the last frame.
 //
 //   std::string segment = encode_segment_header(1);
 //   append_frame(segment, 1, entries);
-//   SegmentScan scan = scan_segment(segment, 1, [](std::uint64_t index, std::string_view entry) { ... });
+//   SegmentScan scan = scan_segment(segment, 1, [](std::uint64_t index, std::string_view entry) { print(entry); });
 //
 // All integers are little endian. Header: magic "SKYWAL1\n", first index u64, CRC-32C u32 of these. Frame: magic u32,
 // payload length u32, number of entries u32, index of the first u64, CRC-32C u32 of the payload, CRC-32C u32 of the
@@ -27,33 +26,33 @@ namespace skerry::disk {
 
 inline constexpr std::size_t kSegmentHeaderBytes = 20;
 inline constexpr std::size_t kFrameHeadBytes = 28;
-/// The longest payload of a frame. A commit holds less (see Wal); what claims more is damaged.
+/// The maximum payload of a frame. Commits are smaller (see Wal), so a larger length indicates corruption.
 inline constexpr std::size_t kMaxFrameBytes = std::size_t{64} << 20;
-/// The unit in which a medium writes: after a crash each one holds what was written or what was there before.
+/// The unit of atomic writes: after a crash, each sector holds either its new or its old content.
 inline constexpr std::size_t kSectorBytes = 512;
 
 std::string encode_segment_header(std::uint64_t first_index);
-/// What entries cost in a frame's payload.
+/// Returns the number of payload bytes that the entry occupies.
 std::size_t encoded_size(std::string_view entry);
-/// Appends one frame to a string, entry by entry, without a copy of the whole between.
+/// Appends one frame to a string, entry by entry, without an intermediate copy.
 ///
 ///   FrameBuilder frame(out, 1);
 ///   std::size_t at = frame.add("head", "body");      // where the entry's bytes begin in `out`
 ///   frame.finish();
 class FrameBuilder {
  public:
-  /// `out` outlives the builder and is changed by nobody else meanwhile.
+  /// `out` must outlive the builder and must not be modified by other code until finish().
   FrameBuilder(std::string& out, std::uint64_t first_index);
   FrameBuilder(const FrameBuilder&) = delete;
   FrameBuilder& operator=(const FrameBuilder&) = delete;
 
-  /// Adds an entry that is one piece and then the other. Gives the position of its first byte in `out`.
+  /// Adds the concatenation of `head` and `body` as one entry. Returns the entry's offset in `out`.
   std::size_t add(std::string_view head, std::string_view body = {});
-  /// Bytes of the payload so far.
+  /// Returns the current payload size.
   std::size_t payload_bytes() const;
   std::uint32_t entries() const { return entries_; }
-  /// Writes the frame's head; nothing may be added after it. Precondition: there are entries, and their payload is at
-  /// most kMaxFrameBytes.
+  /// Writes the frame header; no entries may be added afterwards. Precondition: the frame has entries, and its payload
+  /// is at most kMaxFrameBytes.
   void finish();
 
  private:
@@ -69,19 +68,19 @@ void append_frame(std::string& out, std::uint64_t first_index, std::span<const s
 struct SegmentScan {
   enum class End {
     kClean,    // the last frame ends where the segment ends
-    kUnused,   // after the last frame come zeros alone, in the place of frames that were not written
-    kTorn,     // after the last good frame comes a write that was cut off
-    kCorrupt,  // something that had been written completely is damaged
+    kUnused,   // only preallocated zeros follow the last frame
+    kTorn,     // a torn write follows the last valid frame
+    kCorrupt,  // completely written data is corrupt
   };
   End end = End::kClean;
-  std::uint64_t valid_bytes = 0;  // up to the end of the last good frame; 0 when the segment's header is not good
-  std::uint64_t next_index = 0;   // the index after the last good entry
-  std::string problem;            // for people; empty when clean
+  std::uint64_t valid_bytes = 0;  // the end of the last valid frame; 0 if the segment header is invalid
+  std::uint64_t next_index = 0;   // the index after the last valid entry
+  std::string problem;            // human-readable; empty when clean
 };
 
 using VisitEntry = std::function<void(std::uint64_t index, std::string_view entry)>;
 
-/// Calls `visit` for every entry of every good frame up to the first bad one. Accepts any bytes.
+/// Calls `visit` for every entry before the first invalid frame. Accepts arbitrary bytes.
 SegmentScan scan_segment(std::string_view bytes, std::uint64_t first_index, const VisitEntry& visit);
 
 }  // namespace skerry::disk

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What simdjson makes of a text, for the readers of json_mapping.cc. Nothing else includes this: simdjson's header is
-// large. A JsonNode is an element of its tape. Internal to this folder.
+// Access to simdjson's parsed document, its tape, for json_mapping.cc. A JsonNode is an element of the tape. Kept
+// separate because simdjson's header is large.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -16,7 +16,7 @@ namespace skerry::internal {
 inline simdjson::dom::element element_of(const JsonNode& node) { return std::bit_cast<simdjson::dom::element>(node); }
 inline JsonNode node_of(const simdjson::dom::element& element) { return std::bit_cast<JsonNode>(element); }
 
-/// A copy that needs the text no more.
+/// Returns a copy that does not refer to the input text.
 boost::json::value document_of(const simdjson::dom::element& element);
 
 }  // namespace skerry::internal
