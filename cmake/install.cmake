@@ -1,8 +1,8 @@
-# skerry_install(): installs the library for projects outside: find_package(skerry CONFIG) gives skerry::base and so on.
+# skerry_install(): installs the package, so that find_package(skerry CONFIG) provides skerry::base and the others.
 #
-# What is installed: every library below skerry/ but those that only tests use, the libraries of the tree that these are
-# linked with (generated messages), their headers, the package files with skerry_proto_library, and the programs skerry
-# and protoc-gen-skerry.
+# The package has the libraries below skerry/ except those in MODULE/testing/, the generated libraries that they link,
+# the public and internal headers, the CMake functions for users, and the programs skerry and protoc-gen-skerry. The
+# target skerry_installable builds all of it.
 
 include(CMakePackageConfigHelpers)
 
@@ -12,13 +12,13 @@ function(skerry_libraries_of folder result)
   get_property(targets DIRECTORY ${folder} PROPERTY BUILDSYSTEM_TARGETS)
   foreach(target IN LISTS targets)
     get_target_property(type ${target} TYPE)
-    if(type MATCHES "^(STATIC|INTERFACE)_LIBRARY$" AND NOT target MATCHES "_testing$")
+    if(type MATCHES "^(STATIC|INTERFACE)_LIBRARY$")
       list(APPEND found ${target})
     endif()
   endforeach()
   get_property(children DIRECTORY ${folder} PROPERTY SUBDIRECTORIES)
   foreach(child IN LISTS children)
-    if(NOT child MATCHES "/testing$")
+    if(NOT child MATCHES "/testing$" OR folder STREQUAL "${PROJECT_SOURCE_DIR}/skerry")
       skerry_libraries_of(${child} found)
     endif()
   endforeach()
@@ -69,6 +69,21 @@ function(skerry_install_generated_headers target)
   endforeach()
 endfunction()
 
+# Installs MODULE/*.h and MODULE/internal/*.h. Other subfolders are private.
+function(skerry_install_headers)
+  get_property(modules DIRECTORY ${PROJECT_SOURCE_DIR}/skerry PROPERTY SUBDIRECTORIES)
+  list(TRANSFORM modules APPEND /internal OUTPUT_VARIABLE internals)
+  # grpc/services holds only forwarding headers.
+  foreach(folder IN LISTS modules internals ITEMS ${PROJECT_SOURCE_DIR}/skerry/grpc/services)
+    if(IS_DIRECTORY ${folder})
+      cmake_path(RELATIVE_PATH folder BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE path)
+      # The expression matches subfolders: names without an extension.
+      install(DIRECTORY ${folder}/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/${path}
+        FILES_MATCHING PATTERN "*.h" REGEX "/${path}/+[^./]+$" EXCLUDE)
+    endif()
+  endforeach()
+endfunction()
+
 function(skerry_install)
   set(libraries)
   skerry_libraries_of(${PROJECT_SOURCE_DIR}/skerry libraries)
@@ -84,15 +99,14 @@ function(skerry_install)
   set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/skerry)
   # The generator is part of the package: skerry_proto_library runs it in the project outside.
   install(TARGETS ${libraries} protoc-gen-skerry EXPORT skerryTargets)
-  if(TARGET skerry)
-    install(TARGETS skerry)
-  endif()
+  install(TARGETS skerry)
+  add_custom_target(skerry_installable)
+  add_dependencies(skerry_installable ${libraries} protoc-gen-skerry skerry)
   install(EXPORT skerryTargets NAMESPACE skerry:: DESTINATION ${package_folder})
   # What .proto files outside import.
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/proto/google DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}
     FILES_MATCHING PATTERN "*.proto")
-  install(DIRECTORY ${PROJECT_SOURCE_DIR}/skerry DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}
-    FILES_MATCHING PATTERN "*.h" PATTERN "testing" EXCLUDE PATTERN "*_test_support.h" EXCLUDE)
+  skerry_install_headers()
   configure_package_config_file(${PROJECT_SOURCE_DIR}/cmake/skerryConfig.cmake.in
     ${PROJECT_BINARY_DIR}/package/skerryConfig.cmake INSTALL_DESTINATION ${package_folder})
   write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Installs the build into an empty folder, and builds and runs a project outside of the tree against it."""
 
+import re
 import shutil
 import subprocess
 import sys
@@ -10,6 +11,18 @@ from pathlib import Path
 
 BUILD, COMPILER = sys.argv[1:3]
 CONSUMER = Path(__file__).resolve().parent / "consumer"
+ROOT = CONSUMER.parents[2]
+FORWARDING_HEADERS = {"skerry/grpc/services/health.h", "skerry/grpc/services/reflection.h"}
+MESSAGES, SERVICES = [".pb.h"], [".pb.h", ".skerry.h"]
+# The import root, the .proto files, and the headers that are generated from each.
+GENERATED_HEADERS = [
+    (ROOT, "proto/etcd/*.proto", SERVICES),
+    (ROOT, "skerry/events/*.proto", MESSAGES),
+    (ROOT / "proto", "google/api/*.proto", MESSAGES),
+    (ROOT / "proto", "grpc/*/v1*/*.proto", SERVICES),
+    (ROOT / "proto", "grpc/service_config/*.proto", MESSAGES),
+    (ROOT / "proto", "opentelemetry/**/*.proto", SERVICES),
+]
 
 
 def run(*command):
@@ -43,13 +56,23 @@ class InstallTest(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, "consumer.GreetRequest.name is gone"):
             run("cmake", "--build", build, "--target", "greeter_proto")
 
-    def test_headers_are_installed_and_those_of_tests_are_not(self):
-        headers = {path.relative_to(self.prefix).as_posix() for path in self.prefix.rglob("*.h")}
-        self.assertIn("include/skerry/base/json.h", headers)
-        self.assertEqual([header for header in headers if "/testing/" in header or "_test_support" in header], [])
+    def test_installs_exactly_the_public_internal_forwarding_and_generated_headers(self) -> None:
+        sources = {*ROOT.glob("skerry/*/*.h"), *ROOT.glob("skerry/*/internal/*.h")}
+        allowed = {path.relative_to(ROOT).as_posix() for path in sources} | FORWARDING_HEADERS
+        for root, pattern, suffixes in GENERATED_HEADERS:
+            allowed |= {proto.relative_to(root).with_suffix(suffix).as_posix()
+                        for proto in root.glob(pattern) for suffix in suffixes}
+        include = self.prefix / "include"
+        self.assertEqual({path.relative_to(include).as_posix() for path in include.rglob("*.h")}, allowed)
+
+    def test_installed_headers_include_only_installed_headers(self) -> None:
+        include = self.prefix / "include"
+        for header in include.glob("skerry/**/*.h"):
+            for name in re.findall(r'^#include "(.+?)"', header.read_text(encoding="utf-8"), re.MULTILINE):
+                self.assertTrue((include / name).exists(), f"{header.relative_to(include)} includes {name}")
 
     def test_nothing_of_what_is_installed_points_into_the_tree(self):
-        tree = str(CONSUMER.parents[2])
+        tree = str(ROOT)
         for path in self.prefix.rglob("*.cmake"):
             self.assertNotIn(tree, path.read_text(encoding="utf-8"), path)
 
