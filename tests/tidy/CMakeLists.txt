@@ -1,8 +1,10 @@
 # The repository's own rules, each a test of its own; and for each rule a test that it can fail.
 set(python ${Python3_EXECUTABLE} -B)
-foreach(check layers sizes banned_calls coroutines markers tests_run names unlisted_sources documents)
+foreach(check layers whole_classes sizes banned_calls coroutines markers tests_run names unlisted_sources documents
+    header_samples)
   add_test(NAME tidy.${check} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${PROJECT_SOURCE_DIR} ${check})
 endforeach()
-foreach(test calls_test.py coroutines_test.py documents_test.py layers_test.py listing_test.py sizes_test.py)
+foreach(test calls_test.py coroutines_test.py documents_test.py layers_test.py listing_test.py messages_test.py
+    modules_test.py samples_test.py sizes_test.py)
   add_test(NAME tidy.${test} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/${test})
 endforeach()

@@ -61,7 +61,8 @@ def anchors(file):
 
 def code_blocks(file):
     """(line number, source or None, language, lines) of each code block; the source is named on the line before it."""
-    source, block = None, None
+    source: str | None = None
+    block: tuple[int, str | None, str, list[str]] | None = None
     for number, line in enumerate(file.lines, 1):
         if block is not None:
             if line.startswith("```"):
@@ -71,8 +72,8 @@ def code_blocks(file):
                 block[3].append(line)
         elif line.startswith("```"):
             block = (number, source, line[3:].strip(), [])
-        elif SOURCE.search(line):
-            source = SOURCE.search(line).group(1)
+        elif named := SOURCE.search(line):
+            source = named[1]
         elif line.strip():
             source = None
 

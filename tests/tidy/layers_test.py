@@ -33,6 +33,9 @@ class LayersTest(unittest.TestCase):
 
     def test_a_folder_may_not_include_what_is_above_or_beside_it(self):
         for source, target in [
+            ("cmd/skerry/a.cc", "skerry/service/b.h"),
+            ("skerry/service/a.cc", "skerry/testing/b.h"),
+            ("platform/gateway/a.cc", "skerry/testing/b.h"),
             ("skerry/base/a.cc", "skerry/async/b.h"),
             ("skerry/net/a.h", "skerry/http/b.h"),
             ("skerry/net/a_test.cc", "skerry/http/b.h"),

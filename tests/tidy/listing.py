@@ -41,7 +41,7 @@ def listed_paths(tree):
 
 
 def normal(path):
-    parts = []
+    parts: list[str] = []
     for part in path.split("/"):
         if part == ".." and parts:
             parts.pop()

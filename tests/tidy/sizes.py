@@ -53,7 +53,7 @@ def cpp_functions(code):
     """(first line, last line, name) of the outermost functions. Expects the layout of clang-format: an opening brace
     that follows a name without a space begins an initialiser, not a body."""
     code = re.sub(r"^[ \t]*#(?:[^\n\\]|\\.|\\\n)*", blanked, code, flags=re.MULTILINE)
-    scopes = []  # of (kind, first line, name)
+    scopes: list[tuple[str, int, str]] = []  # (kind, first line, name)
     header_start = 0
     line = 1
     for position, character in enumerate(code):
