@@ -7,6 +7,8 @@ import os
 import re
 import shlex
 import subprocess
+import tempfile
+from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -21,6 +23,11 @@ PRESET = "debug"
 GENERATED_PRESET = "release"
 # A changed header is analysed through this many of the sources that include it.
 SOURCES_PER_HEADER = 2
+# The size of a unity group (cmake/skerry.cmake). The files of such a group are known to compile as one.
+GROUP_SIZE = 8
+
+# An entry of compile_commands.json.
+Entry = dict[str, str]
 
 
 def base_commit(part: Part, record: Record) -> str | None:
@@ -44,7 +51,8 @@ def changed_sources(part: Part, base: str | None) -> set[str]:
         files = git("ls-files", "--cached", "--others", "--exclude-standard", "--", *pathspecs) or []
     sources = {file for file in files if file.endswith(".cc")}
     for header in sorted(set(files) - sources):
-        users = git("grep", "-lF", f'#include "{header}"', "--", "*.cc", ":!bench") or []
+        users = git("grep", "-lF", f'#include "{header}"', "--", "*.cc", ":!bench", ":!tests/compat",
+                    ":!*_misuse.cc", ":!*/header_samples.cc") or []
         users.sort(key=lambda user: (user not in sources, not user.startswith(part.folder)))
         sources.update(users[:SOURCES_PER_HEADER])
     return sources
@@ -61,20 +69,46 @@ def fingerprint(source: str, command: str) -> str:
     return digest.hexdigest()
 
 
-def analyse(entry: dict[str, str]) -> bool:
-    """Skips a file that has passed in exactly this state, so that fixing one finding does not repeat all the work."""
-    stamp = suites.configured(PRESET) / "clang-tidy" / fingerprint(entry["file"], entry["command"])
-    if stamp.exists():
-        return True
+def target_of(entry: Entry) -> str:
+    return str(re.findall(r" -o \S*CMakeFiles/([^/]+)\.dir/", entry["command"])[0])
+
+
+def unity_groups(database: list[Entry]) -> list[list[Entry]]:
+    targets = defaultdict(list)
+    for entry in database:
+        if not os.path.relpath(entry["file"]).startswith("build/"):
+            targets[target_of(entry)].append(entry)
+    return [entries[at:at + GROUP_SIZE] for entries in targets.values() for at in range(0, len(entries), GROUP_SIZE)]
+
+
+def passes(source: str, command: str, silent: bool = False) -> bool:
     # Only the compiler's own version can read its precompiled header.
-    flags = shlex.split(re.sub(r" -Xclang -include-pch -Xclang \S+| -o .*", "", entry["command"]))[1:]
+    flags = shlex.split(re.sub(r" -Xclang -include-pch -Xclang \S+| -o .*", "", command))[1:]
     flags = [flag.replace(f"/build/{PRESET}", f"/build/{GENERATED_PRESET}") for flag in flags]
-    command = [PROGRAM, "--quiet", "--warnings-as-errors=*", entry["file"], "--", *flags]
-    if subprocess.run(command, check=False).returncode != 0:
-        return False
-    stamp.parent.mkdir(exist_ok=True)
-    stamp.touch()
-    return True
+    arguments = [PROGRAM, "--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", source, "--", *flags]
+    return subprocess.run(arguments, capture_output=silent, check=False).returncode == 0
+
+
+def pass_together(entries: list[Entry]) -> bool:
+    """Parses the shared headers once. The sources are concatenated because some checks skip included files."""
+    with tempfile.NamedTemporaryFile(suffix=".cc") as joined:
+        # An #undef resets readability-duplicate-include.
+        joined.write(b"\n#undef NEXT_FILE\n".join(Path(entry["file"]).read_bytes() for entry in entries))
+        joined.flush()
+        return passes(joined.name, entries[0]["command"], silent=True)
+
+
+def analyse(group: list[Entry]) -> bool:
+    """Skips files that have passed in exactly this state. A group with findings is repeated file by file."""
+    folder = suites.configured(PRESET) / "clang-tidy"
+    folder.mkdir(exist_ok=True)
+    due = {stamp: entry for entry in group
+           if not (stamp := folder / fingerprint(entry["file"], entry["command"])).exists()}
+    clean = len(due) > 1 and pass_together(list(due.values()))
+    for stamp, entry in due.items():
+        if clean or passes(entry["file"], entry["command"]):
+            stamp.touch()
+    return all(stamp.exists() for stamp in due)
 
 
 def run(sources: set[str]) -> bool:
@@ -82,12 +116,12 @@ def run(sources: set[str]) -> bool:
         return True
     database = json.loads((suites.configured(PRESET) / "compile_commands.json").read_text(encoding="utf-8"))
     # Files that the build does not know, such as those of the outside project, have no compile command.
-    entries = [entry for entry in database if os.path.relpath(entry["file"]) in sources]
+    groups = [[entry for entry in group if os.path.relpath(entry["file"]) in sources]
+              for group in unity_groups(database)]
     # These targets generate headers without compiling the sources.
-    targets = {"cmake_object_order_depends_target_" + name for entry in entries
-               for name in re.findall(r" -o \S*CMakeFiles/([^/]+)\.dir/", entry["command"])}
+    targets = {"cmake_object_order_depends_target_" + target_of(group[0]) for group in groups if group}
     if targets and subprocess.run(suites.ninja(GENERATED_PRESET, *sorted(targets)), check=False).returncode != 0:
         return False
-    print(f"clang-tidy on {len(entries)} files")
+    print(f"clang-tidy on {sum(map(len, groups))} files")
     with ThreadPoolExecutor(suites.JOBS) as pool:
-        return all(list(pool.map(analyse, entries)))
+        return all(list(pool.map(analyse, groups)))

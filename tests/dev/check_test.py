@@ -25,8 +25,9 @@ class CheckTest(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.record = self.root / ".ci/passed.tsv"
-        presets = [{"name": name, "generator": "Ninja", "binaryDir": f"build/{name}"}
-                   for name in ("release", "asan", "plain")]
+        presets = [{"name": name, "generator": "Ninja", "binaryDir": f"build/{name}",
+                    "cacheVariables": {"CMAKE_CXX_COMPILER": "clang++-19"}}
+                   for name in ("release", "debug", "asan", "plain")]
         files = {".gitignore": "/build/", ".ci/passed.tsv": "",
                  "CMakePresets.json": json.dumps({"version": 6, "configurePresets": presets}),
                  "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(p NONE)\nenable_testing()\n"
@@ -141,6 +142,16 @@ class CheckTest(unittest.TestCase):
             self.commit({"skerry/sql/a.cc": f"// {commit}"})
             self.commit({"skerry/sql/b.h": f"// {commit}"})
             self.assertEqual(selected(), ["a.cc", "b.cc"])
+
+    def test_clang_tidy_reports_a_finding_in_a_group_with_its_own_file_and_line(self) -> None:
+        self.commit({".clang-tidy": "Checks: -*,misc-unused-using-decls", "skerry/sql/a.cc": "int a;",
+                     "skerry/sql/b.cc": "namespace n { int b; }\nusing n::b;",
+                     "skerry/sql/CMakeLists.txt": "enable_language(CXX)\nset(CMAKE_EXPORT_COMPILE_COMMANDS ON)\n"
+                                                  "add_library(sql a.cc b.cc)"})
+        self.check("clang-tidy", "--all", status=1)
+        self.assertRegex(self.output, r"skerry/sql/b.cc:2:.*misc-unused-using-decls")
+        self.commit({"skerry/sql/a.cc": "int c;", "skerry/sql/b.cc": "int b;"})
+        self.check("clang-tidy", "--all")
 
     def test_names_the_cause_of_bad_input(self) -> None:
         self.check("record", "skerry/s", status=1)
