@@ -82,6 +82,7 @@ endfunction()
 # much of what a build does.
 set(SKERRY_TEST_OPTIONS -O0)
 if(SKERRY_BUILD_TESTS)
+  file(WRITE ${CMAKE_BINARY_DIR}/test_programs.txt "")
   add_library(skerry_test_pch OBJECT ${CMAKE_CURRENT_LIST_DIR}/pch.cc)
   target_precompile_headers(skerry_test_pch PRIVATE ${SKERRY_COMMON_HEADERS} <gtest/gtest.h>)
   skerry_sum_pch(skerry_test_pch ${SKERRY_COMMON_HEADERS} <gtest/gtest.h>)
@@ -98,6 +99,8 @@ endif()
 function(skerry_test name)
   cmake_parse_arguments(arg "" "TIMEOUT" "SRCS;DEPS" ${ARGN})
   add_executable(${name} ${arg_SRCS})
+  # `./dev test NAME` looks up test names in these sources, to build only the programs that contain them.
+  file(APPEND ${CMAKE_BINARY_DIR}/test_programs.txt "${name};${CMAKE_CURRENT_SOURCE_DIR};${arg_SRCS}\n")
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   target_link_libraries(${name} PRIVATE ${arg_DEPS} GTest::gtest GTest::gtest_main)
   target_compile_options(${name} PRIVATE ${SKERRY_TEST_OPTIONS})
@@ -140,6 +143,8 @@ function(skerry_syntax_test name source)
   add_test(NAME ${name}_test.${source} COMMAND_EXPAND_LISTS
     COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror -fsyntax-only ${ARGN}
       "-I$<JOIN:$<TARGET_PROPERTY:${name}_test,INCLUDE_DIRECTORIES>,;-I>" ${CMAKE_CURRENT_SOURCE_DIR}/${source})
+  # This Ninja target generates headers without compiling the test program.
+  set_tests_properties(${name}_test.${source} PROPERTIES SKERRY_NEEDS cmake_object_order_depends_target_${name}_test)
 endfunction()
 
 function(skerry_misuse_test name)

@@ -5,8 +5,10 @@ import argparse
 import math
 import sys
 import time
+from pathlib import Path
 
 import clang_tidy
+import needs
 import suites
 from record import CODE, PATH, Part, Pass, Record, changed_files, clean_commit
 
@@ -107,6 +109,9 @@ def main() -> bool:
     commands.add_parser("clang-tidy", help="analyse changed files").add_argument("--all", action="store_true")
     commands.add_parser("conformance", help="run conformance tests; a skip fails").add_argument("regex")
     commands.add_parser("folders", help="list the folders of a suite").add_argument("suite", choices=suites.SUITES)
+    lookup = commands.add_parser("needs", help="list the build targets that the matching tests need")
+    lookup.add_argument("build", type=Path)
+    lookup.add_argument("regex")
     arguments = parser.parse_args()
     match arguments.command:
         case "record":
@@ -118,6 +123,9 @@ def main() -> bool:
         case "conformance":
             return suites.run_tests("release", "tests/conformance", "--no-tests=error", "-R", arguments.regex,
                                     allow_skips=False)
+        case "needs":
+            print(*sorted(needs.targets(arguments.build.absolute(), arguments.regex)), sep="\n")
+            return True
         case _:
             print(*(part.folder for part in suites.parts(arguments.suite)), sep="\n")
             return True

@@ -78,7 +78,7 @@ def measure_operations(session, requests, samples):
 
 
 def measure_latencies(rounds, requests):
-    samples = {"sync": {}, "events": {}}
+    samples: dict[str, dict] = {"sync": {}, "events": {}}
     for _ in range(rounds):
         for mode, of_mode in samples.items():
             in_session(mode, SERVICE_TIMES_MS,
@@ -87,7 +87,7 @@ def measure_latencies(rounds, requests):
 
 
 def measure_sustained(rounds, seconds):
-    rates = {"sync": [], "events": []}
+    rates: dict[str, list] = {"sync": [], "events": []}
     orders = shop_load.operations()[0]
     for _ in range(rounds):
         for mode, of_mode in rates.items():

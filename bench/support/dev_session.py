@@ -27,10 +27,12 @@ class Session:
     def __init__(self, project, data):
         self.output = b""
         self.data = data
-        self.drainer = None
+        self.drainer: threading.Thread | None = None
         self.begun = time.monotonic()
         self.process = subprocess.Popen([SKERRY, "dev", project, "--ports", "auto", "--data", data],
                                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        assert self.process.stdout
+        self.pipe = self.process.stdout
 
     def __enter__(self):
         return self
@@ -44,8 +46,9 @@ class Session:
             self.process.kill()
             raise
         finally:
-            self.drainer.join()
-            self.process.stdout.close()
+            if self.drainer:
+                self.drainer.join()
+            self.pipe.close()
 
     def seconds_to_ready(self):
         while not any(line.startswith(b"ready ") for line in self.output.split(b"\n")[:-1]):
@@ -60,9 +63,9 @@ class Session:
 
     def take_output(self, until):
         """Waits for output. False when there is none before that time, or never any more."""
-        if not select.select([self.process.stdout], [], [], max(0, until - time.monotonic()))[0]:
+        if not select.select([self.pipe], [], [], max(0, until - time.monotonic()))[0]:
             return False
-        part = os.read(self.process.stdout.fileno(), 65536)
+        part = os.read(self.pipe.fileno(), 65536)
         self.output += part
         return part != b""
 

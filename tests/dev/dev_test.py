@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(sys.argv.pop(1)).resolve()
-COMMANDS = ["run", "build", "test", "check", "bench", "lint", "fmt", "fuzz", "conformance", "sim"]
+COMMANDS = ["run", "build", "test", "check", "bench", "lint", "fmt", "messages", "fuzz", "conformance", "sim"]
 
 
 def dev(*arguments):

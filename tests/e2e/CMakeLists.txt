@@ -43,3 +43,7 @@ foreach(test dev_test.py accepted_test.py browser_test.py calls_test.py crash_te
   # They look at times and at processes: one after the other, and with the machine for themselves.
   set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
 endforeach()
+
+# What `./dev test NAME` builds for a test that is given the whole directory of programs.
+add_custom_target(e2e_programs)
+add_dependencies(e2e_programs programs e2e-clinic e2e-lazy e2e-patterns e2e-relay)
