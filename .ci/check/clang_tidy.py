@@ -81,34 +81,35 @@ def unity_groups(database: list[Entry]) -> list[list[Entry]]:
     return [entries[at:at + GROUP_SIZE] for entries in targets.values() for at in range(0, len(entries), GROUP_SIZE)]
 
 
-def passes(source: str, command: str, silent: bool = False) -> bool:
+def passes(sources: list[str], command: str) -> bool:
+    """Parses the shared headers once. The sources are concatenated because some checks skip included files."""
     # Only the compiler's own version can read its precompiled header.
     flags = shlex.split(re.sub(r" -Xclang -include-pch -Xclang \S+| -o .*", "", command))[1:]
     flags = [flag.replace(f"/build/{PRESET}", f"/build/{GENERATED_PRESET}") for flag in flags]
-    arguments = [PROGRAM, "--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", source, "--", *flags]
-    return subprocess.run(arguments, capture_output=silent, check=False).returncode == 0
-
-
-def pass_together(entries: list[Entry]) -> bool:
-    """Parses the shared headers once. The sources are concatenated because some checks skip included files."""
+    # An #undef resets readability-duplicate-include.
+    lines = [(f"{os.path.relpath(source)}:{number}", line) for source in sources
+             for number, line in enumerate([*Path(source).read_bytes().splitlines(), b"#undef NEXT_FILE"], 1)]
     with tempfile.NamedTemporaryFile(suffix=".cc") as joined:
-        # An #undef resets readability-duplicate-include.
-        joined.write(b"\n#undef NEXT_FILE\n".join(Path(entry["file"]).read_bytes() for entry in entries))
+        joined.writelines(line + b"\n" for _, line in lines)
         joined.flush()
-        return passes(joined.name, entries[0]["command"], silent=True)
+        options = ["--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*"]
+        done = subprocess.run([PROGRAM, *options, joined.name, "--", *flags], stdout=subprocess.PIPE, text=True,
+                              check=False)
+    print(re.sub(rf"{re.escape(joined.name)}:(\d+)", lambda match: lines[int(match[1]) - 1][0], done.stdout), end="")
+    return done.returncode == 0
 
 
 def analyse(group: list[Entry]) -> bool:
-    """Skips files that have passed in exactly this state. A group with findings is repeated file by file."""
+    """Skips files that have passed in exactly this state, so that fixing one finding does not repeat all the work."""
     folder = suites.configured(PRESET) / "clang-tidy"
-    folder.mkdir(exist_ok=True)
-    due = {stamp: entry for entry in group
+    due = {stamp: entry["file"] for entry in group
            if not (stamp := folder / fingerprint(entry["file"], entry["command"])).exists()}
-    clean = len(due) > 1 and pass_together(list(due.values()))
-    for stamp, entry in due.items():
-        if clean or passes(entry["file"], entry["command"]):
-            stamp.touch()
-    return all(stamp.exists() for stamp in due)
+    if due and not passes(list(due.values()), group[0]["command"]):
+        return False
+    folder.mkdir(exist_ok=True)
+    for stamp in due:
+        stamp.touch()
+    return True
 
 
 def run(sources: set[str]) -> bool:
