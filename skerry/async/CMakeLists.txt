@@ -10,8 +10,8 @@ skerry_library(async
   DEPS skerry::base Threads::Threads
   PRIVATE_DEPS skerry_backtrace
   TESTS blocking_test.cc broadcast_test.cc channel_ends_test.cc channel_test.cc channel_values_test.cc
-        condition_test.cc context_test.cc crash_report_test.cc leak_check_test.cc live_test.cc once_test.cc
-        parallel_map_test.cc race_test.cc recover_test.cc runtime_test.cc rw_lock_test.cc scope_all_test.cc
+        condition_test.cc context_test.cc crash_report_test.cc finally_test.cc leak_check_test.cc live_test.cc
+        once_test.cc parallel_map_test.cc race_test.cc recover_test.cc runtime_test.cc rw_lock_test.cc scope_all_test.cc
         scope_test.cc select_queue_test.cc select_test.cc select_wait_test.cc signals_test.cc single_flight_test.cc
         sleep_test.cc sync_test.cc task_info_test.cc task_test.cc ticker_test.cc timeout_test.cc wait_group_test.cc
         with_test.cc diagnostics/symbol_name_test.cc diagnostics/watchdog_test.cc internal/biased_lock_test.cc

@@ -35,6 +35,8 @@ class [[nodiscard("nothing is sent before it is awaited: co_await channel.send(v
       : ChannelWait("channel send", channel, Waiter::Direction::kSend), value_(std::move(value)) {
     waiter_.slot = &value_;
   }
+  SendAwaiter(SendAwaiter&& other) noexcept(std::is_nothrow_move_constructible_v<T>)
+      : SendAwaiter(static_cast<ChannelState<T>*>(other.channel_), std::move(other.value_)) {}
 
   template <class P>
   bool await_suspend(std::coroutine_handle<P> frame) {
@@ -61,6 +63,7 @@ class [[nodiscard("nothing is received before it is awaited: co_await channel.re
       : ChannelWait("channel receive", channel, Waiter::Direction::kReceive) {
     waiter_.slot = &value_;
   }
+  ReceiveAwaiter(ReceiveAwaiter&& other) noexcept : ReceiveAwaiter(static_cast<ChannelState<T>*>(other.channel_)) {}
 
   template <class P>
   bool await_suspend(std::coroutine_handle<P> frame) {

@@ -26,11 +26,6 @@ namespace skerry {
 
 namespace internal {
 
-template <class T>
-inline constexpr bool kIsTask = false;
-template <class T>
-inline constexpr bool kIsTask<Task<T>> = true;
-
 /// The item that the function gets: moved out of a container, which parallel_map owns, and as it is from a view.
 template <class Range>
 decltype(auto) item_at(std::ranges::iterator_t<Range> first, std::size_t index) {

@@ -38,7 +38,7 @@ class [[nodiscard("nothing is chosen before it is awaited: co_await select(...)"
       : cases_(std::move(cases)...),
         pointers_(std::apply([](auto&... c) { return std::array<SelectCase*, sizeof...(Cases)>{&c...}; }, cases_)),
         wait_(pointers_, (std::same_as<Cases, DefaultCase> || ...)) {}
-  SelectAwaiter(const SelectAwaiter&) = delete;
+  SelectAwaiter(SelectAwaiter&& other) noexcept : SelectAwaiter(other, std::index_sequence_for<Cases...>()) {}
   SelectAwaiter& operator=(const SelectAwaiter&) = delete;
 
   bool await_ready() const noexcept { return false; }
@@ -49,6 +49,10 @@ class [[nodiscard("nothing is chosen before it is awaited: co_await select(...)"
   std::size_t await_resume() { return wait_.finish(); }
 
  private:
+  template <std::size_t... kIndex>
+  SelectAwaiter([[maybe_unused]] SelectAwaiter& other, std::index_sequence<kIndex...>)
+      : SelectAwaiter(std::move(std::get<kIndex>(other.cases_))...) {}
+
   std::tuple<Cases...> cases_;
   std::array<SelectCase*, sizeof...(Cases)> pointers_;
   SelectWait wait_;

@@ -16,6 +16,7 @@ namespace internal {
 class [[nodiscard("nothing waits before it is awaited: co_await sleep(1s)")]] SleepAwaiter final : public Wait {
  public:
   explicit SleepAwaiter(std::chrono::steady_clock::time_point until) : Wait("sleep"), until_(until) {}
+  SleepAwaiter(SleepAwaiter&& other) noexcept : SleepAwaiter(other.until_) {}
 
   bool await_ready() const noexcept { return false; }
   template <class P>
@@ -37,6 +38,7 @@ class [[nodiscard("nothing waits before it is awaited: co_await sleep(1s)")]] Sl
 class [[nodiscard("nothing waits before it is awaited: co_await yield()")]] YieldAwaiter final : public Wait {
  public:
   YieldAwaiter() : Wait("yield") {}
+  YieldAwaiter(YieldAwaiter&&) noexcept : YieldAwaiter() {}
   bool await_ready() const noexcept { return false; }
   template <class P>
   std::coroutine_handle<> await_suspend(std::coroutine_handle<P> frame) noexcept {

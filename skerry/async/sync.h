@@ -84,6 +84,7 @@ class Mutex final : internal::WaitQueue {
   class [[nodiscard("nothing is locked before it is awaited: co_await mutex.lock()")]] LockWait {
    public:
     explicit LockWait(Mutex& mutex) : mutex_(mutex) {}
+    LockWait(LockWait&& other) noexcept : mutex_(other.mutex_) {}
     bool await_ready() noexcept {
       Worker* worker = Worker::current();
       return worker->spend_budget() && mutex_.take(worker, worker->fiber()->id());

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Wrong uses of tasks that must not compile. See channel_misuse.cc for how to read it.
+#include "skerry/async/finally.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
+#include "skerry/async/timeout.h"
 
 namespace skerry {
 
@@ -41,6 +43,36 @@ void a_task_is_started_by_its_function_and_the_arguments(Scope& scope) {
 Task<> a_race_has_one_prize(Task<int> number, Task<std::string> text) {
   // expected-note@*:* {{because 'std::is_same_v<std::basic_string<char>, int>' evaluated to false}}
   co_await race(std::move(number), std::move(text));  // expected-error {{no matching function for call to 'race'}}
+}
+
+Task<> with_timeout_needs_an_awaitable(Event& event) {
+  // expected-error@*:* 2 {{expected a Task or another awaitable, such as event.wait() or channel.receive()}}
+  co_await with_timeout(1s, compute());
+  co_await with_timeout(1s, event);
+  // expected-error@*:* {{call .result() on the outer task: with_timeout(1s, task).result()}}
+  co_await with_timeout(1s, load("a").result());
+}
+
+struct Pinned : std::suspend_never {
+  Pinned() = default;
+  Pinned(Pinned&&) = delete;
+};
+
+Task<> a_stored_task_cannot_own_an_immovable_awaiter(Event& event) {
+  co_await with_timeout(1s, Pinned());
+  Task<> owning = with_timeout(1s, event.wait());
+  Task<> dangling =
+      with_timeout(1s, Pinned());  // expected-error {{will be destroyed at the end of the full-expression}}
+}
+
+Task<> release();
+
+Task<> finally_needs_a_task_and_a_function() {
+  // expected-error@*:* 2 {{finally: the clean-up must be a function that takes () or (bool) and returns Task<>}}
+  co_await finally(load("a"), release());
+  co_await finally(load("a"), [] {});
+  // expected-error@*:* {{finally: the body must be a Task, or a function without parameters that returns one}}
+  co_await finally(compute, release);
 }
 
 }  // namespace skerry

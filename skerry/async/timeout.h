@@ -12,6 +12,8 @@
 #include <utility>
 
 #include "skerry/async/context.h"
+#include "skerry/async/internal/awaitable.h"
+#include "skerry/async/internal/lifetime.h"
 #include "skerry/async/internal/worker.h"
 #include "skerry/async/task.h"
 
@@ -92,6 +94,45 @@ Task<T> with_context(Context context, Task<T> task) {
   } else {
     co_return co_await std::move(guarded);
   }
+}
+
+// The same four for any other awaitable. They return Task<T> if awaiting it returns T or Result<T>. The task owns a
+// movable awaitable, which includes all of Skerry's. It only refers to an immovable one: await the task in the same
+// expression, or keep the awaitable alive until the task ends.
+template <internal::Movable A>
+auto with_timeout(std::chrono::nanoseconds limit, A awaitable) {
+  return with_timeout(limit, internal::as_task(std::move(awaitable)));
+}
+template <internal::Immovable A>
+auto with_timeout(std::chrono::nanoseconds limit, A&& awaitable SKERRY_LIFETIME_BOUND) {
+  return with_timeout(limit, internal::as_task(awaitable));
+}
+
+template <internal::Movable A>
+auto with_deadline(std::chrono::steady_clock::time_point deadline, A awaitable) {
+  return with_deadline(deadline, internal::as_task(std::move(awaitable)));
+}
+template <internal::Immovable A>
+auto with_deadline(std::chrono::steady_clock::time_point deadline, A&& awaitable SKERRY_LIFETIME_BOUND) {
+  return with_deadline(deadline, internal::as_task(awaitable));
+}
+
+template <internal::Movable A>
+auto shielded(std::chrono::nanoseconds limit, A awaitable) {
+  return shielded(limit, internal::as_task(std::move(awaitable)));
+}
+template <internal::Immovable A>
+auto shielded(std::chrono::nanoseconds limit, A&& awaitable SKERRY_LIFETIME_BOUND) {
+  return shielded(limit, internal::as_task(awaitable));
+}
+
+template <internal::Movable A>
+auto with_context(Context context, A awaitable) {
+  return with_context(std::move(context), internal::as_task(std::move(awaitable)));
+}
+template <internal::Immovable A>
+auto with_context(Context context, A&& awaitable SKERRY_LIFETIME_BOUND) {
+  return with_context(std::move(context), internal::as_task(awaitable));
 }
 
 }  // namespace skerry

@@ -8,8 +8,12 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/channel.h"
+#include "skerry/async/rw_lock.h"
 #include "skerry/async/scope.h"
+#include "skerry/async/select.h"
+#include "skerry/async/sync.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/async/wait_group.h"
 #include "skerry/base/defer.h"
 
 namespace skerry {
@@ -26,6 +30,76 @@ Task<int> number(int value) { co_return value; }
 TEST(Timeout, gives_the_value_of_a_task_that_is_in_time) {
   Result<int> result = run_on(1, []() -> Task<int> { co_return co_await with_timeout(1h, number(5)); });
   EXPECT_EQ(*result, 5);
+}
+
+TEST(Timeout, a_stored_task_owns_its_awaiter_and_times_out) {
+  EXPECT_TRUE(run_on(1, []() -> Task<> {
+    Event event;
+    Semaphore semaphore(1);
+    WaitGroup group;
+    group.add(1);
+    Channel<int> channel(0);
+    std::vector<Task<>> waits;
+    waits.push_back(with_timeout(1ms, event.wait()));
+    waits.push_back(with_timeout(1ms, channel.send(1)));
+    waits.push_back(with_timeout(1ms, group.wait()));
+    waits.push_back(with_deadline(Clock::now(), semaphore.acquire(2)));
+    waits.push_back(shielded(1ms, sleep(24h)));
+    for (Task<>& wait : waits) {
+      Result<> result = co_await wait.result();
+      EXPECT_TRUE(!result && result.error().code() == Code::kDeadlineExceeded);
+    }
+    EXPECT_FALSE(channel.try_receive()) << "the sender left the queue";
+    EXPECT_TRUE(semaphore.try_acquire());
+  }));
+}
+
+TEST(Timeout, returns_the_value_of_an_awaiter) {
+  Result<> result = run_on(1, []() -> Task<> {
+    Channel<std::string> channel(0);
+    Task<> send = with_timeout(1h, channel.send("first"));
+    Task<std::optional<std::string>> receive = with_context(Context(), channel.receive());
+    Task<std::size_t> choose = with_timeout(1h, select(after(1h), channel.on_send("second")));
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&]() -> Task<> {
+        co_await send;
+        EXPECT_EQ(co_await choose, 1U);
+      });
+      EXPECT_EQ(co_await receive, "first");
+      co_await with_timeout(1h, yield());
+      EXPECT_EQ(co_await with_timeout(1h, channel.receive()), "second");
+    });
+  });
+  EXPECT_TRUE(result);
+}
+
+TEST(Timeout, returns_the_guard_of_a_lock) {
+  EXPECT_TRUE(run_on(1, []() -> Task<> {
+    Mutex mutex;
+    Mutex::Guard guard = co_await with_timeout(1h, mutex.lock());
+    EXPECT_FALSE(co_await with_timeout(1ms, mutex.lock()).result());
+    guard.unlock();
+    EXPECT_TRUE(co_await with_timeout(1h, mutex.lock()).result());
+    RwLock lock;
+    auto reading = co_await with_timeout(1h, lock.read());
+    EXPECT_FALSE(co_await with_timeout(1ms, lock.write()).result());
+  }));
+}
+
+TEST(Timeout, accepts_an_immovable_awaiter_that_returns_a_result) {
+  struct Pinned : std::suspend_never {
+    explicit Pinned(Result<int> outcome) : result(std::move(outcome)) {}
+    Pinned(Pinned&&) = delete;
+    Result<int> await_resume() const { return result; }
+    Result<int> result;
+  };
+  Result<int> result = run_on(1, []() -> Task<int> {
+    EXPECT_EQ(co_await with_timeout(1h, Pinned(3)), 3);
+    Pinned failing(std::unexpected(Error::not_found("missing")));
+    co_return co_await shielded(1h, failing);
+  });
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code(), Code::kNotFound);
 }
 
 TEST(Timeout, cancels_the_task_and_deadline_exceeded_is_the_error) {

@@ -17,7 +17,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "skerry/async/timeout.h"
+#include "skerry/async/finally.h"
 
 namespace skerry {
 
@@ -38,16 +38,6 @@ struct WithBody {
   using Value = typename Type::value_type;
 };
 
-/// Runs close() shielded. A panic goes into `panic`, unless an earlier one is there.
-template <class Resource>
-Task<> close_shielded(Resource& resource, std::chrono::nanoseconds limit, std::exception_ptr& panic) {
-  try {
-    co_await shielded(limit, resource.close());
-  } catch (...) {
-    if (!panic) panic = std::current_exception();
-  }
-}
-
 }  // namespace internal
 
 /// See the head of this file. Owns the resource and the body until it ends; the body's reference is valid until
@@ -55,24 +45,8 @@ Task<> close_shielded(Resource& resource, std::chrono::nanoseconds limit, std::e
 template <class Resource, class F>
 auto with(Resource resource, F body, std::chrono::nanoseconds close_limit = kCloseLimit)
     -> Task<typename internal::WithBody<Resource, F>::Value> {
-  using T = typename internal::WithBody<Resource, F>::Value;
-  std::optional<internal::Outcome<T>> outcome;
-  std::exception_ptr panic;
-  try {
-    internal::Outcome<T> ended = co_await internal::at_boundary(body(resource));
-    outcome.emplace(std::move(ended));
-  } catch (...) {
-    panic = std::current_exception();
-  }
-  Result<> closed = co_await internal::close_shielded(resource, close_limit, panic).result();
-  if (panic) std::rethrow_exception(panic);
-  if (outcome->by_cancellation) co_await internal::EndIfCancelled();
-  if (outcome->result) co_await std::move(closed);
-  if constexpr (std::is_void_v<T>) {
-    co_await std::move(outcome->result);
-  } else {
-    co_return co_await std::move(outcome->result);
-  }
+  co_return co_await finally([&] { return body(resource); }, [&] { return resource.close(); },
+                             {.timeout = close_limit});
 }
 
 }  // namespace skerry

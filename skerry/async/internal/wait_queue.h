@@ -40,6 +40,8 @@ class QueuedWait : public Wait {
   std::uint64_t task() const { return fiber_->id(); }
 
  protected:
+  /// Only before the wait is awaited.
+  QueuedWait(QueuedWait&& other) noexcept : QueuedWait(other.what(), other.queue_, other.want_) {}
   ~QueuedWait() = default;
 
  private:
