@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// blocking: runs work that blocks a thread (a file, a database, getaddrinfo) in a bounded pool of threads, and suspends
-// only the task.
+// blocking runs work that blocks a thread (file I/O, a database call, getaddrinfo) on a bounded thread pool. Only the
+// calling task is suspended; its worker keeps running other tasks.
 //
 //   std::string text = co_await blocking([path] { return read_file(path); });
 #pragma once
@@ -58,14 +58,15 @@ class BlockingCall final : public BlockingJob {
 
 }  // namespace internal
 
-/// For functions that block their thread: in debug and sanitizer builds of the library, ends the process with a report
-/// when a task calls them on its worker. Debug builds ask this for sleep, system and getaddrinfo by themselves. `call`
-/// is what the report names.
+/// Call this at the start of a function that blocks its thread. In debug and sanitizer builds of the library, it aborts
+/// with a report that names `call` if it is called from a task. Debug builds check sleep, system and getaddrinfo
+/// automatically.
 void check_may_block(const char* call);
 
-/// Calls f on a thread of the pool and gives what it returns; a Result is passed on like any other, an exception is a
-/// panic here. f and its captures are owned by the call. Cancelled before f started, it never runs; once it runs, it is
-/// waited for, so that its outcome is known. Fails with RESOURCE_EXHAUSTED when too many calls wait (RuntimeOptions).
+/// Calls f on a pool thread and returns its value. An error in a returned Result is propagated, and an exception is
+/// rethrown as a panic. The task owns f and its captures. If it is cancelled before f starts, f never runs; after that,
+/// it waits for f so that the outcome is known. Fails with RESOURCE_EXHAUSTED if the queue is full (see
+/// RuntimeOptions).
 template <class F>
 Task<typename internal::BlockingValue<std::invoke_result_t<F&>>::Type> blocking(F f) {
   using R = std::invoke_result_t<F&>;

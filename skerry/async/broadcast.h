@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Broadcast<T>: a channel of which every subscriber gets every value, each at its own pace. What happens when one is
-// slow is chosen beforehand: it misses the oldest values, which are counted, or it holds the senders up. A Broadcast is
-// a handle: copies are the same one.
+// Broadcast<T> delivers every value to every subscriber, each of which reads at its own pace. You choose what happens
+// to a slow subscriber: it either misses the oldest values, which are counted, or makes senders wait. A Broadcast is a
+// handle: copies share the same state.
 //
 //   Broadcast<Price> prices({.buffer = 100, .slow = SlowSubscriber::kMissesOldest});
 //   auto subscription = prices.subscribe();                   // from here on
 //   co_await prices.send(price);                              // elsewhere
 //   while (std::optional<Price> price = co_await subscription.receive()) show(*price);
 //
-// Every subscriber sees the values in the same order. Each gets a copy; send a std::shared_ptr<const T> where that is
-// dear. To know only the newest value use Live (skerry/async/live.h).
+// All subscribers see the values in the same order. Each receives a copy; send a std::shared_ptr<const T> if copying is
+// expensive. If only the latest value matters, use Live (skerry/async/live.h).
 #pragma once
 
 #include <algorithm>
@@ -30,16 +30,16 @@
 
 namespace skerry {
 
-/// What a subscriber whose buffer is full does to the others.
+/// What happens when a subscriber's buffer is full.
 enum class SlowSubscriber {
-  /// Nothing: it misses its oldest values.
+  /// Its oldest values are dropped. Senders and other subscribers are not affected.
   kMissesOldest,
-  /// It holds the senders up until it has received one, and misses nothing.
+  /// Senders wait until it has received a value. Nothing is dropped.
   kHoldsUp,
 };
 
 struct BroadcastOptions {
-  /// Values that each subscriber may be behind. At least 1.
+  /// How many values each subscriber may fall behind. At least 1.
   std::size_t buffer = 64;
   SlowSubscriber slow = SlowSubscriber::kMissesOldest;
 };
@@ -49,7 +49,7 @@ class Broadcast {
   struct Subscriber {
     explicit Subscriber(std::size_t buffer) : values(buffer) {}
     const Channel<T> values;
-    // Closed when nobody will receive any more, which lets a sender go that waits for room.
+    // Closed when the subscription ends, to release a sender that is waiting for buffer space.
     const Channel<std::monostate> gone{0};
     std::atomic<std::uint64_t> missed{0};
   };
@@ -61,7 +61,7 @@ class Broadcast {
     State(const State&) = delete;
     State& operator=(const State&) = delete;
 
-    /// Who subscribes now; null after close().
+    /// The current subscribers; null after close().
     std::shared_ptr<const Subscribers> current() {
       std::lock_guard lock(mutex);
       return subscribers;
@@ -92,16 +92,16 @@ class Broadcast {
     }
 
     const BroadcastOptions options;
-    // Held while a value goes to all, so that all see the same order.
+    // Held while a value is delivered, so that all subscribers see the same order.
     Mutex sending;
     std::atomic<std::uint64_t> missed{0};
     std::mutex mutex;
-    // Replaced and never changed.
+    // Copy-on-write.
     std::shared_ptr<const Subscribers> subscribers = std::make_shared<Subscribers>();
   };
 
  public:
-  /// Gets every value that is sent while it lives. For one task at a time.
+  /// Receives every value sent during its lifetime. Use it from one task at a time.
   class [[nodiscard]] Subscription {
    public:
     Subscription(Subscription&&) noexcept = default;
@@ -117,12 +117,12 @@ class Broadcast {
       if (auto state = state_.lock()) state->remove(subscriber_);
     }
 
-    /// As those of a channel: `co_await subscription.receive()` gives nullopt once the broadcast is closed and every
-    /// value received.
+    /// These work as on a channel: `co_await subscription.receive()` returns nullopt once the broadcast is closed and
+    /// all values have been received.
     auto receive() const { return values_.receive(); }
     std::optional<T> try_receive() const { return values_.try_receive(); }
     auto on_receive(std::optional<T>& slot) const { return values_.on_receive(slot); }
-    /// How many values this one has missed because it was slow.
+    /// The number of values dropped because this subscriber was slow.
     std::uint64_t missed() const { return subscriber_->missed; }
 
    private:
@@ -135,28 +135,28 @@ class Broadcast {
   };
 
   explicit Broadcast(BroadcastOptions options = {}) : state_(std::make_shared<State>(options)) {
-    if (options.buffer == 0) panic("a subscriber needs a buffer for one value at least");
+    if (options.buffer == 0) panic("the buffer size of a broadcast must be at least 1");
   }
 
-  /// Any thread. After close() the subscription is at its end.
+  /// Starts a subscription. After close(), it is empty and closed. Thread-safe.
   Subscription subscribe() const {
     auto subscriber = std::make_shared<Subscriber>(state_->options.buffer);
     state_->add(subscriber);
     return Subscription(state_, std::move(subscriber));
   }
 
-  /// Gives the value to all who subscribe now. Waits only for senders before it and, with kHoldsUp, for the slow; if it
-  /// is cancelled then, some have got the value and others have not. Panics on a closed broadcast, also when it is
-  /// closed meanwhile.
+  /// Delivers the value to all current subscribers. Waits only for earlier senders and, with kHoldsUp, for slow
+  /// subscribers; if cancelled then, only some subscribers may have the value. Panics if the broadcast is closed before
+  /// or during the call.
   Task<> send(T value) const { return send_to_all(state_, std::move(value)); }
 
-  /// No more values: the subscribers get those sent and then nullopt. So they do when the last handle goes. Panics when
-  /// closed already. Any thread.
+  /// Ends the broadcast: subscribers receive the remaining values and then nullopt. Destroying the last handle has the
+  /// same effect. Panics if already closed. Thread-safe.
   void close() const {
     if (!state_->close()) panic("close of closed broadcast");
   }
 
-  /// Any thread: how many subscribe, and how many values all of them, also former ones, have missed.
+  /// The number of subscribers, and the total number of values missed by current and former ones. Thread-safe.
   std::size_t subscribers() const {
     const auto current = state_->current();
     return current ? current->size() : 0;
@@ -176,7 +176,7 @@ class Broadcast {
         co_await select(subscriber->values.on_send(std::move(copy)), subscriber->gone.on_receive(nothing));
         continue;
       }
-      // It may receive meanwhile: then there is room, and nothing was missed.
+      // The subscriber may receive concurrently, which makes room without dropping a value.
       do {
         if (!subscriber->values.try_receive()) continue;
         ++subscriber->missed;

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Channel<T>: Go's channel. Tasks send and receive values of a movable T, across workers; a channel without capacity
-// hands each value from sender to receiver. A Channel is a handle: copies are the same channel; a default-made one is
-// nil, on which nothing is ever ready.
+// Channel<T> is Go's channel: tasks on any worker send and receive values of a movable type. An unbuffered channel
+// hands each value directly from sender to receiver. A Channel is a handle: copies refer to the same channel. A
+// default-constructed one is nil and never becomes ready.
 //
 //   Channel<int> channel(8);
 //   go([](Channel<int> out) -> Task<> { co_await out.send(1); out.close(); }, channel);
 //   while (std::optional<int> value = co_await channel.receive()) use(*value);
 //
-// The rules are those of the Go specification ("Channel types", "Send statements", "Receive operator", "Close"): first
-// in first out; after close, receives drain the buffer and then give nullopt for ever; sending on or closing a closed
-// channel panics, closing a nil one too. SendChannel and ReceiveChannel (skerry/async/channel_ends.h) are its two ends.
+// The rules follow the Go specification ("Channel types", "Send statements", "Receive operator", "Close"). Values
+// arrive in FIFO order. After close, receives drain the buffer and then always return nullopt. Sending on a closed
+// channel panics, as does closing a closed or nil one. For send-only and receive-only handles, see
+// skerry/async/channel_ends.h.
 #pragma once
 
 #include <concepts>
@@ -28,7 +29,7 @@ namespace skerry {
 namespace internal {
 
 template <class T>
-class [[nodiscard("nothing is sent before it is awaited: co_await channel.send(value)")]] SendAwaiter final
+class [[nodiscard("has no effect unless awaited: co_await channel.send(value)")]] SendAwaiter final
     : public ChannelWait {
  public:
   SendAwaiter(ChannelState<T>* channel, T value)
@@ -56,7 +57,7 @@ class [[nodiscard("nothing is sent before it is awaited: co_await channel.send(v
 };
 
 template <class T>
-class [[nodiscard("nothing is received before it is awaited: co_await channel.receive()")]] ReceiveAwaiter final
+class [[nodiscard("has no effect unless awaited: co_await channel.receive()")]] ReceiveAwaiter final
     : public ChannelWait {
  public:
   explicit ReceiveAwaiter(ChannelState<T>* channel)
@@ -117,8 +118,8 @@ class ReceiveCase final : public ChannelCase {
 
 }  // namespace internal
 
-/// What a channel can carry. It owns its values: send a pointer where a reference is meant, and a std::monostate where
-/// only the signal counts.
+/// The types that a channel can carry. A channel owns its values: send a pointer instead of a reference, and
+/// std::monostate for a pure signal.
 template <class T>
 concept ChannelValue = !std::is_reference_v<T> && !std::is_const_v<T> && !std::is_void_v<T>;
 
@@ -127,26 +128,26 @@ class Channel {
  public:
   using value_type = T;
 
-  /// A nil channel: sends and receives wait for ever, in select its cases are never chosen.
+  /// Creates a nil channel: sends and receives wait forever, and select never chooses its cases.
   Channel() = default;
-  /// A channel that holds up to `capacity` values; 0 hands over directly.
+  /// Creates a channel that buffers up to `capacity` values; 0 makes it unbuffered.
   explicit Channel(std::size_t capacity) : state_(new internal::ChannelState<T>(capacity)) {}
 
-  /// Copies are the same channel. One that was moved from is not nil: to send, to receive and to close panic. Assign to
-  /// it to use it again.
+  /// Copies refer to the same channel. A moved-from handle is not nil: send, receive and close panic until it is
+  /// assigned to.
   Channel(const Channel&) = default;
   Channel(Channel&&) noexcept = default;
   Channel& operator=(const Channel&) = default;
   Channel& operator=(Channel&&) noexcept = default;
   ~Channel() = default;
 
-  /// `co_await channel.send(value)`: waits until the value is handed over or buffered. Panics on a closed channel, also
-  /// when it is closed meanwhile. Cancelled, the value was not sent.
+  /// `co_await channel.send(value)` waits until the value is received or buffered. Panics if the channel is closed
+  /// before or during the wait. If the wait is cancelled, the value was not sent.
   internal::SendAwaiter<T> send(T value) const { return {state_.get(), std::move(value)}; }
-  /// `co_await channel.receive()`: waits for a value; nullopt when the channel is closed and drained.
+  /// `co_await channel.receive()` waits for a value. Returns nullopt if the channel is closed and drained.
   internal::ReceiveAwaiter<T> receive() const { return internal::ReceiveAwaiter<T>(state_.get()); }
 
-  /// Sends if that is possible at once; `value` is moved from only then. Panics on a closed channel. Any thread.
+  /// Sends without waiting, if possible; only then is `value` moved from. Panics on a closed channel. Thread-safe.
   bool try_send(T& value) const {
     internal::ChannelState<T>* state = state_.get();
     if (state == nullptr) return false;
@@ -155,7 +156,7 @@ class Channel {
     return state->try_send(value);
   }
   bool try_send(T&& value) const { return try_send(value); }
-  /// Receives if a value is there; nullopt otherwise, see is_drained(). Any thread.
+  /// Receives without waiting. Returns nullopt if no value is available; see also is_drained(). Thread-safe.
   std::optional<T> try_receive() const {
     std::optional<T> value;
     internal::ChannelState<T>* state = state_.get();
@@ -165,30 +166,30 @@ class Channel {
     return value;
   }
 
-  /// No more sends. Waiting receivers get nullopt, waiting senders panic. Panics when closed already or nil. Any
-  /// thread.
+  /// Closes the channel: waiting receivers get nullopt and waiting senders panic. Panics if the channel is nil or
+  /// already closed. Thread-safe.
   void close() const {
     internal::ChannelState<T>* state = state_.get();
     if (state == nullptr) panic("close of nil channel");
     if (!state->close()) panic("close of closed channel");
   }
-  /// close() that does nothing when there is nothing to close. Returns whether this call closed it.
+  /// Like close(), but does nothing on a nil or closed channel. Returns true if this call closed it.
   bool close_once() const { return state_ && state_->close(); }
   bool is_closed() const { return state_ && state_->is_closed(); }
-  /// True when no receive will ever give a value again: closed, and nothing is left in the buffer.
+  /// Returns true if the channel is closed and its buffer is empty, so that no receive will return a value again.
   bool is_drained() const { return state_ && state_->is_drained(); }
 
-  /// Values in the buffer, and how many fit. Any thread; the size may be old when it is looked at.
+  /// The number of buffered values, and the buffer's capacity. Thread-safe, but the size may be stale at once.
   std::size_t size() const { return state_ ? state_->size() : 0; }
   std::size_t capacity() const { return state_ ? state_->capacity : 0; }
   explicit operator bool() const { return static_cast<bool>(state_); }
   friend bool operator==(const Channel&, const Channel&) = default;
 
-  /// Cases for select (skerry/async/select.h). The slot must live until the select is over; it is emptied now and holds
-  /// a value only if its case was chosen.
+  /// Cases for select (skerry/async/select.h). `slot` must outlive the select. It is reset immediately and receives a
+  /// value only if its case is chosen.
   internal::SendCase<T> on_send(T value) const { return {state_.get(), std::move(value)}; }
   internal::ReceiveCase<T> on_receive(std::optional<T>& slot) const {
-    // Here and not under the channel's lock: the destructor of an old value may use channels.
+    // Not under the channel's lock, because the old value's destructor may use channels.
     slot.reset();
     return {state_.get(), &slot};
   }

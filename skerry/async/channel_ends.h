@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The two ends of a channel: SendChannel<T>, on which one can only send, and ReceiveChannel<T>, from which one can only
-// receive: Go's `chan<- T` and `<-chan T`. A Channel turns into either by itself and neither turns back, so a signature
-// says who sends, and the compiler holds everybody to it.
+// SendChannel<T> and ReceiveChannel<T> are the send-only and receive-only ends of a channel, like Go's `chan<- T` and
+// `<-chan T`. A Channel converts implicitly to either, but not back, so the compiler enforces the direction that a
+// signature declares.
 //
 //   Task<> produce(SendChannel<int> out) { for (int i = 0; i < 10; ++i) co_await out.send(i); out.close(); }
 //   Task<> consume(ReceiveChannel<int> in) { while (std::optional<int> value = co_await in.receive()) use(*value); }
 //
-// Every function does what the one of Channel does (skerry/async/channel.h).
+// Each member behaves like the Channel member of the same name (skerry/async/channel.h).
 #pragma once
 
 #include <optional>
@@ -24,7 +24,7 @@ class SendChannel {
 
   /// The end of a nil channel.
   SendChannel() = default;
-  /// Implicit, as in Go: a channel is accepted wherever one end of it is asked for.
+  /// Implicit, as in Go: a channel can be passed wherever one of its ends is expected.
   SendChannel(Channel<T> channel) : channel_(std::move(channel)) {}
 
   internal::SendAwaiter<T> send(T value) const { return channel_.send(std::move(value)); }
@@ -52,7 +52,7 @@ class ReceiveChannel {
 
   /// The end of a nil channel.
   ReceiveChannel() = default;
-  /// Implicit, as in Go: a channel is accepted wherever one end of it is asked for.
+  /// Implicit, as in Go: a channel can be passed wherever one of its ends is expected.
   ReceiveChannel(Channel<T> channel) : channel_(std::move(channel)) {}
 
   internal::ReceiveAwaiter<T> receive() const { return channel_.receive(); }

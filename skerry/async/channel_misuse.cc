@@ -48,7 +48,7 @@ void a_channel_owns_its_values() {
   Channel<const int> constants;  // expected-error {{constraints not satisfied for class template 'Channel'}}
   // expected-note@*:* {{because '!std::is_void_v<void>' evaluated to false}}
   Channel<void> signals;  // expected-error {{constraints not satisfied for class template 'Channel'}}
-  // expected-error@*:* {{a channel moves its values: send a std::unique_ptr to what has to stay}}
+  // expected-error@*:* {{channel values must be movable: wrap an immovable type in std::unique_ptr}}
   Channel<Pinned> pinned(1);
 }
 
@@ -68,9 +68,9 @@ void a_value_has_the_type_of_the_channel(Channel<int> channel, Channel<std::stri
 // Forgotten and misplaced words.
 
 void an_operation_is_awaited(Channel<int> channel) {
-  channel.send(1);      // expected-error {{nothing is sent before it is awaited: co_await channel.send(value)}}
-  channel.receive();    // expected-error {{nothing is received before it is awaited: co_await channel.receive()}}
-  select(otherwise());  // expected-error {{nothing is chosen before it is awaited: co_await select(...)}}
+  channel.send(1);      // expected-error {{has no effect unless awaited: co_await channel.send(value)}}
+  channel.receive();    // expected-error {{has no effect unless awaited: co_await channel.receive()}}
+  select(otherwise());  // expected-error {{has no effect unless awaited: co_await select(...)}}
 }
 
 Task<> select_takes_cases(Channel<int> channel) {
@@ -78,7 +78,7 @@ Task<> select_takes_cases(Channel<int> channel) {
   co_await select(channel.receive());  // expected-error {{no matching function for call to 'select'}}
   // expected-note@*:* {{because 'skerry::Task<int>' does not satisfy 'CaseOfSelect'}}
   co_await select(load());  // expected-error {{no matching function for call to 'select'}}
-  // expected-error@*:* {{a select has at most one otherwise()}}
+  // expected-error@*:* {{select accepts at most one otherwise()}}
   co_await select(otherwise(), otherwise());
 }
 

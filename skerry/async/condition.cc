@@ -19,7 +19,7 @@ struct Condition::Notified {
 };
 
 Task<> Condition::wait(Mutex::Guard& guard) {
-  SKERRY_CHECK(guard.holds(), "a condition is waited for with its mutex held");
+  SKERRY_CHECK(guard.holds(), "Condition::wait requires a guard that holds its mutex");
   Mutex& mutex = *guard.mutex_;
   // In this frame, so that it is let go however the wait ends.
   Mutex::Guard held(std::exchange(guard.mutex_, nullptr));

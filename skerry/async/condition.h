@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Condition: waiting, with a mutex, for what the mutex protects to change. First come, first served; used across
-// workers.
+// Condition is a condition variable for tasks: it waits for a change to the state that a Mutex protects. Waiters are
+// woken in FIFO order. It may be shared between workers.
 //
 //   auto guard = co_await mutex.lock();
 //   while (queue.empty()) co_await not_empty.wait(guard);
@@ -18,19 +18,18 @@ namespace skerry {
 /// Must outlive its waiters.
 class Condition final : internal::WaitQueue {
  public:
-  /// Lets the guard's mutex go and waits, in one step, until it is notified; returns with the mutex held by the guard
-  /// again. There is no spurious wake-up, but what was waited for may have changed again: test it in a loop. The guard
-  /// must hold its mutex and outlive the task, so await it in the same expression. Ended by cancellation or a deadline
-  /// at any point, it leaves the guard empty and the mutex free; a notification that it had got already goes to the
-  /// next waiter.
+  /// Atomically releases the guard's mutex and waits for a notification, then locks the mutex again. There are no
+  /// spurious wake-ups, but the state may have changed again, so check it in a loop. The guard must hold its mutex and
+  /// outlive the task: await the task in the same expression. Cancellation or a deadline at any point leaves the guard
+  /// empty and the mutex released, and passes any notification already received to the next waiter.
   Task<> wait(Mutex::Guard& guard);
-  /// Wakes the one that waits longest, if any. Any thread, with or without the mutex.
+  /// Wakes the longest-waiting task, if any. Thread-safe, with or without the mutex.
   void notify_one();
-  /// Wakes all that wait now. Any thread.
+  /// Wakes all waiting tasks. Thread-safe.
   void notify_all();
 
  private:
-  // Stands in the queue before it lets the mutex go, so that no notification is missed.
+  // Joins the queue before releasing the mutex, so that no notification is missed.
   class NotifyWait final : public internal::QueuedWait {
    public:
     NotifyWait(Condition& condition, Mutex::Guard& guard) : QueuedWait("condition", condition), guard_(guard) {}

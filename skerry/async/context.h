@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Context: what belongs to the running task and travels by itself to what it awaits, spawns in a scope and calls over
-// the network: deadline, cancellation, trace, baggage. `go` keeps trace and baggage and drops the rest. A context does
-// not travel through a channel; where that is meant, capture it, send it along and use with_context
-// (skerry/async/timeout.h).
+// The context of a task is its deadline, cancellation, trace and baggage. It propagates automatically to awaited tasks,
+// to the children of a scope and to network calls. `go` keeps only the trace and baggage. A context does not propagate
+// through a channel: capture it, send it with the value and apply it with with_context (skerry/async/timeout.h).
 #pragma once
 
 #include <chrono>
@@ -14,11 +13,10 @@
 
 namespace skerry {
 
-/// A copy of the travelling values at one moment. Cheap to copy; may be used on any worker and after the task has
-/// ended.
+/// A snapshot of a task's context. Cheap to copy; usable on any worker, even after the task has ended.
 class Context {
  public:
-  /// The running task's. Outside of tasks: empty, without a deadline.
+  /// Returns the running task's context. Outside a task, returns an empty context without a deadline.
   static Context capture();
 
   std::chrono::steady_clock::time_point deadline() const { return deadline_; }
@@ -29,11 +27,11 @@ class Context {
   std::chrono::steady_clock::time_point deadline_ = internal::kNoDeadline;
 };
 
-/// The time left until the running task's deadline (zero or less when it has passed); nullopt without one.
+/// Returns the time until the running task's deadline (zero or negative once it has passed), or nullopt if it has none.
 std::optional<std::chrono::nanoseconds> time_left();
 
-/// True when the running task is cancelled: for long computations that want to stop early. Waiting operations end by
-/// themselves.
+/// Returns true if the running task is cancelled. Use it to stop a long computation early; operations that wait react
+/// to cancellation automatically.
 bool is_cancelled();
 
 namespace internal {

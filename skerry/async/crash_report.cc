@@ -48,7 +48,7 @@ void write_report(int signal, const siginfo_t* info, const void* context) {
   SignalWriter out(STDERR_FILENO);
   std::array<char, 16> thread{};
   ::prctl(PR_GET_NAME, thread.data());
-  out.write("\n*** the process dies of SIG");
+  out.write("\n*** fatal signal SIG");
   out.write(signal_name(signal));
   if (signal == SIGSEGV || signal == SIGBUS) {
     out.write(" at address ");

@@ -1,27 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a process says before it dies of SIGSEGV, SIGBUS, SIGFPE, SIGILL or SIGABRT: the stack of the thread, the task
-// that ran on it, and the live tasks with what they wait for, on standard error. The signal then has its ordinary
-// effect, so that a core is left. Service and the `skerry` binary ask for it; other programs do at the start of main:
+// Crash reports for SIGSEGV, SIGBUS, SIGFPE, SIGILL and SIGABRT. The report goes to standard error and contains the
+// thread's stack, its running task, and all live tasks with what they are waiting for. The signal then takes its
+// default action, including a core dump. Service and the `skerry` binary enable reports; other programs do so at the
+// start of main:
 //
 //   int main() {
 //     report_crashes();
 //
-// It is no recovery: after such a signal nothing of the process can be trusted.
+// There is no recovery: after such a signal, the state of the process cannot be trusted.
 #pragma once
 
 #include <cstddef>
 
 namespace skerry {
 
-/// From now on, for the whole process. Idempotent. A stack overflow is reported on the calling thread and on those of
-/// runtimes.
+/// Enables crash reports for the whole process. Idempotent. Stack overflows are reported for the calling thread and for
+/// runtime threads.
 void report_crashes();
 
 namespace internal {
 
-/// A second stack for the signal handlers of this thread, without which an overflow of the first cannot be reported.
-/// Does nothing where the thread has one.
+/// Installs an alternate signal stack for this thread, which is needed to report a stack overflow. Does nothing if the
+/// thread already has one.
 class SignalStack {
  public:
   SignalStack();
@@ -30,7 +31,7 @@ class SignalStack {
   SignalStack& operator=(const SignalStack&) = delete;
 
  private:
-  /// Reading the symbols needs most of it; what is not used costs no memory.
+  /// Mostly needed for reading symbols. Untouched pages use no memory.
   static constexpr std::size_t kSize = 256 * 1024;
   void* memory_ = nullptr;
 };

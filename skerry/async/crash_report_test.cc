@@ -48,7 +48,7 @@ using CrashReportDeathTest = ::testing::Test;
 
 TEST_F(CrashReportDeathTest, shows_the_stack_the_task_and_the_live_tasks) {
   EXPECT_EXIT(crash_in(crash_report_test::write_to_nothing), ::testing::KilledBySignal(SIGSEGV),
-              "dies of SIGSEGV at address 0x0, in thread .*\n"
+              "fatal signal SIGSEGV at address 0x0, in thread .*\n"
               "    skerry::crash_report_test::write_to at .*crash_report_test.cc:[0-9]+\n"
               "    skerry::crash_report_test::write_to_nothing at .*\n"
               "(.*\n)*\\*\\*\\* in task [0-9]+ \"main\": running\n"
@@ -65,13 +65,13 @@ TEST_F(CrashReportDeathTest, is_written_when_the_stack_is_used_up) {
     co_return;
   };
   EXPECT_EXIT(crash_in(overflow), ::testing::KilledBySignal(SIGSEGV),
-              "dies of SIGSEGV.*\n    skerry::crash_report_test::recurse at .*\n(.*\n)*\\*\\*\\* end of report");
+              "fatal signal SIGSEGV.*\n    skerry::crash_report_test::recurse at .*\n(.*\n)*\\*\\*\\* end of report");
 }
 
 TEST_F(CrashReportDeathTest, of_an_abort_in_a_blocking_call_lists_the_tasks_too) {
   const auto abort_blocking = []() -> Task<> { co_await blocking([] { std::abort(); }); };
   EXPECT_EXIT(crash_in(abort_blocking), ::testing::KilledBySignal(SIGABRT),
-              "dies of SIGABRT, in thread blocking\n(.*\n)*\\*\\*\\* live tasks\n(.*\n)*\\*\\*\\* end of report");
+              "fatal signal SIGABRT, in thread blocking\n(.*\n)*\\*\\*\\* live tasks\n(.*\n)*\\*\\*\\* end of report");
 }
 
 TEST_F(CrashReportDeathTest, needs_no_runtime) {
@@ -80,7 +80,8 @@ TEST_F(CrashReportDeathTest, needs_no_runtime) {
     report_crashes();
     std::raise(SIGFPE);
   };
-  EXPECT_EXIT(run(), ::testing::KilledBySignal(SIGFPE), "dies of SIGFPE, in thread .*\n(.*\n)*\\*\\*\\* end of report");
+  EXPECT_EXIT(run(), ::testing::KilledBySignal(SIGFPE),
+              "fatal signal SIGFPE, in thread .*\n(.*\n)*\\*\\*\\* end of report");
 }
 
 }  // namespace

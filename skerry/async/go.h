@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// go: runs a task on its own, detached from the one that starts it. Prefer with_scope (skerry/async/scope.h), which
-// waits for its children and sees their failures; go is for what outlives the caller.
+// go starts a detached task, for work that outlives the caller. Otherwise prefer with_scope (skerry/async/scope.h),
+// which waits for its children and propagates their failures.
 //
 //   go([](Channel<int> out) -> Task<> { co_await out.send(1); }, channel);
 #pragma once
@@ -16,7 +16,7 @@ namespace skerry {
 namespace internal {
 /// Reports the panic that ended the running task with its origin, and aborts.
 [[noreturn]] void detached_panic(const std::exception_ptr& panic);
-/// Reports the error that ended the running task: nobody else could look at it. Cancellation is silent.
+/// Reports the error that ended the running task, which has no caller to receive it. Cancellation is not reported.
 void detached_error(const Error& error);
 
 template <class T>
@@ -34,12 +34,12 @@ void spawn_detached(Worker& worker, SpawnLabel label, F&& f, Args&&... args) {
 }
 }  // namespace internal
 
-// None of these is inlined: the address that each returns to is where the task was spawned, for reports.
+// These functions are never inlined: reports use their return address as the place where the task was spawned.
 
-/// Runs f(args...), which returns a Task, detached on this worker. The callable and the arguments are moved or copied
-/// into the task, so captures are safe. Trace and baggage go along, deadline and cancellation do not. An error is
-/// reported (RuntimeOptions::on_report); a panic ends the process with a report, as in Go. To have it started again
-/// instead, see skerry/resilience/supervised.h. Call from a task.
+/// Runs f(args...), which returns a Task, as a detached task on this worker. The callable and its arguments are moved
+/// or copied into the task, so the captures live as long as it does. The task inherits trace and baggage, but not
+/// deadline or cancellation. An error is reported (RuntimeOptions::on_report); a panic aborts the process with a
+/// report, as in Go. To restart the task instead, see skerry/resilience/supervised.h. Must be called from a task.
 template <class F, class... Args>
   requires internal::TaskFunction<F, Args...>
 [[gnu::noinline]] void go(F&& f, Args&&... args) {
@@ -55,7 +55,7 @@ template <class F, class... Args>
                            std::forward<Args>(args)...);
 }
 
-/// `go` on a given worker. The arguments must be movable between threads.
+/// `go` on the given worker. The arguments must be safe to move between threads.
 template <class F, class... Args>
   requires internal::TaskFunction<F, Args...>
 [[gnu::noinline]] void go_on(Worker& worker, const char* name, F&& f, Args&&... args) {

@@ -24,7 +24,7 @@ Task<> expect_no_other_tasks() {
   std::vector<TaskInfo> tasks = co_await runtime.tasks();
   std::erase_if(tasks, [](const TaskInfo& task) { return task.id == Fiber::current()->id(); });
   if (!tasks.empty()) {
-    co_await Error::failed_precondition("{} tasks go on after the one that was run:\n{}", tasks.size(),
+    co_await Error::failed_precondition("{} task(s) still running after the main task ended:\n{}", tasks.size(),
                                         tasks_text(tasks));
   }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// run_without_leaks: a test's task that must leave nothing behind.
+// run_without_leaks runs a task in a test and checks that it leaves no other task behind.
 //
 //   Result<> ended = run_without_leaks([]() -> Task<> { co_await pipeline(); });
 //   EXPECT_TRUE(ended) << ended.error().message();
 //
-// A detached task that outlives it fails the test with a list of what waits where; a deadlock ends it with a report in
-// place of hanging.
+// If a detached task outlives it, the error lists the remaining tasks and where they wait. A deadlock aborts the test
+// with a report instead of hanging.
 #pragma once
 
 #include <utility>
@@ -17,7 +17,7 @@ namespace skerry {
 
 namespace internal {
 
-/// Waits a little for the other tasks to end. FAILED_PRECONDITION with a list when some do not.
+/// Waits briefly for all other tasks to end. Fails with FAILED_PRECONDITION and a list of those that remain.
 Task<> expect_no_other_tasks();
 
 template <class F>
@@ -34,8 +34,8 @@ Task<TaskValue<F>> without_leaks(F f) {
 
 }  // namespace internal
 
-/// Runs f, which returns a Task, on a runtime of its own. Fails as the task does, and with FAILED_PRECONDITION when
-/// other tasks still live a second after it has ended well.
+/// Runs f, which returns a Task, on a new runtime. Fails with the task's error, or with FAILED_PRECONDITION if other
+/// tasks are still alive one second after it succeeded.
 template <class F>
 auto run_without_leaks(F f, RuntimeOptions options = {}) -> Result<internal::TaskValue<F>> {
   options.on_deadlock = OnDeadlock::kAbort;

@@ -27,14 +27,14 @@ TEST(LeakCheck, names_the_tasks_that_go_on) {
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code(), Code::kFailedPrecondition);
   const std::string& message = ended.error().message();
-  EXPECT_TRUE(message.starts_with("1 tasks go on after the one that was run:\n")) << message;
+  EXPECT_TRUE(message.starts_with("1 task(s) still running after the main task ended:\n")) << message;
   EXPECT_NE(message.find("\"forgotten\""), std::string::npos) << message;
   EXPECT_NE(message.find("channel receive"), std::string::npos) << message;
 }
 
 TEST(LeakCheckDeathTest, ends_a_deadlock_with_a_report) {
   const auto run = [] { (void)run_without_leaks([]() -> Task<> { (void)co_await Channel<int>().receive(); }); };
-  EXPECT_DEATH(run(), "deadlock: all 1 tasks wait");
+  EXPECT_DEATH(run(), "deadlock: all 1 tasks are waiting");
 }
 
 }  // namespace

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Live<T>: a value that changes while others read it: settings from the configuration centre, the instances of a
-// service. Readers take a snapshot that stays as it is; whoever wants to know of changes waits for them. A Live is a
-// handle: copies are the same value.
+// Live<T> holds a value that changes while it is being read, such as dynamic configuration or the instances of a
+// service. Readers take immutable snapshots and can wait for changes. A Live is a handle: copies share the same value.
 //
 //   Live<Limits> limits(Limits{});
 //   auto now = limits.get();                       // std::shared_ptr<const Limits>
 //   Live<Limits>::Watcher watcher = limits.watch();
-//   for (;;) apply(*co_await watcher.changed());   // the newest value each time; values between may be skipped
+//   for (;;) apply(*co_await watcher.changed());   // always the latest value; intermediate ones may be skipped
 #pragma once
 
 #include <cstdint>
@@ -26,18 +25,18 @@ class Live {
     std::mutex mutex;
     std::shared_ptr<const T> value;
     std::uint64_t version = 0;
-    // Set when the value changes; every version has its own, so that a waiter misses none.
+    // Set when the value changes. Each version has its own event, so a waiter cannot miss a change.
     std::shared_ptr<Event> changed = std::make_shared<Event>();
   };
 
  public:
   using Snapshot = std::shared_ptr<const T>;
 
-  /// Waits for changes after the value it has seen. Not for use by two tasks at once.
+  /// Waits for versions newer than the last one it has seen. Use it from one task at a time.
   class Watcher {
    public:
-    /// The next value that differs in version from the last one this watcher gave (from the value at watch(), the first
-    /// time). Cancellation ends the task.
+    /// Waits for a version newer than the one last returned (initially, the one at watch()) and returns it.
+    /// Cancellation ends the task.
     Task<Snapshot> changed() {
       for (;;) {
         std::shared_ptr<Event> event;
@@ -64,12 +63,12 @@ class Live {
     state_->value = std::make_shared<const T>(std::move(initial));
   }
 
-  /// The value now. Any thread.
+  /// Returns the current value. Thread-safe.
   Snapshot get() const {
     std::lock_guard lock(state_->mutex);
     return state_->value;
   }
-  /// Any thread: replaces the value and wakes the watchers.
+  /// Replaces the value and wakes the watchers. Thread-safe.
   void set(T value) const {
     auto next = std::make_shared<const T>(std::move(value));
     std::shared_ptr<Event> changed;
@@ -81,7 +80,7 @@ class Live {
     }
     changed->set();
   }
-  /// A watcher that has seen the value of now.
+  /// Returns a watcher for changes after the current value.
   Watcher watch() const {
     std::lock_guard lock(state_->mutex);
     return Watcher(state_, state_->version);

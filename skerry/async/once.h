@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Once: a piece of work that is done one time, by whoever comes first; all others wait until it is done.
+// Once runs a piece of work one time. The first caller runs it, and the others wait until it has finished.
 //
 //   co_await once.run([&]() -> Task<> { table = co_await load(); });
 #pragma once
@@ -13,13 +13,12 @@
 
 namespace skerry {
 
-/// Must outlive its callers. Used across workers.
+/// May be shared between workers. Must outlive its callers.
 class Once final : internal::WaitQueue {
  public:
-  /// Runs f, which returns a Task<>, unless a run has succeeded; waits for the run that is under way. A run that ends
-  /// with an error, a panic or the cancellation of its caller does not count: that caller gets the failure, and the
-  /// next one that waits runs its own f. A cancelled waiter leaves. f must not run the same Once: it would wait for
-  /// itself.
+  /// Runs f, which returns a Task<>, unless an earlier run succeeded; waits if a run is in progress. A run that fails,
+  /// panics or is cancelled does not count: its caller gets the failure, and the next waiter runs its own f. A
+  /// cancelled waiter leaves the queue. Calling run() on the same Once from f deadlocks.
   template <class F>
   Task<> run(F f) {
     if (co_await Turn(*this)) {
@@ -28,13 +27,13 @@ class Once final : internal::WaitQueue {
       running.succeeded = true;
     }
   }
-  /// Any thread: whether a run has succeeded.
+  /// Returns true if a run has succeeded. Thread-safe.
   bool is_done() const;
 
  private:
   enum class State { kIdle, kRunning, kDone };
 
-  // Gives true to the one that is to run.
+  // Returns true to the caller that must do the work.
   class Turn final : public internal::QueuedWait {
    public:
     explicit Turn(Once& once) : QueuedWait("once", once), once_(once) {}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A panic is an exception and means a bug: a channel closed twice, an index out of range. Failures that happen in
-// operation are Errors. A panic travels up through the awaiting tasks and is caught at a boundary: a request handler,
-// an event handler, a child of a scope; in a detached `go` it ends the process with a report.
+// A panic is an exception and indicates a bug, such as closing a channel twice or an index out of range. Operational
+// failures are Errors instead. A panic propagates through the awaiting tasks to a boundary: a request handler, an event
+// handler or a child of a scope. In a detached task it aborts the process with a report.
 #pragma once
 
 #include <exception>
@@ -11,8 +11,7 @@
 
 namespace skerry {
 
-/// What the runtime itself panics with. Handlers may throw any other type; every exception that leaves a task is a
-/// panic.
+/// The exception that the runtime throws. Handlers may throw any type: every exception that escapes a task is a panic.
 class Panic : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
@@ -21,12 +20,13 @@ class Panic : public std::runtime_error {
 /// Throws Panic(message).
 [[noreturn]] void panic(const std::string& message);
 
-/// The text of a caught panic: what() of a std::exception, else "unknown exception". Precondition: not null.
+/// Returns what() of a std::exception, otherwise "unknown exception". `caught` must not be null.
 std::string panic_message(const std::exception_ptr& caught);
 
-/// Where a panic that a task has just caught came from, a line each: the task that it ended and who spawned that, the
-/// function that it left first, and those that awaited it. Empty when it did not leave a task. To be asked in the task
-/// that caught it, before that awaits what panics again. The first call reads the program's symbols.
+/// Describes the origin of a panic that was just caught, one item per line: the task and where it was spawned, the
+/// first function that the exception escaped from, and that function's awaiters. Empty if the exception did not escape
+/// a task. Call it in the catching task, before awaiting anything else that may panic. The first call reads the
+/// program's symbols.
 std::string panic_origin(const std::exception_ptr& caught);
 
 }  // namespace skerry

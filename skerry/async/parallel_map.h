@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// parallel_map: a task for each item, on all workers, never more than `limit` at once.
+// parallel_map runs a task for each item, spread over all workers, with at most `limit` running at once.
 //
 //   std::vector<User> users = co_await parallel_map(ids, 8, [](Id id) -> Task<User> { return load(id); });
 //
-// The values come in the order of the items, whatever ended first. The first failure (error or panic) cancels what
-// runs, starts nothing more and is the failure here, after all have ended. So does the caller's cancellation.
+// Results are in the order of the items, whichever finishes first. The first error or panic cancels the running tasks,
+// prevents new ones from starting, and is propagated once all have ended. The caller's cancellation has the same
+// effect.
 #pragma once
 
 #include <algorithm>
@@ -26,7 +27,7 @@ namespace skerry {
 
 namespace internal {
 
-/// The item that the function gets: moved out of a container, which parallel_map owns, and as it is from a view.
+/// The function's argument: moved out of a container, which parallel_map owns, or passed unchanged from a view.
 template <class Range>
 decltype(auto) item_at(std::ranges::iterator_t<Range> first, std::size_t index) {
   const auto item = first + static_cast<std::ranges::range_difference_t<Range>>(index);
@@ -42,7 +43,7 @@ Task<> store_value(std::optional<T>& slot, Task<T> task) {
   slot.emplace(co_await std::move(task));
 }
 
-/// Runs f for one index after another until all are taken. One of up to `limit` that share `next`.
+/// Processes indexes until none is left. Up to `limit` lanes share `next`.
 template <class F>
 Task<> run_lane(std::atomic<std::size_t>& next, std::size_t size, F& run_one) {
   for (std::size_t i = next++; i < size && !is_cancelled(); i = next++) {
@@ -54,7 +55,7 @@ Task<> run_lane(std::atomic<std::size_t>& next, std::size_t size, F& run_one) {
 /// Runs run_one(i) for each i < size, at most `limit` at once, spread over the workers.
 template <class F>
 Task<> run_bounded(std::size_t size, std::size_t limit, F& run_one) {
-  if (limit == 0) panic("parallel_map with a limit of 0");
+  if (limit == 0) panic("parallel_map: the limit must be at least 1");
   std::atomic<std::size_t> next = 0;
   co_await with_scope([&](Scope& scope) -> Task<> {
     Runtime& runtime = Runtime::current();
@@ -67,11 +68,11 @@ Task<> run_bounded(std::size_t size, std::size_t limit, F& run_one) {
   });
 }
 
-/// What f gives for an item of the range; says what is wrong where it gives no task.
+/// The task type that f returns for an item, with readable errors for an unsuitable f or range.
 template <class Range, class F>
 struct MapTask {
   static_assert(std::ranges::random_access_range<Range> && std::ranges::sized_range<Range>,
-                "parallel_map: the range must have a size and items by index, as a vector has");
+                "parallel_map: the range must be sized and random-access, like std::vector");
   using Item = decltype(item_at<Range>(std::declval<std::ranges::iterator_t<Range>>(), 0));
   static_assert(std::is_invocable_v<const F&, Item>,
                 "parallel_map: the function must take an item by value, and not be `mutable`: it runs on all workers");
@@ -84,8 +85,8 @@ struct MapTask {
 
 }  // namespace internal
 
-/// See the head of this file. Owns the range and f until it ends; what a view refers to must outlive it. f is called on
-/// every worker, at the same time. A limit of 0 panics. Where f gives Task<>, so does parallel_map.
+/// Returns the values of f for all items, or Task<> if f returns Task<>. The task owns the range and f; the elements
+/// behind a view must outlive it. f is called concurrently on all workers. Panics if `limit` is 0.
 template <class Range, class F>
 auto parallel_map(Range range, std::size_t limit, F f) -> Task<typename internal::MapTask<Range, F>::Gathered> {
   using Map = internal::MapTask<Range, F>;

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// race: several ways to one answer, and the first that ends gives it.
+// race runs several tasks concurrently and returns the outcome of the first to finish, whether a value or an error.
 //
 //   Page page = co_await race(fetch(mirror_a), fetch(mirror_b));
 //
-// The first task to end wins, with a value or with an error; `race` gives what it gave. The others are cancelled and
-// waited for, so that nothing of them is left when `race` ends: their values and errors are dropped. A panic of any of
-// them, of a loser too, is a panic here. The tasks run on this worker. The caller's cancellation and deadline pass to
-// all of them, and end the caller also when there was a winner already.
+// The other tasks are cancelled and awaited, so none outlives the race; their values and errors are discarded. A panic
+// in any task, even a loser, is rethrown. The tasks run on this worker. The caller's cancellation and deadline apply to
+// all of them, and end the caller even if there is already a winner.
 #pragma once
 
 #include <concepts>
@@ -22,13 +21,13 @@
 
 namespace skerry {
 
-/// See the head of this file. Panics when there are no tasks.
+/// Returns the outcome of the first task to finish. Panics if `tasks` is empty.
 template <class T>
 Task<T> race(std::vector<Task<T>> tasks) {
-  if (tasks.empty()) panic("race of no tasks");
+  if (tasks.empty()) panic("race requires at least one task");
   std::optional<Result<T>> winner;
   std::exception_ptr panicked;
-  // The losers' cancellation is the scope's error and says nothing. The caller's own ends this task.
+  // The scope's error is only the losers' cancellation. The caller's own cancellation still ends this task.
   (void)co_await with_scope([&](Scope& scope) -> Task<> {
     for (Task<T>& task : tasks) {
       scope.go(
@@ -39,7 +38,7 @@ Task<T> race(std::vector<Task<T>> tasks) {
               winner.emplace(std::move(ended));
               scope.cancel();
             } catch (...) {
-              // The scope keeps its first failure alone, and that may be a loser's cancellation.
+              // The scope keeps only its first failure, which may be a loser's cancellation.
               panicked = std::current_exception();
               throw;
             }
@@ -56,7 +55,7 @@ Task<T> race(std::vector<Task<T>> tasks) {
   }
 }
 
-/// The same for tasks that are named one by one.
+/// `race` for tasks passed as separate arguments.
 template <class T, std::same_as<T>... Others>
 Task<T> race(Task<T> first, Task<Others>... others) {
   std::vector<Task<T>> tasks;

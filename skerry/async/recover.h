@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// recovered: catches a panic, as Go's `recover` does in a deferred function. For the few places that must go on when
-// code that they do not know has a bug: requests, events and children of scopes have their boundary already.
+// recovered catches a panic, like Go's `recover`. Use it in the few places that must survive a bug in unknown code;
+// requests, events and children of scopes already have a panic boundary.
 //
 //   std::expected<Page, CaughtPanic> page = co_await recovered(plugin.render(request));
 //   if (!page) co_await page.error().error();
 //
-// Errors and cancellation are no panics, and pass through.
+// Errors and cancellation are not panics and propagate as usual.
 #pragma once
 
 #include <exception>
@@ -22,15 +22,15 @@ namespace skerry {
 
 struct CaughtPanic {
   std::exception_ptr exception;
-  /// As panic_message() and panic_origin() give them.
+  /// The results of panic_message() and panic_origin().
   std::string message;
   std::string origin;
 
-  /// INTERNAL with the message.
+  /// Returns an INTERNAL error with the message.
   Error error() const { return Error::internal("panic: {}", message); }
 };
 
-/// Gives the task's value, or the panic that it ended with.
+/// Runs the task and returns its value, or the panic that ended it.
 template <class T>
 Task<std::expected<T, CaughtPanic>> recovered(Task<T> task) {
   try {

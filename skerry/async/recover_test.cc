@@ -117,7 +117,7 @@ TEST(TaskDeathTest, a_failed_check_names_the_task) {
       (void)co_await task;
     });
   };
-  EXPECT_DEATH(run(), "a task is awaited only once\n  in task .*\"main\"");
+  EXPECT_DEATH(run(), "the task was already awaited or moved from\n  in task .*\"main\"");
 }
 
 }  // namespace

@@ -57,7 +57,7 @@ Runtime::~Runtime() = default;
 Runtime& Runtime::current() {
   if (Worker* worker = Worker::current()) return worker->runtime();
   Runtime* runtime = internal::BlockingPool::runtime_of_thread();
-  SKERRY_CHECK(runtime != nullptr, "called outside of a task");
+  SKERRY_CHECK(runtime != nullptr, "Runtime::current() called outside of a task");
   return *runtime;
 }
 
@@ -76,8 +76,8 @@ std::size_t Runtime::live_fibers() const {
 }
 
 void Runtime::run_main(const std::function<void(Worker&)>& start) {
-  SKERRY_CHECK(Worker::current() == nullptr, "run() is not for use inside a task");
-  SKERRY_CHECK(!is_simulated(), "the simulation runs this runtime");
+  SKERRY_CHECK(Worker::current() == nullptr, "Runtime::run() cannot be called from a task; use co_await");
+  SKERRY_CHECK(!is_simulated(), "Runtime::run() cannot be called on a simulated runtime; use Simulation::run()");
   for (const auto& worker : workers_) worker->prepare();
   std::vector<std::thread> threads;
   for (std::size_t index = 1; index < workers_.size(); ++index) {
@@ -132,7 +132,7 @@ void Runtime::check_stop_limit() {
   std::vector<TaskInfo> stuck;
   internal::append_tasks(*Worker::current(), stuck);
   if (stuck.empty()) return;
-  print_to(stderr, "the process cannot end: {} tasks of this worker go on {} ms after they were cancelled\n{}",
+  print_to(stderr, "shutdown timed out: {} task(s) on this worker still running {} ms after cancellation\n{}",
            stuck.size(), options_.stop_limit.count(), tasks_text(stuck));
   std::abort();
 }

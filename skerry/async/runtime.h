@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runtime: the workers and the pool for blocking work. A process usually has one, made by Service; tests and tools make
-// their own:
+// Runtime owns the worker threads and the thread pool for blocking calls. A process usually has one, created by
+// Service; tests and tools create their own:
 //
 //   Runtime runtime({.workers = 2});
 //   Result<int> answer = runtime.run([]() -> Task<int> { co_return co_await compute(); });
@@ -31,38 +31,39 @@ namespace net {
 class Network;
 }
 
-/// What happens when every task waits and nothing can wake one: no timer, no watched descriptor, no blocking call. A
-/// thread that is not the runtime's may still do so, so it is told only after some time, and goes on.
+/// What to do when all tasks are waiting and no timer, watched file descriptor or blocking call can wake one. A thread
+/// outside the runtime still could, so a deadlock is reported only after a delay and, except with kAbort, the process
+/// keeps running.
 enum class OnDeadlock {
   kIgnore,
   kReport,
-  /// kReport in debug and sanitizer builds of the library, else kIgnore.
+  /// kReport in debug and sanitizer builds of the library, otherwise kIgnore.
   kReportInDebug,
-  /// Ends the process after the report, for tests.
+  /// Aborts the process after the report. Meant for tests.
   kAbort,
 };
 
-/// What services take for RuntimeOptions::stall_threshold.
+/// The RuntimeOptions::stall_threshold that services use.
 inline constexpr std::chrono::milliseconds kStallThreshold{50};
 
 struct RuntimeOptions {
-  /// Threads that run tasks; 0 means one for each processor that this process may use.
+  /// The number of threads that run tasks; 0 means one per CPU available to this process.
   unsigned workers = 0;
-  /// Threads for blocking(f), started when they are needed, ended after idling.
+  /// The maximum number of threads for blocking(f). They start on demand and exit when idle.
   std::size_t max_blocking_threads = 32;
-  /// Calls of blocking(f) that wait for a thread; one more fails with RESOURCE_EXHAUSTED.
+  /// How many blocking(f) calls may wait for a thread. Further calls fail with RESOURCE_EXHAUSTED.
   std::size_t max_blocking_queue = 10'000;
-  /// How long run() waits at its end for the cancelled detached tasks before it gives them up and aborts with a report.
+  /// How long run() waits for cancelled detached tasks at shutdown before it aborts with a report.
   std::chrono::milliseconds stop_limit{10'000};
-  /// A task that holds its worker for longer is counted, and reported with its stack: the other tasks of that worker
-  /// wait meanwhile. 0: not looked for, which saves a thread. Services look for it, see kStallThreshold.
+  /// A task that holds its worker for longer than this, delaying the other tasks there, is counted and reported with
+  /// its stack. 0 disables the check, which saves a thread. Services use kStallThreshold.
   std::chrono::milliseconds stall_threshold{0};
   OnDeadlock on_deadlock = OnDeadlock::kReportInDebug;
-  /// Gets what the runtime reports to people: a task that holds its worker, a deadlock, the error of a detached task.
-  /// Called on any thread. Standard error when unset.
+  /// Receives human-readable reports of stalls, deadlocks and errors in detached tasks. May be called on any thread. If
+  /// unset, reports go to standard error.
   std::function<void(const std::string& text)> on_report;
-  /// Set by skerry/sim alone. The runtime then has no threads and no descriptors: the simulation runs its workers, and
-  /// connections go over this network.
+  /// Set only by skerry/sim. The runtime then has no threads or file descriptors: the simulation drives its workers,
+  /// and connections use this network.
   net::Network* simulated_network = nullptr;
 };
 
@@ -73,12 +74,12 @@ class Runtime {
   Runtime(const Runtime&) = delete;
   Runtime& operator=(const Runtime&) = delete;
 
-  /// The runtime of the task that runs on this thread. Precondition: called from a task or a blocking call of one.
+  /// Returns the runtime of the running task. Must be called from a task or from inside blocking(f).
   static Runtime& current();
 
-  /// Calls f, which returns a Task<T>, on worker 0 and runs all workers until that task ends; then cancels what is
-  /// still running detached and waits for it. The calling thread is worker 0 meanwhile. Rethrows a panic of the task.
-  /// May be called again afterwards.
+  /// Calls f, which returns a Task<T>, on worker 0 and runs all workers until that task ends. Then cancels the
+  /// remaining detached tasks and waits for them. The calling thread serves as worker 0. Rethrows the task's panic. May
+  /// be called again after it returns.
   template <class F>
   auto run(F f) -> Result<internal::TaskValue<F>> {
     using T = internal::TaskValue<F>;
@@ -110,23 +111,23 @@ class Runtime {
   const RuntimeOptions& options() const { return options_; }
   bool is_simulated() const { return options_.simulated_network != nullptr; }
 
-  /// The number of live tasks on all workers. Any thread.
+  /// The number of live tasks on all workers. Thread-safe.
   std::size_t live_fibers() const;
-  /// The live tasks of all workers. Call from a task.
+  /// Lists the live tasks of all workers. Must be called from a task.
   Task<std::vector<TaskInfo>> tasks();
-  /// How many tasks held their worker for longer than stall_threshold. Any thread.
+  /// How often a task has held its worker for longer than stall_threshold. Thread-safe.
   std::uint64_t stalls() const;
-  /// How many exceptions have left a task. Any thread.
+  /// How many exceptions have escaped from a task. Thread-safe.
   std::uint64_t panics() const { return panics_.load(std::memory_order_relaxed); }
 
-  /// Tells people; see RuntimeOptions::on_report. Any thread.
+  /// Sends a report to RuntimeOptions::on_report. Thread-safe.
   void report(const std::string& text) const;
   void count_panic() { panics_.fetch_add(1, std::memory_order_relaxed); }
   internal::Watchdog& watchdog() { return *watchdog_; }
 
-  /// For a worker that has found that no task lives: the others look too.
+  /// Called by a worker that found no live task left, so that the others wake up and check too.
   void interrupt_all();
-  /// For a worker that is stopping: aborts with a report of the live tasks when they take longer than stop_limit.
+  /// Called by a stopping worker: aborts with a list of the live tasks once stop_limit has passed.
   void check_stop_limit();
 
  private:

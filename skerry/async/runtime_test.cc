@@ -260,7 +260,7 @@ TEST(Runtime, run_inside_of_a_task_is_a_bug_that_is_reported) {
                               (void)run_on(1, []() -> Task<> { co_return; });
                               co_return;
                             }),
-               "not for use inside a task");
+               "cannot be called from a task");
 }
 
 }  // namespace

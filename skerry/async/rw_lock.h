@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RwLock: many readers or one writer. Fair: first come, first served, and readers in a row go in together. A reader
-// that comes after a waiting writer waits behind it, so that readers cannot starve writers. Used across workers; a
-// cancelled waiter leaves the queue and got nothing.
+// RwLock admits many readers or one writer. Waiters are served in FIFO order, and consecutive readers enter together. A
+// reader queues behind a waiting writer, so readers cannot starve writers. It may be shared between workers. A
+// cancelled waiter leaves the queue without the lock.
 //
-//   auto guard = co_await lock.read();      // unlocks when the guard goes
+//   auto guard = co_await lock.read();      // unlocks when the guard is destroyed
 #pragma once
 
 #include <cstddef>
@@ -14,13 +14,12 @@
 
 namespace skerry {
 
-/// Must outlive its waiters and guards. Not recursive: a reader that reads again waits for ever when a writer came in
-/// between.
+/// Must outlive its waiters and guards. Not recursive: a second read lock deadlocks if a writer has queued in between.
 class RwLock final : internal::WaitQueue {
  public:
   enum class Mode : std::size_t { kRead, kWrite };
 
-  /// Holds the lock until it goes. Movable; may be released on any worker.
+  /// Holds the lock until destroyed. Movable; may be released on any worker.
   template <Mode mode>
   class [[nodiscard]] Guard {
    public:
@@ -28,7 +27,7 @@ class RwLock final : internal::WaitQueue {
     Guard(Guard&& other) noexcept : lock_(std::exchange(other.lock_, nullptr)) {}
     Guard& operator=(Guard&&) = delete;
     ~Guard() { unlock(); }
-    /// Idempotent.
+    /// Releases the lock early. Idempotent.
     void unlock() {
       if (lock_ != nullptr) std::exchange(lock_, nullptr)->release(mode);
     }
@@ -52,9 +51,9 @@ class RwLock final : internal::WaitQueue {
     RwLock& lock_;
   };
 
-  /// `auto guard = co_await lock.read();`
+  /// `co_await lock.read()` waits for shared access and returns a guard.
   LockWait<Mode::kRead> read() { return LockWait<Mode::kRead>(*this); }
-  /// `auto guard = co_await lock.write();`
+  /// `co_await lock.write()` waits for exclusive access and returns a guard.
   LockWait<Mode::kWrite> write() { return LockWait<Mode::kWrite>(*this); }
 
  private:

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Structured concurrency: a Scope exists only inside `co_await with_scope(body)`, and every way out of it (a value, an
-// error, a panic, cancellation) waits for all children first. So references into the surrounding frame stay valid in
-// children, and nothing runs on unseen.
+// Structured concurrency. A Scope exists only inside `co_await with_scope(body)`, which waits for all children however
+// the body ends: with a value, an error, a panic or by cancellation. Children can therefore refer to the enclosing
+// frame, and no task is left running unnoticed.
 //
 //   co_await with_scope([&](Scope& scope) -> Task<> {
 //     scope.go([&]() -> Task<> { left = co_await load(a); });
@@ -10,9 +10,9 @@
 //     co_return;
 //   });
 //
-// The first failure of a child or of the body cancels everything else in the scope and is what with_scope fails with.
-// What children may refer to: the frame around with_scope and the captures and parameters of the body. The body's own
-// local variables end with its last statement, before the join: declare outside what the children share.
+// The first failure of a child or the body cancels everything else in the scope, and with_scope fails with it. Children
+// may refer to the frame that calls with_scope and to the body's captures and parameters. The body's local variables
+// are destroyed before the children are joined, so declare shared variables outside it.
 #pragma once
 
 #include <optional>
@@ -33,14 +33,14 @@ class ScopeState : public ScopeNode {
   ScopeState() : ScopeNode(*Fiber::current()) {}
 
   bool cancelled() const { return state() != CancelState::kLive; }
-  /// Any worker, before the end of the failing child: records the first failure and cancels the scope.
+  /// Records the first failure and cancels the scope. Called on any worker, before the failing child ends.
   void fail_with(std::optional<Error> error, std::exception_ptr panic);
 
-  /// Throws the panic that ended the scope, if one did. The running task then knows its origin.
+  /// Rethrows the panic that ended the scope, if any, and passes its origin to the running task.
   void rethrow_panic();
   std::optional<Error>& error() { return error_; }
 
-  /// `co_await state.join()`: waits for all children, also while the waiting task is cancelled.
+  /// `co_await state.join()` waits for all children, even if the waiting task is cancelled.
   class Join final : public Wait {
    public:
     explicit Join(ScopeState& state) : Wait("children of a scope"), state_(state) {}
@@ -65,7 +65,7 @@ class ScopeState : public ScopeNode {
   std::optional<Error> error_;
 };
 
-/// Told how a child of a scope ended, before the scope can end.
+/// Receives a child's outcome before the scope can end.
 template <class T>
 struct ChildEnd {
   void operator()(SpawnEnd<T>&& end) const noexcept {
@@ -84,26 +84,26 @@ struct ChildEnd {
 
 }  // namespace internal
 
-/// See the head of this file. Valid only during the body of with_scope and its children.
+/// Starts and cancels child tasks. Valid only in the body of with_scope and in its children.
 class Scope {
  public:
   explicit Scope(internal::ScopeState& state) : state_(state) {}
   Scope(const Scope&) = delete;
   Scope& operator=(const Scope&) = delete;
 
-  /// Starts f(args...), which returns a Task, as a child on this worker. Its value is dropped.
+  /// Starts f(args...), which returns a Task, as a child on this worker. Its value is discarded.
   template <class F, class... Args>
     requires internal::TaskFunction<F, Args...>
   [[gnu::noinline]] void go(F&& f, Args&&... args) {
     spawn(*Worker::current(), __builtin_return_address(0), std::forward<F>(f), std::forward<Args>(args)...);
   }
-  /// The same on a given worker. What the child refers to must be safe to use from there.
+  /// `go` on the given worker. Everything the child refers to must be safe to use from that thread.
   template <class F, class... Args>
     requires internal::TaskFunction<F, Args...>
   [[gnu::noinline]] void go_on(Worker& worker, F&& f, Args&&... args) {
     spawn(worker, __builtin_return_address(0), std::forward<F>(f), std::forward<Args>(args)...);
   }
-  /// Cancels the body and all children; with_scope then ends with CANCELLED unless something failed before.
+  /// Cancels the body and all children. with_scope then fails with CANCELLED, unless something failed earlier.
   void cancel() { state_.cancel(internal::CancelState::kCancelled); }
 
  private:
@@ -117,14 +117,14 @@ class Scope {
   internal::ScopeState& state_;
 };
 
-/// Runs body(scope), which returns a Task<T>, and then waits for the children. Gives the body's value.
+/// Runs body(scope), which returns a Task<T>, waits for the children and returns the body's value.
 template <class F>
 auto with_scope(F body) -> Task<typename std::invoke_result_t<F&, Scope&>::value_type> {
   using T = typename std::invoke_result_t<F&, Scope&>::value_type;
   internal::ScopeState state;
   Scope scope(state);
   std::optional<internal::Outcome<T>> outcome;
-  // Its frame stays until all children have ended.
+  // Keeps the body's frame alive until all children have ended.
   std::optional<internal::TaskAwaiter<T, internal::Delivery::kScope>> running;
   try {
     running.emplace(body(scope).release());
@@ -137,7 +137,7 @@ auto with_scope(F body) -> Task<typename std::invoke_result_t<F&, Scope&>::value
   co_await state.join();
   running.reset();
   state.leave();
-  // A bug is not hidden by a cancellation that came at the same time.
+  // A concurrent cancellation must not hide a bug.
   state.rethrow_panic();
   co_await internal::EndIfCancelled();
   if (state.error()) co_await std::move(*state.error());
@@ -149,8 +149,8 @@ auto with_scope(F body) -> Task<typename std::invoke_result_t<F&, Scope&>::value
   }
 }
 
-/// Runs the tasks at the same time on this worker and gives their values in order. The first failure cancels the others
-/// and is the failure here, after all have ended.
+/// Runs the tasks concurrently on this worker and returns their values in order. The first failure cancels the others
+/// and is propagated once all have ended.
 template <class T>
   requires(!std::is_void_v<T>)
 Task<std::vector<T>> all(std::vector<Task<T>> tasks) {
@@ -168,7 +168,7 @@ Task<std::vector<T>> all(std::vector<Task<T>> tasks) {
   co_return gathered;
 }
 
-/// `all` for tasks of different types; gives a tuple.
+/// `all` for tasks of different types. Returns a tuple.
 template <class... T>
   requires(!std::is_void_v<T> && ...)
 Task<std::tuple<T...>> all(Task<T>... tasks) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// select: waits for the first of several sends, receives and timers, as Go's select does. The choice among the cases
-// that are ready is random, and made at one instant. Gives the index of the chosen case. The values to send are made
-// before, whichever is chosen.
+// select waits for the first of several sends, receives and timers, like Go's select, and returns the index of the
+// chosen case. It chooses atomically and at random among the ready cases. All values to send are evaluated first,
+// whichever case is chosen.
 //
 //   std::optional<Order> order;
 //   switch (co_await select(orders.on_receive(order), done.on_send(true), after(1s))) {
@@ -11,8 +11,8 @@
 //     case 2: co_await Error::deadline_exceeded("no order within a second");
 //   }
 //
-// With otherwise() among the cases it never waits. A nil channel's case is never chosen. Cancellation ends the task,
-// unless on_cancel() is among the cases.
+// With an otherwise() case it never waits. A case on a nil channel is never chosen. Cancellation ends the task, unless
+// there is an on_cancel() case.
 #pragma once
 
 #include <array>
@@ -29,9 +29,9 @@ namespace skerry {
 namespace internal {
 
 template <class... Cases>
-class [[nodiscard("nothing is chosen before it is awaited: co_await select(...)")]] SelectAwaiter {
-  static_assert(sizeof...(Cases) <= SelectWait::kMaxCases, "a select has at most 64 cases");
-  static_assert((0 + ... + std::same_as<Cases, DefaultCase>) <= 1, "a select has at most one otherwise()");
+class [[nodiscard("has no effect unless awaited: co_await select(...)")]] SelectAwaiter {
+  static_assert(sizeof...(Cases) <= SelectWait::kMaxCases, "select accepts at most 64 cases");
+  static_assert((0 + ... + std::same_as<Cases, DefaultCase>) <= 1, "select accepts at most one otherwise()");
 
  public:
   explicit SelectAwaiter(Cases... cases)
@@ -58,8 +58,8 @@ class [[nodiscard("nothing is chosen before it is awaited: co_await select(...)"
   SelectWait wait_;
 };
 
-/// What select chooses among: channel.on_send(value), channel.on_receive(slot), after(duration), on_cancel() and
-/// otherwise(). An operation that is awaited by itself, such as channel.receive(), is none.
+/// A select case: channel.on_send(value), channel.on_receive(slot), after(duration), on_cancel() or otherwise(). An
+/// awaitable such as channel.receive() is not a case.
 template <class T>
 concept CaseOfSelect = std::derived_from<T, SelectCase>;
 
@@ -69,13 +69,14 @@ concept CaseOfSelect = std::derived_from<T, SelectCase>;
 inline internal::TimerCase after(std::chrono::nanoseconds duration) {
   return internal::TimerCase(internal::deadline_after(duration));
 }
-/// A case that is ready when the running task is cancelled or its deadline has passed, Go's `<-ctx.Done()`. The task
-/// then goes on and may clean up; its next wait ends it, unless that is shielded (skerry/async/timeout.h).
+/// A case that is ready when the running task is cancelled or past its deadline, like Go's `<-ctx.Done()`. The task
+/// continues and can clean up; its next wait ends it, unless that wait is shielded (skerry/async/timeout.h).
 inline internal::CancellationCase on_cancel() { return {}; }
 /// The default case: chosen when no other is ready.
 inline internal::DefaultCase otherwise() { return {}; }
 
-/// See the head of this file. Cases: Channel::on_send, Channel::on_receive, after, on_cancel, otherwise.
+/// `co_await select(...)` completes exactly one of up to 64 cases and returns its index. The cases are
+/// Channel::on_send, Channel::on_receive, after, on_cancel and otherwise.
 template <internal::CaseOfSelect... Cases>
 internal::SelectAwaiter<Cases...> select(Cases... cases) {
   return internal::SelectAwaiter<Cases...>(std::move(cases)...);

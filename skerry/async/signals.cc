@@ -31,7 +31,7 @@ SignalSet::SignalSet(std::initializer_list<int> signals) {
   for (const int signal : signals) ::sigaddset(&set_, signal);
   ::pthread_sigmask(SIG_BLOCK, &set_, nullptr);
   fd_.reset(::signalfd(-1, &set_, SFD_NONBLOCK | SFD_CLOEXEC));
-  SKERRY_CHECK(fd_, "no descriptor left for signals");
+  SKERRY_CHECK(fd_, "cannot create a file descriptor for signals; raise `ulimit -n`");
 }
 
 SignalSet::~SignalSet() { ::pthread_sigmask(SIG_UNBLOCK, &set_, nullptr); }

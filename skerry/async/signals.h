@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Signals as something to wait for, in place of handlers. Make a SignalSet at the start of main, before any thread: it
-// blocks the signals for the whole process, so that only next() sees them.
+// SignalSet lets a task wait for signals instead of installing handlers. Create it at the start of main, before any
+// thread starts: the signals are then blocked in the whole process, and only next() receives them.
 //
 //   SignalSet signals({SIGINT, SIGTERM});
 //   Runtime runtime;
-//   runtime.run([&]() -> Task<> { int signal = co_await signals.next(); ... });
+//   Result<int> signal = runtime.run([&] { return signals.next(); });
 #pragma once
 
 #include <csignal>
@@ -20,14 +20,14 @@ namespace skerry {
 
 class SignalSet {
  public:
-  /// Blocks the signals for the calling thread and all that are started later.
+  /// Blocks the signals for the calling thread and for the threads it starts later.
   explicit SignalSet(std::initializer_list<int> signals);
   /// Unblocks them for the calling thread.
   ~SignalSet();
   SignalSet(const SignalSet&) = delete;
   SignalSet& operator=(const SignalSet&) = delete;
 
-  /// Waits for the next of the signals and gives its number. One task at a time.
+  /// Waits for the next signal and returns its number. Use it from one task at a time.
   Task<int> next();
 
  private:
@@ -35,9 +35,9 @@ class SignalSet {
   UniqueFd fd_;
 };
 
-/// Calls `stop` with the first signal's number, which is to begin an orderly stop; the next one ends the process at
-/// once, with exit code 128 plus that number. Ends by cancellation alone. `signals` must outlive the task.
-/// A later SIGHUP is ignored, and so is the same signal from another sender within 5 s (a launcher forwarding it).
+/// Calls `stop`, which should begin a graceful shutdown, with the number of the first signal. A second signal exits the
+/// process immediately with code 128 plus its number. A later SIGHUP is ignored, and so is the same signal from another
+/// sender within 5 s (a launcher forwarding it). Runs until cancelled. `signals` must outlive the task.
 Task<> stop_by_signal(SignalSet& signals, std::function<void(int)> stop);
 
 }  // namespace skerry

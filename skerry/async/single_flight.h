@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SingleFlight: one call for all who ask for the same thing while it is under way. A thousand requests for a user who
-// is not in the cache make one query.
+// SingleFlight merges concurrent calls for the same key into one. A thousand requests for a user who is not in the
+// cache cause a single query.
 //
 //   SingleFlight<std::string, User> loads;
 //   User user = co_await loads.run(id, [this, id] { return users_.load(id); });
 //
-// The call runs as a task of its own. All get a copy of its value, or its error, or its panic. One who is cancelled
-// leaves, and the call goes on for the others; when the last one has left, it is cancelled.
+// The call runs as a separate task. Every caller gets a copy of its value, its error or its panic. If a caller is
+// cancelled, the call continues for the others; it is cancelled when its last caller has left.
 #pragma once
 
 #include <concepts>
@@ -23,17 +23,17 @@
 
 namespace skerry {
 
-/// What many can get of one call. What cannot be copied goes as a std::shared_ptr to it.
+/// A result that several callers can share. Wrap a non-copyable value in a std::shared_ptr.
 template <class T>
 concept SharedValue = std::is_void_v<T> || std::copyable<T>;
 
-/// Used across workers. No cache: who asks after a call has ended makes a new one.
+/// May be shared between workers. It is not a cache: once a call has ended, the next caller starts a new one.
 template <class Key, SharedValue Value>
 class SingleFlight {
   struct Call {
     explicit Call(Key of) : key(std::move(of)) {}
     const Key key;
-    // Under the lock of the state. The fiber runs the call; null before and after that.
+    // Guarded by the state's lock. The fiber that runs the call; null before and after it.
     internal::Fiber* fiber = nullptr;
     std::size_t callers = 0;
     // Written before `ended` is set.
@@ -42,7 +42,7 @@ class SingleFlight {
   };
 
   struct State {
-    // Under the lock: the next one who asks makes a new call.
+    // Makes the next caller start a new call. Requires the lock.
     void forget(const Call& call) {
       const auto found = calls.find(call.key);
       if (found != calls.end() && found->second.get() == &call) calls.erase(found);
@@ -51,7 +51,7 @@ class SingleFlight {
     std::unordered_map<Key, std::shared_ptr<Call>> calls;
   };
 
-  /// One who waits for a call; lives in its frame.
+  /// Registers a task that is waiting for a call. Lives in that task's frame.
   class Caller {
    public:
     Caller(std::shared_ptr<State> state, Key key) : state_(std::move(state)) {
@@ -95,12 +95,13 @@ class SingleFlight {
   };
 
  public:
-  /// Waits for the call for this key that is under way, or makes it: f(), which returns a Task<Value>, on this worker,
-  /// with this task's trace and baggage and without its deadline. f is kept until the call has ended, which may be
-  /// after this task: it must own what it refers to, or know that it lives longer.
+  /// Joins the call in progress for this key, or starts f(), which returns a Task<Value>, on this worker, with this
+  /// task's trace and baggage but without its deadline. f is kept until the call ends, which may be after this task has
+  /// ended, so everything it refers to must be owned by it or outlive the call.
   template <class F>
   Task<Value> run(Key key, F f) {
-    static_assert(std::same_as<internal::TaskValue<F>, Value>, "single flight: f must return a Task of the value");
+    static_assert(std::same_as<internal::TaskValue<F>, Value>,
+                  "SingleFlight::run: the function must return Task<Value>");
     Caller caller(state_, std::move(key));
     caller.start(std::move(f));
     co_await caller.call().ended.wait();

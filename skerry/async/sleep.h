@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Waiting for time. A sleep is a node in the worker's timer wheel: it allocates nothing and costs no system timer.
+// sleep and yield suspend a task without blocking its worker. A sleep is a node in the worker's timer wheel: it needs
+// no allocation and no system timer.
 #pragma once
 
 #include <chrono>
@@ -13,7 +14,7 @@ namespace skerry {
 
 namespace internal {
 
-class [[nodiscard("nothing waits before it is awaited: co_await sleep(1s)")]] SleepAwaiter final : public Wait {
+class [[nodiscard("has no effect unless awaited: co_await sleep(1s)")]] SleepAwaiter final : public Wait {
  public:
   explicit SleepAwaiter(std::chrono::steady_clock::time_point until) : Wait("sleep"), until_(until) {}
   SleepAwaiter(SleepAwaiter&& other) noexcept : SleepAwaiter(other.until_) {}
@@ -35,7 +36,7 @@ class [[nodiscard("nothing waits before it is awaited: co_await sleep(1s)")]] Sl
   Timer timer_;
 };
 
-class [[nodiscard("nothing waits before it is awaited: co_await yield()")]] YieldAwaiter final : public Wait {
+class [[nodiscard("has no effect unless awaited: co_await yield()")]] YieldAwaiter final : public Wait {
  public:
   YieldAwaiter() : Wait("yield") {}
   YieldAwaiter(YieldAwaiter&&) noexcept : YieldAwaiter() {}
@@ -53,11 +54,11 @@ class [[nodiscard("nothing waits before it is awaited: co_await yield()")]] Yiel
 
 }  // namespace internal
 
-/// Waits for at least `duration` (to the next millisecond). Cancellation ends the task at once.
+/// Waits for at least `duration`, rounded up to the next millisecond. Cancellation ends the task immediately.
 inline internal::SleepAwaiter sleep(std::chrono::nanoseconds duration) {
   return internal::SleepAwaiter(internal::deadline_after(duration));
 }
-/// Waits until the point in time has passed.
+/// Waits until the given time has passed. Cancellation ends the task immediately.
 inline internal::SleepAwaiter sleep_until(std::chrono::steady_clock::time_point until) {
   return internal::SleepAwaiter(until);
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Mutex, Semaphore and Event for tasks: they suspend the task and never the worker. Fair: first come, first served. All
-// may be used across workers. A cancelled waiter leaves the queue and got nothing.
+// Mutex, Semaphore and Event for tasks. They suspend the task, never its worker, serve waiters in FIFO order and may be
+// shared between workers. A cancelled waiter leaves the queue without acquiring anything.
 //
-//   auto guard = co_await mutex.lock();      // unlocks when the guard goes
+//   auto guard = co_await mutex.lock();      // unlocks when the guard is destroyed
 #pragma once
 
 #include <atomic>
@@ -21,13 +21,13 @@ namespace skerry {
 
 class Condition;
 
-/// Counts permits. Must outlive its waiters.
+/// A counting semaphore. Must outlive its waiters.
 class Semaphore final : internal::WaitQueue {
  public:
   explicit Semaphore(std::size_t permits) : permits_(permits) {}
 
-  /// `co_await` of permits. See acquire.
-  class [[nodiscard("nothing is acquired before it is awaited: co_await semaphore.acquire()")]] AcquireWait final
+  /// The awaitable that acquire() returns.
+  class [[nodiscard("has no effect unless awaited: co_await semaphore.acquire()")]] AcquireWait final
       : public internal::QueuedWait {
    public:
     AcquireWait(Semaphore& semaphore, std::size_t count)
@@ -41,28 +41,28 @@ class Semaphore final : internal::WaitQueue {
 
   /// `co_await semaphore.acquire(n)`: waits until n permits are free and takes them.
   AcquireWait acquire(std::size_t count = 1) { return {*this, count}; }
-  /// Takes the permits if they are free and nobody waits before. Any thread.
+  /// Takes the permits and returns true if they are available and no task is waiting. Thread-safe.
   bool try_acquire(std::size_t count = 1) { return take(count, 0); }
-  /// Any thread.
+  /// Returns permits and wakes the waiters that they satisfy. Thread-safe.
   void release(std::size_t count = 1);
   std::size_t available() const;
 
  private:
   bool take(std::size_t count, std::uint64_t task);
   bool try_take(std::size_t count) override;
-  // In order: a large request at the head is not overtaken, so it is never starved.
+  // Strictly FIFO, so that small requests cannot starve a large one.
   void grant() override;
 
   std::size_t permits_;
-  // The id of the task that took permits last, for reports. 0: taken outside of tasks.
+  // The id of the task that last took permits, for reports; 0 if they were taken outside a task.
   std::uint64_t taken_by_ = 0;
 };
 
-/// Mutual exclusion between tasks. Not recursive. Holding it over a co_await is what it is for. Outlives its waiters.
+/// Mutual exclusion between tasks, meant to be held across co_await. Not recursive. Must outlive its waiters.
 ///
-/// Most are used by one worker for long. That one becomes the mutex's favourite and then takes and releases it by plain
-/// loads and stores, until the first time that somebody has to wait or comes from elsewhere. This is as safe as in
-/// BiasedLock, and for the same reason; but here the favourite may stay inside for as long as it likes.
+/// Most mutexes are used by one worker for a long time. The mutex is biased towards that worker, its "favourite", which
+/// locks and unlocks with plain loads and stores until a task first has to wait or arrives from another worker. This is
+/// safe for the same reason as BiasedLock, except that the favourite may hold the mutex indefinitely.
 class Mutex final : internal::WaitQueue {
  public:
   class [[nodiscard]] Guard {
@@ -81,7 +81,7 @@ class Mutex final : internal::WaitQueue {
     Mutex* mutex_;
   };
 
-  class [[nodiscard("nothing is locked before it is awaited: co_await mutex.lock()")]] LockWait {
+  class [[nodiscard("has no effect unless awaited: co_await mutex.lock()")]] LockWait {
    public:
     explicit LockWait(Mutex& mutex) : mutex_(mutex) {}
     LockWait(LockWait&& other) noexcept : mutex_(other.mutex_) {}
@@ -109,11 +109,11 @@ class Mutex final : internal::WaitQueue {
     };
 
     Mutex& mutex_;
-    // Made only where there is something to wait for.
+    // Constructed only if the task has to wait.
     std::optional<HolderWait> wait_;
   };
 
-  /// `auto guard = co_await mutex.lock();`
+  /// `co_await mutex.lock()` waits for the mutex and returns a Guard that holds it.
   LockWait lock() { return LockWait(*this); }
 
  private:
@@ -137,7 +137,7 @@ class Mutex final : internal::WaitQueue {
 
   bool take_shared(const Worker* worker, std::uint64_t task) noexcept;
   void unlock_shared() noexcept;
-  // The favour ended while the favourite was taking or releasing: whoever ended it has seen the mutex held, or has not.
+  // The bias was revoked during the favourite's lock or unlock. The revoker may or may not have seen the mutex held.
   bool take_late(const Worker* worker, std::uint64_t task) noexcept;
   void unlock_late() noexcept;
   // The following are called under the lock.
@@ -146,17 +146,17 @@ class Mutex final : internal::WaitQueue {
   bool try_take(std::size_t) override { return false; }
   void grant() override;
 
-  // Null before there is a favourite, and for good after it. While there is one, nobody waits.
+  // Null before the bias is set, and permanently after it is revoked. There are no waiters while it is set.
   std::atomic<const Worker*> favourite_{nullptr};
-  // The id of the task that holds the mutex, or 0: the first while there is a favourite, whose worker alone writes it.
+  // The id of the holding task, or 0. The first member applies while biased, and only the favourite writes it.
   std::atomic<std::uint64_t> held_by_favourite_{0};
   std::uint64_t holder_ = 0;
   bool had_favourite_ = false;
-  // The mutex was held when the favour ended, and has not been released since.
+  // The mutex was held when the bias was revoked, and has not been released since.
   bool held_since_favour_ = false;
 };
 
-/// A condition that becomes true, until reset. Must outlive its waiters.
+/// A flag that tasks can wait for. It stays set until reset(). Must outlive its waiters.
 class Event final : internal::WaitQueue {
  public:
   class [[nodiscard]] EventWait final : public internal::QueuedWait {
@@ -164,9 +164,9 @@ class Event final : internal::WaitQueue {
     explicit EventWait(Event& event) : QueuedWait("event", event) {}
   };
 
-  /// `co_await event.wait()`.
+  /// `co_await event.wait()` waits until the event is set.
   EventWait wait() { return EventWait(*this); }
-  /// Any thread: wakes all waiters; later waits end at once.
+  /// Wakes all waiters; later waits complete immediately. Thread-safe.
   void set();
   void reset();
   bool is_set() const;

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Task<T>: a coroutine that gives a T or fails with an Error. It is lazy: nothing runs until it is awaited. The one
-// thing to know: `co_await` passes errors on. Awaiting a task or a Result gives the value, or ends the awaiting task
-// with the same error, as if every call were followed by Go's `if err != nil { return err }`. Nothing is thrown.
+// Task<T> is a coroutine that returns a T or fails with an Error. It is lazy: nothing runs until it is awaited.
+// `co_await` propagates errors: awaiting a task or a Result returns the value or ends the awaiting task with the same
+// error, as if every call were followed by Go's `if err != nil { return err }`. No exception is thrown.
 //
 //   Task<User> load(std::string id) {
 //     Row row = co_await database.one(id);            // a failure ends load() with the same error
 //     if (row.deleted) co_return Error::not_found("no user {}", id);
-//     Result<Avatar> avatar = co_await avatars.get(id).result();   // look at it instead
+//     Result<Avatar> avatar = co_await avatars.get(id).result();   // handle the error here instead
 //     co_return User(row, avatar ? *avatar : Avatar());
 //   }
 //
-// `co_await Error::...` ends any task and is the only form in Task<>. On a failure the frames between the error and its
-// receiver are destroyed, innermost first, before the receiver resumes. A cancelled task ends at its current or next
-// suspension; `.result()` does not show a task its own cancellation. An exception that leaves a task is a panic and is
-// rethrown in the awaiting task.
+// `co_await Error::...` fails any task, and is the form to use in a Task<>, which cannot co_return an error. On
+// failure, the frames between the error and its receiver are destroyed, innermost first, before the receiver resumes. A
+// cancelled task ends at its current or next suspension; `.result()` does not intercept the caller's own cancellation.
+// An exception that escapes a task is a panic and is rethrown in the awaiting task.
+//
+// Take parameters by value: a stored task outlives the temporaries that its reference parameters are bound to. The
+// CMake function skerry_check_lifetimes(TARGET) makes clang report that mistake (docs/async.md).
 #pragma once
 
 #include <coroutine>
@@ -79,7 +82,7 @@ struct ResultAwaiter {
 template <class T>
 class Promise;
 
-/// The frame of a task, destroyed with this.
+/// Owns the frame of a task.
 template <class T>
 struct OwnedFrame {
   explicit OwnedFrame(std::coroutine_handle<Promise<T>> handle = nullptr) noexcept : frame(handle) {}
@@ -91,15 +94,15 @@ struct OwnedFrame {
   std::coroutine_handle<Promise<T>> frame;
 };
 
-/// How a task has ended: with a value, which is in its frame, or with an error. `co_return` of one ends another task
-/// likewise, without moving the value.
+/// The outcome of a task: a value, which stays in its frame, or an error. `co_return` of a TaskEnd ends another task
+/// with the same outcome without moving the value.
 template <class T>
 struct TaskEnd {
   OwnedFrame<T> task;
   std::optional<Error> error;
 };
 
-/// What the frame of a Task<T> ends with.
+/// The part of a Task<T>'s promise that stores its outcome.
 template <class T>
 class PromiseOutcome : public PromiseBase {
  public:
@@ -120,20 +123,20 @@ class PromiseOutcome : public PromiseBase {
   FinalAwaiter final_suspend() const noexcept { return {}; }
   [[gnu::cold]] void unhandled_exception() noexcept { outcome_.set_panic(leaving_panic(*this)); }
 
-  /// The value; rethrows a panic. Precondition: the frame is at its end and did not fail.
+  /// Moves the value out, or rethrows a panic. The coroutine must have finished without an error.
   Stored<T> take() {
     if (has_panic()) [[unlikely]]
       std::rethrow_exception(panic());
     return std::move(value());
   }
-  /// The value in its place. Precondition: there is one.
+  /// Returns a reference to the value, which must exist.
   Stored<T>& value() {
     if (Stored<T>* value = outcome_.value()) [[likely]]
       return *value;
     return outcome_.task()->frame.promise().value();
   }
   bool has_panic() const { return outcome_.panic() != nullptr; }
-  /// Null without one.
+  /// Null if there was no panic.
   std::exception_ptr panic() const { return has_panic() ? *outcome_.panic() : nullptr; }
 
   template <class U>
@@ -186,12 +189,12 @@ class Promise<void> final : public PromiseOutcome<void> {
 
 }  // namespace internal
 
-/// See the head of this file. Move-only; destroying a task that was never awaited destroys its arguments and runs
-/// nothing.
+/// A lazy coroutine that can be awaited once. Move-only. Destroying a task that was never awaited destroys its
+/// arguments and runs nothing.
 template <class T = void>
 class [[nodiscard]] Task {
-  static_assert(!internal::kIsResult<T>, "every Task already ends in a Result: write Task<T>");
-  static_assert(!std::is_same_v<T, Error>, "every Task can already fail: write Task<>");
+  static_assert(!internal::kIsResult<T>, "a Task can already fail: write Task<T>, not Task<Result<T>>");
+  static_assert(!std::is_same_v<T, Error>, "a Task can already fail: write Task<>, not Task<Error>");
   static_assert(!std::is_reference_v<T>, "a task owns its result: return a value or a pointer");
 
  public:
@@ -211,11 +214,11 @@ class [[nodiscard]] Task {
     if (frame_) frame_.destroy();
   }
 
-  /// `co_await task.result()` consumes the task and gives a Result<T> with its failure, where `co_await task` would end
-  /// the awaiting task. If the awaiting task itself is cancelled meanwhile, it ends; it is not shown its cancellation.
+  /// `co_await task.result()` consumes the task and returns its value or error as a Result<T>, instead of propagating
+  /// the error. If the awaiting task itself is cancelled, it still ends.
   internal::TaskAwaiter<T, internal::Delivery::kResult> result() noexcept;
 
-  /// For the runtime: gives up the frame.
+  /// Releases ownership of the frame. For use by the runtime.
   Handle release() noexcept { return std::exchange(frame_, nullptr); }
   /// False after the task was awaited or moved from.
   explicit operator bool() const noexcept { return frame_ != nullptr; }
@@ -229,19 +232,19 @@ class [[nodiscard]] Task {
 
 namespace internal {
 
-/// What a frame that looks at its child's end finds: a value, or the error and whether a cancellation ended the child.
+/// A child's value or error, and whether cancellation caused the error.
 template <class T>
 struct Outcome {
   Result<T> result;
   bool by_cancellation = false;
 };
 
-/// Who awaits a task owns its frame.
+/// The base of task awaiters, which own the awaited frame.
 template <class T>
 class OwnedTask : public Continuation {
  public:
   OwnedTask(Delivery delivery, typename Task<T>::Handle child) noexcept : Continuation(delivery), child_(child) {
-    SKERRY_CHECK(child_, "a task is awaited only once");
+    SKERRY_CHECK(child_, "the task was already awaited or moved from");
   }
 
   bool await_ready() const noexcept { return false; }
@@ -289,7 +292,7 @@ class [[nodiscard]] TaskAwaiter final : public OwnedTask<T> {
     bool by_cancellation;
   };
 
-  // The child's frame goes before the awaiting frame continues, so that what it held is free by then.
+  // Destroys the child's frame, releasing its resources, before the awaiting frame continues.
   T take_value() {
     struct Drop {
       TaskAwaiter* self;
@@ -333,7 +336,7 @@ inline Task<void> Promise<void>::get_return_object() noexcept {
   return Task<void>(std::coroutine_handle<Promise>::from_promise(*this));
 }
 
-/// Awaits a task so that every end of it is seen, a cancellation too. For with_timeout and its like.
+/// Awaits a task and intercepts every failure, including cancellation. For with_timeout and similar wrappers.
 template <class T>
 TaskAwaiter<T, Delivery::kBoundary> at_boundary(Task<T> task) noexcept {
   return TaskAwaiter<T, Delivery::kBoundary>(task.release());

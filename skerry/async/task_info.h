@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What reports show of a live task: Runtime::tasks() gives one for each.
+// TaskInfo is a snapshot of a live task, for diagnostics. Runtime::tasks() returns one for each task.
 //
 //   for (const TaskInfo& task : co_await Runtime::current().tasks()) fmt::print("{}", task.text());
 #pragma once
@@ -12,11 +12,11 @@
 
 namespace skerry {
 
-/// A place in the program's code.
+/// A source location in the program.
 struct CodePlace {
-  /// Without parameters and template arguments; the address where the program has no symbol. Empty: no place.
+  /// The name without parameters or template arguments, or the address if there is no symbol. Empty if unknown.
   std::string function;
-  /// Empty where the program has no line tables.
+  /// Empty if the program has no line tables.
   std::string file;
   int line = 0;
 
@@ -28,31 +28,31 @@ struct TaskInfo {
   std::uint64_t id = 0;
   std::string name;
   unsigned worker = 0;
-  /// What it waits for; "running" or "ready" when it does not wait.
+  /// What the task is waiting for; otherwise "running" or "ready".
   std::string state;
   std::chrono::steady_clock::duration age{};
-  /// Since when it has not run.
+  /// The time since the task last ran.
   std::chrono::steady_clock::duration in_state{};
-  /// The task whose scope it is a child of; 0 for a detached one.
+  /// The id of the task that owns the enclosing scope; 0 for a detached task.
   std::uint64_t parent = 0;
-  /// The channel, mutex or the like that it waits at, and the task that has what it waits for; null and 0 when there is
-  /// none, or it is not known.
+  /// The channel, mutex or other object that the task is waiting on, and the id of the task that holds it. Null and 0
+  /// if there is none or it is unknown.
   const void* waits_at = nullptr;
   std::uint64_t holder = 0;
-  /// Addresses of code, for the functions below.
+  /// Code addresses, which the functions below resolve.
   const void* spawned_at = nullptr;
   std::vector<const void*> awaiters;
 
   /// Where the task was spawned.
   CodePlace spawn_place() const;
-  /// The function that waits, and those that await it, innermost first. Both read the program's symbols at their first
-  /// call, which may take long enough for blocking().
+  /// The waiting function and its awaiters, innermost first. The first call of this or spawn_place() reads the
+  /// program's symbols, which can be slow enough to need blocking().
   std::vector<CodePlace> awaiter_places() const;
-  /// All of it, in some lines.
+  /// A multi-line description of the task.
   std::string text() const;
 };
 
-/// The tasks' texts, one after the other.
+/// Concatenates text() of all tasks.
 std::string tasks_text(const std::vector<TaskInfo>& tasks);
 
 }  // namespace skerry

@@ -16,19 +16,19 @@ using namespace std::chrono_literals;
 Task<int> load(std::string id);
 int compute();
 
-// expected-error@*:* {{every Task already ends in a Result: write Task<T>}}
+// expected-error@*:* {{a Task can already fail: write Task<T>, not Task<Result<T>>}}
 using DoubleResult = Task<Result<int>>::value_type;
-// expected-error@*:* {{every Task can already fail: write Task<>}}
+// expected-error@*:* {{a Task can already fail: write Task<>, not Task<Error>}}
 using OnlyAnError = Task<Error>::value_type;
 // expected-error@*:* {{a task owns its result: return a value or a pointer}}
 using Reference = Task<int&>::value_type;
 
 void what_waits_is_awaited(Mutex& mutex, Semaphore& semaphore, Event& event) {
   load("a");            // expected-error {{ignoring return value}}
-  sleep(1s);            // expected-error {{nothing waits before it is awaited: co_await sleep(1s)}}
-  yield();              // expected-error {{nothing waits before it is awaited: co_await yield()}}
-  mutex.lock();         // expected-error {{nothing is locked before it is awaited: co_await mutex.lock()}}
-  semaphore.acquire();  // expected-error {{nothing is acquired before it is awaited: co_await semaphore.acquire()}}
+  sleep(1s);            // expected-error {{has no effect unless awaited: co_await sleep(1s)}}
+  yield();              // expected-error {{has no effect unless awaited: co_await yield()}}
+  mutex.lock();         // expected-error {{has no effect unless awaited: co_await mutex.lock()}}
+  semaphore.acquire();  // expected-error {{has no effect unless awaited: co_await semaphore.acquire()}}
   event.wait();         // expected-error {{ignoring return value}}
 }
 

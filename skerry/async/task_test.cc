@@ -196,7 +196,7 @@ TEST(Task, awaiting_twice_is_a_bug_that_is_reported) {
                  (void)co_await task;
                  (void)co_await task;
                }),
-               "a task is awaited only once");
+               "the task was already awaited or moved from");
 }
 
 }  // namespace

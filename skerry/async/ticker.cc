@@ -13,7 +13,7 @@ namespace {
 
 TickTimes times_from_now(std::chrono::nanoseconds period, std::int64_t burst) {
   if (period.count() <= 0) panic("the period of a ticker must be positive");
-  if (burst < 1) panic("a ticker keeps one tick at least");
+  if (burst < 1) panic("the burst of a ticker must be at least 1");
   return {deadline_after(period), period, burst};
 }
 

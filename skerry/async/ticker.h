@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Ticker: for what is done again and again at even distances. It needs no task of its own.
+// Ticker paces work that repeats at a fixed interval. It needs no background task.
 //
 //   Ticker ticker(100ms);
 //   for (;;) {
@@ -9,9 +9,10 @@
 //   }
 //   co_await select(jobs.on_receive(job), ticker.on_tick());
 //
-// Ticks that come while nobody waits are kept, up to `burst` of them, and the others are dropped. With 1, as in Go, who
-// was late goes on at once and then in step again. More make it a limit of a rate: Ticker(100ms, 5) lets ten through in
-// a second, and up to five at once after a pause. For calls from many tasks use RateLimit (skerry/resilience).
+// Up to `burst` ticks are buffered while no task is waiting; further ones are dropped. With a burst of 1, as in Go, a
+// late caller continues immediately and then returns to the schedule. A larger burst makes a rate limiter:
+// Ticker(100ms, 5) allows ten ticks per second, and up to five at once after a pause. To limit calls from many tasks,
+// use RateLimit (skerry/resilience).
 #pragma once
 
 #include <chrono>
@@ -24,15 +25,15 @@ namespace skerry {
 
 namespace internal {
 
-/// When the ticks are. Pure: the time comes in.
+/// Computes the tick schedule. Reads no clock: the caller passes the time.
 class TickTimes {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
   TickTimes(TimePoint first, std::chrono::nanoseconds period, std::int64_t burst)
       : next_(first), period_(period), burst_(burst) {}
-  /// The next tick to take; it may be in the past.
+  /// The time of the next tick, which may be in the past.
   TimePoint next() const { return next_; }
-  /// Takes it at `now`, when it is due.
+  /// Consumes the next tick, which must be due at `now`.
   void take(TimePoint now);
 
  private:
@@ -53,17 +54,17 @@ class TickCase final : public TimerCase {
 
 }  // namespace internal
 
-/// See the head of this file. For one task at a time.
+/// Produces one tick per period. Use it from one task at a time.
 class Ticker {
  public:
   /// Panics when the period is not positive or the burst is less than 1.
   explicit Ticker(std::chrono::nanoseconds period, std::int64_t burst = 1);
 
-  /// `co_await ticker.tick()`: waits for the next tick, if none is kept.
+  /// Consumes a buffered tick, or waits for the next one. Cancellation ends the wait.
   Task<> tick();
-  /// The same as a case for select. The ticker must outlive it.
+  /// tick() as a select case. The ticker must outlive the case.
   internal::TickCase on_tick() { return internal::TickCase(times_); }
-  /// From now on with this period; the ticks that were kept are dropped.
+  /// Restarts the schedule from now with the given period and drops buffered ticks.
   void reset(std::chrono::nanoseconds period);
 
  private:

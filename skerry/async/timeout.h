@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Deadlines and cancellation around a call. Nobody passes a context along: deadline and cancellation belong to the
-// running task and reach everything it awaits.
+// Timeouts, deadlines and shielding for a task or any other awaitable. There is no context parameter: deadline and
+// cancellation belong to the running task and apply to everything it awaits.
 //
 //   User user = co_await with_timeout(200ms, users.GetUser(request));
+//   Result<> signalled = co_await with_timeout(1s, event.wait()).result();
 //
-// None of these abandons the inner task: they cancel it and wait until it has ended.
+// These functions never abandon the inner task: they cancel it and wait until it has ended.
 #pragma once
 
 #include <chrono>
@@ -21,12 +22,12 @@ namespace skerry {
 
 namespace internal {
 
-/// A context of the running fiber with a timer for its deadline. Lives in the frame of with_timeout and its like.
+/// A cancellation context of the running fiber, with a timer for its deadline. Lives in the wrapper's frame.
 class CancelGuard : public CancelNode {
  public:
   CancelGuard(Link link, Deadline deadline);
   ~CancelGuard();
-  /// Ends the guard's effect: the outer context is the innermost again.
+  /// Restores the outer context.
   void leave();
 
  private:
@@ -36,7 +37,7 @@ class CancelGuard : public CancelNode {
   Timer timer_;
 };
 
-/// Ends the awaiting task with its own cancellation if it is cancelled; else nothing.
+/// Ends the awaiting task if it is cancelled; otherwise does nothing.
 struct EndIfCancelled {
   bool await_ready() const noexcept { return !Fiber::current()->cancelled(); }
   template <class P>
@@ -51,7 +52,7 @@ Task<T> run_guarded(CancelGuard::Link link, Deadline deadline, Task<T> task) {
   CancelGuard guard(link, deadline);
   Outcome<T> outcome = co_await at_boundary(std::move(task));
   guard.leave();
-  // The outer context's cancellation goes on through this frame; only the guard's own is an error for the caller.
+  // Outer cancellation propagates through this frame. Only the guard's own becomes an error that the caller can handle.
   if (outcome.by_cancellation && link == CancelGuard::Link::kInherit) co_await EndIfCancelled();
   if constexpr (std::is_void_v<T>) {
     co_await std::move(outcome.result);
@@ -62,29 +63,29 @@ Task<T> run_guarded(CancelGuard::Link link, Deadline deadline, Task<T> task) {
 
 }  // namespace internal
 
-/// Runs the task with a deadline `limit` from now (or the surrounding one, if that is earlier). When it passes, the
-/// task is cancelled, waited for, and DEADLINE_EXCEEDED is the error here. With a limit of zero or less the task is
-/// cancelled from the start and gets to its first wait.
+/// Runs the task with a deadline `limit` after this call, or the enclosing deadline if that is earlier. At the
+/// deadline, cancels the task, waits for it and fails with DEADLINE_EXCEEDED. With a zero or negative limit, the task
+/// starts cancelled and runs until its first wait.
 template <class T>
 Task<T> with_timeout(std::chrono::nanoseconds limit, Task<T> task) {
   return internal::run_guarded(internal::CancelGuard::Link::kInherit, internal::deadline_after(limit), std::move(task));
 }
 
-/// with_timeout with a point in time.
+/// Like with_timeout, with an absolute deadline.
 template <class T>
 Task<T> with_deadline(std::chrono::steady_clock::time_point deadline, Task<T> task) {
   return internal::run_guarded(internal::CancelGuard::Link::kInherit, deadline, std::move(task));
 }
 
-/// Runs the task without the caller's cancellation and deadline, for at most `limit`: for clean-up and compensation,
-/// which must run although, or because, the caller was cancelled.
+/// Runs the task for at most `limit`, ignoring the caller's cancellation and deadline. Use it for clean-up and
+/// compensation that must run even if the caller was cancelled; see also skerry/async/finally.h.
 template <class T>
 Task<T> shielded(std::chrono::nanoseconds limit, Task<T> task) {
   return internal::run_guarded(internal::CancelGuard::Link::kShield, internal::deadline_after(limit), std::move(task));
 }
 
-/// Runs the task under a captured context: its trace, its baggage and its deadline (or the surrounding deadline, if
-/// that is earlier). The caller's cancellation stays in force.
+/// Runs the task with the trace, baggage and deadline of a captured context. An earlier enclosing deadline and the
+/// caller's cancellation still apply.
 template <class T>
 Task<T> with_context(Context context, Task<T> task) {
   const internal::ReplacedValues values(context.values());
@@ -96,9 +97,9 @@ Task<T> with_context(Context context, Task<T> task) {
   }
 }
 
-// The same four for any other awaitable. They return Task<T> if awaiting it returns T or Result<T>. The task owns a
-// movable awaitable, which includes all of Skerry's. It only refers to an immovable one: await the task in the same
-// expression, or keep the awaitable alive until the task ends.
+// Overloads for any other awaitable. They return Task<T> if awaiting it returns T or Result<T>. The task owns a movable
+// awaitable, which includes every wait in skerry/async; the event, lock or channel itself must outlive the task. An
+// immovable awaitable is held by reference: await the task in the same expression, or keep the awaitable alive.
 template <internal::Movable A>
 auto with_timeout(std::chrono::nanoseconds limit, A awaitable) {
   return with_timeout(limit, internal::as_task(std::move(awaitable)));

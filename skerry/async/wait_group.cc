@@ -7,7 +7,7 @@ namespace skerry {
 
 void WaitGroup::add(std::int64_t delta) {
   std::lock_guard lock(mutex());
-  if (count_ + delta < 0) panic("negative counter of a wait group");
+  if (count_ + delta < 0) panic("negative WaitGroup counter");
   count_ += delta;
   grant();
 }

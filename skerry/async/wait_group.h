@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WaitGroup: waits until as many pieces of work have ended as were added. For children of one task prefer with_scope,
-// which cannot forget one. Used across workers and threads.
+// WaitGroup waits until a counter of outstanding work reaches zero. It is thread-safe. For the children of one task,
+// prefer with_scope, which cannot miscount.
 #pragma once
 
 #include <cstddef>
@@ -19,13 +19,13 @@ class WaitGroup final : internal::WaitQueue {
     explicit GroupWait(WaitGroup& group) : QueuedWait("wait group", group) {}
   };
 
-  /// Any thread. Adds to the counter, which wakes all waiters when it becomes zero. Call it before what it counts is
-  /// started. Panics and changes nothing when the counter would become negative.
+  /// Adds to the counter and wakes all waiters if it reaches zero. Call it before starting the work. Panics, leaving
+  /// the counter unchanged, if it would become negative. Thread-safe.
   void add(std::int64_t delta);
-  /// add(-1).
+  /// Equivalent to add(-1).
   void done() { add(-1); }
-  /// `co_await group.wait()`: until the counter is zero; at once if it is. Waiters that the counter's zero woke go on
-  /// although it is raised again before they run.
+  /// `co_await group.wait()` waits until the counter is zero. A woken waiter continues even if the counter is raised
+  /// again before it runs.
   GroupWait wait() { return GroupWait(*this); }
 
  private:

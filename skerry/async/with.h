@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// with: clean-up that has to wait. A destructor cannot await; `with` closes its resource on every way out of the body.
+// `with` closes a resource asynchronously, which a destructor cannot do, however its body ends.
 //
 //   Row row = co_await with(co_await pool.open(), [&](Session& session) -> Task<Row> { return session.one(id); });
 //
-// The resource's `close()`, a Task<>, runs after the body's frame is gone, whether the body ended with a value, an
-// error, a panic or by cancellation. It is shielded from the caller's cancellation and deadline, but cancelled after a
-// limit of its own. How the whole ends: with the body's panic, else with a panic of close, else by the cancellation
-// that ended the body, else with the body's error, else with the error of close, else with the body's value.
+// The resource's `Task<> close()` runs after the body's frame is destroyed, whether the body succeeded, failed,
+// panicked or was cancelled. It is shielded from the caller's cancellation and deadline, but has its own timeout. The
+// outcome is the first of these that applies: the body's panic, a panic in close(), the cancellation that ended the
+// body, the body's error, the error from close(), the body's value. For other clean-up, see skerry/async/finally.h.
 #pragma once
 
 #include <chrono>
@@ -21,7 +21,7 @@
 
 namespace skerry {
 
-/// How long `with` lets a close run, unless it is told otherwise, before it cancels it.
+/// The default time after which `with` cancels close().
 inline constexpr std::chrono::seconds kCloseLimit{10};
 
 namespace internal {
@@ -40,8 +40,7 @@ struct WithBody {
 
 }  // namespace internal
 
-/// See the head of this file. Owns the resource and the body until it ends; the body's reference is valid until
-/// close().
+/// Runs body(resource) and then resource.close(). The task owns both; the body's reference is valid until close().
 template <class Resource, class F>
 auto with(Resource resource, F body, std::chrono::nanoseconds close_limit = kCloseLimit)
     -> Task<typename internal::WithBody<Resource, F>::Value> {

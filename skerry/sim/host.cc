@@ -51,7 +51,8 @@ Task<> Host::run_program() {
 void Host::end_process(bool told) {
   const std::shared_ptr<Process> ending = std::exchange(process_, nullptr);
   const Worker* worker = Worker::current();
-  SKERRY_CHECK(worker == nullptr || &worker->runtime() != &ending->runtime(), "a host is stopped by its own task");
+  SKERRY_CHECK(worker == nullptr || &worker->runtime() != &ending->runtime(),
+               "a host cannot be stopped from its own task");
   network_.host_ended(index_, told);
   disk_.crash_after(0);
   ending->end(clock());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Host: a machine of a simulation, with a program, a disk, an address and workers of its own. It can lose its power at
-// any moment: its tasks stop, and so is what its disk had not synced.
+// Host is a simulated machine with its own program, disk, address and workers. It can lose power at any moment: its
+// tasks stop, and data that was not synced to its disk may be lost.
 //
 //   sim::Host& server = simulation.add_host("server", [](sim::Host& host) -> Task<> {
 //     co_await serve(host.disk(), host.address(80));
@@ -30,14 +30,14 @@ namespace skerry::sim {
 class Simulation;
 
 struct HostOptions {
-  /// Workers of its runtime. More than one let tasks on different workers overtake each other.
+  /// The number of workers in the host's runtime. Tasks on different workers can overtake each other.
   unsigned workers = 1;
 };
 
 class Host {
  public:
-  /// What a main() would do. It runs at every start, on the host's first worker, as a task that nobody waits for: an
-  /// error is reported on standard error, a panic ends the test's process. The host stays up when it ends.
+  /// The host's main(). It runs at every start as a detached task on the first worker: an error is printed to standard
+  /// error, and a panic aborts the test process. The host stays up after the program ends.
   using Program = std::function<Task<>(Host&)>;
 
   /// See Simulation::add_host.
@@ -47,25 +47,25 @@ class Host {
   Host& operator=(const Host&) = delete;
 
   const std::string& name() const { return name_; }
-  /// For the host itself and for others.
+  /// The address of a port on this host, for both listening and connecting.
   net::Address address(std::uint16_t port) const;
-  /// What the program keeps over a crash. disk().crash_after(n) takes the power away at the n-th change from now on.
+  /// Storage that survives a crash. disk().crash_after(n) cuts the power at the n-th change from now.
   disk::MemoryDisk& disk() { return disk_; }
   bool is_up() const { return process_ != nullptr; }
 
-  /// Switches the host on, if it is not.
+  /// Boots the host, unless it is already up.
   void start();
-  /// Takes the power away: the tasks end without an effect on anybody else, the disk loses what was not synced, or a
-  /// part of it, and the peers hear nothing. Not to be called by the host's own tasks.
+  /// Cuts the power: tasks end without any external effect, the disk loses some or all unsynced data, and peers are not
+  /// notified. Must not be called from the host's own tasks.
   void crash();
-  /// Kills the process: as `crash`, but the disk keeps all that was written, and the peers see their connections break.
+  /// Kills the process. Like crash(), but the disk keeps everything written and peers see their connections break.
   void kill();
-  /// Stops all tasks where they are, as a long garbage collection or a suspended machine would, until `resume`.
+  /// Freezes all tasks until resume(), like a long garbage collection pause or a suspended machine.
   void pause() { paused_ = true; }
   void resume() { paused_ = false; }
-  /// Makes the host's date go wrong by this much. Timers do not depend on it.
+  /// Skews the host's wall clock by this amount. Timers are not affected.
   void set_date_error(std::chrono::milliseconds error) { date_error_ = error; }
-  /// Each call of blocking(f), and so each use of the disk, takes a random time of up to this much. At first 1 ms.
+  /// Sets the maximum random duration of each blocking(f) call, and therefore of disk access. The default is 1 ms.
   void set_blocking_delay(std::chrono::milliseconds longest) { blocking_delay_ = longest; }
 
  private:
@@ -90,7 +90,7 @@ class Host {
   bool paused_ = false;
   std::chrono::milliseconds date_error_{0};
   std::chrono::milliseconds blocking_delay_{1};
-  /// Blocking calls whose time to run is set.
+  /// The number of blocking calls that are already scheduled.
   std::size_t planned_calls_ = 0;
 };
 

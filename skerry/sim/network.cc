@@ -23,8 +23,8 @@ Network::Network(Timeline& timeline, NetworkOptions options) : timeline_(timelin
 Network::~Network() = default;
 
 std::size_t Network::add_host(std::string name) {
-  SKERRY_CHECK(hosts_.size() < kMaxHosts, "a simulated network has no more addresses");
-  SKERRY_CHECK(std::ranges::find(hosts_, name, &Node::name) == hosts_.end(), "two simulated hosts have one name");
+  SKERRY_CHECK(hosts_.size() < kMaxHosts, "too many hosts: the simulated network is out of addresses");
+  SKERRY_CHECK(std::ranges::find(hosts_, name, &Node::name) == hosts_.end(), "duplicate simulated host name");
   hosts_.push_back({.name = std::move(name)});
   return hosts_.size() - 1;
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The network of a simulation: what goes between two hosts takes a random time, in order on each connection, and gets
-// lost where a test says so. Each host has one IPv4 address, 10.0.0.1 and so on, and its name resolves to it.
+// The simulated network. Data between two hosts arrives after a random delay, in order within each connection, and is
+// lost only when the test asks for it. Each host has one IPv4 address (10.0.0.1 and so on), to which its name resolves.
 //
-//   simulation.network().cut(server, client);     // what the server sends does not arrive
-//   simulation.network().heal();                  // now it does, late
+//   simulation.network().cut(server, client);     // data from the server is held back
+//   simulation.network().heal();                  // now it arrives, late
 #pragma once
 
 #include <chrono>
@@ -26,12 +26,12 @@ class Host;
 class HostNetwork;
 
 struct NetworkOptions {
-  /// How long what is sent is under way: each time a random number of milliseconds from the one to the other.
+  /// The range from which the latency of each transmission is drawn, in whole milliseconds.
   std::chrono::milliseconds min_delay{0};
   std::chrono::milliseconds max_delay{3};
-  /// The chance, from 0 to 1, that a piece of data does not arrive and its connection breaks: both ends are told.
+  /// The probability, from 0 to 1, that a piece of data is lost and its connection breaks. Both ends are notified.
   double break_chance = 0;
-  /// What one end of a connection may send before the other has read it.
+  /// How many bytes one end of a connection can send before the other end has to read.
   std::size_t buffer_bytes = 64 * 1024;
 };
 
@@ -42,18 +42,18 @@ class Network {
   Network(const Network&) = delete;
   Network& operator=(const Network&) = delete;
 
-  /// May be changed at any time; holds for what is sent from then on.
+  /// May be changed at any time. Changes apply to data sent afterwards.
   NetworkOptions& options() { return options_; }
 
-  /// From now on nothing arrives that `from` sends to `to`; it waits for heal(). The senders learn nothing.
+  /// Holds back everything that `from` sends to `to` until heal(). The sender is not notified.
   void cut(const Host& from, const Host& to);
-  /// Cuts the host off from all others, both ways.
+  /// Cuts the host off from all others, in both directions.
   void isolate(const Host& host);
-  /// Ends all cuts: what was held up arrives.
+  /// Removes all cuts and delivers the data that was held back.
   void heal();
-  /// Breaks the connections that the host has now: both ends are told.
+  /// Breaks the host's current connections. Both ends are notified.
   void break_connections(const Host& host);
-  /// Streams that the host's tasks have open, and those that wait to be accepted. For tests that nothing leaks.
+  /// Counts the host's open streams, including those waiting to be accepted. Useful for leak tests.
   std::size_t open_streams(const Host& host) const;
 
  private:
@@ -68,10 +68,10 @@ class Network {
 
   std::size_t add_host(std::string name);
   net::Address address_of(std::size_t host, std::uint16_t port) const;
-  /// The host that has the address, seen from `from`; hosts_.size() for one that nobody has.
+  /// The index of the host with this address, as seen from `from`; hosts_.size() if there is none.
   std::size_t host_at(const net::Address& address, std::size_t from) const;
   bool is_cut(std::size_t from, std::size_t to) const { return cuts_.contains({from, to}); }
-  /// The host's process has ended. `told`: its peers see their connections break; else they hear nothing.
+  /// Called when the host's process has ended. Its peers see their connections break only if `told` is true.
   void host_ended(std::size_t host, bool told);
   std::chrono::milliseconds random_delay() const;
   bool happens(double chance) const;
@@ -82,7 +82,7 @@ class Network {
   NetworkOptions options_;
   std::vector<Node> hosts_;
   std::set<std::pair<std::size_t, std::size_t>> cuts_;
-  /// In the order in which they were opened; those that are gone are cleared away when there are `cleared_at_`.
+  /// Oldest first. Expired entries are removed when the size reaches `cleared_at_`.
   std::vector<std::weak_ptr<Connection>> connections_;
   std::size_t cleared_at_ = 0;
 };

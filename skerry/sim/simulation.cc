@@ -28,7 +28,7 @@ void Simulation::end_all() {
 }
 
 Result<> Simulation::run_test(const std::function<void(Worker&)>& start) {
-  SKERRY_CHECK(test_host().is_up() && !test_ended_, "a simulation runs once");
+  SKERRY_CHECK(test_host().is_up() && !test_ended_, "Simulation::run() can be called only once, with the test host up");
   start(test_host().process_->runtime().worker(0));
   Result<> outcome = run_until_test_ends();
   end_all();
@@ -42,15 +42,16 @@ Result<> Simulation::run_until_test_ends() {
   while (!test_ended_) {
     if (step()) {
       if (++steps > kMaxStepsAtOnce) {
-        return fail(Error::aborted("tasks keep each other busy while time stands still:\n{}", describe_tasks()));
+        return fail(
+            Error::aborted("livelock: tasks keep running and simulated time cannot advance:\n{}", describe_tasks()));
       }
       continue;
     }
     if (!let_time_pass()) {
-      return fail(Error::aborted("every task waits, and nothing can wake one:\n{}", describe_tasks()));
+      return fail(Error::aborted("deadlock: all tasks are waiting, and nothing can wake one:\n{}", describe_tasks()));
     }
     if (timeline_.now() > limit) {
-      return fail(Error::deadline_exceeded("the test has not ended in {} simulated hours:\n{}",
+      return fail(Error::deadline_exceeded("the test did not finish within {} simulated hours:\n{}",
                                            options_.time_limit.count(), describe_tasks()));
     }
     if (std::exchange(last_move, timeline_.now()) != timeline_.now()) steps = 0;

@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Simulation: runs whole systems in one thread, from a seed: several hosts with their programs, disks and workers, a
-// network between them, and a time that costs nothing to wait for. The one thing to know: all that is left to chance in
-// reality (who runs next, how long a packet takes, what a crash destroys) is drawn from the seed, so that a failure
-// comes again with its seed.
+// Simulation runs a whole system deterministically on one thread: several hosts with their programs, disks and workers,
+// a network between them, and a virtual clock. Everything that is random in reality (which task runs next, how long a
+// packet takes, what a crash destroys) is derived from a seed, so the same seed reproduces a failure.
 //
 //   sim::Simulation simulation({.seed = seed});
 //   sim::Host& server = simulation.add_host("server", serve);
 //   Result<> outcome = simulation.run([&]() -> Task<> {
 //     auto stream = co_await net::connect(net::HostPort{"server", 80});
 //     server.crash();
-//     ...
 //   });
 //
-// Computing takes no time: it stands still while any task can run, and then goes to the next timer or packet. So after
-// `co_await sleep(1ms)` all that could happen without waiting has happened. The code under test has its time from
-// steady_now() and system_now(), its randomness from skerry/base/ids.h, its connections from skerry/net, its files from
-// a disk::Disk, and no threads but those of blocking(f). Guide: docs/simulation.md.
+// Computation takes no simulated time: the clock advances, to the next timer or packet, only when no task can run.
+// After `co_await sleep(1ms)`, everything that needs no waiting has therefore happened. The code under test must use
+// steady_now() and system_now() for time, skerry/base/ids.h for randomness, skerry/net for connections and a disk::Disk
+// for files, and no threads except through blocking(f). Guide: docs/simulation.md.
 #pragma once
 
 #include <chrono>
@@ -39,35 +37,33 @@ namespace skerry::sim {
 struct SimulationOptions {
   std::uint64_t seed = 1;
   NetworkOptions network = {};
-  /// Workers of the host on which `run` runs its task.
+  /// The number of workers on the host that executes the task passed to `run`.
   unsigned workers = 1;
   /// The simulated time after which `run` gives up.
   std::chrono::hours time_limit{24};
 };
 
-/// One at a time on a thread: meanwhile that thread has its time and its random numbers from the simulation, outside of
-/// tasks too.
+/// Only one may exist per thread. While it does, it supplies that thread's time and random numbers, even outside tasks.
 class Simulation {
  public:
-  /// How much may be done while time stands still: more means that tasks wake each other for ever.
+  /// The maximum number of steps without the clock advancing. More is treated as a livelock.
   static constexpr std::uint64_t kMaxStepsAtOnce = 5'000'000;
 
   explicit Simulation(SimulationOptions options = {});
-  /// Ends what still runs.
+  /// Stops everything that is still running.
   ~Simulation();
   Simulation(const Simulation&) = delete;
   Simulation& operator=(const Simulation&) = delete;
 
-  /// Adds a host and switches it on. The name is also its name in the network.
+  /// Adds a host and boots it. `name` is also its host name on the network and must be unique.
   Host& add_host(std::string name, Host::Program program, HostOptions options = {});
-  /// The host on which `run` runs its task; its name is "test".
+  /// The host named "test", which executes the task passed to `run`.
   Host& test_host() { return *hosts_.front(); }
   Network& network() { return network_; }
 
-  /// Calls f, which returns a Task<T>, on the test's host, runs all hosts until that task ends, and then ends them.
-  /// Rethrows a panic of the task. Fails with DEADLINE_EXCEEDED when the task has not ended within the time limit, and
-  /// with ABORTED when no task can go on any more or tasks keep each other busy while time stands still; the message
-  /// names the tasks and what they wait for. To be called once.
+  /// Calls f, which returns a Task<T>, on the test host, runs all hosts until that task ends, and then stops them.
+  /// Rethrows the task's panic. Fails with DEADLINE_EXCEEDED at the time limit, and with ABORTED on a deadlock or
+  /// livelock; the message lists the tasks and what they are waiting for. May be called only once.
   template <class F>
   auto run(F f) -> Result<skerry::internal::TaskValue<F>> {
     using T = skerry::internal::TaskValue<F>;
@@ -86,15 +82,15 @@ class Simulation {
     return std::move(*end->result);
   }
 
-  /// A hash of all that has happened: the same for each run of one program with one seed.
+  /// A hash of all events so far. It is identical for every run of the same program with the same seed.
   std::uint64_t trace_hash() const { return timeline_.trace_hash(); }
 
  private:
   Result<> run_test(const std::function<void(Worker&)>& start);
   Result<> run_until_test_ends();
-  /// One step of one host; false when there is none to be done.
+  /// Runs one step of one host. Returns false if none is ready.
   bool step();
-  /// False when nothing is going to happen any more.
+  /// Returns false if no future event is scheduled.
   bool let_time_pass();
   void end_all();
   std::string describe_tasks();

@@ -137,7 +137,7 @@ TEST(Simulation, ends_tasks_that_keep_each_other_busy_while_time_stands_still) {
   const Result<> outcome = Simulation().run([]() -> Task<> {
     for (;;) co_await yield();
   });
-  EXPECT_NE(outcome.error().message().find("time stands still"), std::string::npos);
+  EXPECT_NE(outcome.error().message().find("simulated time cannot advance"), std::string::npos);
 }
 
 TEST(Simulation, gives_up_when_its_time_is_over) {

@@ -23,7 +23,7 @@ void check_may_block([[maybe_unused]] const char* call) {
 #if defined(SKERRY_DEBUG) || defined(SKERRY_SANITIZED)
   if (internal::Fiber::current() == nullptr) return;
   internal::check_failed(call, "skerry/async/blocking.h", 0,
-                         "a task blocks its worker, and all other tasks there: use co_await sleep or blocking()");
+                         "blocking call in a task stalls its worker thread; use co_await sleep or blocking()");
 #endif
 }
 

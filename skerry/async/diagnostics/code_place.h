@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which function and line a code address belongs to, for reports. From the program's symbols and line tables, which the
-// release build has; without them a place is an address. The first question reads them, which takes time that grows
-// with the program. Internal to async/.
+// Resolves a code address to a function and line, for reports. It uses the program's symbols and line tables, which
+// release builds include; without them, only the address is shown. The first lookup reads them, which takes longer for
+// larger programs.
 #pragma once
 
 #include <cstddef>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Where a panic came from, for the boundary that catches it: the frames are gone by then. Taken when an exception first
-// leaves a task, kept by the worker until the next one, and handed on where a scope throws a child's panic again.
-// Internal to async/; see panic_origin() in panic.h.
+// Records a panic's origin for panic_origin() (panic.h), because the frames are destroyed by the time it is caught. The
+// origin is captured when an exception first escapes a task, kept by the worker until the next panic, and forwarded
+// when a scope rethrows a child's panic.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Text from a signal handler: to a descriptor by write(2), over a buffer of its own, without the heap. Internal to
-// async/.
+// Writes text to a file descriptor from a signal handler, using a fixed buffer and write(2), without heap allocation.
 #pragma once
 
 #include <array>

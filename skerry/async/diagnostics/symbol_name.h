@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The readable name in a symbol of the Itanium C++ ABI ("Mangling"): `skerry::http::serve` for
-// `_ZN6skerry4http5serveERNS0_6ServerE`. Leaves template arguments and parameters out, and calls every lambda by that
-// word. Allocates nothing, so that a crash report may use it. Internal to async/.
+// A minimal demangler for the Itanium C++ ABI ("Mangling"): `_ZN6skerry4http5serveERNS0_6ServerE` becomes
+// `skerry::http::serve`. It omits template arguments and parameters, and names every lambda "lambda". It does not
+// allocate, so crash reports can use it.
 #pragma once
 
 #include <cstddef>

@@ -102,7 +102,7 @@ void Watchdog::start() {
   static std::once_flag once;
   std::call_once(once, handle_sample_signal);
   if (!timer_) timer_ = UniqueFd(::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC));
-  SKERRY_CHECK(timer_.get() >= 0, "a process needs a descriptor for each of its runtimes: raise `ulimit -n`");
+  SKERRY_CHECK(timer_.get() >= 0, "cannot create the watchdog's timer file descriptor; raise `ulimit -n`");
   stopping_ = false;
   resting_ = false;
   watched_.assign(runtime_.worker_count(), {});
@@ -246,7 +246,7 @@ void Watchdog::report_stall(const Worker& worker, Watched& watched, const StackS
 
 std::string Watchdog::stall_text(const Worker& worker, const StackSample* sample) const {
   constexpr std::string_view kAdvice =
-      "the other tasks of that worker wait. Move what blocks to blocking(), and let long computations yield()";
+      "other tasks on that worker are stalled. Wrap blocking calls in blocking(), and yield() in long computations";
   const auto limit = runtime_.options().stall_threshold.count();
   if (sample == nullptr) {
     return fmt::format(
@@ -282,7 +282,7 @@ void Watchdog::judge(const Inspected& found, std::uint64_t steps) {
   if (found.tasks.empty() || found.expects_events || !all_wait || steps != all_steps()) return;
   if (!runtime_.blocking_pool().is_idle()) return;
   const std::string text =
-      fmt::format("deadlock: all {} tasks wait, and no timer, descriptor or blocking call can wake one\n{}",
+      fmt::format("deadlock: all {} tasks are waiting, and no timer, file descriptor or blocking call can wake one\n{}",
                   found.tasks.size(), tasks_text(found.tasks));
   if (runtime_.options().on_deadlock != OnDeadlock::kAbort) return runtime_.report(text);
   print_to(stderr, "{}", text);

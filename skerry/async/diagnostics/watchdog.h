@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Watchdog: a thread that looks at the workers from outside, a few dozen times a second while they work. It finds the
-// task that holds its worker too long, and asks that worker's thread for its stack by a signal (SIGURG, which nothing
-// else needs and which is ignored where it comes late); and it finds that every task waits while nothing can wake one.
-// While all workers sleep it rests. The workers pay for it with one counter, and the first of them to wake up after a
-// rest with setting a timer.
+// Watchdog is a thread that checks busy workers a few dozen times per second for stalls and deadlocks. When a task
+// holds its worker for too long, the watchdog samples that thread's stack with SIGURG, which is otherwise unused and is
+// ignored if it arrives late. The watchdog sleeps while all workers do. It costs each worker one counter, and the first
+// worker to wake up rearms its timer.
 //
-// A task holds its worker while the thread uses the CPU or is blocked. Time in which the thread waits for a CPU or the
-// process is stopped does not count. Internal to async/.
+// A task holds its worker while the thread uses the CPU or is blocked. Time spent waiting for a CPU, or with the
+// process stopped, does not count.
 #pragma once
 
 #include <sys/types.h>

@@ -180,7 +180,7 @@ TEST(Deadlock, is_reported_with_who_waits_for_whom) {
   });
   EXPECT_FALSE(result);
   const std::string text = reports.text();
-  EXPECT_TRUE(text.starts_with("deadlock: all 3 tasks wait")) << text;
+  EXPECT_TRUE(text.starts_with("deadlock: all 3 tasks are waiting")) << text;
   EXPECT_NE(text.find("mutex 0x"), std::string::npos) << text;
   EXPECT_NE(text.find(", taken by task "), std::string::npos) << text;
   EXPECT_NE(text.find("lock_both at "), std::string::npos) << text;
@@ -191,7 +191,7 @@ TEST(DeadlockDeathTest, ends_the_process_where_that_is_asked_for) {
     Runtime runtime({.workers = 2, .on_deadlock = OnDeadlock::kAbort});
     (void)runtime.run([]() -> Task<> { (void)co_await Channel<int>(0).receive(); });
   };
-  EXPECT_DEATH(run(), "deadlock: all 1 tasks wait.*\n.*\"main\".*: channel receive 0x");
+  EXPECT_DEATH(run(), "deadlock: all 1 tasks are waiting.*\n.*\"main\".*: channel receive 0x");
 }
 
 TEST(Deadlock, is_none_while_a_timer_or_a_blocking_call_may_wake_a_task) {

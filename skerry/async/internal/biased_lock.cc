@@ -24,7 +24,7 @@ void BiasedLock::prepare() {
 }
 
 void BiasedLock::synchronize_threads() noexcept {
-  SKERRY_CHECK(membarrier(MEMBARRIER_CMD_PRIVATE_EXPEDITED), "the kernel took back its memory barrier");
+  SKERRY_CHECK(membarrier(MEMBARRIER_CMD_PRIVATE_EXPEDITED), "membarrier(2) failed after successful registration");
 }
 
 void BiasedLock::lock_shared(const Worker* worker) noexcept {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// BiasedLock: a ShortLock that learns which worker uses it. One that took it many times in a row with nobody in between
-// becomes its favourite, and then takes it by plain loads and stores, without an atomic operation: most channels and
-// mutexes are used by one worker for long. The first other thread that comes ends that for good, which costs it some
-// microseconds; from then on the lock is a ShortLock. Internal to async/.
+// BiasedLock is a ShortLock optimised for use by a single worker, as is typical of channels and mutexes. A worker that
+// takes it many times in a row becomes its "favourite" and then locks with plain loads and stores, without an atomic
+// read-modify-write. The first other thread to arrive revokes the bias permanently, which takes a few microseconds;
+// from then on it is an ordinary ShortLock.
 //
 //   std::lock_guard lock(biased_lock);
 //
-// How it is safe: the favourite says "inside", then looks whether it still is the favourite. The other thread takes
-// that away, then looks whether somebody is inside. Between its two steps it lets the kernel run a memory barrier on
-// every thread of the process (membarrier(2)), so that at least one of the two sees what the other has written: the
-// asymmetric form of Dekker's algorithm.
+// Why it is safe: the favourite sets "inside", then checks that it is still the favourite. The other thread revokes the
+// bias, then checks "inside". Between those two steps it has the kernel run a memory barrier on every thread of the
+// process (membarrier(2)), so at least one side sees the other's write. This is the asymmetric form of Dekker's
+// algorithm.
 #pragma once
 
 #include <atomic>

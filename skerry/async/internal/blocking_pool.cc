@@ -30,7 +30,7 @@ BlockingPool::BlockingPool(Runtime& runtime, std::size_t max_threads, std::size_
 BlockingPool::~BlockingPool() {
   {
     std::lock_guard lock(mutex_);
-    SKERRY_CHECK(first_ == nullptr, "the pool goes only after the tasks that wait for it");
+    SKERRY_CHECK(first_ == nullptr, "blocking pool destroyed while tasks are waiting for it");
     stopping_ = true;
   }
   work_.notify_all();
@@ -171,7 +171,7 @@ std::coroutine_handle<> BlockingWait::suspend(PromiseBase* frame, std::coroutine
 Result<> BlockingWait::await_resume() {
   if (!rejected_) return {};
   return fail(
-      Error::resource_exhausted("too many blocking calls wait for a thread; raise max_blocking_queue or "
+      Error::resource_exhausted("too many blocking calls are queued; raise max_blocking_queue or "
                                 "max_blocking_threads, or send less work"));
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The bounded pool of threads behind blocking(f). Internal to async/.
+// The bounded thread pool behind blocking(f).
 #pragma once
 
 #include <condition_variable>

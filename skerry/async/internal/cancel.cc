@@ -44,7 +44,7 @@ void CancelNode::cancel(CancelState cause) {
 
 ScopeNode::~ScopeNode() {
   SKERRY_CHECK(near_.load(std::memory_order_relaxed) == nullptr && far_.load(std::memory_order_relaxed) == nullptr,
-               "a scope outlives its children");
+               "scope destroyed while its children are still running");
 }
 
 void ScopeNode::add(Fiber& child) {

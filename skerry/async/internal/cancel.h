@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The contexts that can be cancelled. Every fiber has one of its own, and one for each with_timeout, with_scope and
-// shielded that it is inside of: a stack. The context of a scope has children: the fibers that were started in it.
-// Internal to async/.
+// Cancellation contexts. Each fiber has a stack of them: its own, plus one for each enclosing with_timeout, with_scope
+// and shielded. A scope's context also has children: the fibers started in it.
 //
 // Invariants:
-//  1. A context is cancelled when it, or one around it up to the next shield, is marked. To mark is possible on any
-//     thread; the children learn of it on the worker of the scope.
-//  2. A fiber is a child of its scope until all that it had is gone; nothing of the scope is touched after that.
+//  1. A context is cancelled if it, or an enclosing one up to the nearest shield, is marked. Any thread may mark it;
+//     children are notified on the scope's worker.
+//  2. A fiber remains a child of its scope until all its state is destroyed, and does not touch the scope afterwards.
 #pragma once
 
 #include <atomic>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What channels and select share, whatever is sent: queues of waiting tasks, and the waits. Follows the algorithm of
-// Go's runtime: one lock for each channel; select looks at the cases in random order under all locks, taken in the
-// order of their addresses; a task that waits for several things is claimed by one compare-and-swap. Internal to
-// async/.
+// The type-independent part of channels and select: waiter queues and waits. It follows Go's runtime: each channel has
+// one lock; select takes all locks in address order and polls its cases in random order; a task that waits on several
+// cases is claimed with a single compare-and-swap.
 #pragma once
 
 #include <atomic>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a channel of T holds, and the handle to it. Internal to async/; services see Channel (skerry/async/channel.h).
+// The typed state behind Channel<T> (skerry/async/channel.h), and the reference-counted handle to it.
 #pragma once
 
 #include <concepts>
@@ -52,7 +52,8 @@ class ChannelState final : public ChannelCore {
  public:
   explicit ChannelState(std::size_t channel_capacity) : ChannelCore(channel_capacity), buffer_(channel_capacity) {
     // Here, where T is complete: a type may have channels of its own type as members.
-    static_assert(std::move_constructible<T>, "a channel moves its values: send a std::unique_ptr to what has to stay");
+    static_assert(std::move_constructible<T>,
+                  "channel values must be movable: wrap an immovable type in std::unique_ptr");
   }
 
   std::size_t buffered() const override { return buffer_.size(); }

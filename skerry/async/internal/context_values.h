@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What travels with a task beside its deadline: its trace, its baggage, the call that it serves. The runtime carries it
-// and does not look into it. A value lives in the frame that sets it, so that to set one costs a few stores. It is
-// copied only where it leaves the task: when that starts another one, or when somebody captures its context.
-// Internal to async/ and to those who define the kinds.
+// The values that propagate with a task besides its deadline: trace, baggage and the call being served. They are opaque
+// to the runtime; other modules define the kinds. A value lives in the frame that sets it, so setting one costs a few
+// stores. It is copied only when the task spawns another task or its context is captured.
 #pragma once
 
 #include <array>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Fiber: one chain of awaiting tasks, scheduled as a unit: what Go calls a goroutine. A fiber stays on its worker for
-// life; only its wake-up may come from elsewhere. Internal to async/ and net/; services see go, with_scope and Task.
+// A Fiber is a chain of awaiting tasks that is scheduled as a unit, like a goroutine. It stays on one worker for life,
+// but any thread may wake it. Services use it through go, with_scope and Task.
 //
 // Invariants:
-//  1. A fiber runs on its home worker alone, and every field without a note is touched there alone.
-//  2. While a fiber waits, `waiting_` is true. Whoever turns it to false (try_claim) must wake the fiber exactly once.
-//  3. What may claim a fiber is linked in structures that the fiber leaves before it goes on, so no claim comes late.
+//  1. A fiber runs only on its home worker, and its fields are accessed only there unless noted otherwise.
+//  2. `waiting_` is true while the fiber waits. The thread that clears it (try_claim) must wake the fiber exactly once.
+//  3. A fiber unlinks itself from everything that could claim it before it continues, so no claim arrives late.
 #pragma once
 
 #include <atomic>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The memory of coroutine frames and of what else comes and goes with each task. Freed blocks are kept by size, in
-// lists of their thread, and used again: most frames of a service are of a few dozen sizes. A block may be freed on
-// another thread than it was made on; it then joins that thread's list. Under the sanitizers, which must see every
-// frame come and go, it is plain operator new. Internal to async/.
+// The allocator for coroutine frames and other per-task objects. Freed blocks are reused through per-thread free lists,
+// one per size class, since most frames of a service have one of a few dozen sizes. A block freed on another thread
+// joins that thread's list. Sanitizer builds use plain operator new, so that they see every allocation.
 #pragma once
 
 #include <array>

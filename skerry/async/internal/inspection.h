@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Inspection: asks every worker for its live tasks. Takes part in nothing that it looks at: it starts no task. Internal
-// to async/.
+// Collects the live tasks of all workers. It starts no task itself, so it does not affect what it observes.
 #pragma once
 
 #include <functional>

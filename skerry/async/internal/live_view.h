@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The live tasks as a signal handler sees them: without locks, while other threads go on and memory may be damaged.
-// Internal to async/.
+// Lists live tasks from a signal handler: without locks, while other threads keep running and memory may be corrupt.
 #pragma once
 
 namespace skerry {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The part of a coroutine's promise that does not depend on its result: who awaits it, how its frame is allocated, and
-// how a failure walks up the chain of awaiting frames without a throw. Internal to async/; services see Task.
+// The part of a Task's promise that is independent of its result type: the link to its awaiter, frame allocation, and
+// error propagation through the awaiting frames without exceptions.
 #pragma once
 
 #include <coroutine>

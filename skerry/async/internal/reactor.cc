@@ -38,17 +38,18 @@ Reactor::Reactor(bool simulated) {
   if (simulated) return;
   epoll_.reset(::epoll_create1(EPOLL_CLOEXEC));
   wakeup_.reset(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  SKERRY_CHECK(epoll_ && wakeup_, "no descriptors left for a worker's event loop");
+  SKERRY_CHECK(epoll_ && wakeup_, "cannot create the file descriptors of a worker's event loop; raise `ulimit -n`");
   epoll_event event{};
   event.events = EPOLLIN | EPOLLET;
   event.data.ptr = nullptr;
-  SKERRY_CHECK(::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, wakeup_.get(), &event) == 0, "epoll_ctl of the wake-up failed");
+  SKERRY_CHECK(::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, wakeup_.get(), &event) == 0,
+               "epoll_ctl failed to register a worker's wake-up file descriptor");
 }
 
 Reactor::~Reactor() = default;
 
 Result<> Reactor::add(IoWatch& watch) {
-  if (!epoll_) return fail(Error::unimplemented("a simulation knows no descriptors: use streams of skerry/net"));
+  if (!epoll_) return fail(Error::unimplemented("a simulation has no file descriptors; use skerry/net streams"));
   epoll_event event{};
   event.events = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET;
   event.data.ptr = &watch;
@@ -58,7 +59,8 @@ Result<> Reactor::add(IoWatch& watch) {
 }
 
 void Reactor::remove(IoWatch& watch) {
-  SKERRY_CHECK(watch.reader == nullptr && watch.writer == nullptr, "a watched descriptor is closed while a task waits");
+  SKERRY_CHECK(watch.reader == nullptr && watch.writer == nullptr,
+               "file descriptor closed while a task is waiting on it");
   ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, watch.fd, nullptr);
   --watched_;
 }

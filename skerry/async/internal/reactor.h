@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reactor: tells which descriptors are ready, over epoll(7). It reports readiness and never completes an operation, so
-// a cancelled read or write leaves nothing behind. Each descriptor is registered once, edge-triggered. One per worker,
-// used on that worker alone, but for `interrupt`. Internal to async/ and net/.
+// Reactor reports which file descriptors are ready, using epoll(7). It never performs I/O itself, so a cancelled read
+// or write leaves nothing pending. Each descriptor is registered once, edge-triggered. Each worker has its own reactor;
+// only `interrupt` is thread-safe.
 #pragma once
 
 #include <chrono>

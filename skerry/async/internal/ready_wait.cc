@@ -24,7 +24,8 @@ bool ReadyWait::cancel() noexcept {
 
 ScopedWatch::ScopedWatch(int fd) : reactor_(Worker::current()->reactor()) {
   watch_.fd = fd;
-  SKERRY_CHECK(reactor_.add(watch_), "a descriptor cannot be watched: it is closed, a plain file, or watched already");
+  SKERRY_CHECK(reactor_.add(watch_),
+               "cannot watch a file descriptor that is closed, a regular file or already watched");
 }
 
 ScopedWatch::~ScopedWatch() { reactor_.remove(watch_); }

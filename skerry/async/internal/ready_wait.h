@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ReadyWait: waits until the reactor has seen a descriptor become readable or writable. Cancelled, it leaves nothing
-// behind. Internal to async/ and net/.
+// ReadyWait suspends a task until the reactor reports a file descriptor as readable or writable. Cancellation leaves
+// nothing pending.
 #pragma once
 
 #include <coroutine>

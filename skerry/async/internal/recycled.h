@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The memory of frames, per-thread free lists, for other objects that come and go with each request. An object may be
-// freed on another thread than it was made on.
+// Allocates per-request objects from the per-thread free lists used for coroutine frames. An object may be freed on any
+// thread.
 //
 //   auto exchange = make_recycled<Http2Exchange>(server, stream);     // std::shared_ptr<Http2Exchange>
 #pragma once

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// relax_processor: for the body of a loop that looks at the same place until another thread writes there. Saves power,
-// and leaves more of the core to the thread that shares it. Internal to async/.
+// The CPU's pause hint for spin loops. It saves power and leaves more of the core to a sibling hardware thread.
 #pragma once
 
 namespace skerry::internal {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ResultInPlace: awaits a task as `.result()` does, but leaves the value in the task's frame until it is taken. For
-// values that are large, or that are moved for every request: what a frame awaits it has room for meanwhile.
-// Internal to async/, http/ and generated code.
+// ResultInPlace awaits a task like `.result()`, but leaves the value in the task's frame until it is taken. Use it for
+// values that are large or moved on every request: otherwise the awaiting frame needs room for them too.
 //
-//   ResultInPlace<Response> answer(handle(request));
-//   if (co_await answer) send(answer.value());
+//   ResultInPlace<Response> response(handle(request));
+//   if (co_await response) send(response.value());
 #pragma once
 
 #include <coroutine>

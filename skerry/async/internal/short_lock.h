@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ShortLock: a lock of one byte for a few instructions, in which nobody waits. To release it is a plain store, so that
-// an uncontended section costs one atomic operation, where std::mutex costs two. Who finds it taken looks again for
-// some microseconds and then sleeps in between: the holder has lost its processor. Internal to async/.
+// ShortLock is a one-byte lock for critical sections of a few instructions that never wait. Unlocking is a plain store,
+// so an uncontended section costs one atomic operation, compared with two for std::mutex. A contending thread spins for
+// a few microseconds and then sleeps between attempts, since the holder must have been preempted.
 //
 //   std::lock_guard lock(short_lock);
 #pragma once

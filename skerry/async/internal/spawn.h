@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How a task becomes a fiber. The callable and its arguments move into the fiber and live until the task has ended, so
-// that a lambda's captures and reference parameters into them stay valid; they go before anybody hears of the end.
-// Internal to async/; services see go and Scope.
+// Starts a task as a fiber, for go and Scope. The callable and its arguments are moved into the fiber and live until
+// the task ends, so captures and reference parameters stay valid. They are destroyed before completion is signalled.
 #pragma once
 
 #include <exception>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TaskOutcome: what the frame of a task ends with. As std::variant would be, but to destroy one costs no call and no
-// jump table, which every task would pay for. Internal to async/.
+// TaskOutcome stores how a task ended. It resembles std::variant, but its destructor needs no call or jump table, a
+// cost that every task would pay.
 #pragma once
 
 #include <cstdint>

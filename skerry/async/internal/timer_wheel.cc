@@ -46,7 +46,7 @@ void TimerWheel::unlink(TimerNode& node) {
 }
 
 void TimerWheel::schedule(TimerNode& node, std::uint64_t tick) {
-  SKERRY_CHECK(!node.scheduled, "a timer is scheduled once at a time");
+  SKERRY_CHECK(!node.scheduled, "the timer is already scheduled");
   node.tick = std::max(tick, now_ + 1);
   node.scheduled = true;
   ++size_;

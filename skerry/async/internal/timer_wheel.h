@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TimerWheel: any number of deadlines for one system timer. Hierarchical: levels of 64 slots, enough of them for
-// every 64-bit tick (Varghese and Lauck, "Hashed and hierarchical timing wheels", 1987). Scheduling and cancelling
-// are O(1) and allocate nothing: the timer is a node in whatever waits. Pure: time comes in as ticks.
+// TimerWheel multiplexes any number of deadlines onto one system timer. It has enough levels of 64 slots to cover every
+// 64-bit tick (Varghese and Lauck, "Hashed and hierarchical timing wheels", 1987). Timers are intrusive nodes, so
+// scheduling and cancelling are O(1) and do not allocate. It reads no clock: the caller passes the time in ticks.
 #pragma once
 
 #include <array>

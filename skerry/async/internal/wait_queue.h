@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the primitives share: a queue of waiting fibers, first come, first served. A primitive derives from WaitQueue,
-// keeps its state under mutex() and says in grant() whose turn it is. Internal to async/.
+// The FIFO queue of waiting fibers behind the synchronisation primitives. A primitive derives from WaitQueue, guards
+// its state with mutex() and decides in grant() which waiters to wake.
 //
 // Invariants:
-//  1. A linked waiter can be claimed under the lock alone, so whoever holds the lock decides between claim and cancel.
-//  2. A waiter goes on only after the lock of whoever woke it was released: it may destroy the queue next.
+//  1. A queued waiter can be claimed only under the lock, so the lock decides a race between wake-up and cancellation.
+//  2. A waiter continues only after its waker has released the lock, because it may destroy the queue next.
 #pragma once
 
 #include <coroutine>
@@ -20,12 +20,12 @@ namespace skerry::internal {
 
 class WaitQueue;
 
-/// One place in the queue. It lives in the awaiter, in the waiting frame.
+/// A queue entry. It lives in the awaiter, in the waiting frame.
 class QueuedWait : public Wait {
  public:
-  /// `want` is what the queue's grant() reads. The queue outlives the wait.
+  /// `want` is interpreted by the queue's grant(). The queue must outlive the wait.
   QueuedWait(const char* what, WaitQueue& queue, std::size_t want = 0) : Wait(what), queue_(queue), want_(want) {}
-  /// True when the budget of the running task allows it and the queue gives what is wanted at once.
+  /// True if the running task has scheduling budget left and the request can be granted immediately.
   bool await_ready() noexcept;
   template <class P>
   std::coroutine_handle<> await_suspend(std::coroutine_handle<P> frame) noexcept {
@@ -36,7 +36,7 @@ class QueuedWait : public Wait {
   const void* object() const override { return &queue_; }
 
   std::size_t want() const { return want_; }
-  /// The id of the task that stands in the queue.
+  /// The id of the waiting task.
   std::uint64_t task() const { return fiber_->id(); }
 
  protected:
@@ -46,7 +46,7 @@ class QueuedWait : public Wait {
 
  private:
   friend class WaitQueue;
-  /// The wait stands in the queue. Called once, under the lock, and not for a wait that was over at once.
+  /// Called once, under the lock, after the wait is queued. Not called if it completes immediately.
   virtual void entered() noexcept {}
   std::coroutine_handle<> suspend(PromiseBase* frame) noexcept;
 
@@ -68,16 +68,16 @@ class WaitQueue {
   ~WaitQueue() = default;
 
   BiasedLock& mutex() const { return mutex_; }
-  /// Under the lock: the one whose turn is next, or null.
+  /// Returns the first waiter, or null. Requires the lock.
   const QueuedWait* first() const { return first_; }
-  /// Under the lock: takes the first one out and lets it go on. There must be one.
+  /// Dequeues and wakes the first waiter, which must exist. Requires the lock.
   void wake_first();
 
  private:
   friend class QueuedWait;
-  /// Takes what is wanted if nobody waits before and it is there. Called under the lock.
+  /// Grants the request if it can be met and no task is waiting. Called under the lock.
   virtual bool try_take(std::size_t want) = 0;
-  /// Wakes those whose turn it is, in order. Called under the lock after a wait came or left.
+  /// Wakes the waiters that can proceed, in order. Called under the lock after a waiter joins or leaves.
   virtual void grant() = 0;
   void push(QueuedWait& wait);
   void unlink(QueuedWait& wait);

@@ -35,7 +35,7 @@ Worker::Worker(Runtime& runtime, unsigned index)
       reactor_(runtime.is_simulated()),
       last_fiber_(static_cast<std::uint64_t>(index) << 48) {}
 
-Worker::~Worker() { SKERRY_CHECK(live_ == nullptr, "a worker goes only after its tasks"); }
+Worker::~Worker() { SKERRY_CHECK(live_ == nullptr, "worker destroyed while it has live tasks"); }
 
 void Worker::at_end_of_turn(internal::WorkItem& item) { end_of_turn_.push(item); }
 

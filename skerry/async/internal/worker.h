@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Worker: one thread that runs fibers, with its own reactor, timers, ready queue and inbox. Others reach it through the
-// inbox alone. Internal to async/ and net/.
+// A Worker is a thread that runs fibers, with its own reactor, timers, ready queue and inbox. Other threads pass it
+// work only through the inbox.
 #pragma once
 
 #include <pthread.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WorkerSteps: runs a worker piece by piece, in the order that the caller chooses, in place of Worker::run with its
-// thread and its reactor. skerry/sim drives all workers of a simulation with it, from one thread.
+// WorkerSteps runs a worker one step at a time, in an order that the caller chooses, instead of Worker::run with its
+// thread and reactor. skerry/sim uses it to drive all workers of a simulation from one thread.
 #pragma once
 
 #include <chrono>

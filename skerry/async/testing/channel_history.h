@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Histories of channels and select: small random programs whose tasks note when each operation began and ended, and
-// with what. For every history there must be an order of the operations, each at one instant between its beginning and
-// its end, that Go's rules allow (linearizability; Wing and Gong, "Testing and verifying concurrent objects", 1993).
-// Not for use elsewhere.
+// A linearizability checker for the tests of channels and select (Wing and Gong, "Testing and verifying concurrent
+// objects", 1993). Small random programs record the start, end and result of each operation. A history is valid if each
+// operation can be placed at one instant between its start and end in an order that Go's rules allow.
 #pragma once
 
 #include <atomic>

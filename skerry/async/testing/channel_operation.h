@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Random operations on channels for the tests that compare channels with a model: what an operation does, how it ended,
-// and how it is done. Not for use elsewhere.
+// Random channel operations, their execution and their results, for the tests that compare channels with a model.
 #pragma once
 
 #include <array>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of async/ share. Not for use elsewhere.
+// Helpers for the tests of skerry/async only.
 #pragma once
 
 #include <algorithm>
@@ -14,14 +14,14 @@
 
 namespace skerry::async_test {
 
-/// Runs f on a runtime of its own.
+/// Runs f on a new runtime.
 template <class F>
 auto run_on(unsigned workers, F f) {
   Runtime runtime({.workers = workers});
   return runtime.run(std::move(f));
 }
 
-/// Counts how many of its kind live, so that a test sees whether frames, captures and values are freed.
+/// Counts live instances, so that a test can check that frames, captures and values are destroyed.
 class Counted {
  public:
   explicit Counted(std::atomic<int>& live) : live_(&live) { ++live; }
@@ -44,7 +44,7 @@ Task<> until(Condition condition) {
   while (!condition()) co_await yield();
 }
 
-/// Lets other tasks run until `count` of them wait for `what`, as Runtime::tasks() calls it.
+/// Yields until `count` tasks are in the state `what`, as reported by Runtime::tasks().
 inline Task<> until_waiting(std::string what, std::ptrdiff_t count) {
   for (;;) {
     std::vector<TaskInfo> tasks = co_await Runtime::current().tasks();

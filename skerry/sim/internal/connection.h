@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Connection: both ends of a simulated TCP connection and what is under way between them. Behaves as the kernel's does,
-// as far as a program can tell: a full buffer holds the writer back, a closed end answers data with a reset, a host
-// that lost its power says nothing. Internal to sim/.
+// Both ends of a simulated TCP connection and the data in flight. To a program it behaves like a kernel socket: a full
+// buffer blocks the writer, a closed end responds to data with a reset, and a host that has lost power sends nothing.
 #pragma once
 
 #include <array>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// HostNetwork: the network as the tasks of one simulated process see it: net::connect, net::Listener and net::resolve
-// end up here. It goes with the process. Internal to sim/.
+// HostNetwork implements net::connect, net::Listener and net::resolve for one simulated process, and is destroyed with
+// that process.
 #pragma once
 
 #include <cstddef>

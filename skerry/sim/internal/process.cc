@@ -98,8 +98,8 @@ void Process::end(internal::SimulatedClock clock) {
       break;
     }
   }
-  fmt::print(stderr, "these tasks go on after they were cancelled:\n{}", describe_tasks());
-  SKERRY_CHECK(false, "a simulated host cannot end");
+  fmt::print(stderr, "tasks still running after cancellation:\n{}", describe_tasks());
+  SKERRY_CHECK(false, "cannot stop a simulated host: its tasks did not end");
 }
 
 std::string Process::describe_tasks() {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Process: one life of a simulated host: a runtime that has no thread, no clock and no descriptors, and does one thing
-// at a time when it is told to. Internal to sim/.
+// Process is one run of a simulated host, from boot to shutdown: a runtime without threads, clock or file descriptors
+// that executes one step at a time on request.
 #pragma once
 
 #include <chrono>

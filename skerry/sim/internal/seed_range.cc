@@ -36,7 +36,8 @@ std::optional<std::uint64_t> number_from_environment(const char* name) {
   const std::string_view digits = text;
   std::uint64_t number = 0;
   const auto [end, code] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  SKERRY_CHECK(code == std::errc() && end == digits.data() + digits.size(), "SKERRY_SEED and its like are numbers");
+  SKERRY_CHECK(code == std::errc() && end == digits.data() + digits.size(),
+               "SKERRY_SEED and SKERRY_SEED_FACTOR must be unsigned integers");
   return number;
 }
 
@@ -60,7 +61,7 @@ SeedRange seeds_to_run(std::uint64_t count) {
 }
 
 SeedNotice::SeedNotice(std::uint64_t seed) {
-  std::snprintf(notice.data(), notice.size(), "the process died in a simulation: SKERRY_SEED=%llu\n",
+  std::snprintf(notice.data(), notice.size(), "the simulation crashed: SKERRY_SEED=%llu\n",
                 static_cast<unsigned long long>(seed));
   struct sigaction action{};
   action.sa_handler = &tell_seed;

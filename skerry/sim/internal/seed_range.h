@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which seeds a test runs, and how they are told when it dies. Internal to sim/: tests use for_each_seed.
+// Selects the seeds that for_each_seed runs, and prints the current seed if the process crashes.
 #pragma once
 
 #include <cstdint>

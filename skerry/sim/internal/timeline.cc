@@ -21,7 +21,7 @@ Timeline::Timeline(std::uint64_t seed)
     : clock_{.steady = Time(kSteadyStart), .system = std::chrono::system_clock::time_point(kSystemStart)} {
   seed_thread_random(seed);
   const internal::SimulatedClock* outer = internal::set_thread_clock(&clock_);
-  SKERRY_CHECK(outer == nullptr, "there is a simulation on this thread already");
+  SKERRY_CHECK(outer == nullptr, "a simulation already exists on this thread");
 }
 
 Timeline::~Timeline() {
@@ -40,7 +40,7 @@ std::optional<Timeline::Time> Timeline::next() const {
 }
 
 void Timeline::move_to(Time when) {
-  SKERRY_CHECK(when >= now(), "time does not go back");
+  SKERRY_CHECK(when >= now(), "simulated time cannot move backwards");
   clock_.system += when - now();
   clock_.steady = when;
   trace(static_cast<std::uint64_t>(when.time_since_epoch().count()));

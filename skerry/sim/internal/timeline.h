@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Timeline: the time and the chance of a simulation, what will happen when, and a hash of all that has happened. While
-// it lives, its thread has its time from it, and its random numbers from the seed. Internal to sim/.
+// Timeline holds a simulation's clock, random number generator, scheduled events and trace hash. While it exists, its
+// thread takes the time from it and random numbers from the seed.
 #pragma once
 
 #include <chrono>
