@@ -14,6 +14,7 @@ include(cmake/toolchain.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/skerry.cmake)
 include(cmake/programs.cmake)
+include(cmake/skerry_lifetimes.cmake)
 include(cmake/skerry_protobuf.cmake)
 include(cmake/install.cmake)
 

@@ -4,6 +4,7 @@ if(NOT SKERRY_BUILD_TESTS)
 endif()
 
 skerry_test(async_guide_test SRCS basics_test.cc patterns_test.cc DEPS skerry::resilience)
+skerry_check_lifetimes(async_guide_test)
 
 find_program(SKERRY_GO go)
 if(SKERRY_GO)

@@ -27,10 +27,19 @@
 #include <type_traits>
 #include <utility>
 
+#include "skerry/async/internal/lifetime.h"
 #include "skerry/async/internal/promise.h"
 #include "skerry/async/internal/task_outcome.h"
 #include "skerry/base/check.h"
 #include "skerry/base/result.h"
+
+/// Put this before a function whose returned Task does not refer to the function's reference arguments, to exempt its
+/// callers from skerry_check_lifetimes.
+#if defined(SKERRY_CHECK_LIFETIMES)
+#define SKERRY_COPIES_ARGUMENTS [[clang::coro_disable_lifetimebound]]
+#else
+#define SKERRY_COPIES_ARGUMENTS
+#endif
 
 namespace skerry {
 
@@ -192,7 +201,7 @@ class Promise<void> final : public PromiseOutcome<void> {
 /// A lazy coroutine that can be awaited once. Move-only. Destroying a task that was never awaited destroys its
 /// arguments and runs nothing.
 template <class T = void>
-class [[nodiscard]] Task {
+class [[nodiscard]] SKERRY_TASK_LIFETIME Task {
   static_assert(!internal::kIsResult<T>, "a Task can already fail: write Task<T>, not Task<Result<T>>");
   static_assert(!std::is_same_v<T, Error>, "a Task can already fail: write Task<>, not Task<Error>");
   static_assert(!std::is_reference_v<T>, "a task owns its result: return a value or a pointer");

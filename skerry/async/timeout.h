@@ -106,7 +106,7 @@ auto with_timeout(std::chrono::nanoseconds limit, A awaitable) {
 }
 template <internal::Immovable A>
 auto with_timeout(std::chrono::nanoseconds limit, A&& awaitable SKERRY_LIFETIME_BOUND) {
-  return with_timeout(limit, internal::as_task(awaitable));
+  return with_timeout(limit, internal::as_task(std::forward<A>(awaitable)));
 }
 
 template <internal::Movable A>
@@ -115,7 +115,7 @@ auto with_deadline(std::chrono::steady_clock::time_point deadline, A awaitable) 
 }
 template <internal::Immovable A>
 auto with_deadline(std::chrono::steady_clock::time_point deadline, A&& awaitable SKERRY_LIFETIME_BOUND) {
-  return with_deadline(deadline, internal::as_task(awaitable));
+  return with_deadline(deadline, internal::as_task(std::forward<A>(awaitable)));
 }
 
 template <internal::Movable A>
@@ -124,7 +124,7 @@ auto shielded(std::chrono::nanoseconds limit, A awaitable) {
 }
 template <internal::Immovable A>
 auto shielded(std::chrono::nanoseconds limit, A&& awaitable SKERRY_LIFETIME_BOUND) {
-  return shielded(limit, internal::as_task(awaitable));
+  return shielded(limit, internal::as_task(std::forward<A>(awaitable)));
 }
 
 template <internal::Movable A>
@@ -133,7 +133,7 @@ auto with_context(Context context, A awaitable) {
 }
 template <internal::Immovable A>
 auto with_context(Context context, A&& awaitable SKERRY_LIFETIME_BOUND) {
-  return with_context(std::move(context), internal::as_task(awaitable));
+  return with_context(std::move(context), internal::as_task(std::forward<A>(awaitable)));
 }
 
 }  // namespace skerry

@@ -38,15 +38,17 @@ Task<T> await_in_task(A awaiter) {
 /// Never defined. Returned after a failed static_assert, so that its message is the only error.
 Task<> rejected_task();
 
-/// The task owns an rvalue and refers to an lvalue. An awaiter that returns Result<T> becomes a Task<T>.
+/// The task owns a movable awaiter and refers to an immovable one. One that returns Result<T> becomes a Task<T>.
 template <class A>
-auto as_task(A&& awaiter) {
+SKERRY_COPIES_ARGUMENTS auto as_task(A&& awaiter) {
   if constexpr (!requires { awaiter.await_ready(); }) {
     static_assert(false, "expected a Task or another awaitable, such as event.wait() or channel.receive()");
     return rejected_task();
   } else if constexpr (kIsTaskResult<std::remove_cvref_t<A>>) {
     static_assert(false, "call .result() on the outer task: with_timeout(1s, task).result()");
     return rejected_task();
+  } else if constexpr (Immovable<A> && !std::is_lvalue_reference_v<A>) {
+    return as_task(awaiter);
   } else if constexpr (kIsResult<Resumed<A>>) {
     return await_in_task<typename Resumed<A>::value_type, A>(std::forward<A>(awaiter));
   } else {

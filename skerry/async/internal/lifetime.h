@@ -9,3 +9,11 @@
 #else
 #define SKERRY_LIFETIME_BOUND
 #endif
+
+/// On Task: a task refers to the reference arguments of the function that returned it. Enabled by the CMake function
+/// skerry_check_lifetimes; docs/adr/0020-lifetime-checks-are-opt-in.md explains why this is not the default.
+#if defined(SKERRY_CHECK_LIFETIMES)
+#define SKERRY_TASK_LIFETIME [[clang::coro_return_type, clang::coro_lifetimebound]]
+#else
+#define SKERRY_TASK_LIFETIME
+#endif
