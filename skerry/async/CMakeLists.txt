@@ -1,12 +1,18 @@
-# First what every task goes through: files that are compiled as one call each other for less.
+# The sources that depend on SKERRY_DEBUG. Absolute paths keep them out of unity groups, so that async_debug_test can
+# link its own copies instead.
+set(debug_sources
+  ${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/blocking_guard.cc ${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/watchdog.cc)
+
+# Do not sort SRCS: the first eight are every task's hot path and form one unity group, which lets calls be inlined.
 skerry_library(async
-  SRCS condition.cc context.cc crash_report.cc leak_check.cc once.cc panic.cc runtime.cc rw_lock.cc scope.cc signals.cc
-       sleep.cc sync.cc task_info.cc ticker.cc wait_group.cc diagnostics/blocking_guard.cc diagnostics/code_place.cc
-       diagnostics/panic_origin.cc diagnostics/signal_writer.cc diagnostics/symbol_name.cc diagnostics/watchdog.cc
-       internal/biased_lock.cc internal/blocking_pool.cc internal/cancel.cc internal/channel_core.cc
-       internal/context_values.cc internal/fiber.cc internal/frame_memory.cc internal/inspection.cc
-       internal/live_view.cc internal/promise.cc internal/reactor.cc internal/ready_wait.cc internal/short_lock.cc
-       internal/timer_wheel.cc internal/wait_queue.cc internal/worker.cc internal/worker_steps.cc
+  SRCS
+    internal/cancel.cc internal/channel_core.cc internal/context_values.cc internal/fiber.cc internal/promise.cc
+    scope.cc internal/wait_queue.cc internal/worker.cc
+    internal/biased_lock.cc internal/worker_steps.cc internal/blocking_pool.cc diagnostics/code_place.cc condition.cc
+    context.cc crash_report.cc internal/frame_memory.cc internal/inspection.cc leak_check.cc internal/live_view.cc
+    once.cc panic.cc diagnostics/panic_origin.cc internal/reactor.cc internal/ready_wait.cc runtime.cc rw_lock.cc
+    internal/short_lock.cc diagnostics/signal_writer.cc signals.cc sleep.cc diagnostics/symbol_name.cc sync.cc
+    task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc ${debug_sources}
   DEPS skerry::base Threads::Threads
   PRIVATE_DEPS skerry_backtrace
   TESTS blocking_test.cc broadcast_test.cc channel_ends_test.cc channel_test.cc channel_values_test.cc
@@ -17,9 +23,26 @@ skerry_library(async
         with_test.cc diagnostics/symbol_name_test.cc diagnostics/watchdog_test.cc internal/biased_lock_test.cc
         internal/cancel_test.cc internal/recycled_test.cc internal/timer_wheel_test.cc testing/channel_history_test.cc
         testing/channel_model_test.cc testing/channel_programs_test.cc testing/channel_stress_test.cc)
-# Who includes the headers takes frames from where the library does.
+# Code that includes the headers must use the same frame allocator as the library.
 if(SKERRY_SANITIZE)
   target_compile_definitions(skerry_async PUBLIC SKERRY_SANITIZED=1)
 endif()
 skerry_misuse_test(async SRC channel_misuse.cc)
 skerry_misuse_test(async SRC task_misuse.cc)
+skerry_header_samples(async SRC header_samples.cc)
+
+if(SKERRY_BUILD_TESTS)
+  skerry_test(async_debug_test SRCS diagnostics/debug_checks_test.cc ${debug_sources} DEPS skerry::async)
+  target_compile_definitions(async_debug_test PRIVATE SKERRY_DEBUG=1)
+endif()
+
+# Wraps the misuse cases in exactly the code that skerry_check_lifetimes puts around a source.
+add_library(async_lifetime_settings INTERFACE)
+skerry_check_lifetimes(async_lifetime_settings)
+get_target_property(before async_lifetime_settings UNITY_BUILD_CODE_BEFORE_INCLUDE)
+get_target_property(after async_lifetime_settings UNITY_BUILD_CODE_AFTER_INCLUDE)
+if(before)
+  file(GENERATE OUTPUT lifetimes_begin.h CONTENT "${before}\n")
+  file(GENERATE OUTPUT lifetimes_end.h CONTENT "${after}\n")
+  skerry_misuse_test(async SRC lifetime_misuse.cc OPTIONS -I${CMAKE_CURRENT_BINARY_DIR} -include lifetimes_begin.h)
+endif()

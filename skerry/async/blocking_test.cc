@@ -14,6 +14,7 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -21,7 +22,7 @@ namespace {
 using namespace std::chrono_literals;
 using async_test::Counted;
 using async_test::run_on;
-using async_test::until;
+using skerry::testing::eventually;
 
 TEST(Blocking, gives_the_value_of_the_function) {
   Result<> result = run_on(1, []() -> Task<> {
@@ -121,7 +122,8 @@ TEST(Blocking, uses_no_more_threads_than_allowed_and_runs_the_rest_later) {
           ++ran;
         });
       }
-      co_await until([&] { return barrier.inside() == 4 && runtime.blocking_pool().queued() == 36; });
+      co_await eventually([&] { return barrier.inside() == 4 && runtime.blocking_pool().queued() == 36; },
+                          {.poll_interval = 0ms});
       barrier.open();
     });
   });
@@ -148,7 +150,7 @@ TEST(Blocking, refuses_what_would_wait_beyond_the_limit_of_the_queue) {
           }
         });
       }
-      co_await until([&] { return refused == 4; });
+      co_await eventually([&] { return refused == 4; }, {.poll_interval = 0ms});
       barrier.open();
     });
     EXPECT_EQ(done, 5);

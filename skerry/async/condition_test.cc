@@ -8,6 +8,7 @@
 #include "skerry/async/go.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -65,7 +66,7 @@ TEST(Condition, notifies_one_in_the_order_of_waiting_and_then_all) {
       }
       co_await until_waiting("condition", 4);
       condition.notify_one();
-      co_await async_test::until([&] { return order.size() == 1; });
+      co_await testing::eventually([&] { return order.size() == 1; }, {.poll_interval = 0ms});
       co_await until_waiting("condition", 3);
       condition.notify_all();
     });
@@ -130,7 +131,7 @@ TEST(Condition, passes_on_the_notification_of_a_waiter_that_was_cancelled_before
       inner->cancel();
       co_await until_waiting("mutex", 1);
       guard.unlock();
-      co_await async_test::until([&] { return heard; });
+      co_await testing::eventually([&] { return heard; }, {.poll_interval = 0ms});
     });
   });
   EXPECT_TRUE(result);

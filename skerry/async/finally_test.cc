@@ -30,7 +30,7 @@ class Finally : public ::testing::Test {
   }
   // Suspends first, so it records nothing if the caller's cancellation reaches it.
   auto record() {
-    return [this](bool succeeded) -> Task<> {
+    return [this](bool succeeded) -> Task<> {  // tidy: allow(capture) finally keeps a copy
       co_await sleep(1ms);
       recorded_.push_back(succeeded);
     };
@@ -57,7 +57,7 @@ TEST_F(Finally, runs_after_a_deadline) {
 }
 
 TEST_F(Finally, runs_after_cancellation_which_then_ends_the_caller) {
-  auto cancelled = [&](Scope& scope) -> Task<> {
+  auto cancelled = [&](Scope& scope) -> Task<> {  // tidy: allow(capture) with_scope keeps a copy
     scope.cancel();
     (void)co_await finally(hang(), record()).result();
     ADD_FAILURE() << "the caller continued";
@@ -95,7 +95,7 @@ TEST_F(Finally, destroys_the_frame_of_the_body_first) {
   std::atomic<int> live{0};
   int live_at_clean_up = -1;
   auto body = [](Counted) -> Task<> { co_return; };
-  auto cleanup = [&]() -> Task<> {
+  auto cleanup = [&]() -> Task<> {  // tidy: allow(capture) finally keeps a copy
     live_at_clean_up = live;
     co_return;
   };

@@ -2,7 +2,7 @@
 //
 // parallel_map runs a task for each item, spread over all workers, with at most `limit` running at once.
 //
-//   std::vector<User> users = co_await parallel_map(ids, 8, [](Id id) -> Task<User> { return load(id); });
+//   std::vector<User> users = co_await parallel_map(ids, 8, [](Id id) -> Task<User> { return load(std::move(id)); });
 //
 // Results are in the order of the items, whichever finishes first. The first error or panic cancels the running tasks,
 // prevents new ones from starting, and is propagated once all have ended. The caller's cancellation has the same

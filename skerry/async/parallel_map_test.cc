@@ -13,6 +13,7 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -40,7 +41,7 @@ TEST(ParallelMap, never_runs_more_than_the_limit_and_reaches_it) {
       for (int seen = most; seen < now && !most.compare_exchange_weak(seen, now);) {
       }
       // The first four wait for each other.
-      if (i < 4) co_await async_test::until([&] { return most >= 4; });
+      if (i < 4) co_await testing::eventually([&] { return most >= 4; }, {.poll_interval = 0ms});
       co_await yield();
       --running;
     });
@@ -61,7 +62,7 @@ TEST(ParallelMap, uses_all_workers) {
         workers.insert(Worker::current()->index());
       }
       ++arrived;
-      co_await async_test::until([&] { return arrived == 3; });
+      co_await testing::eventually([&] { return arrived == 3; }, {.poll_interval = 0ms});
     });
   });
   EXPECT_TRUE(spread);

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include <optional>
 #include <set>
 #include <stdexcept>
 #include <thread>
@@ -12,8 +13,11 @@
 #include "skerry/async/channel.h"
 #include "skerry/async/go.h"
 #include "skerry/async/scope.h"
+#include "skerry/async/sync.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -21,8 +25,8 @@ namespace {
 using namespace std::chrono_literals;
 using async_test::Counted;
 using async_test::run_on;
-using async_test::until;
 using async_test::until_waiting;
+using skerry::testing::eventually;
 
 TEST(Runtime, gives_the_value_the_error_or_the_panic_of_its_task) {
   EXPECT_EQ(*run_on(2, []() -> Task<int> { co_return 4; }), 4);
@@ -115,7 +119,7 @@ TEST(Stop, cancels_detached_tasks_on_all_workers_waits_for_them_and_frees_their_
           },
           Counted(live));
     }
-    co_await until([&] { return live == 30; });
+    co_await eventually([&] { return live == 30; }, {.poll_interval = 0ms});
     co_await yield();
   });
   EXPECT_TRUE(result);
@@ -155,7 +159,7 @@ TEST(Stop, ends_detached_tasks_that_are_never_idle) {
           },
           channel, Counted(live));
     }
-    co_await until([&] { return live == 8; });
+    co_await eventually([&] { return live == 8; }, {.poll_interval = 0ms});
   });
   EXPECT_TRUE(result);
   EXPECT_EQ(live, 0);
@@ -203,16 +207,31 @@ TEST(Stop, lets_a_shielded_scope_finish_with_its_children) {
   EXPECT_EQ(done, 2);
 }
 
-TEST(Stop, is_quick_when_nothing_is_left_to_do) {
-  const auto start = std::chrono::steady_clock::now();
-  for (int i = 0; i < 50; ++i) {
-    (void)run_on(2, []() -> Task<> {
-      go_on(Runtime::current().worker(1), "sleeper", []() -> Task<> { co_await sleep(24h); });
-      co_return;
+TEST(Stop, the_worker_that_ends_the_last_task_wakes_the_others) {
+  // Replaces the idle wait of worker 0, whose periodic check of stop_limit would hide a missing wake-up.
+  struct IdleWait : internal::WorkItem {
+    Event release;
+    std::optional<std::size_t> live_at_wake_up;
+  } idle;
+  idle.run = [](internal::WorkItem* item) {
+    auto& self = static_cast<IdleWait&>(*item);
+    internal::Reactor& reactor = Worker::current()->reactor();
+    reactor.poll(0ns);  // consumes the wake-up that announced the stop
+    self.release.set();
+    reactor.poll(std::chrono::nanoseconds::max());
+    self.live_at_wake_up = Runtime::current().live_fibers();
+  };
+  std::atomic<bool> started = false;
+  Result<> result = run_on(2, [&]() -> Task<> {
+    go_on(Runtime::current().worker(1), "last", [&]() -> Task<> {
+      started = true;
+      co_await shielded(1h, idle.release.wait());
     });
-  }
-  // Polling for the end of the others would take 20 ms each time.
-  EXPECT_LT(std::chrono::steady_clock::now() - start, 800ms);
+    co_await eventually([&] { return started.load(); });
+    Worker::current()->at_end_of_turn(idle);
+  });
+  EXPECT_TRUE(result);
+  EXPECT_EQ(idle.live_at_wake_up, 0U);
 }
 
 TEST(Stop, gives_up_on_a_task_that_does_not_end_and_names_it) {

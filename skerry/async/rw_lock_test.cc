@@ -14,14 +14,15 @@
 #include "skerry/async/go.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
 
 using namespace std::chrono_literals;
 using async_test::run_on;
-using async_test::until;
 using async_test::until_waiting;
+using skerry::testing::eventually;
 
 TEST(RwLock, lets_readers_in_together_and_a_writer_alone_on_all_workers) {
   std::atomic<int> readers = 0;
@@ -96,7 +97,7 @@ TEST(RwLock, lets_the_readers_behind_a_cancelled_writer_in) {
       scope.go([&]() -> Task<> {
         (void)co_await with_scope([&](Scope& writing) -> Task<> {
           writing.go([&]() -> Task<> { auto guard = co_await lock.write(); });
-          co_await until([&] { return give_up; });
+          co_await eventually([&] { return give_up; }, {.poll_interval = 0ms});
           writing.cancel();
         }).result();
       });
@@ -139,7 +140,7 @@ TEST(RwLock, is_not_lost_when_a_waiter_is_cancelled_while_it_is_granted) {
         scope.go_on(Runtime::current().worker(1), [&]() -> Task<> {
           (void)co_await with_scope([&](Scope& inner) -> Task<> {
             inner.go([&]() -> Task<> { auto guard = co_await lock.write(); });
-            co_await until([&] { return cancel.load(); });
+            co_await eventually([&] { return cancel.load(); }, {.poll_interval = 0ms});
             inner.cancel();
           }).result();
         });
@@ -184,7 +185,7 @@ Task<> use(RwLock* lock, Client* client, bool write) {
     client->scope = &scope;
     auto stay = [](Client* of) -> Task<> {
       of->inside = true;
-      co_await until([of] { return of->leave; });
+      co_await eventually([of] { return of->leave; }, {.poll_interval = 0ms});
       of->inside = false;
     };
     if (write) {

@@ -11,6 +11,7 @@
 
 #include "skerry/async/sync.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -18,8 +19,8 @@ namespace {
 using namespace std::chrono_literals;
 using async_test::Counted;
 using async_test::run_on;
-using async_test::until;
 using async_test::until_waiting;
+using skerry::testing::eventually;
 
 Worker& other_worker() { return Runtime::current().worker(1); }
 
@@ -135,7 +136,7 @@ TEST(Scope, cancellation_from_outside_joins_the_children_and_ends_the_task) {
         }).result();
         went_on = true;
       });
-      co_await until([&] { return live == 2; });
+      co_await eventually([&] { return live == 2; }, {.poll_interval = 0ms});
       outer.cancel();
     }).result();
     EXPECT_EQ(live, 0);

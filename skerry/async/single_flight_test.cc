@@ -9,6 +9,7 @@
 #include "skerry/async/panic.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -16,8 +17,8 @@ namespace {
 using namespace std::chrono_literals;
 using async_test::Counted;
 using async_test::run_on;
-using async_test::until;
 using async_test::until_waiting;
+using skerry::testing::eventually;
 
 TEST(SingleFlight, those_who_ask_meanwhile_share_one_call) {
   int calls = 0;
@@ -143,7 +144,7 @@ TEST(SingleFlight, when_all_have_left_the_call_is_cancelled_and_the_next_one_is_
       });
     };
     (void)co_await all(with_timeout(1ms, ask_in_vain()), with_timeout(1ms, ask_in_vain())).result();
-    co_await until([&] { return live == 0; });
+    co_await eventually([&] { return live == 0; }, {.poll_interval = 0ms});
     int value = co_await flights.run(1, []() -> Task<int> { co_return 6; });
     co_return value;
   });

@@ -12,14 +12,15 @@
 #include "skerry/async/go.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
 
 using namespace std::chrono_literals;
 using async_test::run_on;
-using async_test::until;
 using async_test::until_waiting;
+using skerry::testing::eventually;
 
 #if defined(SKERRY_SANITIZED)
 constexpr int kSyncRounds = 1000;
@@ -227,7 +228,7 @@ TEST(Semaphore, a_cancelled_large_request_lets_the_smaller_ones_behind_it_go) {
       scope.go([&]() -> Task<> {
         (void)co_await with_scope([&](Scope& large) -> Task<> {
           large.go([&]() -> Task<> { co_await semaphore.acquire(10); });
-          co_await until([&] { return give_up; });
+          co_await eventually([&] { return give_up; }, {.poll_interval = 0ms});
           large.cancel();
         }).result();
       });

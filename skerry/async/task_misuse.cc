@@ -24,8 +24,9 @@ using OnlyAnError = Task<Error>::value_type;
 using Reference = Task<int&>::value_type;
 
 void what_waits_is_awaited(Mutex& mutex, Semaphore& semaphore, Event& event) {
-  load("a");            // expected-error {{ignoring return value}}
-  sleep(1s);            // expected-error {{has no effect unless awaited: co_await sleep(1s)}}
+  load("a");  // expected-error {{ignoring return value}}
+  // expected-error@+1 {{has no effect unless awaited: co_await sleep(1s)}}
+  sleep(1s);            // tidy: allow(sleep) never runs
   yield();              // expected-error {{has no effect unless awaited: co_await yield()}}
   mutex.lock();         // expected-error {{has no effect unless awaited: co_await mutex.lock()}}
   semaphore.acquire();  // expected-error {{has no effect unless awaited: co_await semaphore.acquire()}}

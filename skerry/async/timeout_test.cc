@@ -44,7 +44,7 @@ TEST(Timeout, a_stored_task_owns_its_awaiter_and_times_out) {
     waits.push_back(with_timeout(1ms, channel.send(1)));
     waits.push_back(with_timeout(1ms, group.wait()));
     waits.push_back(with_deadline(Clock::now(), semaphore.acquire(2)));
-    waits.push_back(shielded(1ms, sleep(24h)));
+    waits.push_back(shielded(1ms, sleep(24h)));  // tidy: allow(sleep) the awaitable under test
     for (Task<>& wait : waits) {
       Result<> result = co_await wait.result();
       EXPECT_TRUE(!result && result.error().code() == Code::kDeadlineExceeded);

@@ -3,3 +3,4 @@ skerry_library(sim
        internal/seed_range.cc internal/timeline.cc
   DEPS skerry::disk skerry::net
   TESTS host_test.cc network_test.cc simulation_guide_test.cc simulation_test.cc)
+skerry_header_samples(sim SRC header_samples.cc)

@@ -18,6 +18,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/async/testing/helpers.h"
 #include "skerry/base/clock.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 
@@ -116,7 +117,8 @@ TEST(Watchdog, names_a_task_that_answers_the_signal_late) {
     ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
     while (!reports.any) ::poll(nullptr, 0, 10);
     ::pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
-    co_await with_timeout(60s, async_test::until([&] { return reports.text().contains("\"main\" holds worker 0"); }));
+    co_await with_timeout(60s, testing::eventually([&] { return reports.text().contains("\"main\" holds worker 0"); },
+                                                   {.poll_interval = 0ms}));
   });
   EXPECT_TRUE(result) << reports.text();
 }
@@ -156,7 +158,7 @@ TEST(Watchdog, does_not_count_time_spent_waiting_for_a_cpu) {
 Task<> lock_both(Mutex* first, Mutex* second, std::atomic<int>* holding) {
   auto one = co_await first->lock();
   ++*holding;
-  co_await async_test::until([=] { return *holding == 2; });
+  co_await testing::eventually([=] { return *holding == 2; }, {.poll_interval = 0ms});
   auto other = co_await second->lock();
 }
 

@@ -13,6 +13,7 @@
 #include "skerry/async/select.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -20,8 +21,8 @@ namespace {
 using namespace std::chrono_literals;
 using async_test::Counted;
 using async_test::run_on;
-using async_test::until;
 using async_test::until_waiting;
+using skerry::testing::eventually;
 
 /// Runs `wait` in a child, on this worker and on another, cancels it once it waits for `what`, and expects it to end
 /// with its frames freed, not to go on, and not to look at its own cancellation.
@@ -174,7 +175,7 @@ TEST(Cancel, a_blocking_call_that_is_queued_never_runs) {
   Result<> result = runtime.run([&]() -> Task<> {
     co_await with_scope([&](Scope& outer) -> Task<> {
       outer.go([&]() -> Task<> { co_await blocking([&] { gate.pass(); }); });
-      co_await until([&] { return gate.passing() == 1; });
+      co_await eventually([&] { return gate.passing() == 1; }, {.poll_interval = 0ms});
       (void)co_await with_scope([&](Scope& scope) -> Task<> {
         scope.go([&]() -> Task<> { co_await blocking([&ran, owned = Counted(live)] { ran = true; }); });
         co_await until_waiting("blocking call", 2);
@@ -206,7 +207,7 @@ TEST(Cancel, a_blocking_call_that_has_started_is_waited_for_and_its_outcome_know
         co_await yield();
         went_on = true;
       });
-      co_await until([&] { return gate.passing() == 1; });
+      co_await eventually([&] { return gate.passing() == 1; }, {.poll_interval = 0ms});
       scope.cancel();
       for (int i = 0; i < 100; ++i) co_await shielded(1h, []() -> Task<> { co_await yield(); }());
       EXPECT_FALSE(outcome_known);
@@ -255,7 +256,7 @@ TEST(Cancel, reaches_every_level_of_a_deep_tree_of_tasks) {
   Result<> result = run_on(2, [&]() -> Task<> {
     (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go(Tree::grow, 5, Counted(live), &live);
-      co_await until([&] { return live == 1 + 3 + 9 + 27 + 81 + 243; });
+      co_await eventually([&] { return live == 1 + 3 + 9 + 27 + 81 + 243; }, {.poll_interval = 0ms});
       scope.cancel();
     }).result();
     EXPECT_EQ(live, 0);

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <functional>
 #include <string>
 #include <thread>
@@ -21,9 +22,18 @@ TEST(Recycled, an_object_lives_as_long_as_its_last_owner) {
   EXPECT_TRUE(seen.expired());
 }
 
-TEST(Recycled, an_object_may_be_freed_on_another_thread) {
+TEST(Recycled, memory_freed_on_another_thread_joins_the_free_list_of_that_thread) {
   std::shared_ptr<std::string> text = make_recycled<std::string>("text");
-  std::thread([text = std::move(text)]() mutable { text.reset(); }).join();
+  std::thread([&text] {
+    make_recycled<int>().reset();  // a thread's first deallocation only sets up its lists
+    [[maybe_unused]] const void* address = text.get();
+    text.reset();
+#if !defined(SKERRY_SANITIZED)
+    // The address alone would prove nothing, because malloc also reuses a block that was just freed.
+    EXPECT_EQ(std::ranges::count_if(free_frames, [](const FreeFrames& list) { return list.first != nullptr; }), 1);
+    EXPECT_EQ(make_recycled<std::string>().get(), address);
+#endif
+  }).join();
 }
 
 TEST(Recycled, serves_containers_that_grow_and_shrink) {

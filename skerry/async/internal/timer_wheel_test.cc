@@ -263,7 +263,7 @@ class WheelAndModel {
 
 TEST(TimerWheel, does_what_a_sorted_list_does) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    SCOPED_TRACE(testing::Message() << "seed " << seed);
+    SCOPED_TRACE(::testing::Message() << "seed " << seed);
     WheelAndModel(seed).play(2000);
     ASSERT_FALSE(HasFailure());
   }

@@ -38,12 +38,6 @@ class Counted {
   std::atomic<int>* live_;
 };
 
-/// Lets other tasks run until the condition holds.
-template <class Condition>
-Task<> until(Condition condition) {
-  while (!condition()) co_await yield();
-}
-
 /// Yields until `count` tasks are in the state `what`, as reported by Runtime::tasks().
 inline Task<> until_waiting(std::string what, std::ptrdiff_t count) {
   for (;;) {
