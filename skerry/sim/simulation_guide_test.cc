@@ -27,7 +27,7 @@ Result<std::unique_ptr<disk::File>> open_book(disk::Disk& disk) {
   return book;
 }
 
-/// Writes each visitor into a book, and greets them when that will stay.
+/// Records each visitor in a book, and greets them once the entry is durable.
 Task<> greet_visitors(sim::Host& host) {
   const std::unique_ptr<disk::File> book = co_await blocking([&] { return open_book(host.disk()); });
   const std::unique_ptr<net::Listener> listener = co_await net::Listener::open({host.address(80), nullptr});
@@ -54,7 +54,7 @@ TEST(SimulationGuide, no_greeted_visitor_is_forgotten) {
     const Result<> outcome = simulation.run([&]() -> Task<> {
       std::uint64_t greeted = 0;
       for (int visitor = 0; visitor < 30; ++visitor) {
-        // The power fails at one of the next changes of the disk.
+        // The power fails at one of the next disk changes.
         if (random_below(4) == 0) server.disk().crash_after(static_cast<int>(random_below(4)));
         const Result<bool> answer = co_await with_timeout(1s, visit()).result();
         if (answer && *answer) ++greeted;
