@@ -20,7 +20,7 @@ def newest_go():
     try:
         program = fetch(program)
     except (OSError, subprocess.CalledProcessError, ValueError) as error:
-        print(f"the newest Go cannot be fetched, so the installed one is taken: {error}")
+        print(f"cannot download the latest Go; using the installed version: {error}")
     return program, ask(program, "version").split()[2].removeprefix("go")
 
 
