@@ -111,6 +111,12 @@ const MethodConfig* ServiceConfig::find(const Method& method) const {
   return nullptr;
 }
 
+RetryPolicy CallRetryPolicy::to_policy() const {
+  return {.attempts = attempts, .backoff = backoff, .retryable = [mask = codes](const Error& error) {
+            return CallRetryPolicy{.codes = mask}.has(error.code());
+          }};
+}
+
 std::optional<nanoseconds> CallRetry::next_delay(Code code, std::optional<std::string_view> pushback, double random) {
   ++attempts_;
   std::optional<std::uint32_t> milliseconds;
@@ -124,12 +130,13 @@ std::optional<nanoseconds> CallRetry::next_delay(Code code, std::optional<std::s
   if (!policy_.has(code) && !refused) return std::nullopt;
   // The throttle counts the failure also when it is final.
   const bool affordable = throttle_ == nullptr || throttle_->failed();
-  if (refused || !affordable || attempts_ >= policy_.attempts) return std::nullopt;
+  const RetryPolicy policy = policy_.to_policy();
+  if (refused || !affordable || !policy.has_attempts_left(attempts_)) return std::nullopt;
   if (milliseconds) {
     failures_in_row_ = 0;
     return std::chrono::milliseconds(*milliseconds);
   }
-  return backoff_delay(policy_.backoff, ++failures_in_row_, random);
+  return policy.delay_after(++failures_in_row_, random);
 }
 
 }  // namespace skerry::grpc

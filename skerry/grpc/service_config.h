@@ -40,6 +40,8 @@ struct CallRetryPolicy {
   std::uint32_t codes = 0;
 
   bool has(Code code) const { return (codes >> static_cast<unsigned>(code) & 1U) != 0; }
+  /// The equivalent RetryPolicy, for example to pass to retry().
+  RetryPolicy to_policy() const;
 };
 
 struct MethodConfig {

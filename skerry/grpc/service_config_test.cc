@@ -72,6 +72,14 @@ constexpr CallRetryPolicy kFourTimes{.attempts = 4,
                                      .backoff = {.first = 100ms, .max = 1s, .factor = 2, .jitter = 0},
                                      .codes = 1U << static_cast<unsigned>(Code::kUnavailable)};
 
+TEST(GrpcCallRetry, policy_converts_to_the_common_retry_policy) {
+  const RetryPolicy policy = kFourTimes.to_policy();
+  EXPECT_EQ(policy.attempts, 4);
+  EXPECT_EQ(policy.delay_after(2), 200ms);
+  EXPECT_TRUE(policy.retryable(Error::unavailable("down")));
+  EXPECT_FALSE(policy.retryable(Error::internal("bug")));
+}
+
 TEST(GrpcCallRetry, waits_longer_each_time_until_the_attempts_are_used_up) {
   CallRetry retry(kFourTimes, nullptr);
   EXPECT_EQ(retry.next_delay(Code::kUnavailable, std::nullopt), 100ms);

@@ -15,6 +15,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/task.h"
 #include "skerry/base/clock.h"
+#include "skerry/resilience/internal/token_bucket.h"
 
 namespace skerry {
 
@@ -48,11 +49,9 @@ class RateLimit {
   }
 
  private:
-  const std::chrono::nanoseconds distance_;
-  const std::chrono::nanoseconds tolerance_;
+  const internal::TokenBucket bucket_;
   const std::chrono::nanoseconds max_wait_;
-  // When the next call would come if all had kept their distance ("theoretical arrival time").
-  std::atomic<TimePoint> next_{TimePoint::min()};
+  std::atomic<TimePoint> full_at_{internal::TokenBucket::kFull};
 };
 
 }  // namespace skerry

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/base/check.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry {
@@ -10,6 +11,14 @@ namespace skerry {
 using std::chrono::nanoseconds;
 
 bool is_retryable(const Error& error) { return error.code() == Code::kUnavailable || retry_after(error).has_value(); }
+
+void internal::check_attempts_and_backoff_only(const RetryPolicy& policy) {
+  const auto* predicate = policy.retryable.target<bool (*)(const Error&)>();
+  const bool default_predicate = predicate != nullptr && *predicate == &is_retryable;
+  SKERRY_CHECK(
+      default_predicate && !policy.per_try && !policy.total && policy.budget == nullptr,
+      "this retry option supports only attempts and backoff; leave per_try, total, retryable and budget unset");
+}
 
 RetryBudget::RetryBudget(double tokens, double per_success)
     : max_(tokens), per_success_(per_success), tokens_(tokens) {}
@@ -38,11 +47,11 @@ std::optional<nanoseconds> RetryState::next_delay(const Error& error, std::optio
   if (!policy_.retryable(error)) return std::nullopt;
   // The budget counts the failure also when the attempts are used up.
   const bool affordable = policy_.budget == nullptr || policy_.budget->failed();
-  if (!affordable || tries_ >= policy_.attempts) return std::nullopt;
+  if (!affordable || !policy_.has_attempts_left(tries_)) return std::nullopt;
   const nanoseconds asked = retry_after(error).value_or(nanoseconds::zero());
   if (asked > policy_.backoff.max) return std::nullopt;
   // The backoff comes on top, so that those who were sent away together do not come back together.
-  const nanoseconds delay = asked + backoff_delay(policy_.backoff, static_cast<std::uint32_t>(tries_), random);
+  const nanoseconds delay = asked + policy_.delay_after(static_cast<std::uint32_t>(tries_), random);
   if (time_left && delay >= *time_left) return std::nullopt;
   return delay;
 }

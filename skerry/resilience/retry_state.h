@@ -5,6 +5,8 @@
 #pragma once
 
 #include <chrono>
+#include <concepts>
+#include <cstdint>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -39,6 +41,17 @@ class RetryBudget {
   double tokens_;
 };
 
+struct RetryPolicy;
+
+namespace internal {
+
+/// Panics if `policy` sets anything other than `attempts` and `backoff`.
+void check_attempts_and_backoff_only(const RetryPolicy& policy);
+
+}  // namespace internal
+
+/// How often to try an operation and how long to wait in between. retry(), the HTTP and gRPC clients, event
+/// subscriptions and sagas all use this policy.
 struct RetryPolicy {
   /// Calls in all, the first one included. At least 1.
   int attempts = 3;
@@ -50,6 +63,22 @@ struct RetryPolicy {
   std::function<bool(const Error&)> retryable = is_retryable;
   /// Not owned; outlives the calls. Null for none.
   RetryBudget* budget = nullptr;
+
+  /// True if another attempt is allowed after `attempts_made` attempts.
+  bool has_attempts_left(std::int64_t attempts_made) const { return attempts_made < attempts; }
+  /// The delay after `failures` consecutive failures. See backoff_delay().
+  std::chrono::nanoseconds delay_after(std::uint32_t failures, double random = random_fraction()) const {
+    return backoff_delay(backoff, failures, random);
+  }
+
+  /// Lets you pass a RetryPolicy as the retry option of an event subscription or a saga step. These have their own
+  /// timeouts and rules for permanent errors, so the conversion panics if more than `attempts` and `backoff` is set.
+  template <class Option>
+    requires std::same_as<decltype(&Option::from_policy), Option (*)(const RetryPolicy&)>
+  operator Option() const {
+    internal::check_attempts_and_backoff_only(*this);
+    return Option::from_policy(*this);
+  }
 };
 
 /// The retries of one call. Used by one task.

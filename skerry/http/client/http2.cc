@@ -4,8 +4,8 @@
 #include "skerry/http/client/settings.h"
 #include "skerry/http/http2/keepalive.h"
 #include "skerry/http/http2/session.h"
-#include "skerry/http/http2/token_bucket.h"
 #include "skerry/http/http_error.h"
+#include "skerry/resilience/internal/token_bucket.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -91,7 +91,7 @@ class Http2Client final : public ClientProtocol, public Http2Events {
   const ClientSettings& settings_;
   Http2Session session_;
   Keepalive keepalive_;
-  TokenBucket cancelled_{kMaxCancelled};
+  skerry::internal::TokenBucket cancelled_{kMaxCancelled.burst, kMaxCancelled.per_second};
   bool draining_ = false;
   /// The server's first SETTINGS have come.
   bool greeted_ = false;

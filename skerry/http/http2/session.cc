@@ -33,8 +33,8 @@ Http2Session::Http2Session(Side side, const Http2Options& options, Http2Events& 
       events_(events),
       expects_(side == Side::kServer ? Expects::kPreface : Expects::kSettings),
       connection_window_(std::max<std::int64_t>(internal::kDefaultWindowBytes, options.connection_window_bytes)),
-      reset_bucket_(options.resets),
-      glitch_bucket_(options.glitches) {
+      reset_bucket_(options.resets.burst, options.resets.per_second),
+      glitch_bucket_(options.glitches.burst, options.glitches.per_second) {
   if (side == Side::kClient) pending_ = internal::kClientPreface;
   queue_settings();
 }

@@ -30,9 +30,9 @@
 #include "skerry/http/http2/hpack.h"
 #include "skerry/http/http2/message.h"
 #include "skerry/http/http2/reset_streams.h"
-#include "skerry/http/http2/token_bucket.h"
 #include "skerry/http/http2/wire.h"
 #include "skerry/http/http2_options.h"
+#include "skerry/resilience/internal/token_bucket.h"
 
 namespace skerry::http {
 
@@ -377,8 +377,8 @@ class Http2Session {
   std::size_t peer_max_streams_ = kMaxStreamsBeforeSettings;
 
   TimePoint now_{};
-  internal::TokenBucket reset_bucket_;
-  internal::TokenBucket glitch_bucket_;
+  skerry::internal::TokenBucket reset_bucket_;
+  skerry::internal::TokenBucket glitch_bucket_;
   std::uint64_t glitch_count_ = 0;
   std::uint64_t request_count_ = 0;
   std::uint64_t early_reset_count_ = 0;
