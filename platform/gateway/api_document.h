@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ApiDocument: one OpenAPI document out of those of several services, with what a gateway's routes let through of them
-// and nothing else: neither paths nor types that only the inside sees.
+// ApiDocument merges the OpenAPI documents of several services. It keeps only the paths and types that the gateway's
+// routes expose. Pure.
 //
 //   ApiDocument document(table);
 //   document.add("order", text_of_its_openapi_json);
 //   std::string text = std::move(document).text();
-//
-// Pure.
 #pragma once
 
 #include <boost/json/value.hpp>

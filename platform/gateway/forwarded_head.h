@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What changes in the heads of messages on their way through the gateway (RFC 9110 section 7.6): fields of one
-// connection go, Via is added, and the service is told who asked, over what and for which host in X-Forwarded-For,
-// -Proto and -Host. The one thing to know: what a client says in such fields itself is not believed, unless the gateway
-// stands behind a proxy that is trusted.
+// Rewrites the headers of forwarded messages (RFC 9110 section 7.6): removes hop-by-hop headers, adds Via, and reports
+// the client's address, scheme and host in X-Forwarded-For, -Proto and -Host. Incoming values of these headers are
+// trusted only behind a trusted proxy. Pure functions.
 //
 //   http::RequestHead head = forwarded_request(request, *route, {.request_id = id});
 //   http::ResponseHead head = returned_response(std::move(received), id);
-//
-// Pure functions.
 #pragma once
 
 #include <string>

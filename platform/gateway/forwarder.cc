@@ -21,7 +21,7 @@ namespace {
 /// Upstream failures are all counted, but logged no more often than this.
 constexpr std::chrono::seconds kFailureLogInterval{1};
 
-/// A longer time limit of a gRPC client is none.
+/// A longer grpc-timeout is treated as no timeout.
 constexpr std::chrono::hours kMaxGrpcTimeout{24 * 365};
 
 /// No registry announces that the server of a URL is back, so the gateway tries to reconnect at least this often.
@@ -68,7 +68,7 @@ http::ClientOptions url_client_options(const ForwarderLimits& limits, http::Prot
   return options;
 }
 
-/// Methods that ask for nothing to be done (RFC 9110 section 9.2.1): such a request may be sent twice.
+/// Safe methods (RFC 9110 section 9.2.1) have no side effects, so such a request may be sent twice.
 bool is_safe(std::string_view method) { return method == "GET" || method == "HEAD" || method == "OPTIONS"; }
 
 std::optional<std::uint64_t> content_length(const http::Headers& headers) {
@@ -84,7 +84,7 @@ bool is_tls_refusal(const Error& error) {
   return error.code() == Code::kUnauthenticated || (error.cause() != nullptr && is_tls_refusal(*error.cause()));
 }
 
-/// What the client is told. Addresses and the like stay in the cause, which is not shown.
+/// The error for the client. Addresses and similar details stay in the cause, which the client does not see.
 Error failure_to_answer(Error error, const Forwarding& forwarding) {
   const Route& route = *forwarding.route;
   const std::string service = route.url.empty() ? route.service : "the upstream of " + route.path_prefix;
@@ -119,7 +119,7 @@ Task<http::Exchange> open_in_time(http::Client* client, http::RequestHead head, 
 
 }  // namespace
 
-/// The request while its answer is waited for. Gives the exchange up when it goes before that was taken out.
+/// A request that is waiting for its response. The destructor cancels the exchange unless it was moved out.
 struct Forwarder::Passage {
   Passage() = default;
   ~Passage() { drop(); }
@@ -130,17 +130,17 @@ struct Forwarder::Passage {
     if (pump) pump->stop();
     if (exchange) exchange->cancel();
   }
-  /// Why the request failed, where that was found out on the client's side or by the clock.
+  /// Prefers the pump's error: a client-side failure or a timeout.
   Error failure(Error otherwise) const {
     if (pump && pump->failure()) return *pump->failure();
     return otherwise;
   }
 
   std::shared_ptr<http::Exchange> exchange;
-  /// For a body that streams.
+  /// For a streamed body.
   std::shared_ptr<RequestPump> pump;
   std::optional<std::chrono::nanoseconds> time_to_open;
-  /// A body that is all here.
+  /// For a fully buffered body.
   std::string bytes;
   http::Headers trailers;
 };
@@ -180,7 +180,7 @@ Task<http::Response> Forwarder::forward(Forwarding forwarding) {
   const Time time = time_for(forwarding);
   if (forwarding.route->url.empty()) forwarding.head.scheme = scheme_;
   Task<http::Response> sending = forwarding.is_websocket ? open_tunnel(&forwarding) : send(&forwarding, time);
-  // With a body that streams, the pump watches the clock.
+  // For a streamed body, the pump enforces the timeout.
   if (time && forwarding.body.is_complete()) sending = with_timeout(*time, std::move(sending));
   Result<http::Response> response = co_await std::move(sending).result();
   if (response) {
@@ -223,7 +223,7 @@ Task<http::Response> Forwarder::send(Forwarding* forwarding, Time time) {
     const bool begun = passage.pump && passage.pump->begun();
     const bool harmless = http::is_retry_safe(head.error()) ||
                           (head.error().code() == Code::kUnavailable && is_safe(forwarding->head.method));
-    // Without an exchange the client has tried other instances already.
+    // If there is no exchange, the HTTP client has already tried other instances.
     if (!passage.exchange || client_failed || begun || !harmless || attempts >= limits_.max_attempts) {
       co_return passage.failure(std::move(head).error());
     }
@@ -279,7 +279,7 @@ Task<http::ResponseHead> Forwarder::exchange_heads(Forwarding* forwarding, Passa
 
 http::Response Forwarder::respond(Forwarding* forwarding, http::ResponseHead head, Passage* passage) const {
   http::Response response(std::move(head));
-  // Such a stream would hold up the gateway's end; its reader comes back by itself.
+  // An event stream would delay shutdown, and its client reconnects automatically.
   response.ends_with_server = response.headers.get("content-type").value_or("").starts_with("text/event-stream");
   const std::optional<std::uint64_t> size = content_length(response.headers);
   UpstreamBody::Parts parts{.pump = std::move(passage->pump), .keep = forwarding->keep};

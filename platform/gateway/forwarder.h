@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Forwarder: sends a request to a service and gives its response, with the deadline, the repetitions and the streaming
-// that gateway.h promises. The one thing to know: the time of a route is for the service's answer to begin. It is
-// counted from the end of the request's body, so that a slow client does not use it up, and it does not end a response
-// that streams.
+// Forwarder sends a request upstream and returns the response, with the timeouts, retries and streaming described in
+// gateway.h. A route's deadline limits the wait for the response to start. It counts from the end of the request body,
+// so a slow client does not use it up, and it does not cut off a streaming response.
 #pragma once
 
 #include <atomic>
@@ -24,51 +23,51 @@ namespace skerry::platform::gateway {
 inline constexpr std::chrono::milliseconds kDefaultDeadline{15'000};
 inline constexpr std::chrono::milliseconds kDefaultConnectTimeout{2'000};
 inline constexpr std::chrono::milliseconds kDefaultResponseSilence{300'000};
-/// An upstream connection with requests on it that was silent for so long is asked whether it is alive. Servers of gRPC
-/// end connections that ask more often than every five minutes (gRFC A8).
+/// An upstream connection with active requests is pinged after this much silence. gRPC servers close connections that
+/// ping more often than every five minutes (gRFC A8).
 inline constexpr std::chrono::milliseconds kUpstreamKeepalive{330'000};
-/// What a service may send of one answer before the client takes it: a slow client makes the gateway keep so much.
+/// The flow-control window per response, which is also how much the gateway buffers for a slow client.
 inline constexpr std::uint32_t kUpstreamWindowBytes = 128 * 1024;
 inline constexpr std::size_t kDefaultMaxAttempts = 3;
 
 struct ForwarderLimits {
-  /// How long a service may take to answer where its route does not say. A gRPC call has what its client gave it
-  /// (grpc-timeout) or what its route says, else no limit: it may be a stream that is silent for hours.
+  /// The response timeout for routes that set none. A gRPC call is limited only by its grpc-timeout and its route,
+  /// because it may be a stream that stays silent for hours.
   std::chrono::milliseconds deadline = kDefaultDeadline;
-  /// How often one request is sent.
+  /// The maximum number of attempts per request.
   std::size_t max_attempts = kDefaultMaxAttempts;
   std::chrono::milliseconds connect_timeout = kDefaultConnectTimeout;
-  /// The longest silence within a response's body or a WebSocket, after which it is cut off; not for gRPC.
+  /// The idle timeout for a response body or a WebSocket. Does not apply to gRPC.
   std::chrono::milliseconds max_response_silence = kDefaultResponseSilence;
-  /// Connections to one instance from one worker.
+  /// The connection limit per instance and worker.
   std::size_t max_connections_per_endpoint = 64;
   /// The same for a route with a URL. Over HTTP/1.1 every request in flight needs a connection.
   std::size_t max_connections_per_url = 1024;
 };
 
-/// A request on its way, decided on but not sent.
+/// A request that has been routed but not yet sent.
 struct Forwarding {
-  /// As the service is sent it.
+  /// The request head to send upstream.
   http::RequestHead head;
   http::Body body;
   bool is_grpc = false;
-  /// The response is 101 with a tunnel behind it, where the service agrees.
+  /// If the upstream accepts, the response is 101 and carries a tunnel.
   bool is_websocket = false;
   const Route* route = nullptr;
-  /// Keeps the route, and whatever else must outlive the response's body.
+  /// Keeps the route, and anything else that must outlive the response body, alive.
   std::shared_ptr<const void> keep;
 };
 
 class Forwarder {
  public:
-  /// `tls` null: services are called without encryption.
+  /// If `tls` is null, services are called without encryption.
   Forwarder(ForwarderLimits limits, std::shared_ptr<http::Resolver> resolver, std::shared_ptr<http::Balancer> balancer,
             std::shared_ptr<net::TlsClient> tls, const GatewayMetrics& metrics);
   Forwarder(const Forwarder&) = delete;
   Forwarder& operator=(const Forwarder&) = delete;
 
-  /// The service's response as it came; its body streams unless it was complete with its head. Fails with what is to be
-  /// answered instead; the client's own fault (its body is too large, too slow or malformed) keeps its status.
+  /// Returns the upstream's response, whose body is streamed unless it arrived with the headers. Fails with the error
+  /// to send to the client. Client errors (a body that is too large, too slow or malformed) keep their status.
   Task<http::Response> forward(Forwarding forwarding);
 
  private:
@@ -82,7 +81,7 @@ class Forwarder {
   Task<http::ResponseHead> exchange_heads(Forwarding* forwarding, Passage* passage);
   http::Response respond(Forwarding* forwarding, http::ResponseHead head, Passage* passage) const;
   http::Client& client_for(const Route& route);
-  /// Tells the operator the cause, which the client is not told.
+  /// Logs the cause, which is hidden from the client.
   void log_failure(const Route& route, const Error& error);
 
   const ForwarderLimits limits_;

@@ -20,11 +20,11 @@ namespace {
 
 constexpr std::string_view kTraceIdField = "x-trace-id";
 constexpr std::string_view kOpenApiPath = "/openapi.json";
-/// How long a service may take to describe itself, and with how many bytes.
+/// The timeout and size limit for fetching a service's OpenAPI document.
 constexpr std::chrono::seconds kDescriptionTime{2};
 constexpr std::size_t kMaxDescriptionBytes = std::size_t{4} << 20;
 
-/// The one value of a field; empty where there is none or more than one.
+/// The value of a header, or empty if the header is missing or repeated.
 std::string_view single(const http::Headers& headers, std::string_view name) {
   return headers.get_all(name).size() == 1 ? *headers.get(name) : std::string_view();
 }
@@ -34,14 +34,14 @@ telemetry::SpanContext caller_of(const http::Headers& headers) {
       .value_or(telemetry::SpanContext());
 }
 
-/// A browser asks by OPTIONS whether a page may send a request; that goes where the request will go.
+/// A CORS preflight is routed like the request that it announces.
 std::string_view routed_method(const http::Request& request) {
   const std::optional<std::string_view> asked = request.headers.get("access-control-request-method");
   return request.method == "OPTIONS" && asked ? *asked : request.method;
 }
 
-/// How a gRPC client hears of an error: HTTP itself went well. What no route has is a method that does not exist, as
-/// gRPC reads 404 too.
+/// Reports an error to a gRPC client, with HTTP status 200. A missing route is UNIMPLEMENTED, which is also how gRPC
+/// interprets 404.
 http::Response grpc_error_response(const Error& error) {
   const int status = http::status_of(error);
   const Code code = status == 404 || status == 405 ? Code::kUnimplemented : error.code();
@@ -54,7 +54,7 @@ http::Response grpc_error_response(const Error& error) {
 
 }  // namespace
 
-/// What belongs to one request until its response is complete.
+/// The state of one request, kept until its response is complete.
 struct Gateway::Passage {
   Passage(Live<RouteTable>::Snapshot routes, telemetry::Gauge gauge) : table(std::move(routes)), in_flight(gauge) {
     in_flight.add(1);
@@ -63,7 +63,7 @@ struct Gateway::Passage {
   Passage(const Passage&) = delete;
   Passage& operator=(const Passage&) = delete;
 
-  /// The server has a span for every request but those of gRPC and its like, which it leaves to who knows the calls.
+  /// The HTTP server creates a span for every request except gRPC and its variants, which it leaves to the handler.
   void begin_grpc_span(const http::Headers& headers) {
     if (!headers.get("content-type").value_or("").starts_with("application/grpc")) return;
     grpc_span.emplace(
@@ -172,7 +172,7 @@ Task<http::Response> Gateway::describe(std::string via, std::shared_ptr<Passage>
   ApiDocument document(*passage->table);
   for (const Route* route : passage->table->services()) {
     http::Request question({.method = "GET", .target = std::string(kOpenApiPath)});
-    // What goes in a circle is to be found out here too.
+    // Keeps loop detection working for these requests.
     if (!via.empty()) (void)question.headers.set("via", via);
     Forwarding forwarding{.head = forwarded_request(question, *route, {.request_id = passage->request_id}),
                           .body = {},

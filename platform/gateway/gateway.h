@@ -1,27 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Gateway: the one address that the outside sees. It takes HTTP/1.1, HTTP/2 and gRPC on one port, finds the service of
-// a request by its path and method, and passes request and response through as streams, over connections that it keeps.
-// The one thing to know: it never holds a whole body that streams, and it never asks who the instances of a service are
-// on behalf of a request: the resolver's list changes underneath it, and a service that is not there is a 503 until it
-// is. WebSockets go through too, each over a connection of its own.
+// The API gateway: the single address that outside clients see. It accepts HTTP/1.1, HTTP/2 and gRPC on one port,
+// routes each request by path and method, and streams it to an upstream over pooled connections. Each WebSocket gets
+// its own connection. The gateway never buffers a whole streamed body, and requests never query the registry: the
+// resolver updates the instance list in the background, and a service without instances returns 503 until one appears.
 //
 //   std::unique_ptr<Gateway> gateway = co_await Gateway::make(
 //       {.routes = {{.path_prefix = "/api/orders", .service = "order"}},
 //        .resolver = std::make_shared<discovery::RegistryResolver>(directory)});
 //   net::Address address = co_await gateway->listen(*net::Address::from_ip("127.0.0.1", 8080));
-//   ...
+//   co_await wait_for_shutdown();
 //   co_await gateway->stop(5s);
 //
-// What it answers by itself, as http::error_response (gRPC calls get the same as grpc-status): 400 for a path with more
-// than one reading (path.h), 404 where there is no route, 405 with Allow, 413 for a body over the limit, 502 for a
-// service that resets the request, 503 for a service that is not there or breaks off before its answer, 504 for one
-// that takes too long, 508 for a request that goes in a circle. What a service tells operators (/metrics, /health,
-// /ready, /debug) is never passed on. Every response carries x-trace-id, and x-request-id unless the request
-// was refused before it could be read.
+// The gateway's own errors use http::error_response(), or grpc-status for gRPC calls: 400 for an ambiguous path
+// (routing/path.h), 404 if no route matches, 405 with an Allow header, 413 if the body exceeds the limit, 502 if the
+// upstream resets the request, 503 if it is unavailable or disconnects before responding, 504 if it times out, and 508
+// for a forwarding loop. Admin paths (/metrics, /health, /ready, /debug) are never forwarded. Every response has
+// x-trace-id, and x-request-id unless the request was rejected before it could be read.
 //
-// A request is sent again, within `max_attempts`, when the service cannot have seen it, and, if its method is GET, HEAD
-// or OPTIONS, also when the connection broke before the answer; never once a part of a streamed body was handed on.
+// A request is retried, up to `max_attempts`, if the upstream cannot have seen it. GET, HEAD and OPTIONS are also
+// retried if the connection breaks before the response. Nothing is retried once part of a streamed body has been sent.
 #pragma once
 
 #include <chrono>
@@ -42,19 +40,19 @@ namespace skerry::platform::gateway {
 
 struct GatewayOptions {
   std::vector<Route> routes;
-  /// From a service's name to its instances. Must not be null.
+  /// Maps a service name to its instances. Required.
   std::shared_ptr<http::Resolver> resolver;
-  /// Null: http::PowerOfTwoBalancer.
+  /// Picks the instance for each request. Defaults to http::PowerOfTwoBalancer.
   std::shared_ptr<http::Balancer> balancer = nullptr;
-  /// Calls the services over TLS, each by its name; null: without encryption.
+  /// If set, services are called over TLS and verified by service name. If null, calls are unencrypted.
   std::shared_ptr<net::TlsClient> upstream_tls = nullptr;
   ForwarderLimits limits = {};
-  /// The limits of the side that clients see; max_body_bytes is the one for bodies (413).
+  /// The limits of the client-facing server. A body over max_body_bytes is rejected with 413.
   http::ServerOptions server = {};
-  /// Whether the gateway stands behind a proxy whose X-Forwarded-* and Forwarded are to be believed and continued.
+  /// Trusts and extends incoming X-Forwarded-* and Forwarded headers. Set it only behind a trusted proxy.
   bool trust_forwarded = false;
-  /// Whether GET /openapi.json is answered with the OpenAPI documents of all services in one, as far as the routes let
-  /// through what these describe. Asks every service. A route for that path comes first.
+  /// Serves GET /openapi.json by fetching every service's OpenAPI document and merging the parts that the routes
+  /// expose. A route that covers this path takes precedence.
   bool openapi = false;
   /// Like `trust_forwarded`, but only for these peers. Services then find the client's address in X-Real-IP.
   TrustedProxies trusted_proxies = {};
@@ -62,26 +60,25 @@ struct GatewayOptions {
 
 class Gateway {
  public:
-  /// Spans, metrics and logs go to the running task's Telemetry, which must outlive the gateway. INVALID_ARGUMENT as
-  /// RouteTable::make. To be called in a task.
+  /// Creates a gateway; call it inside a task. Spans, metrics and logs go to that task's Telemetry, which must outlive
+  /// the gateway. Fails with INVALID_ARGUMENT like RouteTable::make().
   static Result<std::unique_ptr<Gateway>> make(GatewayOptions options);
-  /// Precondition: stopped, or never listened. To be destroyed in a task, or after the runtime.
+  /// The gateway must be stopped or must never have listened. Destroy it inside a task or after the runtime has ended.
   ~Gateway();
   Gateway(const Gateway&) = delete;
   Gateway& operator=(const Gateway&) = delete;
 
-  /// Listens and serves until `stop`; gives the address with the port that the system chose for port 0.
-  /// FAILED_PRECONDITION when the port is taken. May be called for several addresses.
+  /// Starts serving until stop() and returns the bound address, with the actual port if you passed 0. Fails with
+  /// FAILED_PRECONDITION if the port is in use. May be called for several addresses.
   Task<net::Address> listen(net::Address address);
-  /// Accepts no more, finishes the requests in flight, and after `limit` cancels those that are left, here and at the
-  /// services.
+  /// Stops accepting requests and waits for those in flight. After `limit`, cancels the rest, both here and upstream.
   Task<> stop(std::chrono::nanoseconds limit);
 
-  /// Replaces the routes: requests that come from now on are decided by them, those under way and all connections are
-  /// not touched. Any thread. INVALID_ARGUMENT, and nothing changed, as RouteTable::make.
+  /// Replaces the routes for new requests, without affecting connections or requests in flight. Thread-safe. If
+  /// RouteTable::make() rejects the routes, fails with INVALID_ARGUMENT and changes nothing.
   Result<> set_routes(std::vector<Route> routes);
 
-  /// Answers one request: what `listen` serves with. May be called on every worker at once.
+  /// Handles one request. This is the handler that listen() serves. All workers may call it concurrently.
   Task<http::Response> handle(http::Request request);
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A gateway between real services and real clients, over loopback sockets. For the tests of this folder.
+// A test fixture that runs a gateway between real services and real clients over loopback sockets.
 #pragma once
 
 #include <gtest/gtest.h>

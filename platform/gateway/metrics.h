@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the gateway counts, beside what every HTTP server counts by route and status
-// (http_server_request_duration_seconds): gRPC calls are among these, and what happened on the service's side.
+// The gateway's metrics. Unlike http_server_request_duration_seconds, which every HTTP server records by route and
+// status, they cover gRPC calls and the upstream side.
 #pragma once
 
 #include <chrono>

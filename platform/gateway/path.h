@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Paths as the gateway routes them. A path is forwarded exactly as it came, and servers disagree about "%2F", "//" and
-// ";x". So the gateway works out how a server might read the path, and refuses it if a reading leaves the route.
+// Path normalisation for routing. Paths are forwarded unchanged, and servers disagree about "%2F", "//" and ";x". The
+// gateway therefore computes how a server might interpret a path, and rejects the path if an interpretation leaves the
+// route.
 //
 //   routing_key("/%61pi/a%2fb");         // "/api/a%2Fb"
 //   other_readings("/api/a%2Fb");        // {"/api/a/b"}
 //   other_readings("/api/../metrics");   // INVALID_ARGUMENT
 //
-// Pure functions; they are fuzzed (path_fuzzer.cc).
+// Pure functions, fuzzed by path_fuzzer.cc.
 #pragma once
 
 #include <string>

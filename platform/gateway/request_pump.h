@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RequestPump: carries the body of a request that streams to the service, chunk by chunk and no faster than the service
-// takes it, while the response may come already. It runs in a task of its own, because it may have to outlive the
-// handler: the response's body is read after that has returned. The one thing to know: until the first chunk was handed
-// on, the request can be sent again to somewhere else.
+// RequestPump streams a request body upstream with backpressure, possibly while the response is arriving. It runs in
+// its own task because the response body is read after the handler has returned. Until the first chunk has been sent,
+// the request can be retried elsewhere. Use it on one worker.
 //
 //   auto pump = std::make_shared<RequestPump>(std::move(request.body), 15s);
 //   pump->send_to(exchange);
@@ -11,8 +10,6 @@
 //   if (!head && !pump->begun()) pump->send_to(another);
 //   ...
 //   pump->stop();
-//
-// Belongs to one worker.
 #pragma once
 
 #include <chrono>

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RouteTable: which service a request belongs to, by the beginning of its path and by its method. The one thing to
-// know: the longest prefix decides alone. A path under "/api/orders/archive" never falls back to "/api/orders", also
-// not when its method is not allowed there.
+// RouteTable maps a request's path prefix and method to a service. Only the longest matching prefix counts: a path
+// under "/api/orders/archive" never falls back to "/api/orders", even if the longer prefix does not allow its method.
 //
-//   Result<RouteTable> table = RouteTable::make({{.path_prefix = "/api/orders", .methods = {"GET"}, .service =
-//   "order"}}); RouteTable::Match match = table->find("GET", "/api/orders/17");       // match.route->service ==
-//   "order"
+//   Route orders{.path_prefix = "/api/orders", .methods = {"GET"}, .service = "order"};
+//   RouteTable table = co_await RouteTable::make({orders});
+//   RouteTable::Match match = table.find("GET", "/api/orders/17");  // match.route->service is "order"
 //
-// Does not change once it is made, so any thread may use it.
+// Immutable and therefore thread-safe.
 #pragma once
 
 #include <chrono>
@@ -26,24 +25,24 @@
 
 namespace skerry::platform::gateway {
 
-/// The most routes of one table.
+/// The maximum number of routes in a table.
 inline constexpr std::size_t kMaxRoutes = 10'000;
 
 struct Route {
-  /// A path, whole segments of which a request's path begins with: "/api/orders" has "/api/orders/1" and not
-  /// "/api/orders2". "/" has every path. A slash at the end does not matter.
+  /// Matches whole path segments: "/api/orders" covers "/api/orders/1" but not "/api/orders2". "/" covers every path. A
+  /// trailing slash is ignored.
   std::string path_prefix;
-  /// The methods that the service is given, in any letter case; GET brings HEAD with it. Empty: all but CONNECT and
+  /// The allowed methods, case-insensitive. GET implies HEAD. An empty list allows all methods except CONNECT and
   /// TRACE.
   std::vector<std::string> methods = {};
-  /// The name that the resolver knows the service by.
+  /// The service name to resolve.
   std::string service;
-  /// How long the service may take to answer; absent: GatewayOptions::deadline.
+  /// The timeout for the response to start. Defaults to ForwarderLimits::deadline.
   std::optional<std::chrono::milliseconds> deadline = std::nullopt;
-  /// What the service is spoken to with. gRPC needs HTTP/2.
+  /// The upstream protocol. gRPC needs HTTP/2.
   http::Protocol protocol = http::Protocol::kHttp2;
-  /// It was not written for this gateway: where it cannot be, or a route before it has the same prefix and method, it
-  /// is left out, and no error.
+  /// Marks a route that was not written for this gateway. Such a route is skipped without an error if it is invalid or
+  /// an earlier route has the same prefix and method.
   bool optional = false;
   /// Instead of `service`: a server that the resolver does not know, as "http://host:port" or "https://host".
   std::string url = {};
@@ -56,9 +55,9 @@ class RouteTable {
  public:
   RouteTable() = default;
 
-  /// INVALID_ARGUMENT, naming the route, for a prefix that is no path, is a pattern, or is for operators alone
-  /// (is_internal_path), a method that is none, a service without a name, a URL with a path, and two routes for the
-  /// same prefix and method.
+  /// Fails with INVALID_ARGUMENT, naming the route, if a prefix is malformed, a pattern or an admin path
+  /// (is_internal_path), a method is invalid, a service name is missing, a URL has a path, or two routes have the same
+  /// prefix and method.
   static Result<RouteTable> make(std::vector<Route> routes);
 
   enum class Outcome : std::uint8_t { kFound, kNotFound, kMethodNotAllowed };
@@ -66,17 +65,17 @@ class RouteTable {
     Outcome outcome = Outcome::kNotFound;
     /// Null unless found. Valid as long as the table.
     const Route* route = nullptr;
-    /// Where the method is not allowed: those that are, sorted.
+    /// For kMethodNotAllowed: the allowed methods, sorted.
     std::vector<std::string> allow = {};
   };
-  /// Costs a look-up for each segment of the path. Takes the path at face value; it must begin with '/'.
+  /// Finds the route, with one lookup per path segment. `path` must start with '/' and is not checked for ambiguity.
   Match find(std::string_view method, std::string_view path) const;
-  /// `find` for a path from a client. INVALID_ARGUMENT if a service could read the path as that of another route or as
-  /// an internal path (see `other_readings`).
+  /// Like find(), for an untrusted path. Fails with INVALID_ARGUMENT if an upstream could interpret the path as another
+  /// route's or as an admin path (see other_readings()).
   Result<Match> match_request(std::string_view method, std::string_view path) const;
 
   std::size_t size() const { return size_; }
-  /// One route of each service, in the order of their names. Valid as long as the table.
+  /// Returns one route per service, sorted by service name. The pointers are valid as long as the table.
   std::vector<const Route*> services() const;
 
  private:
@@ -85,11 +84,11 @@ class RouteTable {
     std::size_t operator()(std::string_view text) const { return std::hash<std::string_view>()(text); }
   };
   Result<> add(Route route);
-  /// The routes of the longest prefix of a routing key; null if there are none.
+  /// Returns the routes of the longest prefix of a routing key, or null if there are none.
   const std::vector<Route>* routes_for(std::string_view key) const;
   static Match match_method(const std::vector<Route>& routes, std::string_view method);
 
-  /// The routes of each prefix, by its routing key; the prefix of "/" is empty here, and no other ends in a slash.
+  /// Indexed by routing key. The key for "/" is empty, and no key ends in a slash.
   std::unordered_map<std::string, std::vector<Route>, TextHash, std::equal_to<>> by_prefix_;
   std::size_t size_ = 0;
   std::size_t longest_prefix_bytes_ = 0;

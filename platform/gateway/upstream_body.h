@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// UpstreamBody: the body of a service's response on its way to the client. The server reads it as fast as the client
-// takes it; when it goes, complete or not, the request at the service is over too.
+// UpstreamBody streams an upstream's response body at the client's pace. Destroying it ends the upstream request,
+// whether or not the body is complete.
 #pragma once
 
 #include <chrono>

@@ -9,10 +9,10 @@
 namespace skerry::discovery {
 namespace {
 
-// Draws before the whole schedule is looked through: with half of a set ejected, one pick in a thousand needs it.
+// Random draws before falling back to a scan. With half of the instances ejected, one pick in a thousand scans.
 constexpr int kMaxDraws = 10;
 
-// The schedule of the set that the endpoints were published in, if they are still that set.
+// The schedule of the snapshot that the endpoints came from, or null if they no longer match it.
 const std::vector<std::uint32_t>* schedule_of(const http::Endpoints& endpoints) {
   const Endpoint* first = Endpoint::of(endpoints.front());
   if (first == nullptr || first->group().outliers.size() != endpoints.size()) return nullptr;
@@ -28,7 +28,7 @@ std::uint32_t weight_of(const http::Endpoint& endpoint) {
 
 std::optional<CallOutcome> judge(const http::EndpointOutcome& outcome) {
   if (outcome.error == nullptr) {
-    // What proxies and overloaded servers answer; any other status is the service's own answer to the request.
+    // Proxies and overloaded servers send these statuses. Any other status is the service's own response.
     const bool failed = outcome.status == 502 || outcome.status == 503 || outcome.status == 504;
     return failed ? CallOutcome::kFailed : CallOutcome::kSucceeded;
   }
@@ -50,7 +50,7 @@ std::optional<std::size_t> OutlierAwareBalancer::pick(const http::Endpoints& end
     return tag == nullptr || !tag->outlier().ejected(now);
   };
   const auto reachable = [&](std::size_t index) { return !states[index].backing_off && index != avoid; };
-  // A call that may fail is better than none, so that the demands are given up one after the other.
+  // A call that may fail is better than no call, so the requirements are relaxed one by one.
   const std::function<bool(std::size_t)> demands[] = {
       [&](std::size_t index) { return reachable(index) && healthy(index); },
       reachable,
@@ -85,7 +85,7 @@ std::optional<std::size_t> RoundRobinBalancer::choose(const Candidates& candidat
     const std::size_t index = candidates.at(next_.fetch_add(1, std::memory_order_relaxed) % slots);
     if (candidates.usable(index)) return index;
   }
-  // Other threads move the counter too, so that this one may have seen some slots twice and others never.
+  // Other threads also advance the counter, so the loop above may have missed some slots.
   for (std::size_t index = 0; index < candidates.endpoints.size(); ++index) {
     if (candidates.usable(index)) return index;
   }

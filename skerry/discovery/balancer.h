@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Load balancers over the instances that a registry knows, for http::Client and everything on it. Round robin goes
-// through the schedule of the weights; power of two choices draws two at random and takes the one with fewer calls in
-// flight for its weight, which keeps slow instances from piling up work. Both pass over endpoints that cannot be
-// connected to and over those that are ejected because calls on them fail (skerry/discovery/outlier.h).
+// Load balancers for registered instances, for http::Client and everything built on it. RoundRobinBalancer follows a
+// weighted schedule. PowerOfTwoBalancer draws two instances at random and picks the one with fewer calls in flight
+// relative to its weight, which keeps work from piling up on slow instances. Both skip endpoints that are unreachable
+// or were ejected after failed calls (skerry/discovery/outlier.h).
 //
 //   http::Client client({.resolver = std::make_shared<discovery::RegistryResolver>(directory),
 //                        .balancer = std::make_shared<discovery::PowerOfTwoBalancer>()});
 //
-// Endpoints without an instance behind them have the weight 1 and are never ejected.
+// Endpoints that do not come from the registry have weight 1 and are never ejected.
 #pragma once
 
 #include <atomic>
@@ -25,16 +25,16 @@ namespace skerry::discovery {
 
 struct BalancerOptions {
   OutlierPolicy outliers{};
-  /// The time, and a random number in [0, bound); a test or a simulation sets its own.
+  /// The sources of time and of random numbers in [0, bound). Tests and simulations can replace them.
   std::function<std::chrono::steady_clock::time_point()> clock = [] { return steady_now(); };
   std::function<std::uint64_t(std::uint64_t bound)> random = {};
 };
 
-/// What an outcome says of the endpoint, nullopt where it says nothing: a request that its caller gave up or that was
-/// wrong tells nothing of who answered it.
+/// Classifies an outcome for outlier detection. Returns nullopt if the outcome reveals nothing about the endpoint, as
+/// with a cancelled or invalid request.
 std::optional<CallOutcome> judge(const http::EndpointOutcome& outcome);
 
-/// May be used on any worker.
+/// The base class of balancers that eject outliers. Thread-safe.
 class OutlierAwareBalancer : public http::Balancer {
  public:
   std::optional<std::size_t> pick(const http::Endpoints& endpoints, const std::vector<http::EndpointState>& states,
@@ -47,14 +47,14 @@ class OutlierAwareBalancer : public http::Balancer {
   struct Candidates {
     const http::Endpoints& endpoints;
     const std::vector<http::EndpointState>& states;
-    /// Indices into `endpoints`; null where all have the same weight.
+    /// Indices into `endpoints`, or null if all weights are equal.
     const std::vector<std::uint32_t>* schedule;
     const std::function<bool(std::size_t)>& usable;
 
     std::size_t slots() const { return schedule != nullptr ? schedule->size() : endpoints.size(); }
     std::size_t at(std::size_t slot) const { return schedule != nullptr ? (*schedule)[slot] : slot; }
   };
-  /// The index of the choice; nullopt when no endpoint is usable. Precondition: there is a slot.
+  /// Returns the index of the chosen endpoint, or nullopt if none is usable. Requires at least one slot.
   virtual std::optional<std::size_t> choose(const Candidates& candidates) = 0;
 
   std::uint64_t random(std::uint64_t bound) const { return options_.random(bound); }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Directory: the live instances of all services of a namespace. It lists them once and follows the registry by watch;
-// it never polls. The one thing to know: while the registry is away, what was known last stays, and a registry that
-// comes back without its data does not empty the directory at once either.
+// Directory tracks the live instances of all services in a namespace. It lists them once and then watches the registry;
+// it never polls. During a registry outage it keeps the last known instances, and it keeps them for a grace period even
+// if the registry comes back without its data.
 //
 //   discovery::Directory directory(client);
 //   scope.go([&]() -> Task<> { co_await directory.run(); });
 //   co_await directory.ready();
 //   Live<discovery::Endpoints> orders = directory.endpoints("order");
 //
-// For calling the instances, see resolver.h.
+// To call the instances, see resolver.h.
 #pragma once
 
 #include <functional>
@@ -34,36 +34,35 @@ namespace skerry::discovery {
 
 struct DirectoryOptions {
   std::string namespace_ = std::string(kDefaultNamespace);
-  /// How long the instances stay that a registry which lost its data does not list: longer than the instances' leases.
+  /// How long to keep instances that are missing after the registry lost its data. Should exceed their lease TTL.
   std::chrono::milliseconds grace_after_loss{15'000};
-  /// Called with success when the registry is reached, at first and again, and with the error at each failure. May be
-  /// empty.
+  /// Optional. Called with success on every connection to the registry, and with the error on every failure.
   std::function<void(const Result<>&)> on_connection = {};
-  /// Called with what is ignored and why, for the log. May be empty.
+  /// Optional. Called with a log message that says which entry was ignored and why.
   std::function<void(const std::string&)> on_warning = {};
 };
 
-/// All methods but run may be called from any thread.
+/// All methods except run() are thread-safe.
 class Directory {
  public:
   explicit Directory(std::shared_ptr<etcd::Client> client, DirectoryOptions options = {});
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
 
-  /// Follows the registry until cancelled, or until the registry refuses (PERMISSION_DENIED and its like). While it
-  /// cannot be reached it goes on trying. Not for two tasks at once.
+  /// Watches the registry until cancelled or rejected with a permanent error such as PERMISSION_DENIED. Keeps retrying
+  /// while the registry is unreachable. Only one task may call it at a time.
   Task<> run();
 
-  /// Waits until the registry was listed for the first time. Ends only then, or when the caller is cancelled.
+  /// Waits until the first listing of the registry has arrived or the caller is cancelled.
   Task<> ready();
   bool is_ready() const { return ready_.is_set(); }
 
-  /// The instances of a service, now and from now on; empty while there are none, or while the registry was not
-  /// reached. A change of other services does not wake its watchers.
+  /// Returns a live view of a service's instances, which is empty if there are none or the registry has not been
+  /// reached yet. Changes to other services do not wake its watchers.
   Live<Endpoints> endpoints(const std::string& service);
-  /// The addresses that calls to the service may go to, in the form that an http::Client takes.
+  /// Returns the addresses that accept calls to the service, in the form that http::Client uses.
   Live<http::Endpoints> addresses(const std::string& service);
-  /// The names of the services that have an instance.
+  /// Returns the names of the services that have at least one instance.
   std::vector<std::string> services() const;
 
  private:

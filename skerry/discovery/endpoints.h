@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Endpoints: the live instances of one service at one moment, in the form that a client balances over. A set never
-// changes; when an instance comes or goes there is a new set, and what is known of the instances that stayed goes over
-// into it.
+// Endpoints is an immutable snapshot of a service's live instances, prepared for load balancing. When an instance is
+// added or removed, a new snapshot takes over the outlier state of the remaining instances.
 //
 //   Endpoints endpoints(instances, previous.get());
 //   live.set(endpoints.addresses());                // for an http::Client
@@ -19,15 +18,16 @@
 
 namespace skerry::discovery {
 
-/// What the endpoints of one set have in common. Immutable but for what the outliers learn.
+/// State shared by the endpoints of one snapshot. Only the outlier states are mutable.
 struct EndpointGroup {
-  /// Indices into Endpoints::addresses(): each instance as often as its weight says, spread as evenly as that allows.
+  /// Indices into Endpoints::addresses(). Each instance appears in proportion to its weight, spread as evenly as
+  /// possible.
   std::vector<std::uint32_t> schedule;
   /// In the order of addresses().
   std::vector<std::shared_ptr<OutlierState>> outliers;
 };
 
-/// The tag of an http::Endpoint that comes from the registry: the instance behind the address.
+/// The registered instance behind an address. Stored as the tag of an http::Endpoint.
 class Endpoint {
  public:
   Endpoint(Instance instance, std::shared_ptr<OutlierState> outlier, std::shared_ptr<const EndpointGroup> group)
@@ -38,32 +38,32 @@ class Endpoint {
   const std::shared_ptr<OutlierState>& shared_outlier() const { return outlier_; }
   const EndpointGroup& group() const { return *group_; }
 
-  /// The tag of an endpoint, or null for one that does not come from a registry. Only for endpoints of resolvers whose
-  /// tags are all null or of this type.
+  /// Returns the endpoint's tag, or null if the endpoint does not come from a registry. The cast is unchecked: the
+  /// resolver's tags must all be null or of this type.
   static const Endpoint* of(const http::Endpoint& endpoint) { return static_cast<const Endpoint*>(endpoint.tag.get()); }
 
  private:
   Instance instance_;
-  // Apart from the instance, since a new version of it (another weight, say) keeps it.
+  // Stored separately because it survives updates of the instance, such as a new weight.
   std::shared_ptr<OutlierState> outlier_;
   std::shared_ptr<const EndpointGroup> group_;
 };
 
-/// The most slots of a set's schedule; weights that would need more are scaled down.
+/// The maximum length of a schedule. Weights that would need more slots are scaled down.
 inline constexpr std::size_t kMaxScheduleSlots = 4'096;
 
 class Endpoints {
  public:
   Endpoints() = default;
-  /// `previous` may be null; what is known of an instance with the same id and address is taken over from it.
+  /// Instances with the same id and address as in `previous` keep their outlier state. `previous` may be null.
   explicit Endpoints(std::vector<Instance> instances, const Endpoints* previous = nullptr);
 
-  /// All of them, in the order of their ids, the drained ones too.
+  /// All instances, including drained ones, sorted by id.
   const std::vector<std::shared_ptr<const Endpoint>>& all() const { return all_; }
   bool empty() const { return all_.empty(); }
   std::size_t size() const { return all_.size(); }
 
-  /// Those that calls may go to: all but the drained ones. The tag of each is its Endpoint.
+  /// The addresses of the instances that are not drained, each tagged with its Endpoint.
   const http::Endpoints& addresses() const { return addresses_; }
 
  private:
@@ -71,7 +71,7 @@ class Endpoints {
   http::Endpoints addresses_;
 };
 
-/// The schedule for these weights, none of which is 0: smooth weighted round robin, as EndpointGroup has it.
+/// Computes the smooth weighted round-robin schedule for EndpointGroup. All weights must be nonzero.
 std::vector<std::uint32_t> make_schedule(std::vector<std::uint32_t> weights);
 
 }  // namespace skerry::discovery

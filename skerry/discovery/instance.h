@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Instance: one running process of a service, as it stands in the registry: a JSON object under
-// /skerry/services/{namespace}/{service}/{instance}, attached to the process's lease. This layout is the same on every
-// registry that speaks the etcd v3 API, so `etcdctl get --prefix /skerry/services/` shows who is there.
+// Instance is the registry entry of one running service process: a JSON object stored under
+// /skerry/services/{namespace}/{service}/{instance} and attached to the process's lease. The layout is the same on
+// every etcd v3 registry, so `etcdctl get --prefix /skerry/services/` lists the running instances.
 //
 //   discovery::Instance instance{.id = "order-1", .service = "order", .address = "127.0.0.1:41234"};
 //   std::string key = instance_key(instance);        // "/skerry/services/public/order/order-1"
@@ -20,10 +20,10 @@ namespace skerry::discovery {
 inline constexpr std::string_view kServicesRoot = "/skerry/services/";
 inline constexpr std::string_view kDefaultNamespace = "public";
 
-/// The most bytes of an instance's JSON, and of each part of its key. What is longer in the registry is ignored.
+/// The maximum sizes of an instance's JSON and of each part of its key. Larger registry entries are ignored.
 inline constexpr std::size_t kMaxInstanceBytes = 64 * 1024;
 inline constexpr std::size_t kMaxNameBytes = 255;
-/// The largest weight: an instance's share of the calls is its weight over the sum of all.
+/// The maximum weight. An instance's share of the calls is its weight divided by the sum of all weights.
 inline constexpr std::uint32_t kMaxWeight = 1'000;
 
 struct Instance {
@@ -32,17 +32,18 @@ struct Instance {
   std::string namespace_ = std::string(kDefaultNamespace);
   /// "host:port" that serves HTTP and gRPC.
   std::string address;
-  /// "host:port" of /metrics, /health and /debug; empty where there is none.
+  /// "host:port" that serves /metrics, /health and /debug. May be empty.
   std::string admin_address;
   std::string version;
-  /// When the process started, in UTC as RFC 3339 writes it: "2024-03-01T12:00:00.000Z".
+  /// The start time of the process in UTC, in RFC 3339 format: "2024-03-01T12:00:00.000Z".
   std::string started_at;
   std::map<std::string, std::string> metadata;
-  /// 0: the instance is drained, it gets no new calls.
+  /// Zero drains the instance: it receives no new calls.
   std::uint32_t weight = 1;
 
   static constexpr std::array<std::string_view, 3> kRequiredFields{"id", "service", "address"};
-  /// INVALID_ARGUMENT for a name that cannot be part of a key, an address without a port, or a weight over kMaxWeight.
+  /// Fails with INVALID_ARGUMENT if a name cannot be part of a key, an address has no port, or the weight exceeds
+  /// kMaxWeight.
   Result<> validate() const;
   bool operator==(const Instance&) const = default;
 };
@@ -57,22 +58,23 @@ struct InstanceName {
   bool operator==(const InstanceName&) const = default;
 };
 
-/// "/skerry/services/{namespace}/{service}/{id}". Precondition: the instance is valid.
+/// Returns "/skerry/services/{namespace}/{service}/{id}". The instance must be valid.
 std::string instance_key(const Instance& instance);
-/// "/skerry/services/{namespace}/{service}/": what the keys of a service's instances begin with.
+/// Returns "/skerry/services/{namespace}/{service}/", the key prefix of a service's instances.
 std::string service_prefix(std::string_view service, std::string_view namespace_name = kDefaultNamespace);
-/// "/skerry/services/{namespace}/".
+/// Returns "/skerry/services/{namespace}/".
 std::string namespace_prefix(std::string_view namespace_name = kDefaultNamespace);
-/// INVALID_ARGUMENT for a key that is not an instance's.
+/// Splits an instance key into its parts. Fails with INVALID_ARGUMENT for any other key.
 Result<InstanceName> parse_instance_key(std::string_view key);
-/// Reads what the registry holds under `key`. INVALID_ARGUMENT for JSON that is no instance, and for an instance that
-/// is not the one its key names.
+/// Parses the registry entry stored under `key`. Fails with INVALID_ARGUMENT if the JSON is not a valid instance or
+/// does not match the key.
 Result<Instance> parse_instance(std::string_view key, std::string_view json);
 
-/// INVALID_ARGUMENT unless 1 to kMaxNameBytes bytes without slash and control characters. `what` begins the message.
+/// Fails with INVALID_ARGUMENT unless `name` has 1 to kMaxNameBytes bytes and no slashes or control characters. The
+/// error message starts with `what`.
 Result<> check_name(std::string_view what, std::string_view name);
 
-/// The time now, as `started_at` has it.
+/// Returns the current time in the format of Instance::started_at.
 std::string utc_now();
 
 }  // namespace skerry::discovery

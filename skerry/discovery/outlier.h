@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Passive outlier ejection: an instance whose calls fail several times in a row is left out for a while, longer each
-// time it happens again. Nothing is asked of the instance; only what calls have seen counts. After its time it gets
-// calls again, and the first failure ejects it anew.
+// Passive outlier ejection. An instance whose calls fail several times in a row receives no calls for a while, and for
+// longer each time. There are no health checks; only real calls count. When the ejection ends, the instance receives
+// calls again, and its first failure ejects it again.
 //
 //   outlier.record(now, CallOutcome::kFailed, policy);
-//   if (outlier.ejected(now)) ...
+//   const bool usable = !outlier.ejected(now);
 #pragma once
 
 #include <atomic>
@@ -16,29 +16,29 @@
 namespace skerry::discovery {
 
 struct OutlierPolicy {
-  /// Failures in a row that eject; 0 never ejects.
+  /// The number of consecutive failures that ejects an instance. Zero disables ejection.
   std::uint32_t consecutive_failures = 5;
-  /// The first ejection's length; the n-th in a row takes n times as long, up to the maximum.
+  /// The duration of the first ejection. The nth consecutive ejection lasts n times as long, up to `max_ejection`.
   std::chrono::milliseconds base_ejection{10'000};
   std::chrono::milliseconds max_ejection{300'000};
-  /// No more than this share of a set is ejected at a time: too many outliers are the rule, and calls that may fail are
-  /// better than none.
+  /// The maximum fraction of instances ejected at once. If most instances fail, they are not outliers, and a call that
+  /// may fail is better than no call.
   double max_ejected_share = 0.5;
 };
 
-/// How a call looked from here: a connection that was refused or an UNAVAILABLE is kFailed, and so is any answer that
-/// speaks of the instance rather than of the request.
+/// The outcome of a call as the caller sees it. kFailed covers refused connections, UNAVAILABLE, and any other response
+/// that points to the instance rather than the request.
 enum class CallOutcome : std::uint8_t { kSucceeded, kFailed };
 
-/// What is known of one instance. Any thread.
+/// The failure history of one instance. Thread-safe.
 class OutlierState {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
 
-  /// Returns true when this outcome ejected the instance, which it does not where `may_eject` is false.
+  /// Records an outcome and returns true if it ejected the instance. Never ejects if `may_eject` is false.
   bool record(TimePoint now, CallOutcome outcome, const OutlierPolicy& policy, bool may_eject = true);
   bool ejected(TimePoint now) const { return now < ejected_until_.load(std::memory_order_relaxed); }
-  /// Ejections since the last success that lasted.
+  /// The number of ejections since the last sustained recovery.
   std::uint32_t ejections() const;
 
  private:

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Registrar: keeps an instance in the registry as long as its process lives. The entry hangs on a lease, so that it
-// goes by itself when the process is killed; on an orderly stop it goes at once. An outage of the registry does not
-// remove the entry. When the lease has expired, or somebody deletes or overwrites the entry, the instance is registered
-// again. A second process that registers the same instance id takes the entry over until that process stops.
+// Registrar keeps an instance registered while its process runs. The entry is attached to a lease, so it expires if the
+// process is killed; a graceful shutdown removes it immediately. A registry outage does not remove the entry. If the
+// lease expires or the entry is deleted or overwritten, the instance registers again. A second process that registers
+// the same instance id takes over the entry until that process stops.
 //
 //   discovery::Registrar registrar(client);
 //   Live<discovery::Instance> instance({.id = "order-1", .service = "order", .address = "127.0.0.1:41234"});
@@ -25,10 +25,9 @@
 namespace skerry::discovery {
 
 struct RegistrarOptions {
-  /// The lease: `session.ttl` is how long a killed process stays in the registry.
+  /// Lease options. `session.ttl` is how long a killed process stays in the registry.
   etcd::SessionOptions session{};
-  /// Called with success when the instance is registered, at first and anew, and with the reason when that is not so.
-  /// May be empty.
+  /// Optional. Called with success after every registration, and with the reason when the instance is not registered.
   std::function<void(const Result<>&)> on_state = {};
 };
 
@@ -38,10 +37,10 @@ class Registrar {
   Registrar(const Registrar&) = delete;
   Registrar& operator=(const Registrar&) = delete;
 
-  /// Registers the instance and keeps it registered, with its newest value (a weight of 0 drains it), until cancelled;
-  /// then takes it out of the registry, for which it takes at most `session.revoke_timeout`. While the registry cannot
-  /// be reached it goes on trying. Fails with INVALID_ARGUMENT for an instance that is not valid or that changes its
-  /// key, and when the registry refuses (PERMISSION_DENIED and its like). Not for two tasks at once.
+  /// Keeps the latest value of `instance` registered until cancelled (weight 0 drains it), then deregisters within
+  /// `session.revoke_timeout`. Keeps retrying while the registry is unreachable. Fails with INVALID_ARGUMENT if the
+  /// instance is invalid or its key changes, and with permanent registry errors such as PERMISSION_DENIED. Only one
+  /// task may call it at a time.
   Task<> run(Live<Instance> instance);
 
   /// Whether the instance is in the registry, as far as this process knows.

@@ -21,13 +21,13 @@ Client::Client(std::vector<Endpoint> endpoints, ClientOptions options) : options
 
 Client::~Client() = default;
 
-// Empty without a user.
+// Returns an empty token if no user is configured.
 Task<std::string> Client::token(std::size_t at) {
   if (!login_) co_return std::string();
   co_return co_await login_->token(member(at).channel);
 }
 
-// For streams, which go on until this says no. A token that was refused is replaced the next time.
+// Decides whether a stream reconnects. A rejected token is replaced on the next attempt.
 bool Client::is_worth_another_try(const Error& error, const std::string& token) {
   if (!login_ || !is_token_refused(error)) return is_transient(error);
   login_->forget(token);
@@ -49,9 +49,9 @@ Task<std::optional<KeyValue>> Client::get(std::string key, Revision revision) {
 Task<RangeResult> Client::list(KeyRange keys) {
   RangeOptions options{.limit = kListPage};
   RangeResult all = co_await range(keys, options);
-  // The later pieces are read as of the first one's revision, so that they fit together.
+  // Later pages are read at the first page's revision, so that the result is consistent.
   options.revision = all.header.revision;
-  // An interval that is open to the end stays so; a single key has no second piece.
+  // An open-ended range stays open-ended; a single key never has a second page.
   for (bool more = all.more; more && !all.key_values.empty();) {
     keys.key = all.key_values.back().key + '\0';
     RangeResult piece = co_await range(keys, options);

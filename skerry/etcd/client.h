@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Client: the etcd v3 API, for the registry in the binary as for any etcd cluster. It is given one or more endpoints
-// and goes on with another when one does not answer. The one thing to know: reads are repeated until the time limit, a
-// write only when it is certain that it was not executed, so a write that failed with UNAVAILABLE or DEADLINE_EXCEEDED
-// may have been executed.
+// A client for the etcd v3 API that works with the embedded registry and with any etcd cluster. It fails over to
+// another endpoint when one does not respond. Reads are retried until the timeout, but a write is retried only if it
+// was certainly not executed. A write that fails with UNAVAILABLE or DEADLINE_EXCEEDED may therefore have taken effect.
+// Create a client with connect() (connect.h).
 //
-//   std::shared_ptr<etcd::Client> client = etcd::connect({.endpoints = {"http://127.0.0.1:2379"}}) ...  (connect.h)
+//   std::shared_ptr<etcd::Client> client = co_await etcd::connect({.endpoints = {"http://127.0.0.1:2379"}});
 //   co_await client->put("greeting", "hello");
 //   std::optional<etcd::KeyValue> found = co_await client->get("greeting");
 //
-// Errors of the server keep their code and their text (errors.h). The caller's deadline and cancellation apply to every
-// call. May be used by tasks of all workers at once.
+// Server errors keep their code and message (errors.h). The caller's deadline and cancellation apply to every call.
+// Thread-safe: tasks on all workers may share one client.
 #pragma once
 
 #include <atomic>
@@ -38,19 +38,18 @@ class LeaseClock;
 class Login;
 
 struct ClientOptions {
-  /// How long a call may take with all its attempts.
+  /// The timeout for a call, including all its attempts.
   std::chrono::milliseconds call_timeout{5'000};
-  /// How long one attempt may take before another endpoint is asked.
+  /// The timeout for one attempt, after which the client moves to another endpoint.
   std::chrono::milliseconds attempt_timeout{2'000};
-  /// Between attempts of calls, of watches and of lease renewals.
+  /// The delay between attempts of calls, watches and lease renewals.
   BackoffPolicy backoff{};
-  /// In whose name all calls are made, where the servers ask for that. The client logs in by itself, and again when it
-  /// has to.
+  /// Credentials for servers that require authentication. The client logs in automatically, and again when needed.
   std::string user = {};
   std::string password = {};
 };
 
-/// What a member says about itself.
+/// The status that a cluster member reports.
 struct MemberStatus {
   ResponseHeader header;
   std::string version;
@@ -61,7 +60,7 @@ struct MemberStatus {
 class Client {
  public:
   struct Endpoint {
-    /// For messages: "127.0.0.1:2379".
+    /// Used in error messages, for example "127.0.0.1:2379".
     std::string name;
     std::shared_ptr<grpc::Channel> channel;
   };
@@ -73,15 +72,15 @@ class Client {
 
   // KV ----------------------------------------------------------------------------------------------------------------
 
-  /// The key's value and revisions; nullopt when there is no such key. `revision` 0 is now.
+  /// Returns the key's value and revisions, or nullopt if the key does not exist. Revision 0 is the latest.
   Task<std::optional<KeyValue>> get(std::string key, Revision revision = 0);
-  /// The keys in the range. OUT_OF_RANGE for a revision that is compacted or still to come.
+  /// Returns the keys in the range. Fails with OUT_OF_RANGE for a compacted or future revision.
   Task<RangeResult> range(KeyRange keys, RangeOptions options = {});
-  /// All keys in the range at one revision, fetched in pieces of kListPage, so that no response is too large.
+  /// Returns all keys in the range at a single revision. Fetches pages of kListPage keys to limit the response size.
   Task<RangeResult> list(KeyRange keys);
   static constexpr std::int64_t kListPage = 500;
 
-  /// Sets the key. NOT_FOUND for an unknown lease.
+  /// Sets the key. Fails with NOT_FOUND for an unknown lease.
   Task<PutResult> put(std::string key, std::string value, PutOptions options = {});
   /// Deletes the keys in the range.
   Task<DeleteResult> remove(KeyRange keys, DeleteOptions options = {});
@@ -91,36 +90,38 @@ class Client {
   }
   /// Executes the transaction.
   Task<TxnResult> commit(Txn txn);
-  /// Forgets what is older than the revision. OUT_OF_RANGE when that is done already or the revision is still to come.
-  /// With `wait_for_disk` the answer can take minutes, and only the caller's deadline limits the wait for it.
+  /// Discards the history before `revision`. Fails with OUT_OF_RANGE for a compacted or future revision. With
+  /// `wait_for_disk`, the call can take minutes and is limited only by the caller's deadline.
   Task<> compact(Revision revision, bool wait_for_disk = false);
 
   // Watch -------------------------------------------------------------------------------------------------------------
 
-  /// Calls the handler with everything that happens to the keys, in order and exactly once, and awaits it each time.
-  /// When a connection breaks, it connects again, to another endpoint where there is one, and goes on from the revision
-  /// where it was. Ends with the handler's error; with one for which is_history_lost holds, when the history it needs
-  /// is gone (see mirror.h); with the server's, when that refuses the watch; or when it is cancelled. While no endpoint
-  /// can be reached it goes on trying.
+  /// Delivers every change of the keys to the handler, in order and exactly once, and awaits each call. If the
+  /// connection breaks, reconnects (to another endpoint if there is one) and resumes at the same revision. Keeps
+  /// retrying while no endpoint is reachable.
+  ///
+  /// Runs until cancelled or until it fails: with the handler's error, with the server's error if the watch is
+  /// rejected, or with an is_history_lost() error if the required history is gone (see mirror.h).
   Task<> watch(WatchOptions options, WatchHandler handler);
 
   // Lease -------------------------------------------------------------------------------------------------------------
 
-  /// Makes a lease of at least this length. `id` 0 lets the server choose; FAILED_PRECONDITION for one that exists.
+  /// Creates a lease with at least this TTL. If `id` is 0, the server chooses one. Fails with FAILED_PRECONDITION if
+  /// the id is in use.
   Task<Lease> grant(std::chrono::seconds ttl, LeaseId id = 0);
-  /// Ends a lease and deletes its keys. NOT_FOUND for an unknown lease.
+  /// Revokes a lease and deletes its keys. Fails with NOT_FOUND for an unknown lease.
   Task<> revoke(LeaseId id);
-  /// What is left of a lease; a negative `ttl` for an unknown one.
+  /// Returns the remaining time of a lease. `ttl` is negative for an unknown lease.
   Task<LeaseStatus> time_to_live(LeaseId id, bool with_keys = false);
   Task<std::vector<LeaseId>> leases();
-  /// Renews the lease at a third of its length until cancelled. Ends with an error for which is_lease_lost holds, when
-  /// the server does not know the lease any more or no renewal was confirmed for its whole length. `granted` is when
-  /// the request that made the lease was sent. session.h wraps this.
+  /// Renews the lease every third of its TTL until cancelled. Fails with an is_lease_lost() error if the server no
+  /// longer knows the lease or confirms no renewal for a whole TTL. `granted` is the time at which the grant request
+  /// was sent. with_session() (session.h) calls this for you.
   Task<> keep_alive(Lease lease, std::chrono::steady_clock::time_point granted);
 
   // Maintenance -------------------------------------------------------------------------------------------------------
 
-  /// The status of the endpoint in use.
+  /// Returns the status of the current endpoint.
   Task<MemberStatus> status();
 
   const ClientOptions& options() const { return options_; }
@@ -129,7 +130,7 @@ class Client {
   struct Member;
   struct WatchRun;
   enum class Repeat : std::uint8_t { kSafe, kIfNotExecuted };
-  /// What limits the wait for an answer.
+  /// What limits the wait for a response.
   enum class Limit : std::uint8_t { kAttemptTimeout, kCallersDeadline };
 
   template <class R>
@@ -141,7 +142,7 @@ class Client {
   Task<> read_watch(std::shared_ptr<const WatchOptions> options, Channel<std::shared_ptr<WatchBatch>> batches);
   Task<> read_watch_on(std::size_t at, WatchRun& run);
   Task<> keep_alive_on(std::size_t at, Lease lease, LeaseClock& clock, std::string& token);
-  /// The endpoint in use, and going on to the next if that is still the one in use.
+  /// The index of the current endpoint. leave() moves to the next one, unless another call already has.
   std::size_t current() const { return current_.load(std::memory_order_relaxed); }
   Member& member(std::size_t index) { return *members_[index % members_.size()]; }
   void leave(std::size_t index) {

@@ -15,7 +15,7 @@ Task<Lease> Client::grant(std::chrono::seconds ttl, LeaseId id) {
   pb::LeaseGrantRequest request;
   request.set_ttl(ttl.count());
   request.set_id(id);
-  // Asked twice, the server may make two leases; the one that nobody knows of ends by itself.
+  // A retry may create a second lease. The unused one expires on its own.
   const Repeat repeat = id == 0 ? Repeat::kSafe : Repeat::kIfNotExecuted;
   pb::LeaseGrantResponse response =
       co_await call<pb::LeaseGrantResponse>(repeat, [request](Member& at) { return at.lease.LeaseGrant(request); });
@@ -59,7 +59,7 @@ Task<> Client::keep_alive(Lease lease, std::chrono::steady_clock::time_point gra
     const auto confirmed = clock.expires_at();
     const std::size_t at = current();
     std::string token;
-    // Every step of it has a limit, so it fails at the latest a moment after the lease is over.
+    // Every step has a timeout, so this fails shortly after the lease expires at the latest.
     Result<> ended = co_await keep_alive_on(at, lease, clock, token).result();
     if (!ended && is_lease_lost(ended.error())) co_await Error(ended.error());
     if (clock.expired(steady_now())) co_await lease_not_renewed(lease.id);
@@ -70,14 +70,14 @@ Task<> Client::keep_alive(Lease lease, std::chrono::steady_clock::time_point gra
   }
 }
 
-// Renews on one connection until that fails. One renewal is under way at a time.
+// Renews over one connection until it fails, with one renewal in flight at a time.
 Task<> Client::keep_alive_on(std::size_t at, Lease lease, LeaseClock& clock, std::string& token) {
   token = co_await with_timeout(clock.interval(), this->token(at));
   grpc::Pipe<pb::LeaseKeepAliveRequest> requests = grpc::make_pipe<pb::LeaseKeepAliveRequest>(1);
   grpc::Pipe<pb::LeaseKeepAliveResponse> responses = grpc::make_pipe<pb::LeaseKeepAliveResponse>(1);
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([&]() -> Task<> {
-      // How the call ends comes out of the responses.
+      // The response pipe reports the call's final status.
       Task<> renewals = member(at).lease.LeaseKeepAlive(std::move(requests.receiver), std::move(responses.sender));
       co_await with_token(token, std::move(renewals)).result();
     });

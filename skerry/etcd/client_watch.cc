@@ -10,12 +10,12 @@ namespace skerry::etcd {
 
 namespace pb = etcdserverpb;
 
-/// What one watch keeps over its connections.
+/// The state of a watch that survives reconnects.
 struct Client::WatchRun {
   std::shared_ptr<const WatchOptions> options;
   Channel<std::shared_ptr<WatchBatch>> batches;
   WatchTracker tracker;
-  /// Taken from the tracker and not yet handed over, so that a connection that breaks meanwhile loses nothing.
+  /// A batch taken from the tracker but not yet delivered. Kept here so that a broken connection does not lose it.
   std::shared_ptr<WatchBatch> pending = nullptr;
   bool was_established = false;
   std::string token = {};
@@ -35,7 +35,7 @@ Task<> Client::watch(WatchOptions options, WatchHandler handler) {
     scope.go([&]() -> Task<> {
       Result<> ended = co_await read_watch(shared, batches).result();
       end = std::move(ended).error();
-      // What was read before the end is handled before it.
+      // The handler receives the queued batches before the error is returned.
       batches.close();
     });
     for (;;) {
@@ -47,7 +47,7 @@ Task<> Client::watch(WatchOptions options, WatchHandler handler) {
   co_await std::move(*end);
 }
 
-// Connects again and again; ends with an error that does not pass by trying.
+// Keeps reconnecting until an error is permanent.
 Task<> Client::read_watch(std::shared_ptr<const WatchOptions> options, Channel<std::shared_ptr<WatchBatch>> batches) {
   WatchRun run{.options = options, .batches = std::move(batches), .tracker = WatchTracker(*options)};
   Backoff backoff(options_.backoff);
@@ -73,7 +73,7 @@ Task<> Client::read_watch(std::shared_ptr<const WatchOptions> options, Channel<s
   }
 }
 
-// Reads over one connection; never ends well.
+// Reads from one connection. Always ends with an error.
 Task<> Client::read_watch_on(std::size_t at, WatchRun& run) {
   co_await run.hand_over();
   run.token = co_await with_timeout(options_.attempt_timeout, token(at));
@@ -81,8 +81,8 @@ Task<> Client::read_watch_on(std::size_t at, WatchRun& run) {
   grpc::Pipe<pb::WatchResponse> responses = grpc::make_pipe<pb::WatchResponse>();
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([&]() -> Task<> {
-      // A member that has lost its cluster ends the stream, where it would otherwise stay silent. How the call ends
-      // comes out of the responses, behind those that were received before.
+      // require_leader makes a partitioned member end the stream instead of staying silent. The response pipe reports
+      // the call's final status after the earlier responses.
       Task<> watch = member(at).watch.Watch_(std::move(requests.receiver), std::move(responses.sender));
       co_await require_leader(with_token(run.token, std::move(watch))).result();
     });

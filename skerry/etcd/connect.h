@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// connect: a client of a registry by its addresses.
+// Creates an etcd client from a list of addresses.
 //
 //   std::shared_ptr<etcd::Client> client = co_await etcd::connect({.endpoints = {"http://127.0.0.1:2379"}});
 //
-// It does not wait for the registry: the first call connects.
+// connect() does not wait for the registry; the first call opens the connection.
 #pragma once
 
 #include <chrono>
@@ -20,34 +20,34 @@
 
 namespace skerry::etcd {
 
-/// The largest response that is accepted. A page of a list is the largest that a client of this project asks for.
+/// The maximum response size. The largest response that Skerry itself requests is one page of a list.
 inline constexpr std::size_t kMaxResponseBytes = std::size_t{128} << 20;
-/// After this time of silence on a connection with calls on it, it is asked for a sign of life, so that a member that
-/// went without a word is noticed. No shorter than the 5 s that etcd allows.
+/// A connection with active calls is pinged after this much silence, to detect a member that has disappeared. Must not
+/// be below etcd's minimum of 5 s.
 inline constexpr std::chrono::seconds kKeepaliveInterval{6};
 /// How long a member has to answer that ping before its connection is closed and its watches move to another member.
 inline constexpr std::chrono::seconds kKeepaliveTimeout{3};
-/// The longest wait between two attempts to connect to a member that is away: well below the length of a lease, so that
-/// one that was away for a short time finds its leases renewed in time.
+/// The maximum delay between attempts to connect to an unreachable member. It is well below a lease's TTL, so that
+/// leases are renewed in time after a short outage.
 inline constexpr std::chrono::milliseconds kReconnectMax{500};
-/// The endpoints that a client takes at most.
+/// The maximum number of endpoints of a client.
 inline constexpr std::size_t kMaxEndpoints = 64;
 
 struct ConnectOptions {
-  /// "http://host:port", "https://host:port" or "host:port". Each may be a list with commas, as ETCDCTL_ENDPOINTS has
-  /// it.
+  /// "http://host:port", "https://host:port" or "host:port". Each entry may be a comma-separated list, as in
+  /// ETCDCTL_ENDPOINTS.
   std::vector<std::string> endpoints;
   ClientOptions client{};
-  /// For https; null: the authorities of the system are trusted.
+  /// Used for https endpoints. If null, the system's certificate authorities are trusted.
   std::shared_ptr<net::TlsClient> tls = nullptr;
-  /// "name:password", as ETCDCTL_USER has it; empty: that of `client`. It appears in no error and no log.
+  /// "name:password", as in ETCDCTL_USER. If empty, the credentials in `client` apply. Never appears in errors or logs.
   std::string user = {};
   /// Try the endpoints in random order, which spreads clients over the members. False: in the order given.
   bool shuffle_endpoints = true;
 };
 
-/// INVALID_ARGUMENT for what is not an address, for none and for more than kMaxEndpoints, and for a user without a
-/// password.
+/// Fails with INVALID_ARGUMENT if an address is invalid, there are no endpoints or more than kMaxEndpoints, or the user
+/// has no password.
 Result<std::shared_ptr<Client>> connect(ConnectOptions options);
 
 struct EndpointAddress {
@@ -56,7 +56,7 @@ struct EndpointAddress {
   bool https = false;
 };
 
-/// The addresses in a list with commas. Errors as connect().
+/// Parses a comma-separated list of addresses. Fails like connect().
 Result<std::vector<EndpointAddress>> parse_endpoints(std::string_view list);
 
 }  // namespace skerry::etcd

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Elections: whoever holds the lock of a name leads (lock.h), and says so by the lock's value. This is for those who
-// follow, and for a leader that has something new to say. `etcdctl elect` and the Go client take part in the same
-// elections.
+// Leader election. The holder of a named lock (lock.h) is the leader and identifies itself in the lock's value. The
+// functions here let followers observe the leader and let the leader update that value. Compatible with `etcdctl elect`
+// and the Go client.
 //
-//   co_await etcd::with_lock(client, {.name = "/shop/leader", .value = "shop-1"}, lead);            // one of them
+//   co_await etcd::with_lock(client, {.name = "/shop/leader", .value = "shop-1"}, lead);  // a candidate
 //   co_await etcd::follow_leader(client, "/shop/leader", [&](std::optional<etcd::KeyValue> leader) -> Task<> {
 //     co_await connect_to(leader ? leader->value : "");
 //   });
@@ -21,11 +21,11 @@ namespace skerry::etcd {
 
 using LeaderHandler = std::function<Task<>(std::optional<KeyValue>)>;
 
-/// Calls the handler with who leads now, nullopt for nobody, and again whenever that or what the leader says of itself
-/// changes. Awaits it each time; of changes that come quickly the last one counts. Ends as mirror() does.
+/// Calls the handler with the current leader (nullopt if there is none), and again whenever the leader or its value
+/// changes. Awaits each call; rapid changes are coalesced into the latest. Ends like mirror().
 Task<> follow_leader(std::shared_ptr<Client> client, std::string name, LeaderHandler handler);
 
-/// Changes what the leader says of itself. FAILED_PRECONDITION when it does not lead any more.
+/// Updates the leader's value. Fails with FAILED_PRECONDITION if the caller is no longer the leader.
 Task<> proclaim(std::shared_ptr<Client> client, LockHeld held, std::string value);
 
 }  // namespace skerry::etcd

@@ -1,39 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The errors of an etcd server. They arrive with the server's code and text unchanged, since both are part of the
-// protocol; these functions recognise those that a client acts on.
+// Classifies etcd errors. Server errors keep their code and message, because both are part of the protocol. These
+// functions recognise the errors that a client can act on.
 //
-//   if (etcd::is_lease_lost(error)) ...
+//   if (etcd::is_lease_lost(error)) co_await register_again();
 #pragma once
 
 #include "skerry/base/error.h"
 
 namespace skerry::etcd {
 
-/// The revision asked for is compacted away: a watch cannot go on from there, a range cannot look there.
+/// True if the requested revision has been compacted, so that it can be neither watched nor read.
 bool is_compacted(const Error& error);
-/// The revision asked for has not been reached.
+/// True if the store has not reached the requested revision yet.
 bool is_future_revision(const Error& error);
-/// The lease does not exist (any more), or was not renewed in time so that it may not.
+/// True if the lease does not exist, or may have expired because it was not renewed in time.
 bool is_lease_lost(const Error& error);
-/// The history that a watch was to go on from is not there any more: compacted, or the store is another one than
-/// before.
+/// True if a watch cannot resume because its history was compacted or the store was replaced.
 bool is_history_lost(const Error& error);
-/// The server does not take the caller's token (any more), or wants one: logging in again may help.
+/// True if the auth token is missing or was rejected. Logging in again may help.
 bool is_token_refused(const Error& error);
-/// The server knows no users.
+/// True if authentication is not enabled on the server.
 bool is_auth_disabled(const Error& error);
-/// Trying again, perhaps with another member, may succeed; nothing is wrong with the request.
+/// True if the request is not at fault and a retry, possibly on another member, may succeed.
 bool is_transient(const Error& error);
 
-/// The server's code and text for a canceled watch's reason: the reason is a text alone. `compact_revision` is what the
-/// response carries, 0 where the history was not the reason.
+/// Converts the reason for a cancelled watch, which arrives as plain text, to an error with the server's code.
+/// `compact_revision` comes from the response and is 0 unless compaction was the cause.
 Error watch_canceled(std::string_view reason, std::int64_t compact_revision);
-/// The lease was answered with a TTL of 0.
+/// The error for a renewal that returned a TTL of 0.
 Error lease_not_found();
-/// No renewal was confirmed for the length of the TTL.
+/// The error for a lease with no confirmed renewal for a whole TTL.
 Error lease_not_renewed(std::int64_t lease);
-/// The store went back: it is younger than what was seen of it.
+/// The error for a store whose revision is lower than one seen earlier.
 Error history_went_back(std::int64_t seen_revision, std::int64_t revision);
 
 }  // namespace skerry::etcd

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// KeyRange: the keys that an operation is about: one key, those with a prefix, an interval, or all.
+// KeyRange selects the keys of an operation: a single key, a prefix, an interval, or all keys.
 //
 //   co_await client->range(etcd::KeyRange::prefix("/skerry/services/"));
 #pragma once
@@ -11,16 +11,16 @@
 
 namespace skerry::etcd {
 
-/// Keys are bytes, ordered as unsigned bytes. The empty string is no key: the server refuses it.
+/// Keys are byte strings, compared as unsigned bytes. The server rejects an empty key.
 struct KeyRange {
   std::string key;
-  /// As in the protocol (RangeRequest.range_end): empty for the one key, "\0" for all keys from `key` on, else the
-  /// first key that is not meant any more.
+  /// The exclusive end, as in the protocol's RangeRequest.range_end. Empty selects only `key`; "\0" selects every key
+  /// from `key` on.
   std::string range_end;
 
-  /// The one key. A plain string converts to it.
+  /// A single key.
   static KeyRange single(std::string key) { return {std::move(key), {}}; }
-  /// All keys that begin with the prefix; with an empty one, all keys.
+  /// All keys that start with `prefix`. An empty prefix selects all keys.
   static KeyRange prefix(std::string prefix);
   /// All keys from `key` on.
   static KeyRange from(std::string key) { return {std::move(key), std::string(1, '\0')}; }

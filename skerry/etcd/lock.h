@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// with_lock: of all processes that ask for a lock by the same name, one at a time runs its body, in the order in which
-// they asked. It is the lock and the election of the field: the keys are those that etcdctl lock and elect, and the Go
-// client's concurrency package use, so that all of them exclude each other. The one thing to know: a lock in a network
-// is held until its lease is lost, and the holder learns of that a little later than the others. What must not happen
-// twice is therefore guarded by the token, which grows with every holder: give it to whatever is changed, and refuse a
-// smaller one there.
+// A distributed lock. Processes that request the same name run one at a time, in request order. The keys are compatible
+// with `etcdctl lock`, `etcdctl elect` and the Go client's concurrency package, so all of these exclude each other.
+//
+// The lock ends when its lease is lost, and the holder finds out slightly later than the others. Protect anything that
+// must not happen twice with the fencing token, which grows with every holder: pass the token to the resource you
+// change, and have the resource reject smaller tokens.
 //
 //   co_await etcd::with_lock(client, {.name = "/shop/sweeper"}, [&](etcd::LockHeld held) -> Task<> {
 //     co_await sweep(held.token);
@@ -24,28 +24,27 @@ namespace skerry::etcd {
 
 struct LockOptions {
   std::string name;
-  /// What the holder says of itself: in an election, who leads.
+  /// The value that the holder publishes. In an election, it identifies the leader.
   std::string value = {};
   SessionOptions session{};
 };
 
-/// Given to the body while the lock is held.
+/// Passed to the body while the lock is held.
 struct LockHeld {
-  /// The key that stands for the holder.
+  /// The holder's key.
   std::string key;
-  /// Its creation revision: larger than that of every holder before.
+  /// The fencing token: the key's create revision, which is greater than that of every earlier holder.
   Revision token = 0;
   LeaseId lease = 0;
 };
 
 namespace internal {
-/// Enters the queue under the session's lease and waits until it is this one's turn.
+/// Joins the lock's queue under the session's lease and waits for the lock.
 Task<LockHeld> acquire_lock(std::shared_ptr<Client> client, LockOptions options, LeaseId lease);
 }  // namespace internal
 
-/// Waits for the lock, runs body(held) and gives the lock back, on every way out. Gives the body's value. Fails with
-/// the body's error; when the lease is lost, while waiting or while holding, the body is cancelled and is_lease_lost
-/// holds for the error.
+/// Acquires the lock, runs body(held), and releases the lock on every exit path. Returns the body's value or error. If
+/// the lease is lost while waiting for or holding the lock, cancels the body and fails with an is_lease_lost() error.
 template <class F>
 auto with_lock(std::shared_ptr<Client> client, LockOptions options, F body) ->
     typename std::invoke_result_t<F&, LockHeld> {
@@ -65,7 +64,7 @@ auto with_lock(std::shared_ptr<Client> client, LockOptions options, F body) ->
   }
 }
 
-/// Who holds the lock by this name; nullopt when nobody does.
+/// Returns the holder of the named lock, or nullopt if the lock is free.
 Task<std::optional<KeyValue>> lock_holder(std::shared_ptr<Client> client, std::string name);
 
 }  // namespace skerry::etcd

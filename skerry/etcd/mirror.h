@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// mirror: keeps a copy of some keys up to date: lists them once and then follows their changes by watch, never by
-// asking again. Where the history between the two is gone (compacted during a long break, or the registry lost its
-// data), it lists anew and says so.
+// mirror keeps a local copy of a key range up to date. It lists the keys once and then watches them; it never polls. If
+// the history is gone (compacted during a long outage, or the registry lost its data), it lists the keys again and
+// tells the handler.
 //
 //   co_await etcd::mirror(client, {.keys = etcd::KeyRange::prefix("/shop/")},
-//                         [&](etcd::MirrorUpdate update) -> Task<> { ... });
+//                         [&](etcd::MirrorUpdate update) -> Task<> { co_await update_cache(update); });
 #pragma once
 
 #include <functional>
@@ -18,15 +18,15 @@ namespace skerry::etcd {
 
 struct MirrorOptions {
   KeyRange keys;
-  /// As WatchOptions::on_connection: success after each list and each time the watch is established again.
+  /// Like WatchOptions::on_connection. Reports success after each listing and whenever the watch is re-established.
   std::function<void(const Result<>&)> on_connection = {};
 };
 
 struct MirrorUpdate {
-  /// kAll: `key_values` are all there are, and what the receiver has beside them is gone. kChanges: `events` happened.
+  /// With kAll, `key_values` replaces the whole copy. With kChanges, apply `events` to the copy.
   enum class Kind : std::uint8_t { kAll, kChanges };
   Kind kind = Kind::kAll;
-  /// Of kAll: the registry is not the one that was followed before; it lost data, perhaps all.
+  /// For kAll: true if the registry has been replaced and has lost some or all of its data.
   bool after_loss = false;
   Revision revision = 0;
   std::vector<KeyValue> key_values;
@@ -35,8 +35,8 @@ struct MirrorUpdate {
 
 using MirrorHandler = std::function<Task<>(MirrorUpdate)>;
 
-/// Runs until it is cancelled, the handler fails, or the registry refuses (PERMISSION_DENIED and its like). While the
-/// registry cannot be reached it goes on trying. The updates are awaited one after the other.
+/// Awaits the handler for each update in turn. Runs until cancelled, the handler fails, or the registry returns a
+/// permanent error such as PERMISSION_DENIED. Keeps retrying while the registry is unreachable.
 Task<> mirror(std::shared_ptr<Client> client, MirrorOptions options, MirrorHandler handler);
 
 }  // namespace skerry::etcd

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// with_session: runs something that lives as long as a lease: a registration, a lock. The lease is made before, renewed
-// meanwhile and revoked after, on every way out. When the lease is lost, the body is cancelled: what it holds in the
-// registry is gone, and it must not go on as if it were there.
+// with_session runs work that depends on a lease, such as a registration or a lock. It grants the lease, renews it
+// while the body runs, and revokes it on every exit path. If the lease is lost, the body is cancelled, because the keys
+// that it relies on are gone.
 //
 //   co_await etcd::with_session(client, {.ttl = 5s}, [&](etcd::Session& session) -> Task<> {
 //     co_await client->put("here", "me", {.lease = session.lease()});
@@ -25,9 +25,10 @@
 namespace skerry::etcd {
 
 struct SessionOptions {
-  /// How long the lease outlives a process that was killed. Servers raise it to their minimum, 2 s on etcd by default.
+  /// How long the lease outlives a killed process. Servers raise the TTL to their minimum, which is 2 s by default in
+  /// etcd.
   std::chrono::seconds ttl{5};
-  /// How long the revocation at the end may take. What it does not reach ends with the lease.
+  /// The timeout for revoking the lease at the end. If the revocation fails, the lease expires on its own.
   std::chrono::milliseconds revoke_timeout{1'000};
 };
 
@@ -39,7 +40,7 @@ class Session {
   Session& operator=(const Session&) = delete;
 
   LeaseId lease() const { return lease_.id; }
-  /// What the server granted.
+  /// The TTL that the server granted.
   std::chrono::seconds ttl() const { return lease_.ttl; }
 
  private:
@@ -47,10 +48,10 @@ class Session {
 };
 
 namespace internal {
-/// Revokes, whatever happened to the caller, and does not say how that went.
+/// Revokes the lease even if the caller is cancelled, and ignores errors.
 Task<> revoke_quietly(std::shared_ptr<Client> client, LeaseId lease, std::chrono::milliseconds limit);
 
-/// Runs body(session) beside the renewals and gives its value. Fails when the lease is lost.
+/// Runs body(session) while renewing the lease and returns its value. Fails if the lease is lost.
 template <class T, class F>
 Task<T> run_in_session(std::shared_ptr<Client> client, Session& session, std::chrono::steady_clock::time_point granted,
                        F& body) {
@@ -64,7 +65,7 @@ Task<T> run_in_session(std::shared_ptr<Client> client, Session& session, std::ch
                      } else {
                        value.emplace(co_await body(session));
                      }
-                     // The renewals would go on for ever.
+                     // Stops the renewals.
                      scope.cancel();
                    }).result();
   if (!value) co_await std::move(ended);
@@ -72,8 +73,8 @@ Task<T> run_in_session(std::shared_ptr<Client> client, Session& session, std::ch
 }
 }  // namespace internal
 
-/// See the head of this file. Gives the body's value; fails with the body's error, with one for which is_lease_lost
-/// holds, or with that of making the lease.
+/// Runs body(session) under a new lease and returns the body's value. Fails with the body's error, an is_lease_lost()
+/// error, or the error from granting the lease.
 template <class F>
 auto with_session(std::shared_ptr<Client> client, SessionOptions options, F body) ->
     typename std::invoke_result_t<F&, Session&> {

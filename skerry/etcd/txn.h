@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Txn: several operations in one revision, chosen by comparisons: if all hold, the `then` ones are executed, else the
-// `otherwise` ones. All comparisons look at the store before any operation.
+// An etcd transaction applies several operations atomically, in one revision. If all comparisons are true, the `then`
+// operations run; if not, the `otherwise` operations do. Comparisons see the store as it was before any operation.
 //
 //   etcd::Txn txn;
 //   txn.when(etcd::version_of("lock") == 0)
@@ -22,12 +22,12 @@
 
 namespace skerry::etcd {
 
-/// One comparison. Made by the functions below: `mod_revision_of(key) < 12`. For a key that does not exist, the
-/// version, the revisions and the lease are 0, and no comparison of its value holds.
+/// One comparison, built with the functions below: `mod_revision_of(key) < 12`. For a missing key, the version,
+/// revisions and lease are 0, and every comparison of the value is false.
 struct Compare {
   enum class Target : std::uint8_t { kVersion, kCreateRevision, kModRevision, kValue, kLease };
   enum class Relation : std::uint8_t { kEqual, kGreater, kLess, kNotEqual };
-  /// Over a range of keys, it has to hold for each.
+  /// For a range, the comparison must be true for every key.
   KeyRange keys;
   Target target = Target::kVersion;
   Relation relation = Relation::kEqual;
@@ -104,12 +104,12 @@ class Operation {
   static Operation remove(KeyRange keys, DeleteOptions options = {}) {
     return Operation(Delete{std::move(keys), options});
   }
-  /// A transaction in a transaction, with comparisons of its own.
+  /// A nested transaction with its own comparisons.
   static Operation txn(Txn nested);
 
   using Content = std::variant<Range, Put, Delete, std::shared_ptr<const Txn>>;
   const Content& content() const { return content_; }
-  /// Whether it changes nothing, whatever its comparisons say.
+  /// True if the operation is read-only, regardless of the outcome of any comparisons.
   bool is_read() const;
 
  private:
@@ -117,7 +117,7 @@ class Operation {
   Content content_;
 };
 
-/// See the head of this file. A value; the server accepts 128 operations in each list unless set otherwise.
+/// A copyable transaction to pass to Client::commit(). By default, the server accepts 128 operations in each list.
 class Txn {
  public:
   Txn& when(Compare comparison) {
@@ -144,13 +144,13 @@ class Txn {
   std::vector<Operation> otherwise_;
 };
 
-/// What a transaction did. The results are those of the operations that were executed, in their order; asking for
-/// another kind than the operation's is a bug of the caller.
+/// The results of the executed operations, in order. An accessor panics if the index is out of range or refers to a
+/// different kind of operation.
 struct TxnResult {
   using Item = std::variant<RangeResult, PutResult, DeleteResult, std::shared_ptr<const TxnResult>>;
 
   ResponseHeader header;
-  /// Whether the comparisons held.
+  /// True if all comparisons were true.
   bool succeeded = false;
   std::vector<Item> results;
 

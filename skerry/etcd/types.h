@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What goes over the etcd v3 API, as plain values (etcd API reference, "KV", "Watch", "Lease"). Names are the
-// protocol's own; no protobuf is included here.
+// The options and results of the etcd v3 API as plain structs (see "KV", "Watch" and "Lease" in the etcd API
+// reference). Names follow the protocol. This header does not include protobuf.
 #pragma once
 
 #include <chrono>
@@ -14,9 +14,9 @@
 
 namespace skerry::etcd {
 
-/// A number that every change of the store raises by one; the first write of a fresh store gets 2.
+/// A counter that every change to the store increments. The first write to a new store has revision 2.
 using Revision = std::int64_t;
-/// 0 is no lease.
+/// Zero means no lease.
 using LeaseId = std::int64_t;
 
 struct KeyValue {
@@ -24,13 +24,13 @@ struct KeyValue {
   std::string value;
   Revision create_revision = 0;
   Revision mod_revision = 0;
-  /// How often the key was put since it was created: 1 for a new one. 0 for a deleted one.
+  /// The number of puts since the key was created: 1 for a new key, 0 for a deleted key.
   std::int64_t version = 0;
   LeaseId lease = 0;
   bool operator==(const KeyValue&) const = default;
 };
 
-/// Who answered, and the store's revision then.
+/// Identifies the member that responded and the store's revision at that time.
 struct ResponseHeader {
   std::uint64_t cluster_id = 0;
   std::uint64_t member_id = 0;
@@ -42,13 +42,13 @@ enum class SortOrder : std::uint8_t { kNone, kAscend, kDescend };
 enum class SortTarget : std::uint8_t { kKey, kVersion, kCreateRevision, kModRevision, kValue };
 
 struct RangeOptions {
-  /// At most so many; 0 is no limit.
+  /// The maximum number of keys. Zero means no limit.
   std::int64_t limit = 0;
-  /// The store as it was at this revision; 0 is now.
+  /// The revision to read at. Zero means the latest.
   Revision revision = 0;
   SortOrder sort_order = SortOrder::kNone;
   SortTarget sort_target = SortTarget::kKey;
-  /// Answered by any member from what it has: faster, perhaps old.
+  /// Lets any member respond from its local state, which is faster but may be stale.
   bool serializable = false;
   bool keys_only = false;
   bool count_only = false;
@@ -61,18 +61,18 @@ struct RangeOptions {
 struct RangeResult {
   ResponseHeader header;
   std::vector<KeyValue> key_values;
-  /// The limit cut the result.
+  /// True if the limit truncated the result.
   bool more = false;
-  /// All keys in the range, whatever the limit.
+  /// The number of keys in the range, regardless of the limit.
   std::int64_t count = 0;
 };
 
 struct PutOptions {
-  /// The key lives as long as this lease; 0 detaches it from the one it had.
+  /// Attaches the key to this lease. Zero detaches the key from its current lease.
   LeaseId lease = 0;
-  /// Ask for what was there before.
+  /// Returns the previous value.
   bool previous = false;
-  /// Keep the value, or the lease, that the key has; it has to exist.
+  /// Keeps the key's current value or lease. The key must exist.
   bool ignore_value = false;
   bool ignore_lease = false;
 };
@@ -83,7 +83,7 @@ struct PutResult {
 };
 
 struct DeleteOptions {
-  /// Ask for what was deleted.
+  /// Returns the deleted keys and values.
   bool previous = false;
 };
 
@@ -97,9 +97,9 @@ struct DeleteResult {
 struct Event {
   enum class Type : std::uint8_t { kPut, kDelete };
   Type type = Type::kPut;
-  /// Of a deletion: the key and mod_revision alone.
+  /// For a deletion, only `key` and `mod_revision` are set.
   KeyValue key_value;
-  /// What was there before, where the watch asked for it, and it was there and is not compacted.
+  /// The previous value, if the watch requested it, it existed, and it has not been compacted.
   std::optional<KeyValue> previous;
 
   bool is_create() const { return type == Type::kPut && key_value.create_revision == key_value.mod_revision; }
@@ -108,16 +108,16 @@ struct Event {
 
 struct Lease {
   LeaseId id = 0;
-  /// What the server granted, which may be more than was asked for.
+  /// The granted TTL, which may be longer than requested.
   std::chrono::seconds ttl{0};
 };
 
 struct LeaseStatus {
   LeaseId id = 0;
-  /// What is left; negative for a lease that does not exist.
+  /// The remaining time. Negative if the lease does not exist.
   std::chrono::seconds ttl{0};
   std::chrono::seconds granted_ttl{0};
-  /// The keys attached to it, where they were asked for.
+  /// The attached keys, if requested.
   std::vector<std::string> keys;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a watch asks for and what it gives. Client::watch runs one:
+// The options and results of Client::watch(), which delivers changes in batches of whole revisions.
 //
 //   co_await client->watch({.keys = etcd::KeyRange::prefix("/shop/"), .start_revision = revision + 1},
 //                          [&](etcd::WatchBatch batch) -> Task<> { co_await apply(batch.events); });
@@ -14,26 +14,27 @@
 
 namespace skerry::etcd {
 
-/// Batches that wait for the handler before the watch stops reading, so that the server holds back.
+/// When this many batches are waiting for the handler, the watch stops reading, which applies backpressure to the
+/// server.
 inline constexpr std::size_t kMaxQueuedBatches = 64;
-/// The most events of one batch; a batch is larger than a message when one transaction or one lease's end changed very
-/// many keys. Beyond it the watch fails with RESOURCE_EXHAUSTED.
+/// The maximum number of events in a batch; more fail the watch with RESOURCE_EXHAUSTED. A batch spans several messages
+/// when one transaction or lease expiry changes very many keys.
 inline constexpr std::size_t kMaxBatchEvents = 1'000'000;
 
 struct WatchOptions {
   KeyRange keys;
-  /// The first revision whose events are wanted; 0 begins with what happens from now on.
+  /// The first revision to deliver. Zero delivers only future changes.
   Revision start_revision = 0;
-  /// Ask for what was there before each change.
+  /// Includes the previous value in each event.
   bool previous = false;
   bool without_puts = false;
   bool without_deletes = false;
-  /// Called with success when the watch is established, at first and again after a break, and with the error at each
-  /// failure that it tries to get over. May be empty.
+  /// Optional. Called with success whenever the watch is established, and with the error on every failure that is
+  /// retried.
   std::function<void(const Result<>&)> on_connection = {};
 };
 
-/// The events of one or more whole revisions, in order. Empty: nothing happened up to `revision`.
+/// The events of one or more whole revisions, in order. An empty batch means that nothing changed up to `revision`.
 struct WatchBatch {
   Revision revision = 0;
   std::vector<Event> events;

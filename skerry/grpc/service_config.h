@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ServiceConfig: what the callers of a service do unless they say otherwise: how long they wait, whether they wait for
-// a server to come up, how large messages may be, and when they call again. The document is gRPC's own
-// (service_config.md, gRFC A6), so that one serves the callers in all languages:
+// ServiceConfig holds the call defaults for a service: timeout, wait-for-ready, message size limits and retries. The
+// format is gRPC's standard service config (service_config.md, gRFC A6), so one document works for clients in every
+// language:
 //
 //   {"methodConfig": [
 //      {"name": [{"service": "shop.UserService"}], "timeout": "0.5s", "waitForReady": true},
@@ -11,7 +11,7 @@
 //                       "retryableStatusCodes": ["UNAVAILABLE"]}}],
 //    "retryThrottling": {"maxTokens": 10, "tokenRatio": 0.1}}
 //
-// The most exact name counts, alone: an entry for a method takes nothing from that for its service.
+// Only the most specific entry applies: a method's entry inherits nothing from its service's entry.
 #pragma once
 
 #include <chrono>
@@ -28,15 +28,15 @@
 
 namespace skerry::grpc {
 
-/// The most attempts of one call; a policy with more means these (gRFC A6, "Validation of retryPolicy").
+/// A policy's attempts are clamped to this value (gRFC A6, "Validation of retryPolicy").
 inline constexpr int kCallAttemptsMax = 5;
 
-/// When a call is made again that ended before the server had begun to answer.
+/// The "retryPolicy" of a service config. Applies to calls that fail before the server starts to respond.
 struct CallRetryPolicy {
-  /// In all, the first one included.
+  /// The maximum number of attempts, including the first.
   int attempts = 1;
   BackoffPolicy backoff = {};
-  /// Bit n is set for the code with the number n.
+  /// The retryable status codes: bit n is set for code n.
   std::uint32_t codes = 0;
 
   bool has(Code code) const { return (codes >> static_cast<unsigned>(code) & 1U) != 0; }
@@ -45,11 +45,11 @@ struct CallRetryPolicy {
 };
 
 struct MethodConfig {
-  /// The deadline of a call, unless its task has an earlier one.
+  /// The call's timeout. An earlier deadline of the calling task takes precedence.
   std::optional<std::chrono::nanoseconds> timeout = std::nullopt;
-  /// Counts where the call's options say nothing.
+  /// Applies unless the call's options set it.
   std::optional<bool> wait_for_ready = std::nullopt;
-  /// The largest messages, before compression; RESOURCE_EXHAUSTED for more.
+  /// The maximum message sizes before compression. Larger messages fail with RESOURCE_EXHAUSTED.
   std::optional<std::size_t> request_message_bytes_max = std::nullopt;
   std::optional<std::size_t> response_message_bytes_max = std::nullopt;
   std::optional<CallRetryPolicy> retry = std::nullopt;
@@ -57,31 +57,32 @@ struct MethodConfig {
 
 class ServiceConfig {
  public:
-  /// Changes nothing about any call.
+  /// An empty config, which affects no call.
   ServiceConfig() = default;
-  /// INVALID_ARGUMENT that names what is wrong. What gRPC's document has beyond this is ignored.
+  /// Parses a JSON service config and ignores unsupported settings. Fails with INVALID_ARGUMENT, naming the problem.
   static Result<ServiceConfig> parse(std::string_view json);
 
-  /// What the document says of the method; null for nothing. Valid while this object lives.
+  /// Returns the method's settings, or null if there are none. Valid as long as this object.
   const MethodConfig* find(const Method& method) const;
-  /// Shared by all calls that are made with this document; null without "retryThrottling".
+  /// The retry budget shared by all calls that use this config. Null without "retryThrottling".
   RetryBudget* throttle() const { return throttle_.get(); }
 
  private:
-  /// By "/service/method", "/service/" and "".
+  /// Keyed by "/service/method", "/service/" or "".
   std::map<std::string, std::shared_ptr<const MethodConfig>, std::less<>> methods_;
   std::shared_ptr<RetryBudget> throttle_;
 };
 
-/// The attempts of one call by gRPC's rules (gRFC A6). Pure: time and randomness are handed in.
+/// Tracks the attempts of one call, adding gRPC's pushback rules (gRFC A6) to RetryPolicy. Pure: randomness is passed
+/// in. Not thread-safe.
 class CallRetry {
  public:
-  /// Both outlive the object; `throttle` may be null.
+  /// Both arguments must outlive the object. `throttle` may be null.
   CallRetry(const CallRetryPolicy& policy, RetryBudget* throttle) : policy_(policy), throttle_(throttle) {}
 
-  /// After an attempt that failed with this code: how long to wait before the next one, or nothing when the failure is
-  /// final. `pushback` is the server's `grpc-retry-pushback-ms`: so many milliseconds from now, and never for anything
-  /// that is not a number of them.
+  /// Records a failed attempt and returns the delay before the next one, or nullopt if the failure is final. `pushback`
+  /// is the server's `grpc-retry-pushback-ms`: a number of milliseconds sets the delay, and any other value forbids a
+  /// retry.
   std::optional<std::chrono::nanoseconds> next_delay(Code code, std::optional<std::string_view> pushback,
                                                      double random = random_fraction());
   void succeeded() const {
@@ -92,7 +93,7 @@ class CallRetry {
   const CallRetryPolicy& policy_;
   RetryBudget* throttle_;
   int attempts_ = 0;
-  /// Since the server last said when to come.
+  /// Failures since the last pushback.
   std::uint32_t failures_in_row_ = 0;
 };
 

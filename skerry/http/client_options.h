@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ClientOptions: how an http::Client connects, what it does by itself and how long it waits. The one thing to know: a
-// value that is not given is fit for calls between services; each limit says which error it ends a request with.
+// The connection, redirect, retry and timeout settings of an http::Client. The defaults suit calls between services.
 //
 //   http::Client client({.first_byte_timeout = 500ms, .redirects = {.max = 0}});
 #pragma once
@@ -25,75 +24,76 @@
 namespace skerry::http {
 
 enum class Protocol : std::uint8_t {
-  kHttp1,  ///< HTTP/1.1, one request at a time on a connection; over TLS what the server prefers of TlsClientOptions.
-  kHttp2,  ///< HTTP/2, without TLS by prior knowledge (RFC 9113 section 3.3): what gRPC servers speak.
+  kHttp1,  ///< HTTP/1.1, one request at a time per connection. Over TLS, ALPN picks from TlsClientOptions.
+  kHttp2,  ///< HTTP/2, as gRPC servers require. Without TLS, uses prior knowledge (RFC 9113 section 3.3).
 };
 
-/// As gRPC's document on connection backoff has it, but for the longest wait.
+/// Modelled on gRPC's connection backoff, with a different maximum delay.
 inline constexpr BackoffPolicy kConnectBackoff{
     .first = std::chrono::milliseconds(100), .max = std::chrono::seconds(10), .factor = 1.6, .jitter = 0.2};
 
-/// What `send` does with an answer that redirects (301, 302, 303, 307, 308).
+/// How send() handles redirects (301, 302, 303, 307 and 308).
 struct RedirectPolicy {
-  /// The most that are followed for one request; one more is an error. 0: none is, and the caller gets the answer.
+  /// The maximum number of redirects per request; one more is an error. With zero, the caller receives the redirect
+  /// response.
   std::size_t max = 10;
-  /// Whether a request that came over https may go on without TLS.
+  /// Allows redirects from https to http.
   bool allow_downgrade = false;
 };
 
 struct ClientOptions {
   Protocol protocol = Protocol::kHttp1;
-  /// For requests whose scheme is https. Null: the authorities of the system are trusted.
+  /// Used for https requests. If null, the system's certificate authorities are trusted.
   std::shared_ptr<net::TlsClient> tls = nullptr;
-  /// Null: AuthorityResolver.
+  /// Defaults to AuthorityResolver.
   std::shared_ptr<Resolver> resolver = nullptr;
-  /// Null: PowerOfTwoBalancer.
+  /// Defaults to PowerOfTwoBalancer.
   std::shared_ptr<Balancer> balancer = nullptr;
-  /// Keeps the addresses of names; shared by the clients that are given the same. Null: one of its own.
+  /// A DNS cache that several clients can share. If null, the client creates its own.
   std::shared_ptr<net::DnsCache> dns = nullptr;
   ProxyOptions proxies = {};
-  /// Sent with each request that `send` is given and that has no field of that name.
+  /// Default headers. send() adds each one unless the request already has a header of that name.
   Headers headers = {};
   RedirectPolicy redirects = {};
-  /// Asks servers for compressed answers and restores them while they are read, up to this size of each:
-  /// RESOURCE_EXHAUSTED for more, whatever the size on the wire. 0: answers come as servers send them unasked.
+  /// If nonzero, the client requests compressed responses and decompresses them while they are read. A response whose
+  /// decompressed size exceeds this limit fails with RESOURCE_EXHAUSTED. With zero, responses are left as they are.
   std::uint64_t decompress_bytes_max = 0;
-  /// Connections to one endpoint from one worker. Further HTTP/2 ones are opened only when the streams of those that
-  /// there are are used up. When no more are allowed, requests wait.
+  /// The connection limit per endpoint and worker. HTTP/2 opens another connection only when the existing ones have no
+  /// free streams. At the limit, requests wait.
   std::size_t max_connections_per_endpoint = 64;
-  /// Requests of one worker that wait for a connection to one endpoint; one more fails with RESOURCE_EXHAUSTED.
+  /// How many requests may wait for a connection, per endpoint and worker. Further ones fail with RESOURCE_EXHAUSTED.
   std::size_t max_waiting_requests = 10'000;
-  /// To look the host up and connect, and over HTTP/2 once more until the server's SETTINGS have come.
+  /// The timeout for DNS lookup and connecting. For HTTP/2, it applies again to the wait for the server's SETTINGS.
   std::chrono::milliseconds connect_timeout{5'000};
-  /// For the handshake of TLS, after that.
+  /// The timeout for the TLS handshake, counted after connecting.
   std::chrono::milliseconds tls_timeout{5'000};
-  /// From the end of the request to the head of its response; DEADLINE_EXCEEDED for more. 0: no limit but the caller's.
+  /// The timeout from the end of the request to the response headers (DEADLINE_EXCEEDED). With zero, only the caller's
+  /// deadline applies.
   std::chrono::milliseconds first_byte_timeout{0};
-  /// For all that `send` does, with redirects and retries, and for reading the response's body after it;
-  /// DEADLINE_EXCEEDED for more. 0: no limit but the caller's.
+  /// The timeout for send(), including redirects, retries and reading the response body (DEADLINE_EXCEEDED). With zero,
+  /// only the caller's deadline applies.
   std::chrono::milliseconds total_timeout{0};
-  /// A connection without requests is closed after this time; shorter than most servers' own limit, so that a request
-  /// rarely meets a connection that the server is just closing.
+  /// Idle connections are closed after this time. It is shorter than most servers' idle timeout, so that a request
+  /// rarely uses a connection that the server is closing.
   std::chrono::milliseconds idle_timeout{50'000};
-  /// HTTP/2: a connection with requests on it that was silent for so long is asked for a sign of life (PING), and given
-  /// up after `keepalive_timeout`. 0: never.
+  /// An HTTP/2 connection with active requests is sent a PING after this much silence, and is closed if there is no
+  /// reply within `keepalive_timeout`. Zero disables pings.
   std::chrono::milliseconds keepalive_interval{0};
   std::chrono::milliseconds keepalive_timeout{20'000};
-  /// The longest time in which a server takes none of what is sent to it.
+  /// How long the server may go without accepting any of the data sent to it.
   std::chrono::milliseconds write_timeout{30'000};
-  /// Between attempts to connect to an endpoint.
+  /// The delay between attempts to connect to an endpoint.
   BackoffPolicy backoff = kConnectBackoff;
-  /// How often `send` tries, without a pause, a request that no server has looked at.
+  /// The maximum number of attempts, made without delay, for a request that no server has processed.
   std::size_t max_attempts = 3;
-  /// Has `send` repeat, with pauses, a request whose method is idempotent and whose body is all here: after failures
-  /// that the policy says yes to, and after 429, 502, 503 and 504, as late as Retry-After says. Other requests are
-  /// repeated where no server has looked at them. Without a budget of the policy's own, each authority has one. Empty:
-  /// none of this.
+  /// If set, send() retries idempotent requests with fully buffered bodies, with backoff. It retries errors that the
+  /// policy accepts and the statuses 429, 502, 503 and 504, and honours Retry-After. Other requests are retried only if
+  /// no server has processed them. If the policy has no budget, each authority gets its own.
   std::optional<RetryPolicy> retry = std::nullopt;
-  /// Responses may be of any size: whoever reads them bounds them, and holds the server back by reading slowly.
+  /// Response bodies are unlimited by default: the reader sets the limit and applies backpressure by reading slowly.
   Http1Limits http1 = {.max_body_bytes = std::numeric_limits<std::uint64_t>::max()};
   Http2Options http2 = {};
-  /// What waits to be sent of one request before its writer has to wait, in bytes.
+  /// How many unsent bytes a request may buffer before its writer has to wait.
   std::size_t write_buffer_bytes = 64 * 1024;
 };
 

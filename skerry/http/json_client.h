@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Calls that carry described structs as JSON (skerry/base/json.h), both ways:
+// HTTP calls that send and receive described structs as JSON (skerry/base/json.h).
 //
 //   Book book = co_await http::get_json<Book>(client, "http://library/books/1");
 //   Book added = co_await http::post_json<Book>(client, "http://library/books", Book{.title = "Dubliners"});
-//   co_await http::send_json(client, "PATCH", "http://library/books/1", change);    // the answer's body is dropped
+//   co_await http::send_json(client, "PATCH", "http://library/books/1", change);  // discards the response body
 //
-// A status of 400 or more is the error that it stands for (skerry/http/response_error.h), so that what a service fails
-// with is what its caller fails with. An answer that does not fit T is INTERNAL, not the mistake of who has asked.
+// A status of 400 or above becomes the corresponding Error (skerry/http/response_error.h), so a service's error
+// propagates to its caller. A response that does not parse as T is INTERNAL, because the caller is not at fault.
 #pragma once
 
 #include <string>
@@ -22,9 +22,9 @@ namespace skerry::http {
 
 namespace internal {
 
-/// Sends a request that wants JSON; `json` is its body where it is not empty.
+/// Sends a request that accepts JSON, with `json` as the body unless it is empty.
 Task<Response> exchange_json(Client& client, std::string method, std::string uri, std::string json);
-/// The body when it is JSON.
+/// Returns the response body if its content type is JSON.
 Task<std::string> read_json_answer(Response& response, std::size_t max_bytes);
 Error unfit_answer(Error error);
 
@@ -38,7 +38,7 @@ Task<T> json_answer(Task<Response> answer) {
 
 }  // namespace internal
 
-/// The body of a response of type application/json, or any +json. INTERNAL when it is no T.
+/// Parses a response of type application/json or any +json type. Fails with INTERNAL if the body is not a valid T.
 template <class T>
 Task<T> read_json(Response& response, std::size_t max_bytes = kMaxBoundBodyBytes) {
   const std::string text = co_await internal::read_json_answer(response, max_bytes);
@@ -47,13 +47,13 @@ Task<T> read_json(Response& response, std::size_t max_bytes = kMaxBoundBodyBytes
   co_return *std::move(content);
 }
 
-/// GET.
+/// Sends a GET request and parses the response as a T.
 template <class T>
 Task<T> get_json(Client& client, std::string uri) {
   return internal::json_answer<T>(internal::exchange_json(client, "GET", std::move(uri), {}));
 }
 
-/// Sends `content` and reads the answer as a T; void: its body does not matter.
+/// Sends `content` and parses the response as a T. If T is void, the response body is ignored.
 template <class T = void, JsonContent C>
 Task<T> send_json(Client& client, std::string method, std::string uri, const C& content) {
   return internal::json_answer<T>(internal::exchange_json(client, std::move(method), std::move(uri), to_json(content)));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Proxies: the servers through which an http::Client reaches others, where its network asks for that. Requests for
-// http:// are handed to the proxy; for https:// it opens a tunnel (CONNECT), in which it sees nothing.
+// Forward proxy settings for http::Client. Requests for http:// URLs are sent to the proxy. For https:// URLs, the
+// client opens a CONNECT tunnel, whose contents the proxy cannot read.
 //
 //   http::Client client({.proxies = {.https = co_await http::Proxy::parse("http://user:secret@proxy:3128"),
 //                                    .direct = {".internal", "10.0.0.0/8"}}});
@@ -21,29 +21,29 @@ namespace skerry::http {
 
 struct Proxy {
   net::HostPort address;
-  /// The value of Proxy-Authorization; empty: none is sent.
+  /// The value of the Proxy-Authorization header. If empty, the header is not sent.
   std::string authorization = {};
 
-  /// "http://proxy:3128", "proxy:3128", or with "user:password@" before the host, percent-encoded. INVALID_ARGUMENT for
-  /// anything else: a proxy that is itself reached over TLS, or by SOCKS, is not supported.
+  /// Parses "http://proxy:3128" or "proxy:3128", with an optional percent-encoded "user:password@" before the host.
+  /// Fails with INVALID_ARGUMENT for anything else; TLS to the proxy and SOCKS are not supported.
   static Result<Proxy> parse(std::string_view url);
 };
 
 struct ProxyOptions {
-  /// For requests to http:// and https://; empty: they go straight to the server.
+  /// The proxies for http:// and https:// requests. If unset, requests go directly to the server.
   std::optional<Proxy> http = std::nullopt;
   std::optional<Proxy> https = std::nullopt;
-  /// Who is reached without a proxy: a domain with all below it ("example.org", ".example.org"), an address, a network
-  /// ("10.0.0.0/8"), each with ":port" for that port alone, or "*" for all.
+  /// Hosts that bypass the proxy: a domain and its subdomains ("example.org", ".example.org"), an address, or a network
+  /// ("10.0.0.0/8"). Append ":port" to match only that port. "*" matches everything.
   std::vector<std::string> direct = {};
 
-  /// The proxy for a request; null for none.
+  /// Returns the proxy for a request, or null for a direct connection.
   const Proxy* choose(bool https_scheme, const Authority& server) const;
 };
 
-/// What http_proxy, https_proxy, all_proxy and no_proxy say, in lower case or capitals, as curl reads them: HTTP_PROXY
-/// in capitals is not looked at, since a CGI program has it from whoever sends a Proxy field. This machine is always
-/// reached directly. INVALID_ARGUMENT for a proxy that is none.
+/// Reads http_proxy, https_proxy, all_proxy and no_proxy, in lower or upper case, as curl does. Upper-case HTTP_PROXY
+/// is ignored, because a client can set it in a CGI program by sending a Proxy header. The local machine always
+/// bypasses the proxy. Fails with INVALID_ARGUMENT for an invalid proxy URL.
 Result<ProxyOptions> proxies_from_environment();
 
 }  // namespace skerry::http

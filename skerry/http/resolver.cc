@@ -22,7 +22,7 @@ std::optional<std::size_t> PowerOfTwoBalancer::pick(const Endpoints& endpoints,
   const std::size_t count = endpoints.size();
   if (count == 0) return std::nullopt;
   if (count == 1) return 0;
-  // Smaller is better. An endpoint that cannot be connected to comes last.
+  // Lower is better. Unreachable endpoints rank last.
   const auto rank = [&](std::size_t index) {
     return std::pair(index == avoid || states[index].backing_off, states[index].in_flight);
   };
@@ -30,7 +30,7 @@ std::optional<std::size_t> PowerOfTwoBalancer::pick(const Endpoints& endpoints,
   const std::size_t second = (first + 1 + static_cast<std::size_t>(random_below(count - 1))) % count;
   const std::size_t chosen = rank(second) < rank(first) ? second : first;
   if (!rank(chosen).first) return chosen;
-  // Both are bad: look at all, from a random one on.
+  // Both are unusable, so scan all endpoints from a random start.
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t index = (first + i) % count;
     if (!rank(index).first) return index;
@@ -38,7 +38,7 @@ std::optional<std::size_t> PowerOfTwoBalancer::pick(const Endpoints& endpoints,
   return chosen;
 }
 
-// The connection looks the name up itself, each time that it connects, so there is nothing to follow here.
+// The DNS lookup happens on every connect, so the list never changes.
 Task<Live<Endpoints>> AuthorityResolver::resolve(std::string authority) {
   Endpoints endpoints = co_await endpoints_of(authority);
   co_return Live<Endpoints>(std::move(endpoints));

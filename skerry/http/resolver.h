@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How a client finds out where to connect: a Resolver turns the authority of a request ("user", "127.0.0.1:8080") into
-// endpoints and tells of changes; a Balancer chooses among them. Both are interfaces, so that a registry can stand
-// behind them; without one, names are looked up in the DNS and the less busy of two random endpoints is chosen.
+// Name resolution and load balancing for http::Client. A Resolver maps a request's authority ("user", "127.0.0.1:8080")
+// to a live list of endpoints, and a Balancer picks one. Both are interfaces, so a registry can back them. By default,
+// names are looked up in DNS and the less busy of two random endpoints is picked.
 //
 //   auto resolver = std::make_shared<http::StaticResolver>();
 //   resolver->set("user", {{.address = {"127.0.0.1", 7001}}, {.address = {"127.0.0.1", 7002}}});
@@ -27,10 +27,9 @@
 namespace skerry::http {
 
 struct Endpoint {
-  /// Port 0 stands for that of the request's scheme: 80 or 443.
+  /// Port 0 means the default port of the request's scheme: 80 or 443.
   net::HostPort address = {};
-  /// For the resolver and the balancer that belong together: what they know of this endpoint. The client keeps it and
-  /// does not look into it.
+  /// Data that a resolver passes to its matching balancer. Opaque to the client.
   std::shared_ptr<const void> tag = nullptr;
 
   friend bool operator==(const Endpoint& a, const Endpoint& b) { return a.address == b.address; }
@@ -38,67 +37,67 @@ struct Endpoint {
 
 using Endpoints = std::vector<Endpoint>;
 
-/// May be used on any worker.
+/// Maps authorities to endpoints. Implementations must be thread-safe.
 class Resolver {
  public:
   virtual ~Resolver() = default;
-  /// The endpoints of an authority, and their changes for as long as somebody holds the Live. The client asks once for
-  /// each authority and worker. An empty list is not a failure: requests then fail with UNAVAILABLE. NOT_FOUND for a
-  /// name that does not exist, INVALID_ARGUMENT for one that cannot.
+  /// Returns the authority's endpoints, which stay up to date while the Live is held. The client calls this once per
+  /// authority and worker. An empty list is valid and makes requests fail with UNAVAILABLE. Fails with NOT_FOUND for an
+  /// unknown name and INVALID_ARGUMENT for an invalid one.
   virtual Task<Live<Endpoints>> resolve(std::string authority) = 0;
 };
 
 /// How a request ended, for the balancer.
 struct EndpointOutcome {
-  /// Null when a response came, whatever its status.
+  /// Null if a response arrived, regardless of its status.
   const Error* error = nullptr;
-  /// The response's status; 0 without one.
+  /// The response status, or 0 if there was no response.
   int status = 0;
-  /// From the choice to the response's head.
+  /// The time from picking the endpoint to receiving the response headers.
   std::chrono::nanoseconds latency{0};
 };
 
-/// What the client knows of an endpoint when it asks for a choice.
+/// The client's view of an endpoint at the time of a pick.
 struct EndpointState {
-  /// Requests of this worker's client that are on their way to it.
+  /// The client's requests in flight from this worker to the endpoint.
   std::uint32_t in_flight = 0;
   /// The last attempt to connect failed and the next one is not due yet.
   bool backing_off = false;
 };
 
-/// May be used on any worker.
+/// Picks an endpoint for each request. Implementations must be thread-safe.
 class Balancer {
  public:
   virtual ~Balancer() = default;
-  /// The index of the endpoint for the next request; nullopt when none may be used. `states` goes with `endpoints`.
-  /// `avoid` is the index of one that has just failed for this request: for use only where there is no other.
+  /// Returns the index of the endpoint to use, or nullopt if none is usable. `states` is parallel to `endpoints`.
+  /// `avoid` is an endpoint that just failed for this request; pick it only as a last resort.
   virtual std::optional<std::size_t> pick(const Endpoints& endpoints, const std::vector<EndpointState>& states,
                                           std::optional<std::size_t> avoid) = 0;
-  /// Tells how a request ended. Called once for each `pick` whose endpoint was used.
+  /// Reports how a request ended. Called once for each pick() whose endpoint was used.
   virtual void record(const Endpoint& endpoint, const EndpointOutcome& outcome) {
     (void)endpoint;
     (void)outcome;
   }
 };
 
-/// Draws two at random and takes the one with fewer requests in flight; endpoints that cannot be connected to are
-/// chosen only where there is no other (Mitzenmacher, "The power of two choices in randomized load balancing", 1996).
+/// Draws two endpoints at random and picks the one with fewer requests in flight. Unreachable endpoints are a last
+/// resort. For weights and outlier ejection, use discovery::PowerOfTwoBalancer.
 class PowerOfTwoBalancer final : public Balancer {
  public:
   std::optional<std::size_t> pick(const Endpoints& endpoints, const std::vector<EndpointState>& states,
                                   std::optional<std::size_t> avoid) override;
 };
 
-/// The authority itself is the address, its host an IP literal or a name in the DNS. The default.
+/// The default resolver. Uses the authority as the address; the host is an IP literal or a DNS name.
 class AuthorityResolver final : public Resolver {
  public:
   Task<Live<Endpoints>> resolve(std::string authority) override;
 };
 
-/// Endpoints that are set by hand; names that were not set are resolved as AuthorityResolver does.
+/// Resolves names to manually configured endpoints, and all other names like AuthorityResolver.
 class StaticResolver final : public Resolver {
  public:
-  /// Any thread. Replaces the endpoints of a name; clients that use it learn of it at once.
+  /// Replaces the endpoints of a name. Clients see the change immediately. Thread-safe.
   void set(std::string authority, Endpoints endpoints);
   Task<Live<Endpoints>> resolve(std::string authority) override;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The way back from http_error.h: an answer that says no becomes the Error that it stands for.
+// Converts an HTTP error response to an Error. This is the inverse of http_error.h.
 //
 //   http::Response response = co_await http::error_for_status(co_await client.get(url));
 #pragma once
@@ -12,14 +12,14 @@
 
 namespace skerry::http {
 
-/// The response, unless its status is 400 or more. Then an error: the one that a service of this library has answered
-/// with (`error_response`), else one with the code of the status and what the body says, up to some length. Its status
-/// and Retry-After go along, so that `retry` (skerry/resilience/retry.h) waits as long as the server asks for.
+/// Returns the response if its status is below 400, and fails otherwise. An error that a Skerry service sent with
+/// error_response() is restored; for other servers, the code comes from the status and the message from the start of
+/// the body. The error carries the status and Retry-After, so retry() (skerry/resilience/retry.h) waits as requested.
 Task<Response> error_for_status(Response response);
 
 namespace internal {
 
-/// How long a server wants to be left alone (Retry-After, RFC 9110 section 10.2.3); nullopt where it does not say.
+/// Returns the delay in the Retry-After header (RFC 9110 section 10.2.3), or nullopt if there is none.
 std::optional<std::chrono::nanoseconds> wanted_pause(const Headers& headers);
 
 }  // namespace internal

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Bulkhead: so many calls at once and no more, so that one slow target does not take all of a service's memory and
-// connections. A bounded number of further calls waits, first come, first served; what comes then is refused at once.
+// Bulkhead limits the number of concurrent calls, so that one slow target cannot use up a service's memory and
+// connections. Further calls wait in a bounded FIFO queue and are rejected immediately when the queue is full.
 //
 //   Bulkhead reports({.running = 8, .waiting = 32});
 //   Report report = co_await reports([&] { return make_report(id); });
@@ -17,19 +17,19 @@
 namespace skerry {
 
 struct BulkheadLimits {
-  /// At least 1.
+  /// The maximum numbers of concurrent calls (at least 1) and of queued calls.
   std::size_t running = 16;
   std::size_t waiting = 64;
 };
 
-/// Shared by the calls, on any worker. Must outlive them.
+/// Thread-safe. Must outlive the calls that share it.
 class Bulkhead {
  public:
   explicit Bulkhead(BulkheadLimits limits = {})
       : limits_(limits), places_(limits.running + limits.waiting), slots_(limits.running) {}
 
-  /// Calls f(), which returns a Task, when a slot is free. RESOURCE_EXHAUSTED when no more calls may wait. The caller's
-  /// deadline and cancellation hold while it waits.
+  /// Waits for a free slot, then runs the Task that f() returns. Fails with RESOURCE_EXHAUSTED if the queue is full.
+  /// The caller's deadline and cancellation apply to the wait.
   template <class F>
   auto operator()(F f) -> std::invoke_result_t<F&> {
     if (!places_.try_acquire()) {

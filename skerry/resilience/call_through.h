@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// call_through: makes a call through several policies in one expression, the outermost first.
+// call_through runs a call through several resilience policies, listed from outermost to innermost.
 //
 //   User user = co_await call_through(retry({.attempts = 4}), breaker, bulkhead, timeout(200ms),
 //                                     [&] { return users.GetUser(request); });
 //
-// Here each try asks the breaker, waits for a place in the bulkhead and then has 200 ms. A policy is anything that can
-// be called with a function that returns a Task, and returns such a Task itself: retry, hedge and timeout make one,
-// CircuitBreaker, Bulkhead and RateLimit are one, and so is `[&](auto f) { count.increment(); return f(); }`.
+// Here each attempt checks the circuit breaker, waits for a bulkhead slot, and then has 200 ms. A policy is any
+// callable that takes a Task-returning function and returns the same kind of Task. retry(), hedge() and timeout()
+// create policies. CircuitBreaker, Bulkhead and RateLimit are policies, and so is a lambda such as `[&](auto f) {
+// count.increment(); return f(); }`.
 #pragma once
 
 #include <chrono>
@@ -33,7 +34,7 @@ auto call_inwards(Policy& policy, Inner&... inner) {
 template <class... Layers>
 using LayeredTask = decltype(call_inwards(std::declval<std::remove_reference_t<Layers>&>()...));
 
-// Owns the layers, but for those that are references.
+// Owns the layers that are not references.
 template <class... Layers>
 LayeredTask<Layers...> call_layers(std::tuple<Layers...> layers) {
   co_return co_await std::apply([](auto&... layer) { return call_inwards(layer...); }, layers);
@@ -46,14 +47,14 @@ std::invoke_result_t<F&> call_within(std::chrono::nanoseconds limit, F f) {
 
 }  // namespace internal
 
-/// See the head of this file. The last argument is the function to call. What is given by name must outlive the task;
-/// the task owns the rest.
+/// Calls the last argument through the policies before it. Lvalue arguments must outlive the task; the task owns the
+/// others.
 template <class... Layers>
 internal::LayeredTask<Layers...> call_through(Layers&&... layers) {
   return internal::call_layers<Layers...>({std::forward<Layers>(layers)...});
 }
 
-/// with_timeout as a policy.
+/// Returns a policy that applies with_timeout().
 inline auto timeout(std::chrono::nanoseconds limit) {
   return [limit](auto f) { return internal::call_within(limit, std::move(f)); };
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CircuitBreaker: stops calling a target that mostly fails. While the circuit is open, calls fail at once: the caller
-// does not wait for nothing, and the target is left alone. Then a few calls try whether it is well again.
+// CircuitBreaker stops calling a target when too many calls fail. While the circuit is open, calls fail immediately,
+// which saves the caller a pointless wait and lets the target recover. After that, a few probe calls test the target.
 //
 //   CircuitBreaker payments;
 //   Receipt receipt = co_await payments([&] { return payment.Charge(order); });
@@ -22,45 +22,45 @@
 
 namespace skerry {
 
-/// True for errors that speak of the target rather than of the request: UNAVAILABLE, DEADLINE_EXCEEDED, INTERNAL and
+/// True for errors that point to the target rather than the request: UNAVAILABLE, DEADLINE_EXCEEDED, INTERNAL and
 /// UNKNOWN.
 bool blames_target(const Error& error);
 
 struct CircuitBreakerPolicy {
-  /// The circuit opens when this share of the calls in the last `window` failed, if there were at least `min_calls`.
+  /// The circuit opens when this fraction of the calls in the last `window` failed, given at least `min_calls` calls.
   double failure_share = 0.5;
   std::uint32_t min_calls = 20;
   std::chrono::nanoseconds window = std::chrono::seconds(10);
-  /// How long it stays open before it lets probes through.
+  /// How long the circuit stays open before it admits probes.
   std::chrono::nanoseconds open_time = std::chrono::seconds(5);
-  /// So many successes close it again. The first failure opens it anew.
+  /// The number of successful probes that closes the circuit. One failed probe reopens it.
   std::uint32_t probes = 3;
   std::function<bool(const Error&)> is_failure = blames_target;
 };
 
-/// Shared by the calls to one target, on any worker. Must outlive them.
+/// Thread-safe. Share one breaker among all calls to a target; it must outlive them.
 class CircuitBreaker {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
   enum class State : std::uint8_t { kClosed, kOpen, kHalfOpen };
-  /// kUnknown: the call was given up before the target could show anything.
+  /// kUnknown means that the call was abandoned before it revealed anything about the target.
   enum class Outcome : std::uint8_t { kSucceeded, kFailed, kUnknown };
-  /// To make one call.
+  /// Permission to make one call.
   struct Permit {
     std::uint64_t epoch;
   };
 
   explicit CircuitBreaker(CircuitBreakerPolicy policy = {});
 
-  /// Whether a call may be made at `now`; its end must be told to `ended`. UNAVAILABLE when not, with the time after
-  /// which to come again. Any thread.
+  /// Requests permission for a call at `now`. Fails with UNAVAILABLE and a retry-after hint if the call is rejected.
+  /// You must report the outcome of an admitted call to ended().
   Result<Permit> admit(TimePoint now);
-  /// Any thread. A call that began before the circuit last changed its state says nothing about the new one.
+  /// Records the outcome of a call. Calls that started before the last state change are ignored.
   void ended(Permit permit, Outcome outcome, TimePoint now);
   State state() const;
 
-  /// Calls f(), which returns a Task, unless the circuit is open. A call that its deadline ended has failed; one that
-  /// was cancelled for another reason says nothing.
+  /// Runs the Task that f() returns, or fails like admit(). A call that exceeds its deadline counts as a failure; a
+  /// call cancelled for any other reason is not counted.
   template <class F>
   auto operator()(F f) -> std::invoke_result_t<F&> {
     using T = typename std::invoke_result_t<F&>::value_type;
@@ -77,7 +77,7 @@ class CircuitBreaker {
   }
 
  private:
-  // The window moves on by a bucket at a time.
+  // The window slides one bucket at a time.
   static constexpr std::int64_t kBuckets = 10;
   struct Bucket {
     std::int64_t number = -1;
@@ -93,7 +93,7 @@ class CircuitBreaker {
   const CircuitBreakerPolicy policy_;
   mutable std::mutex mutex_;
   State state_ = State::kClosed;
-  // Counts the changes of the state.
+  // Counts state changes.
   std::uint64_t epoch_ = 0;
   std::array<Bucket, kBuckets> buckets_;
   TimePoint open_until_;

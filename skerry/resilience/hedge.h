@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// hedge: a second try beside a first one that is slow. It cuts the slowest calls short for a few more calls in all.
-// Only for what may be done twice: both tries may be carried out.
+// Request hedging: starts a second attempt when the first is slow, which cuts tail latency at the cost of a few extra
+// calls. Use it only for idempotent calls, because both attempts may be executed.
 //
 //   Page page = co_await hedge({.delay = 50ms, .budget = &budget}, [&] { return pages.Get(request); });
 #pragma once
@@ -19,11 +19,11 @@
 namespace skerry {
 
 struct HedgePolicy {
-  /// How long the first try has for itself. A good value is what 95 of 100 calls take at most.
+  /// How long to wait before starting the second attempt. The 95th percentile of the latency is a good value.
   std::chrono::nanoseconds delay;
-  /// Failures that the other try, if it runs, may make good.
+  /// Selects the errors after which hedge() waits for the other attempt, if that is running.
   std::function<bool(const Error&)> retryable = is_retryable;
-  /// Pays for the second try; without a token there is none. Not owned; outlives the calls. Null for none.
+  /// If set, the second attempt needs a token from this budget. Not owned; must outlive the calls.
   RetryBudget* budget = nullptr;
 };
 
@@ -33,7 +33,7 @@ template <class F>
 struct Hedge {
   using T = typename std::invoke_result_t<F&>::value_type;
 
-  // Lets the other try end the race.
+  // Waits until the other attempt wins the race.
   static Task<> leave_to_other() { co_await Channel<bool>().receive(); }
 
   Task<T> run() {
@@ -56,15 +56,15 @@ struct Hedge {
 
 }  // namespace internal
 
-/// Calls f(), which returns a Task, and once more if that has not ended after `delay`. Gives what the first one to
-/// succeed gives; a failure that is not retryable counts as an answer too. The other try is cancelled and waited for.
+/// Runs the Task that f() returns, and calls f() again if that task is still running after `delay`. Returns the first
+/// success or non-retryable error, after cancelling and awaiting the other attempt.
 template <class F>
 auto hedge(HedgePolicy policy, F f) -> std::invoke_result_t<F&> {
   internal::Hedge<F> tries{.policy = std::move(policy), .f = std::move(f)};
   co_return co_await race(tries.run(), tries.run_late());
 }
 
-/// The same as a policy for call_through (skerry/resilience/call_through.h).
+/// Returns a hedging policy for call_through() (skerry/resilience/call_through.h).
 inline auto hedge(HedgePolicy policy) {
   return [policy = std::move(policy)](auto f) { return hedge(policy, std::move(f)); };
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RateLimit: so many calls in a time and no more, evenly spread but for a burst after a pause. It is the generic cell
-// rate algorithm: one number, the time at which the next call would come if all had kept their distance.
+// RateLimit is a token bucket that limits the number of calls per unit of time. Calls are evenly spaced, except that a
+// burst is allowed after an idle period.
 //
 //   RateLimit limit({.calls = 100, .per = 1s, .burst = 10});
 //   co_await limit([&] { return mails.Send(mail); });
@@ -20,27 +20,28 @@
 namespace skerry {
 
 struct RateLimitPolicy {
-  /// At least 1 call, in a time above 0.
+  /// The rate is `calls` (at least 1) in every period `per` (positive).
   std::uint32_t calls = 1;
   std::chrono::nanoseconds per = std::chrono::seconds(1);
-  /// Calls that may come at once after a pause. At least 1.
+  /// How many calls may arrive at once after an idle period. At least 1.
   std::uint32_t burst = 1;
-  /// A call that comes early waits for its turn, but no longer than this; 0 refuses it at once.
+  /// How long a call over the limit may wait for its turn. Zero rejects it immediately.
   std::chrono::nanoseconds max_wait{0};
 };
 
-/// Shared by the calls, on any worker. Must outlive them.
+/// Thread-safe. Must outlive the calls that share it.
 class RateLimit {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
 
   explicit RateLimit(RateLimitPolicy policy);
 
-  /// Takes a turn for a call that comes at `now`, and says how long it has to wait for it. RESOURCE_EXHAUSTED, with the
-  /// time after which to come again, when that is longer than the policy allows; no turn is taken then. Any thread.
+  /// Reserves a token for a call that arrives at `now` and returns how long the call must wait. If the wait would
+  /// exceed `max_wait`, reserves nothing and fails with RESOURCE_EXHAUSTED and a retry-after hint.
   Result<std::chrono::nanoseconds> take(TimePoint now);
 
-  /// Calls f(), which returns a Task, when it is its turn. One that is cancelled while it waits has used its turn up.
+  /// Waits for a token, then runs the Task that f() returns. Fails like take(). A call that is cancelled while waiting
+  /// still uses up its token.
   template <class F>
   auto operator()(F f) -> std::invoke_result_t<F&> {
     const std::chrono::nanoseconds wait = co_await take(steady_now());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Trying a call again.
+// Retries a failed call with exponential backoff. By default, only errors that is_retryable() accepts are retried. See
+// retry_state.h for RetryPolicy.
 //
 //   User user = co_await retry({.attempts = 4, .per_try = 200ms}, [&] { return users.GetUser(request); });
 #pragma once
@@ -39,18 +40,19 @@ Task<T> retry_until_final(const RetryPolicy* policy, F* f) {
 
 }  // namespace internal
 
-/// Calls f(), which returns a Task, until it succeeds or the policy ends it, and gives the value or the last error. The
-/// tries follow each other on the caller's worker; the caller's cancellation ends the try or the delay under way. When
-/// the total deadline or the caller's own passes during a try, that try is cancelled and DEADLINE_EXCEEDED is the
-/// error; a delay that would last beyond it is not begun. A per-try deadline ends a try with DEADLINE_EXCEEDED, which
-/// is tried again only if the policy's predicate says so.
+/// Runs the Task that f() returns until it succeeds or the policy gives up. Returns the value or the last error.
+/// Attempts run one at a time on the caller's worker, and cancelling the caller ends the current attempt or delay.
+///
+/// If `policy.total` or the caller's deadline expires during an attempt, the attempt is cancelled and the error is
+/// DEADLINE_EXCEEDED. A delay that would outlast that deadline is not started. An attempt that exceeds `policy.per_try`
+/// fails with DEADLINE_EXCEEDED, which is retried only if `policy.retryable` accepts it.
 template <class F>
 auto retry(RetryPolicy policy, F f) -> std::invoke_result_t<F&> {
   using T = typename std::invoke_result_t<F&>::value_type;
   co_return co_await internal::within(policy.total, internal::retry_until_final<F, T>(&policy, &f));
 }
 
-/// The same as a policy for call_through (skerry/resilience/call_through.h).
+/// Returns a retry policy for call_through() (skerry/resilience/call_through.h).
 inline auto retry(RetryPolicy policy) {
   return [policy = std::move(policy)](auto f) { return retry(policy, std::move(f)); };
 }

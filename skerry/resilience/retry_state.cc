@@ -45,12 +45,12 @@ std::optional<nanoseconds> RetryState::next_delay(const Error& error, std::optio
                                                   double random) {
   ++tries_;
   if (!policy_.retryable(error)) return std::nullopt;
-  // The budget counts the failure also when the attempts are used up.
+  // The budget counts the failure even if no attempts are left.
   const bool affordable = policy_.budget == nullptr || policy_.budget->failed();
   if (!affordable || !policy_.has_attempts_left(tries_)) return std::nullopt;
   const nanoseconds asked = retry_after(error).value_or(nanoseconds::zero());
   if (asked > policy_.backoff.max) return std::nullopt;
-  // The backoff comes on top, so that those who were sent away together do not come back together.
+  // The backoff is added to the hint, so that callers rejected together do not retry together.
   const nanoseconds delay = asked + policy_.delay_after(static_cast<std::uint32_t>(tries_), random);
   if (time_left && delay >= *time_left) return std::nullopt;
   return delay;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// When a failed call is tried again, and after how long. Pure: time and randomness are handed in. See retry.h for the
-// function that sleeps and calls.
+// The retry policy and retry budget, which decide whether and when to retry a failed call. Pure: time and randomness
+// are passed in. See retry.h for the function that makes the calls and sleeps between them.
 #pragma once
 
 #include <chrono>
@@ -16,22 +16,21 @@
 
 namespace skerry {
 
-/// True for UNAVAILABLE, and for any error that says when to come again (skerry/resilience/retry_after.h): the call was
-/// most likely not carried out, and may succeed elsewhere or later. A predicate that says yes to more belongs to calls
-/// that may be repeated in effect.
+/// True for UNAVAILABLE and for errors with a retry-after hint (skerry/resilience/retry_after.h). Such a call was most
+/// likely not executed and may succeed later or elsewhere. Use a broader predicate only for idempotent calls.
 bool is_retryable(const Error& error);
 
-/// Permits for second tries, shared by the calls to one target, so that they do not multiply the load of a target that
-/// is down or slow: each retryable failure takes one token, each success gives `per_success` back, and calls are tried
-/// again only while more than half of the tokens are there. Any thread.
+/// Keeps retries from multiplying the load on a target that is slow or down. Each retryable failure costs one token,
+/// each success returns `per_success` tokens, and retries are allowed only while more than half of the tokens remain.
+/// Thread-safe; share one budget among all calls to a target.
 class RetryBudget {
  public:
-  /// Begins full. tokens > 0, per_success >= 0.
+  /// Starts full. Requires tokens > 0 and per_success >= 0.
   explicit RetryBudget(double tokens = 10, double per_success = 0.1);
   void succeeded();
-  /// Counts the failure and says whether its call may be tried again.
+  /// Records a failure and returns whether the call may be retried.
   bool failed();
-  /// Takes a token for a try beside one that is slow, if that is allowed now.
+  /// Takes a token for a hedged attempt. Returns false if the budget does not allow one.
   bool take();
 
  private:
@@ -53,15 +52,15 @@ void check_attempts_and_backoff_only(const RetryPolicy& policy);
 /// How often to try an operation and how long to wait in between. retry(), the HTTP and gRPC clients, event
 /// subscriptions and sagas all use this policy.
 struct RetryPolicy {
-  /// Calls in all, the first one included. At least 1.
+  /// The maximum number of attempts, including the first. At least 1.
   int attempts = 3;
-  /// Between the tries. A target that wants to be left alone for longer than `backoff.max` is: its error is final.
+  /// The delay between attempts. An error whose retry-after hint exceeds `backoff.max` is not retried.
   BackoffPolicy backoff = {};
-  /// For each try, and for all of them with the delays between; none when empty.
+  /// Optional timeouts for each attempt, and for all attempts and delays together.
   std::optional<std::chrono::nanoseconds> per_try = std::nullopt;
   std::optional<std::chrono::nanoseconds> total = std::nullopt;
   std::function<bool(const Error&)> retryable = is_retryable;
-  /// Not owned; outlives the calls. Null for none.
+  /// Optional. Not owned; must outlive the calls.
   RetryBudget* budget = nullptr;
 
   /// True if another attempt is allowed after `attempts_made` attempts.
@@ -81,18 +80,18 @@ struct RetryPolicy {
   }
 };
 
-/// The retries of one call. Used by one task.
+/// Tracks the attempts of one call. Not thread-safe; use it from one task.
 class RetryState {
  public:
-  /// The policy outlives the state.
+  /// `policy` must outlive the state.
   explicit RetryState(const RetryPolicy& policy) : policy_(policy) {}
 
-  /// After a failed try: how long to wait before the next one, or nothing when the error is final. A delay that would
-  /// not end within `time_left` (nullopt: no deadline) is not begun. `random` is in [0, 1).
+  /// Records a failed attempt and returns the delay before the next one. Returns nullopt if the error is final or the
+  /// delay would not end within `time_left` (nullopt means no deadline). `random` is in [0, 1).
   std::optional<std::chrono::nanoseconds> next_delay(const Error& error,
                                                      std::optional<std::chrono::nanoseconds> time_left,
                                                      double random = random_fraction());
-  /// After a successful try.
+  /// Records a successful attempt.
   void succeeded();
   int tries() const { return tries_; }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// supervised: a detached task that is started again when it fails or panics, in place of being gone, or of ending the
-// process.
+// supervised restarts a detached task that fails or panics. Without supervision, the task would be lost or would end
+// the process.
 //
 //   go(supervised({.max_restarts = 5}, refresh_cache), cache);
 //
-// It stands in for the callable, so that it works with go_named, go_on, go_anywhere and in a scope as well.
+// It wraps the callable, so it also works with go_named(), go_on(), go_anywhere() and scopes.
 #pragma once
 
 #include <chrono>
@@ -22,23 +22,23 @@
 namespace skerry {
 
 struct Supervision {
-  /// Restarts in a row. When the last of them fails too, the task ends with that failure.
+  /// The maximum number of consecutive restarts. If the last one also fails, the task ends with that error.
   int max_restarts = 10;
-  /// Before each restart.
+  /// The delay before each restart.
   BackoffPolicy backoff = {.first = std::chrono::milliseconds(100), .max = std::chrono::seconds(30)};
-  /// After a run of this length the count and the delays begin anew.
+  /// A run that lasts this long resets the restart count and the backoff.
   std::chrono::nanoseconds stable_after = std::chrono::minutes(1);
 };
 
 namespace internal {
 
-/// Counts the failures in a row, reports each, and waits before the next run.
+/// Counts and reports consecutive failures, and waits before the next run.
 class Restarts {
  public:
   explicit Restarts(const Supervision& supervision) : supervision_(supervision), backoff_(supervision.backoff) {}
 
   void begin_run();
-  /// Fails with the error when it was the last one.
+  /// Fails with `error` if no restarts are left.
   Task<> after_failure(Error error, std::string origin);
 
  private:
@@ -68,7 +68,7 @@ class Supervised {
   }
 
  private:
-  // Called inside of recovered, so that a panic before the first wait is caught as well.
+  // Runs inside recovered(), so that a panic before the first suspension is caught too.
   template <class... Args>
   Task<> run(Args... args) {
     (void)co_await function_(std::move(args)...);
@@ -80,9 +80,9 @@ class Supervised {
 
 }  // namespace internal
 
-/// What to give to `go` in place of f. f(args...) returns a Task, whose value is dropped; it is called again with
-/// copies of the arguments after each failure. A task that ends well is not started again; cancellation ends it. Each
-/// failure that is followed by a restart is reported (RuntimeOptions::on_report).
+/// Returns a callable to pass to go() instead of `f`. f(args...) returns a Task, whose value is discarded. After each
+/// failure, `f` is called again with copies of the arguments; success or cancellation ends the task. Every failure that
+/// leads to a restart is reported to RuntimeOptions::on_report.
 template <class F>
 internal::Supervised<std::decay_t<F>> supervised(Supervision supervision, F&& f) {
   return {supervision, std::forward<F>(f)};

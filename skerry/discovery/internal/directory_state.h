@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DirectoryState: which instances there are, as the updates of a mirror tell it, without I/O and without a clock. The
-// one rule beyond the updates is the protection against an empty registry: when the registry comes back without its
-// data, the instances that it does not know any more stay for a grace period, in which the living ones register anew.
-// Internal to discovery/.
+// DirectoryState derives the set of instances from a mirror's updates, without I/O or a clock. If the registry comes
+// back without its data, the missing instances are kept for a grace period, during which the live ones register again.
 #pragma once
 
 #include <chrono>

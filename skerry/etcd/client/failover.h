@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which failed attempts the client retries on another member. Defined in errors.cc, beside the server's error texts.
-// Internal to etcd/.
+// Decides which failed attempts the client retries on another member. Defined in errors.cc, next to the server's error
+// messages.
 #pragma once
 
 #include "skerry/base/error.h"

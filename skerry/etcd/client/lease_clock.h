@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LeaseClock: when a lease has to be renewed and until when it is known to live, without I/O and without a clock of its
-// own. The holder counts from the moment a renewal was sent, and so never believes longer in the lease than the server
-// grants it. Internal to etcd/.
+// LeaseClock computes when to renew a lease and until when it is known to be valid. Pure: time is passed in. It counts
+// from the moment a renewal was sent, so the holder never assumes a longer lease than the server granted.
 #pragma once
 
 #include <algorithm>

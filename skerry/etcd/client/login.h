@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Login: the token with which a client's calls are made in its user's name. It is got with the first call and again
-// when a server does not take it any more, once for all calls that wait for it. Internal to etcd/.
+// Login caches a client's auth token. It fetches the token on the first call and again after a server rejects it, with
+// one login for all waiting calls.
 //
 //   const std::string token = co_await login.token(channel);
 //   auto answer = co_await with_token(token, kv.Put(request)).result();

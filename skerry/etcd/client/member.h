@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// One endpoint of a client, with the generated clients over its channel, and how a call is repeated. Internal to etcd/.
+// One endpoint of a client, with its generated gRPC stubs, and the retry loop for unary calls.
 #pragma once
 
 #include <algorithm>

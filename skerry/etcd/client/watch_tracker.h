@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WatchTracker: the logic of one watch over any number of connections, without I/O: requests out, responses in, batches
-// out. It knows the revision from which the watch has to go on, so that after a break every event comes exactly once.
-// Internal to etcd/.
+// WatchTracker is the state machine of one watch across reconnects, without I/O. It produces requests and turns
+// responses into batches. It tracks the revision to resume from, so that every event is delivered exactly once.
 #pragma once
 
 #include <optional>

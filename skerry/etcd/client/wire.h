@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Between the values of types.h and the messages of the protocol. Internal to etcd/.
+// Converts between the structs in types.h and protobuf messages.
 #pragma once
 
 #include "proto/etcd/kv.pb.h"

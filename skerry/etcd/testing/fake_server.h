@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A server of the etcd API within the process, for tests of what a client does when things break at an exact moment: it
-// can refuse calls, cut streams, compact, lose its data and let leases end on demand. It keeps the revision and event
-// rules of the protocol; everything beyond what the client's tests need is left to the suites against real servers. All
-// of it runs on one worker.
+// An in-process etcd server for testing how a client handles precisely timed failures. On demand, it rejects calls,
+// cuts streams, compacts, loses its data and expires leases. It follows the protocol's revision and event rules; the
+// suites that run against real servers cover the rest. Runs on one worker.
 #pragma once
 
 #include <functional>

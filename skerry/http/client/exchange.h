@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ClientExchange: one request and its response between the tasks that make the request and the connection that carries
-// it. It outlives the connection when somebody still holds it. Internal to http/.
+// ClientExchange is the state of one request and response, shared by the requesting tasks and the connection. It can
+// outlive the connection.
 #pragma once
 
 #include <memory>

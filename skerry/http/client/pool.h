@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The connections of a client on one worker: EndpointPool has those to one endpoint, ClientPool finds the endpoints for
-// an authority and chooses. Internal to http/.
-//
-// Invariants:
-//  1. Everything here is used on one worker alone.
-//  2. A waiting request is either granted a connection by start() on its behalf, or failed; it never polls.
-//  3. There is a task for each connection; it owns the connection and keeps the pool alive.
+// ClientPool holds a client's connections on one worker. It resolves an authority, asks the balancer for an endpoint,
+// and passes the request to that endpoint's EndpointPool. Use it only on its worker.
 #pragma once
 
 #include <chrono>

@@ -24,7 +24,7 @@ class ExchangeReader final : public BodyReader {
   std::shared_ptr<ClientExchange> exchange_;
 };
 
-/// Gives an exchange up that never came to a response.
+/// Abandons an exchange that never received a response.
 class ExchangeGuard {
  public:
   ExchangeGuard() = default;
@@ -41,7 +41,7 @@ class ExchangeGuard {
   std::shared_ptr<ClientExchange> exchange_;
 };
 
-/// Sends a body that streams, while the response may come already. It ends with the exchange.
+/// Sends a streamed body, possibly while the response is arriving. Ends with the exchange.
 Task<> send_stream(std::shared_ptr<ClientExchange> exchange, Body body) {
   exchange->sender = skerry::internal::Fiber::current();
   const Defer gone([&] { exchange->sender = nullptr; });
@@ -60,7 +60,7 @@ Task<> send_stream(std::shared_ptr<ClientExchange> exchange, Body body) {
   }
 }
 
-/// Sends the request once and waits for the head of its response. `*exchange` has the exchange as soon as there is one.
+/// Sends the request once and waits for the response headers. Stores the exchange in `*exchange` as soon as it exists.
 Task<ResponseHead> try_request(const ClientCall* call, const Request* request, Body* stream, ExchangeGuard* exchange) {
   const bool empty = stream == nullptr && request->body.bytes().empty();
   exchange->hold(co_await call->start(request, empty));
@@ -112,7 +112,7 @@ Body body_of(std::shared_ptr<ClientExchange> exchange, const Headers& headers) {
   }
   std::optional<std::uint64_t> size;
   if (const std::optional<std::string_view> length = headers.get("content-length")) {
-    // The connection has checked it where it frames the body.
+    // The connection has validated the header if it frames the body.
     std::uint64_t parsed = 0;
     for (const char digit : length->substr(0, kMaxContentLengthDigits)) {
       parsed = parsed * 10 + static_cast<std::uint64_t>(digit - '0');
@@ -131,7 +131,7 @@ Task<Response> send_once(ClientCall call, Request request) {
   inject_trace(request.headers);
   set_content_length(request.headers, stream ? stream->size() : request.body.size());
   const bool restores = options.decompress_bytes_max > 0 && ask_for_compression(request);
-  // The server may have processed an attempt that failed, although another attempt never got to it.
+  // The server may have processed an earlier attempt even if the last attempt never reached it.
   bool maybe_processed = false;
   for (std::size_t attempt = 1;; ++attempt) {
     ExchangeGuard exchange;
@@ -156,7 +156,7 @@ Task<Response> send_once(ClientCall call, Request request) {
 }
 
 Task<Response> send(ClientCall call, Request request) {
-  // Here and not for each redirect: what another origin must not see was removed for good.
+  // Added once rather than per redirect, so that headers removed for another origin stay removed.
   for (const Headers::Field field : call.options().headers) {
     if (!request.headers.contains(field.name)) request.headers.add_validated(field.name, field.value);
   }

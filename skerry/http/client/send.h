@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// From a Request to its Response: what Client::send does over the pool. One request is one call of `send_once`, which
-// repeats only what no server has looked at; what the options ask for beyond that (redirects, a deadline for all of it)
-// stands around it, and costs nothing where it is not asked for. Internal to http/.
+// The steps of Client::send() on top of the pool. send_once() makes one request and retries only what no server has
+// processed. Optional features, such as redirects and the total timeout, wrap it and cost nothing when disabled.
 #pragma once
 
 #include <memory>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The part of ClientOptions that a connection needs. Internal to http/.
+// The part of ClientOptions that a connection needs.
 #pragma once
 
 #include <chrono>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The client's side of an upgrade (RFC 9110 section 7.8): a connection of its own, on which one request is sent and the
-// head of its answer read. What comes behind a 101 is the caller's. Internal to http/.
+// The client side of a protocol upgrade (RFC 9110 section 7.8). Opens a dedicated connection, sends one request and
+// reads the response headers. After a 101, the caller takes over the connection.
 #pragma once
 
 #include <chrono>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells a request that timed out while it waited for a connection from one that timed out at the server. The mark is
-// not `is_retry_safe`, because a timeout may cover several requests: only a caller whose with_timeout covers exactly
-// one request may conclude that nothing was sent. Internal to the library.
+// Distinguishes a request that timed out waiting for a connection from one that timed out at the server. The mark is
+// separate from is_retry_safe() because a timeout may cover several requests: only a caller whose with_timeout() covers
+// exactly one request may conclude that nothing was sent.
 #pragma once
 
 #include <string>

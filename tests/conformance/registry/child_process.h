@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A program that a test runs beside itself, and that ends with it. The one thing to know: it also ends with the thread
-// that started it, so a task of a runtime starts only what may end with that runtime.
+// A child process that ends with the test. It also ends with the thread that started it, so start it from a task only
+// if it may end with that task's runtime.
 //
 //   ChildProcess child;
 //   child.start({"/usr/bin/etcd", "--data-dir", data}, directory + "/log");

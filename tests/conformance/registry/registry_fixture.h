@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The fixture of the registry suites: every test runs against the server of this repository and against etcd itself.
-// What passes on one and fails on the other is a bug here.
+// The fixture of the registry suites. Every test runs against both Skerry's server and etcd; a test that passes on only
+// one of them reveals a bug in Skerry.
 #pragma once
 
 #include <gtest/gtest.h>

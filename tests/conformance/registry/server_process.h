@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A registry as a process of its own, for tests: the server of this repository or etcd itself, on free ports of the
-// loopback and with a data directory that goes with the object. It can be killed and started again on the same ports,
-// with its data or without.
+// Runs Skerry's registry or etcd as a child process, on free loopback ports and with a temporary data directory. A test
+// can kill the server and restart it on the same ports, with or without its data.
 //
 //   ServerProcess server(ServerKind::kEtcd);
 //   server.start();
-//   ... server.endpoint() ...
-//   server.kill();                // SIGKILL: nothing is said goodbye to
-//   server.start();               // the same ports, the same data
+//   server.kill();   // SIGKILL
+//   server.start();  // same ports, same data
 #pragma once
 
 #include <cstdint>
