@@ -1,5 +1,5 @@
 skerry_library(platform_gateway
-  SRCS api_document.cc client_span.cc forwarded_head.cc forwarder.cc gateway.cc path.cc request_pump.cc route_table.cc
+  SRCS api_document.cc forwarded_head.cc forwarder.cc gateway.cc path.cc request_pump.cc route_table.cc
        trusted_proxies.cc
   DEPS skerry::async skerry::base skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::grpc

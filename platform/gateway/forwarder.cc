@@ -5,13 +5,13 @@
 #include <utility>
 #include <vector>
 
-#include "platform/gateway/client_span.h"
 #include "platform/gateway/request_pump.h"
 #include "platform/gateway/upstream_body.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/grpc/timeout.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_span.h"
 #include "skerry/http/tunnel.h"
 #include "skerry/telemetry/log.h"
 
@@ -78,6 +78,10 @@ std::optional<std::uint64_t> content_length(const http::Headers& headers) {
     return std::nullopt;
   }
   return length;
+}
+
+std::string_view server_address(const Forwarding& forwarding) {
+  return forwarding.route->url.empty() ? forwarding.route->service : forwarding.head.authority;
 }
 
 bool is_tls_refusal(const Error& error) {
@@ -232,7 +236,7 @@ Task<http::Response> Forwarder::send(Forwarding* forwarding, Time time) {
 }
 
 Task<http::Response> Forwarder::open_tunnel(Forwarding* forwarding) {
-  ClientSpan span(forwarding->head);
+  http::internal::ClientSpan span(forwarding->head, server_address(*forwarding));
   const http::ClientOptions& client = client_for(*forwarding->route).options();
   Result<http::Response> response =
       co_await http::open_tunnel(forwarding->head, {.resolver = client.resolver,
@@ -241,20 +245,14 @@ Task<http::Response> Forwarder::open_tunnel(Forwarding* forwarding) {
                                                     .max_silence = limits_.max_response_silence,
                                                     .keep = forwarding->keep})
           .result();
-  Result<http::ResponseHead> head;
-  if (response) {
-    head = *response;
-  } else {
-    head = fail(Error(response.error()));
-  }
-  span.finish(forwarding->head, *forwarding->route, head);
+  span.finish(response ? nullptr : &response.error(), response ? response->status : 0);
   co_return co_await std::move(response);
 }
 
 Task<http::ResponseHead> Forwarder::attempt(Forwarding* forwarding, Passage* passage) {
-  ClientSpan span(forwarding->head);
+  http::internal::ClientSpan span(forwarding->head, server_address(*forwarding));
   Result<http::ResponseHead> head = co_await exchange_heads(forwarding, passage).result();
-  span.finish(forwarding->head, *forwarding->route, head);
+  span.finish(head ? nullptr : &head.error(), head ? head->status : 0);
   co_return co_await std::move(head);
 }
 

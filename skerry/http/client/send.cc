@@ -5,8 +5,8 @@
 
 #include "skerry/async/go.h"
 #include "skerry/base/defer.h"
-#include "skerry/http/client/span.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_span.h"
 #include "skerry/http/transport/trace.h"
 
 namespace skerry::http::internal {

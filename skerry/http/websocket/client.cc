@@ -5,8 +5,8 @@
 
 #include "skerry/async/go.h"
 #include "skerry/async/timeout.h"
-#include "skerry/http/client/span.h"
 #include "skerry/http/client/upgrade.h"
+#include "skerry/http/internal/client_span.h"
 #include "skerry/http/resolver.h"
 #include "skerry/http/transport/trace.h"
 #include "skerry/http/uri.h"
