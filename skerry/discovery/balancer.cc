@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/base/ids.h"
+#include "skerry/http/internal/power_of_two.h"
 #include "skerry/resilience/circuit_breaker.h"
 
 namespace skerry::discovery {
@@ -86,37 +87,27 @@ std::optional<std::size_t> RoundRobinBalancer::choose(const Candidates& candidat
     if (candidates.usable(index)) return index;
   }
   // Other threads also advance the counter, so the loop above may have missed some slots.
-  for (std::size_t index = 0; index < candidates.endpoints.size(); ++index) {
-    if (candidates.usable(index)) return index;
-  }
-  return std::nullopt;
+  return http::internal::first_usable(candidates.endpoints.size(), 0, candidates.usable);
 }
 
 std::optional<std::size_t> PowerOfTwoBalancer::draw(const Candidates& candidates,
                                                     std::optional<std::size_t> except) const {
+  const auto usable = [&](std::size_t index) { return index != except && candidates.usable(index); };
   for (int i = 0; i < kMaxDraws; ++i) {
     const std::size_t index = candidates.at(random(candidates.slots()));
-    if (index != except && candidates.usable(index)) return index;
+    if (usable(index)) return index;
   }
   const std::size_t count = candidates.endpoints.size();
-  const std::size_t start = random(count);
-  for (std::size_t i = 0; i < count; ++i) {
-    const std::size_t index = (start + i) % count;
-    if (index != except && candidates.usable(index)) return index;
-  }
-  return std::nullopt;
+  return http::internal::first_usable(count, random(count), usable);
 }
 
 std::optional<std::size_t> PowerOfTwoBalancer::choose(const Candidates& candidates) {
-  const std::optional<std::size_t> first = draw(candidates, std::nullopt);
-  if (!first) return std::nullopt;
-  const std::optional<std::size_t> second = draw(candidates, first);
-  if (!second) return first;
   // (in_flight + 1) / weight compared without a division.
   const auto load = [&](std::size_t index, std::size_t other) {
     return (std::uint64_t{candidates.states[index].in_flight} + 1) * weight_of(candidates.endpoints[other]);
   };
-  return load(*second, *first) < load(*first, *second) ? second : first;
+  return http::internal::pick_power_of_two([&](std::optional<std::size_t> except) { return draw(candidates, except); },
+                                           [&](std::size_t a, std::size_t b) { return load(a, b) < load(b, a); });
 }
 
 }  // namespace skerry::discovery

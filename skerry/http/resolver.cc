@@ -3,6 +3,7 @@
 
 #include "skerry/base/ids.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/power_of_two.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {
@@ -22,20 +23,17 @@ std::optional<std::size_t> PowerOfTwoBalancer::pick(const Endpoints& endpoints,
   const std::size_t count = endpoints.size();
   if (count == 0) return std::nullopt;
   if (count == 1) return 0;
-  // Lower is better. Unreachable endpoints rank last.
-  const auto rank = [&](std::size_t index) {
-    return std::pair(index == avoid || states[index].backing_off, states[index].in_flight);
+  const auto usable = [&](std::size_t index) { return index != avoid && !states[index].backing_off; };
+  // Lower is better. Unusable endpoints rank last.
+  const auto rank = [&](std::size_t index) { return std::pair(!usable(index), states[index].in_flight); };
+  const std::size_t start = random_below(count);
+  const auto draw = [&](std::optional<std::size_t> except) -> std::size_t {
+    return except ? (*except + 1 + random_below(count - 1)) % count : start;
   };
-  const auto first = static_cast<std::size_t>(random_below(count));
-  const std::size_t second = (first + 1 + static_cast<std::size_t>(random_below(count - 1))) % count;
-  const std::size_t chosen = rank(second) < rank(first) ? second : first;
-  if (!rank(chosen).first) return chosen;
-  // Both are unusable, so scan all endpoints from a random start.
-  for (std::size_t i = 0; i < count; ++i) {
-    const std::size_t index = (first + i) % count;
-    if (!rank(index).first) return index;
-  }
-  return chosen;
+  const std::size_t chosen = internal::pick_power_of_two(draw, [&](std::size_t a, std::size_t b) {
+                               return rank(a) < rank(b);
+                             }).value_or(start);
+  return usable(chosen) ? chosen : internal::first_usable(count, start, usable).value_or(chosen);
 }
 
 // The DNS lookup happens on every connect, so the list never changes.
