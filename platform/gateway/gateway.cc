@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "platform/gateway/api_document.h"
-#include "platform/gateway/forwarded_head.h"
-#include "platform/gateway/path.h"
+#include "platform/gateway/forwarding/forwarded_head.h"
+#include "platform/gateway/openapi/api_document.h"
+#include "platform/gateway/routing/path.h"
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/status.h"
 #include "skerry/http/http_error.h"

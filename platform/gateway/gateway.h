@@ -27,9 +27,9 @@
 #include <memory>
 #include <vector>
 
-#include "platform/gateway/forwarder.h"
-#include "platform/gateway/metrics.h"
+#include "platform/gateway/forwarding/forwarder.h"
 #include "platform/gateway/route_table.h"
+#include "platform/gateway/telemetry/metrics.h"
 #include "platform/gateway/trusted_proxies.h"
 #include "skerry/async/live.h"
 #include "skerry/http/resolver.h"

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "platform/gateway/gateway.h"
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 
 namespace skerry::platform::gateway {
 namespace {

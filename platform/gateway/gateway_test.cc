@@ -5,7 +5,7 @@
 
 #include <boost/json/parse.hpp>
 
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 
 namespace skerry::platform::gateway {
 namespace {

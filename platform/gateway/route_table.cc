@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "platform/gateway/path.h"
+#include "platform/gateway/routing/path.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {

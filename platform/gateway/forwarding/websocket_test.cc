@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What lasts: WebSockets and server-sent events on their way through the gateway.
+#include "skerry/http/websocket.h"
+
 #include <gtest/gtest.h>
 
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/server_sent_events.h"
-#include "skerry/http/websocket.h"
 
 namespace skerry::platform::gateway {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/api_document.h"
+#include "platform/gateway/openapi/api_document.h"
 
 #include <algorithm>
 #include <utility>

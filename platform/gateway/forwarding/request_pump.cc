@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/request_pump.h"
+#include "platform/gateway/forwarding/request_pump.h"
 
 #include <utility>
 

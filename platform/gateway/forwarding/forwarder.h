@@ -12,8 +12,8 @@
 #include <optional>
 #include <string>
 
-#include "platform/gateway/metrics.h"
 #include "platform/gateway/route_table.h"
+#include "platform/gateway/telemetry/metrics.h"
 #include "skerry/async/task.h"
 #include "skerry/http/client.h"
 #include "skerry/http/message.h"

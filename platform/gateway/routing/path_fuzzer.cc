@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "platform/gateway/path.h"
 #include "platform/gateway/route_table.h"
+#include "platform/gateway/routing/path.h"
 #include "skerry/base/check.h"
 #include "skerry/http/uri.h"
 

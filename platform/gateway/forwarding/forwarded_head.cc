@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/forwarded_head.h"
+#include "platform/gateway/forwarding/forwarded_head.h"
 
 #include <algorithm>
 #include <utility>

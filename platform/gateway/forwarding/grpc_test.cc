@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // gRPC through the gateway, with the real client and server of skerry/grpc.
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/grpc/call.h"
 #include "skerry/grpc/client.h"
 #include "skerry/grpc/framing.h"

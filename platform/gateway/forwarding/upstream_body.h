@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-#include "platform/gateway/request_pump.h"
+#include "platform/gateway/forwarding/request_pump.h"
 #include "skerry/async/timeout.h"
 #include "skerry/http/body.h"
 #include "skerry/http/client.h"

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/forwarder.h"
+#include "platform/gateway/forwarding/forwarder.h"
 
 #include <charconv>
 #include <utility>
 #include <vector>
 
-#include "platform/gateway/request_pump.h"
-#include "platform/gateway/upstream_body.h"
+#include "platform/gateway/forwarding/request_pump.h"
+#include "platform/gateway/forwarding/upstream_body.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/grpc/timeout.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Bodies that stream: both ways at once, no faster than they are read, to their end or cut off.
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 
 namespace skerry::platform::gateway {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What operators see of a request: one trace from the client through the gateway to the service, and counters.
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/telemetry/span_data.h"
 
 namespace skerry::platform::gateway {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/path.h"
+#include "platform/gateway/routing/path.h"
 
 #include <algorithm>
 #include <array>

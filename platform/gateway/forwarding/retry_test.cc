@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What is sent to a service again, and what is not.
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 
 namespace skerry::platform::gateway {
 namespace {

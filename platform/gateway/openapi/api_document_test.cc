@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/api_document.h"
+#include "platform/gateway/openapi/api_document.h"
 
 #include <gtest/gtest.h>
 
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::gateway {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // How long the gateway waits, for what, and what becomes of the request at the service.
-#include "platform/gateway/gateway_fixture.h"
+#include "platform/gateway/testing/gateway_fixture.h"
 
 namespace skerry::platform::gateway {
 namespace {
