@@ -1,6 +1,7 @@
 skerry_library(platform_gateway
   SRCS gateway.cc route_table.cc trusted_proxies.cc forwarding/forwarded_head.cc forwarding/forwarder.cc
        forwarding/request_pump.cc openapi/api_document.cc routing/path.cc
+       load_balancing/upstream_clients.cc
   DEPS skerry::async skerry::base skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::grpc
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc

@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "platform/gateway/forwarding/forwarded_head.h"
+#include "platform/gateway/forwarding/forwarder.h"
 #include "platform/gateway/openapi/api_document.h"
 #include "platform/gateway/routing/path.h"
+#include "platform/gateway/telemetry/metrics.h"
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/status.h"
 #include "skerry/http/http_error.h"
@@ -90,10 +92,10 @@ Gateway::Gateway(GatewayOptions options, RouteTable table, telemetry::Metrics& m
     : trust_forwarded_(options.trust_forwarded),
       trusted_proxies_(std::move(options.trusted_proxies)),
       openapi_(options.openapi),
-      metrics_(metrics),
+      metrics_(std::make_unique<GatewayMetrics>(metrics)),
       table_(std::move(table)),
-      forwarder_(options.limits, std::move(options.resolver), std::move(options.balancer),
-                 std::move(options.upstream_tls), metrics_),
+      forwarder_(std::make_unique<Forwarder>(options.limits, std::move(options.resolver), std::move(options.balancer),
+                                             std::move(options.upstream_tls), *metrics_)),
       server_([this](http::Request request) { return handle(std::move(request)); }, options.server) {}
 
 Gateway::~Gateway() = default;
@@ -110,7 +112,7 @@ Result<> Gateway::set_routes(std::vector<Route> routes) {
 }
 
 Task<http::Response> Gateway::handle(http::Request request) {
-  auto passage = std::make_shared<Passage>(table_.get(), metrics_.in_flight());
+  auto passage = std::make_shared<Passage>(table_.get(), metrics_->in_flight());
   passage->request_id = request_id(request.headers);
   passage->is_grpc = is_grpc(request.headers);
   passage->begin_grpc_span(request.headers);
@@ -129,12 +131,12 @@ Task<http::Response> Gateway::handle(http::Request request) {
   const telemetry::SpanContext& span = telemetry::current_span();
   if (span.valid()) (void)response.headers.set(kTraceIdField, span.trace_id.to_hex());
   const int status = answered ? response.status : http::status_of(answered.error());
-  metrics_.answered(passage->route != nullptr ? std::string_view(passage->route->path_prefix) : kNoRoute, status);
+  metrics_->answered(passage->route != nullptr ? std::string_view(passage->route->path_prefix) : kNoRoute, status);
   co_return std::move(response);
 }
 
 Task<http::Response> Gateway::answer(http::Request request, std::shared_ptr<Passage> passage) {
-  if (is_in_a_circle(request.headers)) co_await http::http_error(508, "the request goes in a circle");
+  if (is_forwarding_loop(request.headers)) co_await http::http_error(508, "the request goes in a circle");
   const RouteTable::Match match = co_await passage->table->match_request(routed_method(request), request.path());
   if (match.outcome == RouteTable::Outcome::kNotFound) {
     if (openapi_ && routing_key(request.path()) == kOpenApiPath && request.method == "GET") {
@@ -161,7 +163,7 @@ Task<http::Response> Gateway::answer(http::Request request, std::shared_ptr<Pass
       .is_websocket = is_websocket,
       .route = match.route,
       .keep = passage};
-  http::Response response = co_await forwarder_.forward(std::move(forwarding));
+  http::Response response = co_await forwarder_->forward(std::move(forwarding));
   http::ResponseHead& head = response;
   head = returned_response(std::move(head), passage->request_id);
   rewrite_location(head.headers, *match.route);
@@ -186,7 +188,7 @@ Task<http::Response> Gateway::describe(std::string via, std::shared_ptr<Passage>
 }
 
 Task<std::string> Gateway::read_description(Forwarding forwarding) {
-  http::Response response = co_await forwarder_.forward(std::move(forwarding));
+  http::Response response = co_await forwarder_->forward(std::move(forwarding));
   if (response.status != 200) co_await Error::not_found("the service has no document");
   co_return co_await response.body.read_all(kMaxDescriptionBytes);
 }

@@ -27,22 +27,26 @@
 #include <memory>
 #include <vector>
 
-#include "platform/gateway/forwarding/forwarder.h"
+#include "platform/gateway/forwarder_limits.h"
 #include "platform/gateway/route_table.h"
-#include "platform/gateway/telemetry/metrics.h"
 #include "platform/gateway/trusted_proxies.h"
 #include "skerry/async/live.h"
 #include "skerry/http/resolver.h"
 #include "skerry/http/server.h"
 #include "skerry/net/address.h"
+#include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::gateway {
+
+class Forwarder;
+struct Forwarding;
+class GatewayMetrics;
 
 struct GatewayOptions {
   std::vector<Route> routes;
   /// Maps a service name to its instances. Required.
   std::shared_ptr<http::Resolver> resolver;
-  /// Picks the instance for each request. Defaults to http::PowerOfTwoBalancer.
+  /// Picks the instance for each request (see load_balancing/). Defaults to http::PowerOfTwoBalancer.
   std::shared_ptr<http::Balancer> balancer = nullptr;
   /// If set, services are called over TLS and verified by service name. If null, calls are unencrypted.
   std::shared_ptr<net::TlsClient> upstream_tls = nullptr;
@@ -91,9 +95,9 @@ class Gateway {
   const bool trust_forwarded_;
   const TrustedProxies trusted_proxies_;
   const bool openapi_;
-  const GatewayMetrics metrics_;
+  const std::unique_ptr<const GatewayMetrics> metrics_;
   const Live<RouteTable> table_;
-  Forwarder forwarder_;
+  const std::unique_ptr<Forwarder> forwarder_;
   http::Server server_;
 };
 

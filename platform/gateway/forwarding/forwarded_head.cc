@@ -158,7 +158,7 @@ void rewrite_location(http::Headers& headers, const Route& route) {
   if (target.starts_with('/') && target.find_first_of("/\\\t", 1) != 1) (void)headers.set("location", target);
 }
 
-bool is_in_a_circle(const http::Headers& headers) {
+bool is_forwarding_loop(const http::Headers& headers) {
   std::size_t hops = 0;
   for (const std::string_view value : headers.get_all("via")) {
     for (std::size_t at = value.find(kViaName); at != std::string_view::npos; at = value.find(kViaName, at + 1)) ++hops;

@@ -49,7 +49,7 @@ http::ResponseHead returned_response(http::ResponseHead received, std::string_vi
 void rewrite_location(http::Headers& headers, const Route& route);
 
 /// Whether the request has been through kMaxViaHops gateways.
-bool is_in_a_circle(const http::Headers& headers);
+bool is_forwarding_loop(const http::Headers& headers);
 
 /// Whether the request is a gRPC call, by its content type.
 bool is_grpc(const http::Headers& headers);

@@ -102,9 +102,9 @@ TEST(ForwardedHead, adds_itself_to_via_with_the_version_it_received) {
 TEST(ForwardedHead, notices_a_request_that_goes_in_a_circle) {
   http::Headers headers;
   for (std::size_t i = 0; i + 1 < kMaxViaHops; ++i) EXPECT_TRUE(headers.add("via", "1.1 skerry"));
-  EXPECT_FALSE(is_in_a_circle(headers));
+  EXPECT_FALSE(is_forwarding_loop(headers));
   EXPECT_TRUE(headers.add("via", "1.1 other, 2.0 skerry"));
-  EXPECT_TRUE(is_in_a_circle(headers));
+  EXPECT_TRUE(is_forwarding_loop(headers));
 }
 
 TEST(ForwardedHead, joins_the_crumbs_of_a_cookie) {

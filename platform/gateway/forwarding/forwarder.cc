@@ -3,7 +3,6 @@
 
 #include <charconv>
 #include <utility>
-#include <vector>
 
 #include "platform/gateway/forwarding/request_pump.h"
 #include "platform/gateway/forwarding/upstream_body.h"
@@ -23,50 +22,6 @@ constexpr std::chrono::seconds kFailureLogInterval{1};
 
 /// A longer grpc-timeout is treated as no timeout.
 constexpr std::chrono::hours kMaxGrpcTimeout{24 * 365};
-
-/// No registry announces that the server of a URL is back, so the gateway tries to reconnect at least this often.
-constexpr std::chrono::seconds kMaxUrlReconnectDelay{1};
-
-/// Offers only HTTP/1.1 by ALPN, so that a route's protocol also holds over TLS.
-class Http1TlsClient final : public net::TlsClient {
- public:
-  explicit Http1TlsClient(std::shared_ptr<net::TlsClient> tls) : tls_(std::move(tls)) {}
-
-  Task<std::unique_ptr<net::Stream>> connect(std::unique_ptr<net::Stream> stream, std::string host,
-                                             std::vector<std::string> protocols) override {
-    protocols = {"http/1.1"};
-    return tls_->connect(std::move(stream), std::move(host), std::move(protocols));
-  }
-  Result<> update(net::TlsClientOptions options) override { return tls_->update(std::move(options)); }
-
- private:
-  const std::shared_ptr<net::TlsClient> tls_;
-};
-
-http::ClientOptions client_options(const ForwarderLimits& limits, http::Protocol protocol,
-                                   std::shared_ptr<http::Resolver> resolver, std::shared_ptr<http::Balancer> balancer,
-                                   std::shared_ptr<net::TlsClient> tls) {
-  http::ClientOptions options;
-  options.protocol = protocol;
-  if (tls && protocol == http::Protocol::kHttp1) tls = std::make_shared<Http1TlsClient>(std::move(tls));
-  options.tls = std::move(tls);
-  options.resolver = std::move(resolver);
-  options.balancer = std::move(balancer);
-  options.max_connections_per_endpoint = limits.max_connections_per_endpoint;
-  options.connect_timeout = limits.connect_timeout;
-  options.keepalive_interval = kUpstreamKeepalive;
-  options.http2.stream_window_bytes = kUpstreamWindowBytes;
-  options.max_attempts = limits.max_attempts;
-  return options;
-}
-
-http::ClientOptions url_client_options(const ForwarderLimits& limits, http::Protocol protocol) {
-  http::ClientOptions options = client_options(limits, protocol, std::make_shared<http::AuthorityResolver>(), nullptr,
-                                               net::TlsClient::with_system_authorities());
-  options.max_connections_per_endpoint = limits.max_connections_per_url;
-  options.backoff.max = kMaxUrlReconnectDelay;
-  return options;
-}
 
 /// Safe methods (RFC 9110 section 9.2.1) have no side effects, so such a request may be sent twice.
 bool is_safe(std::string_view method) { return method == "GET" || method == "HEAD" || method == "OPTIONS"; }
@@ -155,15 +110,7 @@ Forwarder::Forwarder(ForwarderLimits limits, std::shared_ptr<http::Resolver> res
     : limits_(limits),
       scheme_(tls ? "https" : "http"),
       metrics_(metrics),
-      http1_(client_options(limits, http::Protocol::kHttp1, resolver, balancer, tls)),
-      http2_(client_options(limits, http::Protocol::kHttp2, std::move(resolver), std::move(balancer), std::move(tls))),
-      url_http1_(url_client_options(limits, http::Protocol::kHttp1)),
-      url_http2_(url_client_options(limits, http::Protocol::kHttp2)) {}
-
-http::Client& Forwarder::client_for(const Route& route) {
-  if (route.protocol == http::Protocol::kHttp1) return route.url.empty() ? http1_ : url_http1_;
-  return route.url.empty() ? http2_ : url_http2_;
-}
+      clients_(limits, std::move(resolver), std::move(balancer), std::move(tls)) {}
 
 Forwarder::Time Forwarder::time_for(const Forwarding& forwarding) const {
   const Time configured = forwarding.route->deadline;
@@ -237,7 +184,7 @@ Task<http::Response> Forwarder::send(Forwarding* forwarding, Time time) {
 
 Task<http::Response> Forwarder::open_tunnel(Forwarding* forwarding) {
   http::internal::ClientSpan span(forwarding->head, server_address(*forwarding));
-  const http::ClientOptions& client = client_for(*forwarding->route).options();
+  const http::ClientOptions& client = clients_.for_route(*forwarding->route).options();
   Result<http::Response> response =
       co_await http::open_tunnel(forwarding->head, {.resolver = client.resolver,
                                                     .tls = client.tls,
@@ -261,7 +208,7 @@ Task<http::ResponseHead> Forwarder::exchange_heads(Forwarding* forwarding, Passa
   if (passage->pump) passage->pump->forget_exchange();
   const bool empty = !passage->pump && passage->bytes.empty() && passage->trailers.empty();
   http::Exchange opened =
-      co_await open_in_time(&client_for(*forwarding->route), forwarding->head, empty, passage->time_to_open);
+      co_await open_in_time(&clients_.for_route(*forwarding->route), forwarding->head, empty, passage->time_to_open);
   passage->exchange = std::make_shared<http::Exchange>(std::move(opened));
   const std::shared_ptr<http::Exchange> exchange = passage->exchange;
   if (passage->pump) {

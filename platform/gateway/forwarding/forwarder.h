@@ -12,6 +12,8 @@
 #include <optional>
 #include <string>
 
+#include "platform/gateway/forwarder_limits.h"
+#include "platform/gateway/load_balancing/upstream_clients.h"
 #include "platform/gateway/route_table.h"
 #include "platform/gateway/telemetry/metrics.h"
 #include "skerry/async/task.h"
@@ -19,31 +21,6 @@
 #include "skerry/http/message.h"
 
 namespace skerry::platform::gateway {
-
-inline constexpr std::chrono::milliseconds kDefaultDeadline{15'000};
-inline constexpr std::chrono::milliseconds kDefaultConnectTimeout{2'000};
-inline constexpr std::chrono::milliseconds kDefaultResponseSilence{300'000};
-/// An upstream connection with active requests is pinged after this much silence. gRPC servers close connections that
-/// ping more often than every five minutes (gRFC A8).
-inline constexpr std::chrono::milliseconds kUpstreamKeepalive{330'000};
-/// The flow-control window per response, which is also how much the gateway buffers for a slow client.
-inline constexpr std::uint32_t kUpstreamWindowBytes = 128 * 1024;
-inline constexpr std::size_t kDefaultMaxAttempts = 3;
-
-struct ForwarderLimits {
-  /// The response timeout for routes that set none. A gRPC call is limited only by its grpc-timeout and its route,
-  /// because it may be a stream that stays silent for hours.
-  std::chrono::milliseconds deadline = kDefaultDeadline;
-  /// The maximum number of attempts per request.
-  std::size_t max_attempts = kDefaultMaxAttempts;
-  std::chrono::milliseconds connect_timeout = kDefaultConnectTimeout;
-  /// The idle timeout for a response body or a WebSocket. Does not apply to gRPC.
-  std::chrono::milliseconds max_response_silence = kDefaultResponseSilence;
-  /// The connection limit per instance and worker.
-  std::size_t max_connections_per_endpoint = 64;
-  /// The same for a route with a URL. Over HTTP/1.1 every request in flight needs a connection.
-  std::size_t max_connections_per_url = 1024;
-};
 
 /// A request that has been routed but not yet sent.
 struct Forwarding {
@@ -80,18 +57,13 @@ class Forwarder {
   Task<http::ResponseHead> attempt(Forwarding* forwarding, Passage* passage);
   Task<http::ResponseHead> exchange_heads(Forwarding* forwarding, Passage* passage);
   http::Response respond(Forwarding* forwarding, http::ResponseHead head, Passage* passage) const;
-  http::Client& client_for(const Route& route);
   /// Logs the cause, which is hidden from the client.
   void log_failure(const Route& route, const Error& error);
 
   const ForwarderLimits limits_;
   const std::string scheme_;
   const GatewayMetrics& metrics_;
-  http::Client http1_;
-  http::Client http2_;
-  /// For routes with a URL: these use DNS and the system's certificate authorities, and show no client certificate.
-  http::Client url_http1_;
-  http::Client url_http2_;
+  UpstreamClients clients_;
   std::atomic<std::chrono::steady_clock::time_point> next_failure_log_{};
 };
 
