@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "skerry/http/client/endpoint_pool.h"
+
 #include <algorithm>
 #include <coroutine>
 
@@ -6,7 +8,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/http/client/pool.h"
+#include "skerry/http/client/proxy_tunnel.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/unsent.h"
 #include "skerry/net/happy_eyeballs.h"

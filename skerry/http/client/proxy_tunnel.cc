@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "skerry/http/client/proxy_tunnel.h"
+
 #include <array>
 
-#include "skerry/http/client/pool.h"
 #include "skerry/http/http1_parser.h"
 
 namespace skerry::http::internal {

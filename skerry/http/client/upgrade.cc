@@ -5,7 +5,7 @@
 
 #include "skerry/async/timeout.h"
 #include "skerry/base/ids.h"
-#include "skerry/http/client/pool.h"
+#include "skerry/http/client/proxy_tunnel.h"
 #include "skerry/http/http1_parser.h"
 #include "skerry/http/http1_serializer.h"
 #include "skerry/http/uri.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <gtest/gtest.h>
-
 #include "skerry/etcd/connect.h"
+
+#include <gtest/gtest.h>
 
 namespace skerry {
 namespace {
