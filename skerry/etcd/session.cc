@@ -4,9 +4,8 @@
 namespace skerry::etcd::internal {
 
 Task<> revoke_quietly(std::shared_ptr<Client> client, LeaseId lease, std::chrono::milliseconds limit) {
-  Task<> revoke = client->revoke(lease);
-  // A shielded task runs although the caller is cancelled, and its outcome is looked at although the caller ends after.
-  co_await skerry::internal::at_boundary(shielded(limit, std::move(revoke)));
+  // With its own shield, a timeout is one more error to ignore and does not fail the session.
+  (void)co_await shielded(limit, client->revoke(lease)).result();
 }
 
 }  // namespace skerry::etcd::internal

@@ -17,6 +17,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "skerry/async/finally.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
@@ -82,22 +83,9 @@ auto with_session(std::shared_ptr<Client> client, SessionOptions options, F body
   const auto granted = steady_now();
   Lease lease = co_await client->grant(options.ttl);
   Session session(lease);
-  std::optional<skerry::internal::Outcome<T>> outcome;
-  std::exception_ptr panic;
-  try {
-    auto ended = co_await skerry::internal::at_boundary(internal::run_in_session<T>(client, session, granted, body));
-    outcome.emplace(std::move(ended));
-  } catch (...) {
-    panic = std::current_exception();
-  }
-  co_await internal::revoke_quietly(client, lease.id, options.revoke_timeout);
-  co_await skerry::internal::EndIfCancelled();
-  if (panic) std::rethrow_exception(panic);
-  if constexpr (std::is_void_v<T>) {
-    co_await std::move(outcome->result);
-  } else {
-    co_return co_await std::move(outcome->result);
-  }
+  co_return co_await finally(internal::run_in_session<T>(client, session, granted, body),
+                             [&] { return internal::revoke_quietly(client, lease.id, options.revoke_timeout); },
+                             {.timeout = options.revoke_timeout, .prefer_cancellation = true});
 }
 
 }  // namespace skerry::etcd
