@@ -6,12 +6,13 @@
 #include <boost/json/parse.hpp>
 
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
 using http::testing::RawConnection;
-using http::testing::wait_until;
+using skerry::testing::eventually;
 using namespace std::chrono_literals;
 
 class GatewayTest : public ::testing::TestWithParam<Protocols> {};
@@ -194,7 +195,7 @@ TEST(Gateway, replaces_its_routes_without_dropping_a_connection_or_a_request) {
     co_await idle->send("GET /order HTTP/1.1\r\nhost: h\r\n\r\n");
     const auto missing = co_await idle->response();
     EXPECT_EQ(missing.head.status, 404);
-    co_await wait_until([] { return waiting == 1; });
+    co_await eventually([] { return waiting == 1; });
 
     EXPECT_FALSE(fixture->gateway->set_routes({{.path_prefix = "no path", .service = "order"}}));
     const Result<> replaced = fixture->gateway->set_routes({{.path_prefix = "/order", .service = "order"}});
@@ -261,7 +262,7 @@ TEST(Gateway, stops_when_the_requests_in_flight_are_finished) {
         EXPECT_EQ(answer.body, "finished");
         EXPECT_FALSE(stopped);
       });
-      co_await wait_until([] { return entered == 1; });
+      co_await eventually([] { return entered == 1; });
       scope.go([&]() -> Task<> {
         co_await fixture->gateway->stop(20s);
         stopped = true;

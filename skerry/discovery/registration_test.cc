@@ -14,6 +14,7 @@
 #include "skerry/grpc/call.h"
 #include "skerry/http/client.h"
 #include "skerry/http/server.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -51,10 +52,7 @@ struct RegistryFixture {
 
 Instance order_instance(const std::string& id) { return {.id = id, .service = "order", .address = "127.0.0.1:41234"}; }
 
-template <class F>
-Task<> until(F condition) {
-  while (!condition()) co_await sleep(1ms);
-}
+using skerry::testing::eventually;
 
 std::size_t count_of(const Live<Endpoints>& endpoints) { return endpoints.get()->size(); }
 
@@ -70,13 +68,13 @@ TEST(Registration, a_registered_instance_is_found_and_a_stopped_one_is_gone) {
       Registrar registrar(fixture.client);
       Result<> stopped = co_await with_scope([&](Scope& registration) -> Task<> {
                            registration.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
-                           co_await until([&] { return count_of(orders) == 1; });
+                           co_await eventually([&] { return count_of(orders) == 1; });
                            EXPECT_TRUE(*registrar.registered().get());
                            EXPECT_EQ(directory.services(), std::vector<std::string>{"order"});
                            registration.cancel();
                          }).result();
       EXPECT_TRUE(fixture.store.leases.empty()) << "deregistered before run() has ended";
-      co_await until([&] { return count_of(orders) == 0; });
+      co_await eventually([&] { return count_of(orders) == 0; });
       inner.cancel();
     }).result();
     (void)scope;
@@ -92,13 +90,13 @@ TEST(Registration, a_changed_instance_is_published) {
     scope.go([&] { return directory.run(); });
     scope.go([&] { return registrar.run(instance); });
     const Live<Endpoints> orders = directory.endpoints("order");
-    co_await until([&] { return count_of(orders) == 1; });
+    co_await eventually([&] { return count_of(orders) == 1; });
     const discovery::OutlierState* before = &orders.get()->all().front()->outlier();
     EXPECT_EQ(directory.addresses("order").get()->size(), 1U);
     Instance drained = order_instance("a");
     drained.weight = 0;
     instance.set(drained);
-    co_await until([&] { return orders.get()->addresses().empty(); });
+    co_await eventually([&] { return orders.get()->addresses().empty(); });
     EXPECT_TRUE(directory.addresses("order").get()->empty());
     EXPECT_EQ(&orders.get()->all().front()->outlier(), before) << "what is known of it stays with the instance";
     EXPECT_EQ(fixture.store.leases.size(), 1U) << "the same registration with another value";
@@ -116,10 +114,10 @@ TEST(Registration, is_made_anew_when_the_lease_is_lost) {
     scope.go([&] { return directory.run(); });
     scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
     const Live<Endpoints> orders = directory.endpoints("order");
-    co_await until([&] { return count_of(orders) == 1; });
+    co_await eventually([&] { return count_of(orders) == 1; });
     fixture.store.end_lease(fixture.store.leases.begin()->first);
-    co_await until([&] { return count_of(orders) == 0; });
-    co_await until([&] { return count_of(orders) == 1; });
+    co_await eventually([&] { return count_of(orders) == 0; });
+    co_await eventually([&] { return count_of(orders) == 1; });
     EXPECT_EQ(states, (std::vector<bool>{true, false, true}));
   });
 }
@@ -132,7 +130,7 @@ TEST(Registration, survives_a_registry_that_comes_back_without_its_data_and_nobo
     scope.go([&] { return directory.run(); });
     scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
     const Live<Endpoints> orders = directory.endpoints("order");
-    co_await until([&] { return count_of(orders) == 1; });
+    co_await eventually([&] { return count_of(orders) == 1; });
     std::size_t fewest = 1;
     scope.go([&]() -> Task<> {
       Live<Endpoints>::Watcher watcher = orders.watch();
@@ -148,8 +146,8 @@ TEST(Registration, survives_a_registry_that_comes_back_without_its_data_and_nobo
     fixture.store.lose_everything();
     fixture.store.next_lease = 5'000;
     fixture.member->set_down(false);
-    co_await until([&] { return fixture.store.keys.contains("/skerry/services/public/order/a"); });
-    co_await until([&] { return *registrar.registered().get(); });
+    co_await eventually([&] { return fixture.store.keys.contains("/skerry/services/public/order/a"); });
+    co_await eventually([&] { return *registrar.registered().get(); });
     EXPECT_EQ(fewest, 1U);
   });
 }
@@ -163,7 +161,7 @@ TEST(Registration, the_last_known_instances_stay_while_the_registry_is_away) {
     scope.go([&] { return directory.run(); });
     co_await directory.ready();
     fixture.member->set_down(true);
-    co_await until([&] { return failures > 5; });
+    co_await eventually([&] { return failures > 5; });
     EXPECT_EQ(count_of(directory.endpoints("order")), 1U);
   });
 }
@@ -177,7 +175,7 @@ TEST(Registration, waits_for_a_registry_that_starts_later) {
     co_await sleep(20ms);
     EXPECT_FALSE(*registrar.registered().get());
     fixture.member->set_down(false);
-    co_await until([&] { return *registrar.registered().get(); });
+    co_await eventually([&] { return *registrar.registered().get(); });
   });
 }
 
@@ -200,7 +198,7 @@ TEST(Registration, a_resolver_gives_the_instances_of_a_service_and_leaves_addres
     const Live<http::Endpoints> orders = co_await resolver.resolve("order");
     EXPECT_TRUE(orders.get()->empty());
     fixture.store.put("/skerry/services/public/order/a", to_json(order_instance("a")));
-    co_await until([&] { return orders.get()->size() == 1; });
+    co_await eventually([&] { return orders.get()->size() == 1; });
     const http::Endpoint& endpoint = orders.get()->front();
     EXPECT_EQ(endpoint.address, (net::HostPort{"127.0.0.1", 41234}));
     EXPECT_EQ(discovery::Endpoint::of(endpoint)->instance().id, "a");
@@ -211,7 +209,7 @@ TEST(Registration, a_resolver_gives_the_instances_of_a_service_and_leaves_addres
     const Result<Live<http::Endpoints>> refused = co_await resolver.resolve("a/b").result();
     EXPECT_EQ(refused.error().code(), Code::kInvalidArgument);
     fixture.store.remove(etcd::KeyRange::single("/skerry/services/public/order/a"));
-    co_await until([&] { return orders.get()->empty(); });
+    co_await eventually([&] { return orders.get()->empty(); });
   });
 }
 
@@ -225,7 +223,7 @@ TEST(Registration, an_http_client_reaches_services_by_their_names_and_other_host
     Instance instance = order_instance("a");
     instance.address = address.to_string();
     fixture.store.put("/skerry/services/public/order/a", to_json(instance));
-    co_await until([&] { return count_of(directory->endpoints("order")) == 1; });
+    co_await eventually([&] { return count_of(directory->endpoints("order")) == 1; });
     http::Client client({.resolver = std::make_shared<discovery::RegistryResolver>(directory),
                          .balancer = std::make_shared<discovery::PowerOfTwoBalancer>()});
     for (const std::string& host : {std::string("order"), address.to_string()}) {
@@ -245,7 +243,7 @@ TEST(Registration, watchers_of_a_service_do_not_wake_for_other_services) {
     const Live<Endpoints> orders = directory.endpoints("order");
     const auto before = orders.get();
     fixture.store.put("/skerry/services/public/user/u", R"({"id":"u","service":"user","address":"h:1"})");
-    co_await until([&] { return count_of(directory.endpoints("user")) == 1; });
+    co_await eventually([&] { return count_of(directory.endpoints("user")) == 1; });
     EXPECT_EQ(orders.get(), before);
   });
 }
@@ -258,20 +256,20 @@ TEST(Registration, a_deleted_or_overwritten_entry_is_restored) {
   const std::string value = to_json(order_instance("a"));
   fixture.run([&](Scope& scope) -> Task<> {
     scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
-    co_await until([&] { return *registrar.registered().get(); });
+    co_await eventually([&] { return *registrar.registered().get(); });
     const etcd::LeaseId lease = store.keys.at(key).lease();
     const auto restored = [&] {
       return store.keys.contains(key) && store.keys.at(key).value() == value && store.keys.at(key).lease() == lease;
     };
     store.remove(etcd::KeyRange::prefix("/skerry/services/"));
-    co_await until(restored);
+    co_await eventually(restored);
     for (const etcd::LeaseId under : {etcd::LeaseId{0}, lease, lease + 1}) {
       store.put(key, "not an instance", under);
-      co_await until(restored);
+      co_await eventually(restored);
     }
     // Without its lease the entry would outlive the process.
     store.put(key, value);
-    co_await until(restored);
+    co_await eventually(restored);
   });
   EXPECT_TRUE(store.keys.empty());
 }
@@ -285,13 +283,13 @@ TEST(Registration, a_second_process_with_the_same_id_has_the_entry_until_it_stop
   const std::string key = instance_key(order_instance("a"));
   fixture.run([&](Scope& scope) -> Task<> {
     scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
-    co_await until([&] { return *registrar.registered().get(); });
+    co_await eventually([&] { return *registrar.registered().get(); });
     fixture.store.put(key, to_json(order_instance("a")), 7);
-    co_await until([&] { return reason == Code::kAlreadyExists; });
+    co_await eventually([&] { return reason == Code::kAlreadyExists; });
     EXPECT_FALSE(*registrar.registered().get());
     EXPECT_EQ(fixture.store.keys.at(key).lease(), 7);
     fixture.store.end_lease(7);
-    co_await until([&] { return *registrar.registered().get(); });
+    co_await eventually([&] { return *registrar.registered().get(); });
     EXPECT_TRUE(fixture.store.keys.contains(key));
   });
 }
@@ -309,7 +307,7 @@ TEST(Registration, unconfirmed_renewals_do_not_delete_the_entry) {
     scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
     for (bool registered = true; registered;) registered = *co_await states.changed();
     fixture.member->before_call = nullptr;
-    co_await until([&] { return *registrar.registered().get() && fixture.member->renewals > 0; });
+    co_await eventually([&] { return *registrar.registered().get() && fixture.member->renewals > 0; });
     for (const mvccpb::Event& event : fixture.store.history) EXPECT_EQ(event.type(), mvccpb::Event::PUT);
   });
   EXPECT_TRUE(fixture.store.keys.empty());
@@ -324,7 +322,7 @@ TEST(Registration, works_without_permission_to_read) {
   };
   fixture.run([&](Scope& scope) -> Task<> {
     scope.go([&] { return registrar.run(Live<Instance>(order_instance("a"))); });
-    co_await until([&] { return fixture.member->renewals > 0 && *registrar.registered().get(); });
+    co_await eventually([&] { return fixture.member->renewals > 0 && *registrar.registered().get(); });
     EXPECT_EQ(fixture.store.keys.size(), 1U);
   });
 }

@@ -8,6 +8,7 @@
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/mirror.h"
 #include "skerry/etcd/testing/fake_server.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -36,10 +37,7 @@ struct WatchFixture {
   }
 };
 
-template <class F>
-Task<> wait_until(F condition) {
-  while (!condition()) co_await sleep(1ms);
-}
+using skerry::testing::eventually;
 
 // Runs the script beside a watch and ends the watch when the script has ended.
 template <class Watch, class Script>
@@ -70,10 +68,10 @@ TEST(EtcdWatch, gives_the_events_from_a_revision_on_in_order) {
                                        });
         },
         [&]() -> Task<> {
-          co_await wait_until([&] { return seen == "234"; });
+          co_await eventually([&] { return seen == "234"; });
           fixture.store.put("/b", "not meant");
           fixture.store.put("/a/x", "v");
-          co_await wait_until([&] { return seen == "234x"; });
+          co_await eventually([&] { return seen == "234x"; });
         });
   });
 }
@@ -107,7 +105,7 @@ TEST(EtcdWatch, goes_on_after_broken_connections_without_loss_and_without_repeti
             }
             if (i % 5 == 0) co_await sleep(1ms);
           }
-          co_await wait_until([&] { return seen.size() >= 300; });
+          co_await eventually([&] { return seen.size() >= 300; });
         });
   });
   ASSERT_EQ(seen.size(), 300U);
@@ -138,7 +136,7 @@ TEST(EtcdWatch, a_batch_that_waits_for_a_slow_handler_outlives_its_connection) {
           fixture.first->set_down(true);
           co_await sleep(10ms);
           release.set();
-          co_await wait_until([&] { return seen.size() == static_cast<std::size_t>(count); });
+          co_await eventually([&] { return seen.size() == static_cast<std::size_t>(count); });
           EXPECT_EQ(seen.back(), count + 1);
           EXPECT_GT(fixture.second->watches, 0);
         });
@@ -213,10 +211,10 @@ TEST(EtcdWatch, a_member_that_lags_behind_is_waited_for) {
           });
         },
         [&]() -> Task<> {
-          co_await wait_until([&] { return fixture.first->watches == 1; });
+          co_await eventually([&] { return fixture.first->watches == 1; });
           fixture.first->behind_at.reset();
           fixture.store.put("k", "w");
-          co_await wait_until([&] { return !seen.empty(); });
+          co_await eventually([&] { return !seen.empty(); });
           EXPECT_EQ(seen.front(), 7);
         });
   });
@@ -255,10 +253,10 @@ TEST(EtcdMirror, lists_once_and_follows) {
                               [&](MirrorUpdate update) { return log.apply(std::move(update)); });
         },
         [&]() -> Task<> {
-          co_await wait_until([&] { return log.state.size() == 1; });
+          co_await eventually([&] { return log.state.size() == 1; });
           fixture.store.put("/a/2", "y");
           fixture.store.remove(KeyRange::single("/a/1"));
-          co_await wait_until([&] { return log.state == std::map<std::string, std::string>{{"/a/2", "y"}}; });
+          co_await eventually([&] { return log.state == std::map<std::string, std::string>{{"/a/2", "y"}}; });
           EXPECT_EQ(std::count(log.kinds.begin(), log.kinds.end(), "all"), 1);
         });
   });
@@ -280,9 +278,9 @@ TEST(EtcdMirror, starts_before_the_registry_does) {
                               [&](MirrorUpdate update) { return log.apply(std::move(update)); });
         },
         [&]() -> Task<> {
-          co_await wait_until([&] { return failures > 0; });
+          co_await eventually([&] { return failures > 0; });
           fixture.second->set_down(false);
-          co_await wait_until([&] { return log.state.size() == 1; });
+          co_await eventually([&] { return log.state.size() == 1; });
         });
   });
 }
@@ -298,7 +296,7 @@ TEST(EtcdMirror, lists_anew_when_the_history_was_compacted_meanwhile) {
                               [&](MirrorUpdate update) { return log.apply(std::move(update)); });
         },
         [&]() -> Task<> {
-          co_await wait_until([&] { return log.state.size() == 1; });
+          co_await eventually([&] { return log.state.size() == 1; });
           fixture.first->down = true;
           fixture.second->set_down(true);
           co_await sleep(5ms);
@@ -306,7 +304,7 @@ TEST(EtcdMirror, lists_anew_when_the_history_was_compacted_meanwhile) {
           fixture.store.remove(KeyRange::single("/a/1"));
           fixture.store.compacted = fixture.store.revision;
           fixture.first->set_down(false);
-          co_await wait_until([&] { return log.state == std::map<std::string, std::string>{{"/a/2", "9"}}; });
+          co_await eventually([&] { return log.state == std::map<std::string, std::string>{{"/a/2", "9"}}; });
           EXPECT_EQ(log.kinds.back(), "all");
         });
   });
@@ -323,14 +321,14 @@ TEST(EtcdMirror, notices_a_registry_that_lost_its_data) {
                               [&](MirrorUpdate update) { return log.apply(std::move(update)); });
         },
         [&]() -> Task<> {
-          co_await wait_until([&] { return log.state.size() == 1; });
+          co_await eventually([&] { return log.state.size() == 1; });
           fixture.first->down = true;
           fixture.second->set_down(true);
           co_await sleep(5ms);
           fixture.store.lose_everything();
           fixture.store.put("/a/9", "new");
           fixture.first->set_down(false);
-          co_await wait_until([&] { return log.state == std::map<std::string, std::string>{{"/a/9", "new"}}; });
+          co_await eventually([&] { return log.state == std::map<std::string, std::string>{{"/a/9", "new"}}; });
           EXPECT_EQ(log.kinds.back(), "all after loss");
         });
   });

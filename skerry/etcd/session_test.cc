@@ -7,6 +7,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/testing/fake_server.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace {
@@ -36,7 +37,7 @@ TEST(EtcdSession, lives_as_long_as_its_body_and_gives_its_value) {
   const Result<int> value = fixture.run([&]() -> Task<int> {
     int answer = co_await etcd::with_session(fixture.client, {.ttl = 1s}, [&](Session& session) -> Task<int> {
       co_await fixture.client->put("k", "v", {.lease = session.lease()});
-      while (fixture.member->renewals < 2) co_await sleep(1ms);
+      co_await skerry::testing::eventually([&] { return fixture.member->renewals >= 2; });
       EXPECT_EQ(fixture.store.keys.size(), 1U);
       co_return 42;
     });

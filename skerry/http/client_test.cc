@@ -4,17 +4,18 @@
 #include "skerry/async/scope.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/testing/socket.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::http {
 namespace {
 
+using skerry::testing::eventually;
 using testing::any_port;
 using testing::PatternReader;
 using testing::RawListener;
 using testing::run_limited;
 using testing::run_served;
 using testing::Served;
-using testing::wait_until;
 using namespace std::chrono_literals;
 
 // What must hold for both protocols.
@@ -103,8 +104,8 @@ TEST_P(ClientOf, a_timeout_cancels_the_request_at_the_server_and_leaves_no_task)
       EXPECT_FALSE(response);
       if (!response) EXPECT_EQ(response.error().code(), Code::kDeadlineExceeded);
     }
-    co_await wait_until([&] { return running == 0; });
-    co_await wait_until([&] { return Runtime::current().live_fibers() <= before; });
+    co_await eventually([&] { return running == 0; });
+    co_await eventually([&] { return Runtime::current().live_fibers() <= before; });
     Response after = co_await client.get(served.url("/fast"));
     const std::string body = co_await after.body.read_all(10);
     EXPECT_EQ(body, "fast");
@@ -192,7 +193,7 @@ TEST_P(ClientOf, idle_connections_are_closed_and_made_again) {
       Response response = co_await client.get(served.url("/"));
       (void)co_await response.body.read_all(10);
       EXPECT_EQ(served.server.counters().connections, static_cast<std::uint64_t>(i));
-      co_await wait_until([&] { return served.server.counters().open_connections == 0; });
+      co_await eventually([&] { return served.server.counters().open_connections == 0; });
     }
   });
 }
@@ -206,8 +207,8 @@ TEST_P(ClientOf, connections_end_with_the_client) {
       (void)co_await response.body.read_all(10);
       EXPECT_EQ(served.server.counters().open_connections, 1U);
     }
-    co_await wait_until([&] { return served.server.counters().open_connections == 0; });
-    co_await wait_until([&] { return Runtime::current().live_fibers() <= before; });
+    co_await eventually([&] { return served.server.counters().open_connections == 0; });
+    co_await eventually([&] { return Runtime::current().live_fibers() <= before; });
   });
 }
 

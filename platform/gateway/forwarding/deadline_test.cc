@@ -2,11 +2,12 @@
 //
 // How long the gateway waits, for what, and what becomes of the request at the service.
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-using http::testing::wait_until;
+using skerry::testing::eventually;
 using namespace std::chrono_literals;
 
 class GatewayDeadline : public ::testing::TestWithParam<Protocols> {};
@@ -46,7 +47,7 @@ TEST_P(GatewayDeadline, answers_504_and_cancels_the_request_at_the_service) {
       EXPECT_NE(answer.body.find("DEADLINE_EXCEEDED"), std::string::npos) << answer.body;
       EXPECT_FALSE(answer.header("x-trace-id").empty());
     }
-    co_await wait_until([] { return unanswered == 0; });
+    co_await eventually([] { return unanswered == 0; });
   });
 }
 
@@ -59,12 +60,12 @@ TEST_P(GatewayDeadline, counts_from_the_end_of_a_body_that_streams) {
     co_await exchange.write("begin");
     // The upload takes longer than the service may.
     const auto begin = std::chrono::steady_clock::now();
-    co_await wait_until([&] { return std::chrono::steady_clock::now() - begin > 300ms; });
+    co_await eventually([&] { return std::chrono::steady_clock::now() - begin > 300ms; });
     EXPECT_EQ(unanswered, 1);
     co_await exchange.finish();
     const http::ResponseHead head = co_await exchange.head();
     EXPECT_EQ(head.status, 504);
-    co_await wait_until([] { return unanswered == 0; });
+    co_await eventually([] { return unanswered == 0; });
   });
 }
 
@@ -93,7 +94,7 @@ TEST(GatewayTimes, does_not_end_a_response_that_has_begun) {
     co_await fixture->start(deadline_options({}, 50ms));
     http::Response response = co_await fixture->client.send(fixture->request("GET", "/x"));
     const auto begin = std::chrono::steady_clock::now();
-    co_await wait_until([&] { return std::chrono::steady_clock::now() - begin > 150ms; });
+    co_await eventually([&] { return std::chrono::steady_clock::now() - begin > 150ms; });
     may_finish.set();
     const std::string body = co_await response.body.read_all(100);
     EXPECT_EQ(body, "begin end");
@@ -116,7 +117,7 @@ TEST(GatewayTimes, cuts_a_response_off_that_is_silent_for_too_long) {
     http::Response response = co_await fixture->client.send(fixture->request("GET", "/x"));
     const Result<std::string> body = co_await response.body.read_all(100).result();
     EXPECT_FALSE(body);
-    co_await wait_until([] { return unanswered == 0; });
+    co_await eventually([] { return unanswered == 0; });
   });
 }
 

@@ -8,15 +8,16 @@
 #include "skerry/grpc/open.h"
 #include "skerry/grpc/server.h"
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-using http::testing::wait_until;
 using skerry::testing::EchoImplementation;
 using skerry::testing::EchoRequest;
 using skerry::testing::EchoResponse;
 using skerry::testing::EchoService;
+using skerry::testing::eventually;
 using namespace std::chrono_literals;
 
 constexpr std::string_view kEchoPrefix = "/skerry.testing.EchoService";
@@ -149,7 +150,7 @@ TEST(GatewayGrpc, keeps_the_deadline_of_the_client_and_cancels_with_it) {
     EXPECT_FALSE(late);
     if (!late) EXPECT_EQ(late.error().code(), Code::kDeadlineExceeded);
     EXPECT_GT(bed->implementation->last_time_left().count(), 0);
-    co_await wait_until([&] { return bed->implementation->running() == 0; });
+    co_await eventually([&] { return bed->implementation->running() == 0; });
   });
 }
 
@@ -163,7 +164,7 @@ TEST(GatewayGrpc, ends_a_call_with_deadline_exceeded_when_its_routes_time_is_ove
         const Result<EchoResponse> late = co_await bed->client->Echo(slow).result();
         EXPECT_FALSE(late);
         if (!late) EXPECT_EQ(late.error().code(), Code::kDeadlineExceeded) << late.error().to_string();
-        co_await wait_until([&] { return bed->implementation->running() == 0; });
+        co_await eventually([&] { return bed->implementation->running() == 0; });
       },
       std::move(options));
 }
@@ -196,7 +197,7 @@ TEST(GatewayGrpc, cancels_at_the_service_what_the_client_gives_up) {
         EXPECT_TRUE(first.has_value());
         EXPECT_EQ(bed->implementation->running(), 1);
       }
-      co_await wait_until([&] { return bed->implementation->running() == 0; });
+      co_await eventually([&] { return bed->implementation->running() == 0; });
     });
   });
 }

@@ -2,6 +2,7 @@
 //
 // What is sent to a service again, and what is not.
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -9,7 +10,7 @@ namespace {
 using http::testing::RawConnection;
 using http::testing::RawHttp2;
 using http::testing::RawListener;
-using http::testing::wait_until;
+using skerry::testing::eventually;
 using namespace std::chrono_literals;
 
 constexpr std::string_view kRawOk = "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok";
@@ -163,7 +164,7 @@ TEST(GatewayRetry, loses_no_request_when_an_instance_goes_in_good_order) {
           }
         });
       }
-      co_await wait_until([] { return served > 20; });
+      co_await eventually([] { return served > 20; });
       co_await first->stop(5s);
       stopped = true;
     });

@@ -2,13 +2,14 @@
 //
 // Bodies that stream: both ways at once, no faster than they are read, to their end or cut off.
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
 using http::testing::PatternReader;
 using http::testing::RawConnection;
-using http::testing::wait_until;
+using skerry::testing::eventually;
 using namespace std::chrono_literals;
 
 constexpr std::size_t kStreamMegabyte = 1 << 20;
@@ -166,14 +167,14 @@ TEST_P(GatewayStream, gives_the_request_up_at_the_service_when_the_client_goes) 
     {
       http::Client client({.protocol = protocols.in});
       http::Exchange waiting = co_await client.open(fixture->head("GET", "/head"), true);
-      co_await wait_until([] { return began == 1; });
+      co_await eventually([] { return began == 1; });
       waiting.cancel();
-      co_await wait_until([] { return ended == 1; });
+      co_await eventually([] { return ended == 1; });
       http::Response streaming = co_await client.send(fixture->request("GET", "/body"));
       const std::optional<std::string> chunk = co_await streaming.body.read();
       EXPECT_TRUE(chunk.has_value());
       streaming.body = http::Body();
-      co_await wait_until([] { return ended == 3; });
+      co_await eventually([] { return ended == 3; });
     }
   });
 }

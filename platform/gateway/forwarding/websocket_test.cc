@@ -8,6 +8,7 @@
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/server_sent_events.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -51,7 +52,7 @@ TEST(GatewayWebSocket, messages_go_through_both_ways) {
     }
     co_await socket.close(4000);
     EXPECT_EQ(socket.closed()->code, 4000);
-    co_await http::testing::wait_until([&] { return chat.end != 0; });
+    co_await skerry::testing::eventually([&] { return chat.end != 0; });
     EXPECT_EQ(chat.end, 4000);
   });
 }
@@ -89,7 +90,7 @@ TEST(GatewayWebSocket, one_side_that_goes_takes_the_other_along) {
     // A tunnel does not hold the gateway up.
     co_await fixture->gateway->stop(20s);
     EXPECT_FALSE(co_await socket.receive());
-    co_await http::testing::wait_until([&] { return chat.end != 0; });
+    co_await skerry::testing::eventually([&] { return chat.end != 0; });
     EXPECT_EQ(chat.end, http::websocket_close::kBroken);
   });
 }

@@ -3,12 +3,13 @@
 // What operators see of a request: one trace from the client through the gateway to the service, and counters.
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/telemetry/span_data.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
 using http::testing::RawConnection;
-using http::testing::wait_until;
+using skerry::testing::eventually;
 using telemetry::SpanData;
 using telemetry::SpanKind;
 using namespace std::chrono_literals;
@@ -79,7 +80,7 @@ TEST_P(GatewayTelemetry, continues_the_trace_of_the_client_to_the_service) {
     const auto sent = telemetry::parse_traceparent(answer.header("got-traceparent"));
     EXPECT_TRUE(sent.has_value()) << answer.header("got-traceparent");
     std::vector<std::unique_ptr<SpanData>> spans;
-    co_await wait_until([&] {
+    co_await eventually([&] {
       for (auto& span : fixture->telemetry.spans().drain(100)) spans.push_back(std::move(span));
       return spans.size() >= 2;
     });
@@ -170,7 +171,7 @@ TEST(GatewayRecords, counts_by_route_and_status) {
                              "gateway_upstream_seconds_count{service=\"order\"} 2"}) {
       EXPECT_NE(text.find(line), std::string::npos) << line << " is not in\n" << text;
     }
-    co_await wait_until(
+    co_await eventually(
         [&] { return fixture->telemetry.metrics().text().find("gateway_requests_in_flight 0") != std::string::npos; });
   });
 }

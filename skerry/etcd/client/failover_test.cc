@@ -18,6 +18,7 @@
 #include "skerry/grpc/call.h"
 #include "skerry/http/server.h"
 #include "skerry/net/listener.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::etcd {
 namespace {
@@ -54,7 +55,7 @@ class EtcdFailover : public ::testing::Test {
   std::shared_ptr<Client> new_client() { return std::make_shared<Client>(endpoints, options); }
   static Task<> reject(Error error) { co_await std::move(error); }
   Task<> second_renewed() {
-    while (second->renewals == 0) co_await sleep(1ms);
+    co_await skerry::testing::eventually([&] { return second->renewals != 0; });
   }
   void first_answers(const Error& error) {
     first->before_call = [error] { return reject(error); };

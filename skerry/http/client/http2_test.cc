@@ -4,16 +4,17 @@
 #include "skerry/async/scope.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/testing/socket.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::http {
 namespace {
 
+using skerry::testing::eventually;
 using testing::any_port;
 using testing::PatternReader;
 using testing::RawHttp2;
 using testing::RawListener;
 using testing::run_limited;
-using testing::wait_until;
 using namespace std::chrono_literals;
 
 using Outcome = std::optional<Result<Response>>;
@@ -51,7 +52,7 @@ TEST(ClientHttp2, a_refused_stream_is_sent_again) {
       EXPECT_EQ(server->seen(3).body, "x");
       answer(*server, 3);
       co_await server->flush();
-      co_await wait_until([&] { return outcome.has_value(); });
+      co_await eventually([&] { return outcome.has_value(); });
     });
     EXPECT_TRUE(*outcome);
   });
@@ -71,7 +72,7 @@ TEST(ClientHttp2, refused_again_and_again_it_gives_up) {
       }
       co_await server->flush();
       // Sends what it has before the connection goes.
-      co_await wait_until([&] { return outcome.has_value(); });
+      co_await eventually([&] { return outcome.has_value(); });
     });
     EXPECT_FALSE(*outcome);
     EXPECT_TRUE(is_retry_safe(outcome->error()));
@@ -90,7 +91,7 @@ TEST(ClientHttp2, a_stream_reset_for_another_reason_is_not_sent_again) {
       co_await server->until([&] { return server->seen(1).head; });
       server->session.reset(*server->seen(1).stream, Http2Error::kInternalError);
       co_await server->flush();
-      co_await wait_until([&] { return outcome.has_value(); });
+      co_await eventually([&] { return outcome.has_value(); });
       EXPECT_EQ(server->events.streams.size(), 1U);
     });
     EXPECT_FALSE(*outcome);
@@ -133,7 +134,7 @@ TEST(ClientHttp2, after_goaway_what_was_not_processed_goes_over_a_new_connection
       EXPECT_EQ(new_server->seen(1).body, "two");
       answer(*new_server, 1);
       co_await new_server->flush();
-      co_await wait_until([&] { return second.has_value(); });
+      co_await eventually([&] { return second.has_value(); });
       EXPECT_FALSE(first);
       // The first one is still answered on the old connection.
       answer(*old_server, 1);
@@ -170,7 +171,7 @@ TEST(ClientHttp2, a_slow_window_is_honoured) {
       EXPECT_EQ(server->seen(1).body.size(), kBodyBytes);
       answer(*server, 1);
       co_await server->flush();
-      co_await wait_until([&] { return outcome.has_value(); });
+      co_await eventually([&] { return outcome.has_value(); });
     });
     EXPECT_TRUE(*outcome);
   });
@@ -193,7 +194,7 @@ TEST(ClientHttp2, a_cancelled_request_resets_its_stream_and_keeps_the_connection
       co_await server->until([&] { return server->seen(3).ended; });
       answer(*server, 3);
       co_await server->flush();
-      co_await wait_until([&] { return outcome.has_value(); });
+      co_await eventually([&] { return outcome.has_value(); });
     });
     EXPECT_TRUE(*outcome);
   });
@@ -243,7 +244,7 @@ TEST(ClientHttp2, a_server_that_is_silent_is_pinged_and_given_up) {
       auto server = co_await accept_http2(listener.get());
       co_await server->until([&] { return server->seen(1).head; });
       // From here on the server answers nothing, not even a PING.
-      co_await wait_until([&] { return outcome.has_value(); });
+      co_await eventually([&] { return outcome.has_value(); });
     });
     EXPECT_FALSE(*outcome);
     EXPECT_EQ(outcome->error().code(), Code::kUnavailable);
@@ -284,7 +285,7 @@ TEST(ClientHttp2, a_connection_on_which_much_was_cancelled_ends_with_the_request
           for (int i = 0; i < 40; ++i) {
             given_up.push_back(co_await client.open(served.request("GET", "/given_up"), true));
           }
-          co_await wait_until([&] { return served.server.counters().requests >= before + 40; });
+          co_await eventually([&] { return served.server.counters().requests >= before + 40; });
           for (Exchange& exchange : given_up) exchange.cancel();
         }
         answered.set();

@@ -5,15 +5,16 @@
 #include "skerry/http/http_error.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/sim/simulation.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::http {
 namespace {
 
+using skerry::testing::eventually;
 using testing::any_port;
 using testing::run_limited;
 using testing::run_served;
 using testing::Served;
-using testing::wait_until;
 using namespace std::chrono_literals;
 
 // A handler that counts the requests in it and holds them until told otherwise.
@@ -48,7 +49,7 @@ TEST(ClientPool, requests_wait_when_all_connections_are_busy) {
     std::vector<Result<std::string>> outcomes(10);
     co_await with_scope([&](Scope& scope) -> Task<> {
       for (Result<std::string>& outcome : outcomes) scope.go(get_through, &client, served.url("/"), &outcome);
-      co_await wait_until([&] { return gate.inside == 3; });
+      co_await eventually([&] { return gate.inside == 3; });
       co_await sleep(5ms);
       gate.open.set();
     });
@@ -65,11 +66,11 @@ TEST(ClientPool, more_waiting_requests_than_allowed_are_refused) {
     std::vector<Result<std::string>> outcomes(5);
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go(get_through, &client, served.url("/"), &outcomes[0]);
-      co_await wait_until([&] { return gate.inside == 1; });
+      co_await eventually([&] { return gate.inside == 1; });
       for (std::size_t i = 1; i < outcomes.size(); ++i) {
         scope.go(get_through, &client, served.url("/"), &outcomes[i]);
       }
-      co_await wait_until([&] { return !outcomes[4] && !outcomes[3]; });
+      co_await eventually([&] { return !outcomes[4] && !outcomes[3]; });
       gate.open.set();
     });
     for (const std::size_t refused : {3U, 4U}) {
@@ -87,7 +88,7 @@ TEST(ClientPool, a_request_that_is_cancelled_while_it_waits_is_never_sent) {
     Result<std::string> outcome;
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go(get_through, &client, served.url("/"), &outcome);
-      co_await wait_until([&] { return gate.inside == 1; });
+      co_await eventually([&] { return gate.inside == 1; });
       const Result<Response> late = co_await with_timeout(5ms, client.get(served.url("/"))).result();
       EXPECT_FALSE(late);
       gate.open.set();
@@ -199,7 +200,7 @@ TEST(ClientPool, requests_follow_the_resolver) {
       resolver->set("shop", {servers.second});
       while (who != "two") who = co_await who_answers(&client);
       // Its connection to the one that has left is closed.
-      co_await wait_until([&] { return servers.one.counters().open_connections == 0; });
+      co_await eventually([&] { return servers.one.counters().open_connections == 0; });
       resolver->set("shop", {});
       Result<std::string> nobody = who;
       while (nobody) nobody = co_await who_answers(&client).result();

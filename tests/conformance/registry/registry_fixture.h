@@ -19,17 +19,14 @@
 #include "skerry/async/timeout.h"
 #include "skerry/etcd/client.h"
 #include "skerry/etcd/connect.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::conformance {
 
 /// How long a test may take.
 inline constexpr std::chrono::seconds kTestLimit{60};
 
-/// Waits until the condition holds; the test's time limit bounds it.
-template <class Condition>
-Task<> eventually(Condition condition) {
-  while (!condition()) co_await sleep(std::chrono::milliseconds(2));
-}
+using skerry::testing::eventually;
 
 class RegistryTest : public ::testing::TestWithParam<ServerKind> {
  protected:
