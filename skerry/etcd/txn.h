@@ -144,7 +144,7 @@ class Txn {
   std::vector<Operation> otherwise_;
 };
 
-/// The results of the executed operations, in order. An accessor panics if the index is out of range or refers to a
+/// The results of the executed operations, in order. An accessor aborts if the index is out of range or refers to a
 /// different kind of operation.
 struct TxnResult {
   using Item = std::variant<RangeResult, PutResult, DeleteResult, std::shared_ptr<const TxnResult>>;

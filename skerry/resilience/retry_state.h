@@ -44,7 +44,7 @@ struct RetryPolicy;
 
 namespace internal {
 
-/// Panics if `policy` sets anything other than `attempts` and `backoff`.
+/// Aborts if `policy` sets anything other than `attempts` and `backoff`.
 void check_attempts_and_backoff_only(const RetryPolicy& policy);
 
 }  // namespace internal
@@ -71,7 +71,7 @@ struct RetryPolicy {
   }
 
   /// Lets you pass a RetryPolicy as the retry option of an event subscription or a saga step. These have their own
-  /// timeouts and rules for permanent errors, so the conversion panics if more than `attempts` and `backoff` is set.
+  /// timeouts and rules for permanent errors, so the conversion aborts if more than `attempts` and `backoff` is set.
   template <class Option>
     requires std::same_as<decltype(&Option::from_policy), Option (*)(const RetryPolicy&)>
   operator Option() const {

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 const Error kDown = Error::unavailable("down");
 constexpr std::nullopt_t kNoDeadline = std::nullopt;
 
-TEST(RetryState, gives_delays_that_grow_as_the_backoff_says) {
+TEST(RetryState, delays_follow_the_backoff_policy) {
   const RetryPolicy policy{.attempts = 6, .backoff = {.first = 100ms, .max = 500ms}};
   RetryState state(policy);
   for (auto delay : {100ms, 200ms, 400ms, 500ms, 500ms}) EXPECT_EQ(state.next_delay(kDown, kNoDeadline, 0), delay);
@@ -35,14 +35,14 @@ TEST(RetryState, does_not_retry_an_error_that_its_predicate_refuses) {
   EXPECT_FALSE(RetryState(policy).next_delay(kDown, kNoDeadline));
 }
 
-TEST(RetryState, begins_no_delay_that_reaches_the_deadline) {
+TEST(RetryState, gives_up_when_the_delay_would_reach_the_deadline) {
   const RetryPolicy policy{.backoff = {.first = 100ms}};
   EXPECT_TRUE(RetryState(policy).next_delay(kDown, 101ms, 0));
   EXPECT_FALSE(RetryState(policy).next_delay(kDown, 100ms, 0));
   EXPECT_FALSE(RetryState(policy).next_delay(kDown, -1ms, 0));
 }
 
-TEST(RetryState, comes_back_no_earlier_than_the_target_asks) {
+TEST(RetryState, honours_the_retry_after_hint) {
   const RetryPolicy policy{.backoff = {.first = 100ms, .max = 2s}};
   const Error busy = Error::resource_exhausted("busy");
   EXPECT_FALSE(RetryState(policy).next_delay(busy, kNoDeadline)) << "nothing says that it would help";
@@ -50,7 +50,7 @@ TEST(RetryState, comes_back_no_earlier_than_the_target_asks) {
       << "the backoff comes on top";
 }
 
-TEST(RetryState, takes_the_error_of_a_target_that_wants_to_be_left_alone_for_longer_than_any_delay_as_final) {
+TEST(RetryState, gives_up_when_retry_after_exceeds_the_maximum_delay) {
   const RetryPolicy policy{.backoff = {.max = 2s}};
   EXPECT_TRUE(RetryState(policy).next_delay(retry_after(2s, kDown), kNoDeadline));
   EXPECT_FALSE(RetryState(policy).next_delay(retry_after(2001ms, kDown), kNoDeadline));
@@ -66,7 +66,7 @@ TEST(RetryBudget, ends_the_retries_of_all_calls_at_half_of_its_tokens) {
   EXPECT_FALSE(one.next_delay(kDown, kNoDeadline));
 }
 
-TEST(RetryBudget, is_filled_by_successes_up_to_where_it_began) {
+TEST(RetryBudget, successes_refill_it_up_to_its_capacity) {
   RetryBudget budget(4, 0.5);
   for (int i = 0; i < 9; ++i) budget.failed();
   for (int i = 0; i < 6; ++i) budget.succeeded();
@@ -76,7 +76,7 @@ TEST(RetryBudget, is_filled_by_successes_up_to_where_it_began) {
   EXPECT_FALSE(budget.failed());
 }
 
-TEST(RetryBudget, gives_tokens_for_tries_beside_slow_ones_while_more_than_half_are_left) {
+TEST(RetryBudget, allows_hedging_while_more_than_half_of_the_tokens_remain) {
   RetryBudget budget(4);
   EXPECT_TRUE(budget.take());
   EXPECT_TRUE(budget.take());
@@ -90,6 +90,26 @@ TEST(RetryBudget, is_not_charged_for_an_error_that_is_final) {
   const RetryPolicy policy{.budget = &budget};
   for (int i = 0; i < 9; ++i) EXPECT_FALSE(RetryState(policy).next_delay(Error::not_found("x"), kNoDeadline));
   EXPECT_TRUE(RetryState(policy).next_delay(kDown, kNoDeadline));
+}
+
+struct AttemptsOption {
+  int max_attempts = 0;
+  static AttemptsOption from_policy(const RetryPolicy& policy) { return {.max_attempts = policy.attempts}; }
+};
+
+int attempts_of(AttemptsOption option) { return option.max_attempts; }
+
+TEST(RetryPolicy, converts_to_the_retry_option_of_another_module) {
+  EXPECT_EQ(attempts_of(RetryPolicy{.attempts = 7}), 7);
+}
+
+TEST(RetryPolicyDeathTest, conversion_rejects_settings_that_it_would_drop) {
+  RetryBudget budget;
+  for (const RetryPolicy& policy :
+       {RetryPolicy{.per_try = 1s}, RetryPolicy{.total = 1s}, RetryPolicy{.budget = &budget},
+        RetryPolicy{.retryable = [](const Error&) { return true; }}}) {
+    EXPECT_DEATH(attempts_of(policy), "only attempts and backoff");
+  }
 }
 
 }  // namespace
