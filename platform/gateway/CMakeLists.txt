@@ -11,3 +11,5 @@ skerry_library(platform_gateway
 
 skerry_fuzzer(gateway_path SRC routing/path_fuzzer.cc DEPS skerry::platform_gateway
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_path)
+
+skerry_header_samples(platform_gateway SRC header_samples.cc)

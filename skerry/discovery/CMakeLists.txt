@@ -3,3 +3,5 @@ skerry_library(discovery
        internal/directory_state.cc
   DEPS skerry::etcd skerry::http skerry::net
   TESTS balancer_test.cc instance_test.cc outlier_test.cc registration_test.cc internal/directory_state_test.cc)
+
+skerry_header_samples(discovery SRC header_samples.cc)

@@ -3,7 +3,7 @@
 // The options and results of Client::watch(), which delivers changes in batches of whole revisions.
 //
 //   co_await client->watch({.keys = etcd::KeyRange::prefix("/shop/"), .start_revision = revision + 1},
-//                          [&](etcd::WatchBatch batch) -> Task<> { co_await apply(batch.events); });
+//                          [&](etcd::WatchBatch batch) -> Task<> { co_await handle(batch.events); });
 #pragma once
 
 #include <functional>

@@ -4,3 +4,5 @@ skerry_library(resilience
   TESTS backoff_test.cc bulkhead_test.cc call_through_test.cc circuit_breaker_test.cc diagnostics_guide_test.cc
         hedge_test.cc rate_limit_test.cc retry_after_test.cc retry_state_test.cc retry_test.cc supervised_test.cc
         internal/token_bucket_test.cc)
+
+skerry_header_samples(resilience SRC header_samples.cc)
