@@ -82,7 +82,7 @@ struct Gateway::Passage {
 };
 
 Result<std::unique_ptr<Gateway>> Gateway::make(GatewayOptions options) {
-  if (!options.resolver) return fail(Error::invalid_argument("a gateway needs a resolver"));
+  if (!options.resolver) return fail(Error::invalid_argument("GatewayOptions::resolver is required"));
   Result<RouteTable> table = RouteTable::make(std::move(options.routes));
   if (!table) return fail(std::move(table));
   return std::unique_ptr<Gateway>(new Gateway(std::move(options), *std::move(table), telemetry::current().metrics()));
@@ -136,7 +136,8 @@ Task<http::Response> Gateway::handle(http::Request request) {
 }
 
 Task<http::Response> Gateway::answer(http::Request request, std::shared_ptr<Passage> passage) {
-  if (is_forwarding_loop(request.headers)) co_await http::http_error(508, "the request goes in a circle");
+  if (is_forwarding_loop(request.headers))
+    co_await http::http_error(508, "forwarding loop detected; check for a route that points back to the gateway");
   const RouteTable::Match match = co_await passage->table->match_request(routed_method(request), request.path());
   if (match.outcome == RouteTable::Outcome::kNotFound) {
     if (openapi_ && routing_key(request.path()) == kOpenApiPath && request.method == "GET") {
@@ -146,7 +147,7 @@ Task<http::Response> Gateway::answer(http::Request request, std::shared_ptr<Pass
     co_await http::http_error(404, "no route for {} {}", request.method, request.path());
   }
   if (match.outcome == RouteTable::Outcome::kMethodNotAllowed) {
-    if (passage->is_grpc) co_await http::http_error(405, "{} is not allowed here", request.method);
+    if (passage->is_grpc) co_await http::http_error(405, "method {} is not allowed for this route", request.method);
     co_return http::method_not_allowed(request, match.allow);
   }
   passage->route = match.route;
@@ -189,7 +190,7 @@ Task<http::Response> Gateway::describe(std::string via, std::shared_ptr<Passage>
 
 Task<std::string> Gateway::read_description(Forwarding forwarding) {
   http::Response response = co_await forwarder_->forward(std::move(forwarding));
-  if (response.status != 200) co_await Error::not_found("the service has no document");
+  if (response.status != 200) co_await Error::not_found("the service has no OpenAPI document");
   co_return co_await response.body.read_all(kMaxDescriptionBytes);
 }
 

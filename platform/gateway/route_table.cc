@@ -60,7 +60,8 @@ Result<> normalize_method(std::string& method) {
   if (method.empty() || method.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") != std::string::npos) {
     return fail(Error::invalid_argument("\"{}\" is not a method; write a list such as [GET, POST]", method));
   }
-  if (is_never_routed(method)) return fail(Error::invalid_argument("CONNECT and TRACE are not passed on"));
+  if (is_never_routed(method))
+    return fail(Error::invalid_argument("CONNECT and TRACE cannot be forwarded; remove them from methods"));
   return {};
 }
 
@@ -82,19 +83,20 @@ Result<> normalize_url(std::string& url) {
 Result<> normalize(Route& route) {
   const auto refuse = [](std::string_view why) { return fail(Error::invalid_argument("{}", why)); };
   if (!route.url.empty()) {
-    if (!route.service.empty()) return refuse("give either a service or a url, not both");
+    if (!route.service.empty()) return refuse("set either a service or a url, not both");
     if (Result<> url = normalize_url(route.url); !url) return url;
   } else if (!http::is_valid_authority(route.service)) {
-    return refuse("the service has no valid name");
+    return refuse("the service name is missing or invalid");
   }
-  if (route.deadline && route.deadline->count() <= 0) return refuse("the deadline is not positive");
+  if (route.deadline && route.deadline->count() <= 0) return refuse("the deadline must be positive");
   for (std::string& method : route.methods) {
     if (Result<> valid = normalize_method(method); !valid) return valid;
   }
   if (Result<> literal = check_literal(route.path_prefix); !literal) return literal;
   Result<std::string> prefix = canonical_path(route.path_prefix);
   if (!prefix) return fail(std::move(prefix));
-  if (is_internal_path(*prefix)) return refuse("this path is for operators alone");
+  if (is_internal_path(*prefix))
+    return refuse("this is an admin path, which the gateway never forwards; remove the route");
   if (prefix->size() > 1 && prefix->ends_with('/')) prefix->pop_back();
   route.path_prefix = *std::move(prefix);
   return {};
@@ -111,7 +113,7 @@ std::ptrdiff_t depth_of(const std::vector<Route>* routes) {
 
 Result<RouteTable> RouteTable::make(std::vector<Route> routes) {
   if (routes.size() > kMaxRoutes) {
-    return fail(Error::invalid_argument("{} routes are more than {}", routes.size(), kMaxRoutes));
+    return fail(Error::invalid_argument("{} routes exceed the limit of {}", routes.size(), kMaxRoutes));
   }
   RouteTable table;
   for (Route& route : routes) {

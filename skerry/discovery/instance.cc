@@ -42,7 +42,7 @@ std::string namespace_prefix(std::string_view namespace_name) {
 }
 
 Result<InstanceName> parse_instance_key(std::string_view key) {
-  const auto refuse = [&] { return fail(Error::invalid_argument("not an instance's key: {}", key)); };
+  const auto refuse = [&] { return fail(Error::invalid_argument("invalid instance key: {}", key)); };
   if (!key.starts_with(kServicesRoot)) return refuse();
   const std::string_view rest = key.substr(kServicesRoot.size());
   const std::size_t first = rest.find('/');
@@ -63,7 +63,8 @@ Result<Instance> parse_instance(std::string_view key, std::string_view json) {
   Result<Instance> instance = parse_json<Instance>(json, {.bytes_max = kMaxInstanceBytes});
   if (!instance) return fail(std::move(instance).error().annotate(key));
   if (*name != InstanceName{instance->namespace_, instance->service, instance->id}) {
-    return fail(Error::invalid_argument("{}: holds the instance {}", key, instance_key(*instance)));
+    return fail(
+        Error::invalid_argument("{}: the value describes a different instance, {}", key, instance_key(*instance)));
   }
   return instance;
 }

@@ -88,7 +88,8 @@ Task<> Registrar::keep_registered(Live<Instance> instance, std::string key, etcd
     const Live<Instance>::Watcher changes = instance.watch();
     const Live<Instance>::Snapshot current = instance.get();
     co_await current->validate();
-    if (instance_key(*current) != key) co_await Error::invalid_argument("{}: an instance keeps its key", key);
+    if (instance_key(*current) != key)
+      co_await Error::invalid_argument("{}: the namespace, service and id of a registered instance cannot change", key);
     const std::string value = to_json(*current);
     co_await put_until_done(key, value, lease);
     outer.reset();

@@ -106,7 +106,7 @@ Task<R> Client::call(Repeat repeat, std::function<Task<R>(Member&)> attempt, Lim
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is public
 Client::Client(std::vector<Endpoint> endpoints, ClientOptions options) : options_(std::move(options)) {
-  SKERRY_CHECK(!endpoints.empty(), "a client needs an endpoint");
+  SKERRY_CHECK(!endpoints.empty(), "etcd::Client requires at least one endpoint");
   if (!options_.user.empty()) login_ = std::make_unique<Login>(options_.user, options_.password);
   members_.reserve(endpoints.size());
   for (const Endpoint& endpoint : endpoints) members_.push_back(std::make_unique<Member>(endpoint));
@@ -288,7 +288,7 @@ Task<> Client::read_watch_on(std::size_t at, WatchRun& run) {
       co_await run.hand_over();
       response = co_await responses.receiver.receive();
     }
-    co_await Error::unavailable("the member ended the stream of the watch");
+    co_await Error::unavailable("the etcd member closed the watch stream");
   });
 }
 
@@ -370,7 +370,7 @@ Task<> Client::keep_alive_on(std::size_t at, Lease lease, LeaseClock& clock, std
       (void)co_await with_timeout(clock.interval(), requests.sender.send(request)).result();
       std::optional<pb::LeaseKeepAliveResponse> answer =
           co_await with_timeout(clock.interval(), responses.receiver.receive());
-      if (!answer) co_await Error::unavailable("the member ended the stream of renewals");
+      if (!answer) co_await Error::unavailable("the etcd member closed the lease keep-alive stream");
       if (answer->ttl() <= 0) co_await lease_not_found();
       clock.renewed(sent, std::chrono::seconds(answer->ttl()));
     }

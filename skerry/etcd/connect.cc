@@ -29,7 +29,7 @@ Result<EndpointAddress> parse_endpoint(std::string_view text) {
   }
   if (address.ends_with('/')) address.remove_suffix(1);
   Result<net::HostPort> parsed = net::HostPort::parse(address);
-  if (!parsed) return fail(Error::invalid_argument("not a registry's address: {}", parsed.error().message()));
+  if (!parsed) return fail(Error::invalid_argument("invalid etcd endpoint: {}", parsed.error().message()));
   return EndpointAddress{.target = parsed->to_string(), .https = https};
 }
 
@@ -42,7 +42,7 @@ Result<std::vector<EndpointAddress>> parse_endpoints(std::string_view list) {
     Result<EndpointAddress> endpoint = parse_endpoint(trimmed(list.substr(0, comma)));
     if (!endpoint) return fail(std::move(endpoint));
     if (endpoints.size() == kMaxEndpoints) {
-      return fail(Error::invalid_argument("more than {} endpoints", kMaxEndpoints));
+      return fail(Error::invalid_argument("too many etcd endpoints: the limit is {}", kMaxEndpoints));
     }
     endpoints.push_back(*std::move(endpoint));
     if (comma == std::string_view::npos) return endpoints;
@@ -65,9 +65,9 @@ Result<std::shared_ptr<Client>> connect(ConnectOptions options) {
       endpoints.push_back({.name = target, .channel = grpc::Channel::create(target, std::move(channel))});
     }
   }
-  if (endpoints.empty()) return fail(Error::invalid_argument("no endpoint of the registry is given"));
+  if (endpoints.empty()) return fail(Error::invalid_argument("no etcd endpoint is configured"));
   if (endpoints.size() > kMaxEndpoints) {
-    return fail(Error::invalid_argument("more than {} endpoints", kMaxEndpoints));
+    return fail(Error::invalid_argument("too many etcd endpoints: the limit is {}", kMaxEndpoints));
   }
   if (options.shuffle_endpoints) {
     for (std::size_t i = endpoints.size() - 1; i > 0; --i) std::swap(endpoints[i], endpoints[random_below(i + 1)]);
@@ -75,7 +75,7 @@ Result<std::shared_ptr<Client>> connect(ConnectOptions options) {
   if (!options.user.empty()) {
     const std::size_t colon = options.user.find(':');
     if (colon == 0 || colon == std::string::npos) {
-      return fail(Error::invalid_argument("the registry's user is not of the form name:password"));
+      return fail(Error::invalid_argument("invalid etcd user: expected name:password"));
     }
     options.client.user = options.user.substr(0, colon);
     options.client.password = options.user.substr(colon + 1);

@@ -109,7 +109,7 @@ Error lease_not_renewed(std::int64_t lease) {
 }
 
 Error history_went_back(std::int64_t seen_revision, std::int64_t revision) {
-  return Error::data_loss("the store is at revision {} and was at {} before: it is not the same any more", revision,
+  return Error::data_loss("etcd went back to revision {} from {}: the store was replaced or lost data", revision,
                           seen_revision)
       .with_detail(std::string(kReason), std::string(kWentBack));
 }

@@ -28,7 +28,7 @@ Task<> wait_for_deletion(std::shared_ptr<Client> client, std::string key, Revisi
                   [&](WatchBatch batch) -> Task<> {
                     deleted = !batch.events.empty();
                     // A watch ends by its handler's error alone.
-                    if (deleted) co_await Error::aborted("the key is gone");
+                    if (deleted) co_await Error::aborted("the watched lock key was deleted");
                   })
           .result();
   // With its history gone the caller has to look again, as after the deletion.

@@ -162,7 +162,8 @@ struct TxnResult {
  private:
   template <class T>
   const T& at(std::size_t index) const {
-    SKERRY_CHECK(index < results.size() && std::holds_alternative<T>(results[index]), "a result of another kind");
+    SKERRY_CHECK(index < results.size() && std::holds_alternative<T>(results[index]),
+                 "TxnResult: the index is out of range or refers to a different kind of operation");
     return std::get<T>(results[index]);
   }
 };

@@ -26,28 +26,28 @@ nanoseconds duration_of(const google::protobuf::Duration& duration) {
 Error wrong(std::string_view what) { return Error::invalid_argument("service config: {}", what); }
 
 Result<CallRetryPolicy> retry_policy(const wire::MethodConfig::RetryPolicy& policy) {
-  if (policy.max_attempts() < 2) return fail(wrong("maxAttempts of a retryPolicy is at least 2"));
+  if (policy.max_attempts() < 2) return fail(wrong("retryPolicy.maxAttempts must be at least 2"));
   const nanoseconds first = duration_of(policy.initial_backoff());
   const nanoseconds max = duration_of(policy.max_backoff());
   if (first.count() <= 0 || max.count() <= 0 || !(policy.backoff_multiplier() > 0)) {
-    return fail(wrong("initialBackoff, maxBackoff and backoffMultiplier of a retryPolicy are greater than 0"));
+    return fail(wrong("initialBackoff, maxBackoff and backoffMultiplier of a retryPolicy must be greater than 0"));
   }
   CallRetryPolicy out{.attempts = static_cast<int>(std::min<std::uint32_t>(policy.max_attempts(), kCallAttemptsMax)),
                       .backoff = {.first = first, .max = max, .factor = policy.backoff_multiplier()}};
   for (const int code : policy.retryable_status_codes()) {
     if (code <= 0 || code > static_cast<int>(Code::kUnauthenticated)) {
-      return fail(wrong("retryableStatusCodes has something else than the codes of failures"));
+      return fail(wrong("retryPolicy.retryableStatusCodes must contain only gRPC error codes"));
     }
     out.codes |= 1U << static_cast<unsigned>(code);
   }
-  if (out.codes == 0) return fail(wrong("retryableStatusCodes of a retryPolicy is empty"));
+  if (out.codes == 0) return fail(wrong("retryPolicy.retryableStatusCodes must not be empty"));
   return out;
 }
 
 Result<MethodConfig> method_config(const wire::MethodConfig& config) {
   MethodConfig out;
   if (config.has_timeout()) out.timeout = duration_of(config.timeout());
-  if (out.timeout && out.timeout->count() <= 0) return fail(wrong("timeout is greater than 0"));
+  if (out.timeout && out.timeout->count() <= 0) return fail(wrong("timeout must be greater than 0"));
   if (config.has_wait_for_ready()) out.wait_for_ready = config.wait_for_ready().value();
   if (config.has_max_request_message_bytes()) {
     out.request_message_bytes_max = config.max_request_message_bytes().value();
@@ -65,7 +65,7 @@ Result<MethodConfig> method_config(const wire::MethodConfig& config) {
 
 Result<std::string> key_of(const wire::MethodConfig::Name& name) {
   if (!name.service().empty()) return "/" + name.service() + "/" + name.method();
-  if (!name.method().empty()) return fail(wrong("a name has a method and no service"));
+  if (!name.method().empty()) return fail(wrong("a methodConfig name has a method but no service"));
   return std::string();
 }
 
@@ -87,7 +87,7 @@ Result<ServiceConfig> ServiceConfig::parse(std::string_view json) {
       Result<std::string> key = key_of(name);
       if (!key) return fail(std::move(key));
       if (!out.methods_.emplace(*key, shared).second) {
-        return fail(wrong("two entries have the name \"" + *key + "\""));
+        return fail(wrong("duplicate methodConfig name \"" + *key + "\""));
       }
     }
   }
@@ -95,7 +95,7 @@ Result<ServiceConfig> ServiceConfig::parse(std::string_view json) {
     const double tokens = document.retry_throttling().max_tokens();
     const double ratio = document.retry_throttling().token_ratio();
     if (!(tokens > 0 && tokens <= kMaxTokens && ratio > 0)) {
-      return fail(wrong("retryThrottling has maxTokens from 1 to 1000 and a tokenRatio greater than 0"));
+      return fail(wrong("retryThrottling requires maxTokens from 1 to 1000 and a tokenRatio greater than 0"));
     }
     out.throttle_ = std::make_shared<RetryBudget>(tokens, ratio);
   }

@@ -12,7 +12,7 @@ constexpr Method kGet{.path = "/shop.Users/Get"};
 constexpr Method kList{.path = "/shop.Users/List"};
 constexpr Method kPay{.path = "/shop.Payments/Pay"};
 
-TEST(GrpcServiceConfig, most_exact_name_counts_and_counts_alone) {
+TEST(GrpcServiceConfig, only_the_most_specific_entry_applies) {
   const Result<ServiceConfig> config = ServiceConfig::parse(R"({"methodConfig": [
       {"name": [{}], "timeout": "3s", "waitForReady": true},
       {"name": [{"service": "shop.Users"}], "timeout": "2.5s"},
@@ -46,11 +46,11 @@ TEST(GrpcServiceConfig, policy_has_the_codes_by_name_or_number_and_five_attempts
   EXPECT_NE(config->throttle(), nullptr);
 }
 
-TEST(GrpcServiceConfig, wrong_document_is_refused_with_what_is_wrong) {
+TEST(GrpcServiceConfig, rejects_an_invalid_document_and_names_the_problem) {
   const std::vector<std::pair<std::string, std::string>> wrong = {
       {"{", "service config"},
       {R"({"methodConfig": [{"name": [{"method": "Get"}]}]})", "no service"},
-      {R"({"methodConfig": [{"name": [{}]}, {"name": [{}]}]})", "two entries"},
+      {R"({"methodConfig": [{"name": [{}]}, {"name": [{}]}]})", "duplicate methodConfig name"},
       {R"({"methodConfig": [{"name": [{}], "timeout": "-1s"}]})", "timeout"},
       {R"({"methodConfig": [{"name": [{}], "retryPolicy": {"maxAttempts": 1}}]})", "maxAttempts"},
       {R"({"methodConfig": [{"name": [{}], "retryPolicy": {"maxAttempts": 2, "initialBackoff": "1s"}}]})",
@@ -89,7 +89,7 @@ TEST(GrpcCallRetry, waits_longer_each_time_until_the_attempts_are_used_up) {
   EXPECT_EQ(CallRetry(kFourTimes, nullptr).next_delay(Code::kInternal, std::nullopt), std::nullopt);
 }
 
-TEST(GrpcCallRetry, server_says_when_to_come_again_and_whether) {
+TEST(GrpcCallRetry, honours_server_pushback) {
   CallRetry retry(kFourTimes, nullptr);
   EXPECT_EQ(retry.next_delay(Code::kUnavailable, std::nullopt), 100ms);
   EXPECT_EQ(retry.next_delay(Code::kUnavailable, "5000"), 5s);

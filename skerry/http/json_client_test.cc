@@ -92,7 +92,7 @@ TEST(JsonClient, an_answer_that_says_no_becomes_an_error_if_so_asked) {
     Client client;
     const Result<Response> busy = co_await error_for_status(co_await client.get(served.url("/busy"))).result();
     EXPECT_EQ(busy.error().code(), Code::kUnavailable);
-    EXPECT_EQ(busy.error().message(), "the server answered 503 Service Unavailable: come later");
+    EXPECT_EQ(busy.error().message(), "the server returned 503 Service Unavailable: come later");
     EXPECT_EQ(retry_after(busy.error()), 7s);
     const Response fine = co_await error_for_status(co_await client.get(served.url("/page")));
     EXPECT_EQ(fine.status, 200);

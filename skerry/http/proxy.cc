@@ -73,7 +73,7 @@ std::string variable(const char* lower, const char* capitals) {
 Result<Proxy> Proxy::parse(std::string_view url) {
   const auto refuse = [&](std::string_view why) {
     // Without what may be a password.
-    return fail(Error::invalid_argument("\"{}\" is no proxy: {}", url.substr(url.rfind('@') + 1), why));
+    return fail(Error::invalid_argument("invalid proxy URL \"{}\": {}", url.substr(url.rfind('@') + 1), why));
   };
   std::string_view rest = url;
   if (rest.starts_with(kHttpScheme)) {
@@ -85,7 +85,7 @@ Result<Proxy> Proxy::parse(std::string_view url) {
   Proxy proxy;
   if (const std::size_t at = rest.rfind('@'); at != std::string_view::npos) {
     const std::optional<std::string> credentials = percent_decode(rest.substr(0, at));
-    if (!credentials) return refuse("its user or password has a malformed escape");
+    if (!credentials) return refuse("invalid percent-encoding in the user name or password");
     proxy.authorization = "Basic " + base64_encode(*credentials);
     rest.remove_prefix(at + 1);
   }

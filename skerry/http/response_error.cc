@@ -49,7 +49,7 @@ Error error_in(int status, const std::string& body) {
       return error;
     }
   }
-  std::string message = fmt::format("the server answered {} {}", status, reason_phrase(status));
+  std::string message = fmt::format("the server returned {} {}", status, reason_phrase(status));
   const std::string_view text = std::string_view(body).substr(0, kMaxMessageBytes);
   // A page for people says nothing in its first lines.
   if (!text.empty() && !text.starts_with('<')) message.append(": ").append(text);

@@ -33,7 +33,8 @@ class Bulkhead {
   template <class F>
   auto operator()(F f) -> std::invoke_result_t<F&> {
     if (!places_.try_acquire()) {
-      co_await Error::resource_exhausted("{} calls run and {} wait", limits_.running, limits_.waiting);
+      co_await Error::resource_exhausted("bulkhead is full: {} calls are running and {} are queued; retry later",
+                                         limits_.running, limits_.waiting);
     }
     const Defer leave([&] { places_.release(); });
     co_await slots_.acquire();

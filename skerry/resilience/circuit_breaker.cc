@@ -19,8 +19,8 @@ bool blames_target(const Error& error) {
 }
 
 CircuitBreaker::CircuitBreaker(CircuitBreakerPolicy policy) : policy_(std::move(policy)) {
-  SKERRY_CHECK(policy_.probes > 0, "without a probe an open circuit would stay open");
-  SKERRY_CHECK(policy_.window.count() >= kBuckets, "the window of a circuit breaker is too short to be divided");
+  SKERRY_CHECK(policy_.probes > 0, "CircuitBreakerPolicy::probes must be at least 1, or an open circuit never closes");
+  SKERRY_CHECK(policy_.window.count() >= kBuckets, "CircuitBreakerPolicy::window must be at least 10 ns");
 }
 
 CircuitBreaker::State CircuitBreaker::state() const {
@@ -32,13 +32,15 @@ Result<CircuitBreaker::Permit> CircuitBreaker::admit(TimePoint now) {
   std::lock_guard lock(mutex_);
   if (state_ == State::kOpen) {
     if (now < open_until_) {
-      return fail(retry_after(open_until_ - now, Error::unavailable("the circuit is open: too many calls failed")));
+      return fail(retry_after(open_until_ - now,
+                              Error::unavailable("circuit breaker is open: too many calls failed; retry later")));
     }
     enter(State::kHalfOpen);
   }
   if (state_ == State::kHalfOpen) {
     if (probes_begun_ == policy_.probes) {
-      return fail(Error::unavailable("the circuit is half open: {} calls are trying the target", probes_begun_));
+      return fail(Error::unavailable("circuit breaker is half-open: {} probe calls are testing the target; retry later",
+                                     probes_begun_));
     }
     ++probes_begun_;
   }

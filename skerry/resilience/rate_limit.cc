@@ -19,9 +19,9 @@ Result<nanoseconds> RateLimit::take(TimePoint now) {
   for (;;) {
     const auto [wait, next] = bucket_.reserve(full_at, now);
     if (wait > max_wait_) {
-      return fail(
-          retry_after(wait - max_wait_, Error::resource_exhausted("too many calls: the rate limit is one in {} us",
-                                                                  bucket_.interval().count() / 1000)));
+      return fail(retry_after(wait - max_wait_,
+                              Error::resource_exhausted("rate limit exceeded: one call is allowed every {} us",
+                                                        bucket_.interval().count() / 1000)));
     }
     if (full_at_.compare_exchange_weak(full_at, next, std::memory_order_relaxed)) return wait;
   }

@@ -19,7 +19,7 @@ Task<> Restarts::after_failure(Error error, std::string origin) {
   if (restarts_++ == supervision_.max_restarts) co_await std::move(error);
   const std::chrono::nanoseconds delay = backoff_.next();
   Runtime::current().report(
-      fmt::format("supervised task {} failed and starts again in {} ms: {}\n{}", Fiber::current()->name(),
+      fmt::format("supervised task {} failed and will restart in {} ms: {}\n{}", Fiber::current()->name(),
                   std::chrono::duration_cast<std::chrono::milliseconds>(delay).count(), error.to_string(), origin));
   co_await sleep(delay);
 }

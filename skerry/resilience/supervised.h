@@ -55,7 +55,8 @@ class Supervised {
 
   template <class... Args>
   Task<> operator()(Args... args) {
-    static_assert((std::copy_constructible<Args> && ...), "supervised: a restart needs a copy of each argument");
+    static_assert((std::copy_constructible<Args> && ...),
+                  "supervised: arguments must be copyable, because each restart needs a copy");
     Restarts restarts(supervision_);
     for (;;) {
       restarts.begin_run();

@@ -53,7 +53,7 @@ Error failure_to_answer(Error error, const Forwarding& forwarding) {
   }
   switch (error.code()) {
     case Code::kDeadlineExceeded:
-      return Error::deadline_exceeded("{} did not answer in time", service).caused_by(std::move(error));
+      return Error::deadline_exceeded("{} did not respond before the timeout", service).caused_by(std::move(error));
     case Code::kUnavailable:
     case Code::kNotFound:
       return Error::unavailable("{} is not available", service).caused_by(std::move(error));
@@ -65,9 +65,10 @@ Error failure_to_answer(Error error, const Forwarding& forwarding) {
   // gRPC has a code for each way to reset a stream; HTTP has one status.
   if (forwarding.is_grpc) return Error(error.code(), service + " ended the call").caused_by(std::move(error));
   if (http::is_retry_safe(error)) {
-    return Error::unavailable("{} takes no more requests", service).caused_by(std::move(error));
+    return Error::unavailable("{} is not accepting more requests", service).caused_by(std::move(error));
   }
-  return http::http_error(502, "{} broke off its answer", service).caused_by(std::move(error));
+  return http::http_error(502, "{} closed the stream before completing the response", service)
+      .caused_by(std::move(error));
 }
 
 Task<http::Exchange> open_in_time(http::Client* client, http::RequestHead head, bool end,

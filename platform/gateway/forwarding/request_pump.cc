@@ -56,7 +56,7 @@ Task<> RequestPump::await_answer() {
   if (!answer_limit_) co_return;
   const auto settled = [](RequestPump* pump) -> Task<> { co_await pump->settled_.wait(); };
   const Result<> in_time = co_await with_timeout(*answer_limit_, settled(this)).result();
-  if (!in_time && !settled_.is_set()) fail(Error::deadline_exceeded("the service did not answer in time"));
+  if (!in_time && !settled_.is_set()) fail(Error::deadline_exceeded("timed out waiting for the upstream response"));
 }
 
 void RequestPump::fail(Error error) {

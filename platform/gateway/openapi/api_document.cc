@@ -39,7 +39,7 @@ Result<> ApiDocument::add(std::string_view service, std::string_view text) {
   if (!document) return fail(document.error());
   const object* source = document->if_object();
   const object* paths = source != nullptr ? object_at(*source, "paths") : nullptr;
-  if (paths == nullptr) return fail(Error::invalid_argument("not an OpenAPI document: there are no paths"));
+  if (paths == nullptr) return fail(Error::invalid_argument("invalid OpenAPI document: \"paths\" is missing"));
   for (const auto& [path, operations] : *paths) {
     if (!path.starts_with('/') || !operations.is_object()) continue;
     for (const auto& [method, operation] : operations.as_object()) {
@@ -75,7 +75,8 @@ void ApiDocument::add_components(const boost::json::value& user, const object& s
 }
 
 void ApiDocument::miss(std::string_view service) {
-  missing_.append(missing_.empty() ? "Not described here, since it did not tell: " : ", ").append(service);
+  missing_.append(missing_.empty() ? "Services omitted because they returned no OpenAPI document: " : ", ")
+      .append(service);
 }
 
 std::string ApiDocument::text() && {

@@ -35,7 +35,7 @@ std::optional<unsigned char> escaped_octet(std::string_view text) {
   return static_cast<unsigned char>(high * 16 + low);
 }
 
-Error ambiguous(std::string_view what) { return Error::invalid_argument("the path has {}", what); }
+Error ambiguous(std::string_view what) { return Error::invalid_argument("the path contains {}", what); }
 
 Result<> append_escape(std::string& segment, std::string_view rest) {
   const std::optional<unsigned char> octet = escaped_octet(rest);
@@ -74,7 +74,7 @@ bool equals_lower_case(std::string_view text, std::string_view lower) {
 }
 
 Result<> check_request_path(std::string_view path) {
-  if (!path.starts_with('/')) return fail(Error::invalid_argument("the path does not begin with '/'"));
+  if (!path.starts_with('/')) return fail(Error::invalid_argument("the path must begin with '/'"));
   if (path.starts_with("//")) return fail(ambiguous("two leading slashes, which some servers read as a host name"));
   if (path.contains('\\')) return fail(ambiguous("a backslash"));
   for (std::size_t at = path.find('%'); at != std::string_view::npos; at = path.find('%', at + 1)) {
@@ -145,7 +145,7 @@ Result<std::vector<std::string>> other_readings(std::string_view path) {
 }
 
 Result<std::string> canonical_path(std::string_view path) {
-  if (!path.starts_with('/')) return fail(Error::invalid_argument("the path does not begin with '/'"));
+  if (!path.starts_with('/')) return fail(Error::invalid_argument("the path must begin with '/'"));
   std::string canonical;
   canonical.reserve(path.size());
   for (std::string_view rest = path.substr(1);;) {

@@ -19,15 +19,16 @@ class GatewayMetrics {
  public:
   /// The metrics must outlive this.
   explicit GatewayMetrics(telemetry::Metrics& metrics)
-      : requests_(metrics.counters("gateway_requests_total", "Requests that were answered, by route and status",
+      : requests_(metrics.counters("gateway_requests_total", "Requests handled, by route and response status",
                                    {"route", "status"})),
         upstream_(metrics.histograms("gateway_upstream_seconds",
-                                     "Time from a request to the head of the service's response", {"service"})),
+                                     "Time from forwarding a request to receiving the upstream response headers",
+                                     {"service"})),
         failures_(metrics.counters("gateway_upstream_failures_total",
-                                   "Requests that a service did not answer, by the code of the failure",
+                                   "Requests that failed without an upstream response, by error code",
                                    {"service", "code"})),
-        retries_(metrics.counters("gateway_retries_total", "Requests that were sent to a service again", {"service"})),
-        in_flight_(metrics.gauge("gateway_requests_in_flight", "Requests whose response is not complete")) {}
+        retries_(metrics.counters("gateway_retries_total", "Retries of upstream requests", {"service"})),
+        in_flight_(metrics.gauge("gateway_requests_in_flight", "Requests currently in flight")) {}
 
   void answered(std::string_view route, int status) const {
     requests_.with({route, std::to_string(status)}).increment();

@@ -53,7 +53,8 @@ Result<WatchTracker::Step> WatchTracker::accept_events(pb::WatchResponse respons
     // Whatever the server sends twice was seen.
     if (event.key_value.mod_revision < next_revision_) continue;
     if (fragments_.size() >= kMaxBatchEvents) {
-      return fail(Error::resource_exhausted("one revision has more than {} events", kMaxBatchEvents));
+      return fail(
+          Error::resource_exhausted("etcd watch failed: one revision has more than {} events", kMaxBatchEvents));
     }
     fragments_.push_back(std::move(event));
   }

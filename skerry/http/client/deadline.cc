@@ -19,7 +19,8 @@ struct TotalDeadline {
   Task<T> keep(Task<T> task) const {
     Result<T> result = co_await with_deadline(at, std::move(task)).result();
     if (!result && result.error().code() == Code::kDeadlineExceeded && steady_now() >= at) {
-      co_return Error::deadline_exceeded("the request to {} was not complete within {} ms", authority, limit.count());
+      co_return Error::deadline_exceeded("the request to {} timed out after {} ms (total_timeout)", authority,
+                                         limit.count());
     }
     co_return co_await std::move(result);
   }
@@ -48,7 +49,7 @@ Task<ResponseHead> head_in_time(std::shared_ptr<ClientExchange> exchange, std::s
                                 std::chrono::milliseconds first_byte_timeout) {
   Result<ResponseHead> head = co_await with_timeout(first_byte_timeout, exchange->head()).result();
   if (!head && head.error().code() == Code::kDeadlineExceeded) {
-    co_return Error::deadline_exceeded("{} has not answered within {} ms of the request", authority,
+    co_return Error::deadline_exceeded("{} did not respond within {} ms (first_byte_timeout)", authority,
                                        first_byte_timeout.count());
   }
   co_return co_await std::move(head);

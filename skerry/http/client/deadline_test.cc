@@ -54,7 +54,7 @@ TEST(ClientDeadline, the_first_byte_has_a_limit_that_begins_when_the_request_is_
   run_served(handler, [](Served served) -> Task<> {
     Client client({.first_byte_timeout = 150ms});
     const Result<Response> late = co_await client.get(served.url("/")).result();
-    expect_error(late, Code::kDeadlineExceeded, {served.address.to_string(), "has not answered", "150 ms"});
+    expect_error(late, Code::kDeadlineExceeded, {served.address.to_string(), "did not respond", "150 ms"});
     Response slow = co_await client.send(served.request("POST", "/", Body(std::make_unique<SlowReader>())));
     EXPECT_EQ(co_await slow.body.read_all(10), "xxxx");
   });

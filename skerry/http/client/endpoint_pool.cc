@@ -25,7 +25,7 @@ Task<std::unique_ptr<net::Stream>> within(std::chrono::milliseconds limit, std::
                                           Task<std::unique_ptr<net::Stream>> task) {
   Result<std::unique_ptr<net::Stream>> stream = co_await with_timeout(limit, std::move(task)).result();
   if (!stream && stream.error().code() == Code::kDeadlineExceeded) {
-    co_return Error::deadline_exceeded("{} took longer than {} ms", step, limit.count());
+    co_return Error::deadline_exceeded("{} timed out after {} ms", step, limit.count());
   }
   co_return co_await std::move(stream);
 }
@@ -116,7 +116,8 @@ Task<std::shared_ptr<ClientExchange>> EndpointPool::start(const RequestHead* hea
   }
   if (waiters_.size() >= config_->options.max_waiting_requests) {
     co_return mark_retry_safe(
-        Error::resource_exhausted("{} requests wait for {}", waiters_.size(), endpoint_.address.to_string()));
+        Error::resource_exhausted("{} requests are already waiting for a connection to {} (max_waiting_requests)",
+                                  waiters_.size(), endpoint_.address.to_string()));
   }
   Waiter waiter{.head = head, .end = end};
   const auto place = waiters_.insert(waiters_.end(), &waiter);
@@ -261,7 +262,7 @@ void EndpointPool::connection_ended(const LiveConnection& connection) {
   // A server that accepts and then does not speak is as good as none.
   if (!connection.alive && !closed_) {
     back_off();
-    last_failure_ = connection.connection.broken(endpoint_.address.to_string() + " closed the connection at once");
+    last_failure_ = connection.connection.broken(endpoint_.address.to_string() + " closed the connection immediately");
   }
   if (!closed_) connect_as_needed();
 }

@@ -49,7 +49,7 @@ void ClientExchange::fail(Error error) {
 
 Task<> ClientExchange::write(std::string chunk) {
   if (error_) co_await Error(*error_);
-  if (ended_) co_await Error::failed_precondition("the request was ended");
+  if (ended_) co_await Error::failed_precondition("cannot write to the request body after finish()");
   if (protocol_ == nullptr || chunk.empty()) co_return;
   protocol_->push_chunk(*this, std::move(chunk));
   while (protocol_ != nullptr && !protocol_->has_room(*this)) co_await room_.wait("request body");

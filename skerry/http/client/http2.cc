@@ -33,7 +33,8 @@ Error reset_error(Http2Error code) {
     case Http2Error::kCancel:
       return detail(Error::cancelled("the server cancelled the request"));
     case Http2Error::kEnhanceYourCalm:
-      return detail(Error::resource_exhausted("the server refused the request: too much of it"));
+      return detail(
+          Error::resource_exhausted("the server refused the request because of excessive load (ENHANCE_YOUR_CALM)"));
     default:
       return detail(Error::internal("the server reset the request with HTTP/2 error {}", static_cast<unsigned>(code)));
   }

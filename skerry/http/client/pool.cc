@@ -46,7 +46,7 @@ Result<std::shared_ptr<ClientPool::Target>> ClientPool::target_of(std::string sc
   if (found != targets_.end()) return found->second;
   if (targets_.size() >= kMaxClientTargets) forget_idle_targets();
   if (targets_.size() >= kMaxClientTargets) {
-    return fail(Error::resource_exhausted("the client knows {} authorities already", targets_.size()));
+    return fail(Error::resource_exhausted("the HTTP client has reached its limit of {} authorities", targets_.size()));
   }
   auto target = std::make_shared<Target>();
   target->authority = authority;
@@ -169,7 +169,7 @@ Task<std::shared_ptr<ClientExchange>> ClientPool::start(const RequestHead* head,
 Task<std::shared_ptr<ClientExchange>> ClientPool::start_at(Endpoint endpoint, const RequestHead* head, bool end) {
   if (pools_.size() >= kMaxClientTargets) forget_idle_pools();
   if (pools_.size() >= kMaxClientTargets) {
-    co_return Error::resource_exhausted("the client knows {} endpoints already", pools_.size());
+    co_return Error::resource_exhausted("the HTTP client has reached its limit of {} endpoints", pools_.size());
   }
   // Who chooses the endpoint wants no proxy.
   const ClientRoute route{.tls_host = tls_host_of(head->scheme, head->authority)};

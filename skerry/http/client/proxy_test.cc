@@ -127,7 +127,7 @@ TEST(ClientProxy, a_proxy_that_refuses_is_told_from_a_server_that_does) {
     EXPECT_FALSE(refused);
     if (refused) co_return;
     const std::string message = refused.error().message();
-    EXPECT_NE(message.find("the proxy answered 407"), std::string::npos) << message;
+    EXPECT_NE(message.find("the proxy returned 407"), std::string::npos) << message;
     EXPECT_NE(message.find("shop.test:443"), std::string::npos) << message;
   });
 }

@@ -20,8 +20,8 @@ bool is_same_origin(const Uri& a, const Uri& b) { return a.scheme == b.scheme &&
 Result<> redirect(Request& request, bool has_body, const Response& response, const RedirectPolicy& policy) {
   const std::string_view location = response.headers.get("location").value_or("");
   const auto refuse = [&](std::string_view why) {
-    return fail(Error::failed_precondition("the redirect of {} to {} cannot be followed: {}", request.authority,
-                                           location, why));
+    return fail(
+        Error::failed_precondition("cannot follow the redirect from {} to {}: {}", request.authority, location, why));
   };
   const std::string scheme = request.scheme.empty() ? "http" : request.scheme;
   const Result<Uri> from = Uri::parse(fmt::format("{}://{}{}", scheme, request.authority, request.target));
@@ -29,7 +29,7 @@ Result<> redirect(Request& request, bool has_body, const Response& response, con
   const Result<Uri> to = from->resolve(location);
   if (!to) return refuse(to.error().message());
   if (from->scheme == "https" && to->scheme != "https" && !policy.allow_downgrade) {
-    return refuse("it leads from https to http, which RedirectPolicy::allow_downgrade would have to allow");
+    return refuse("it downgrades from https to http; set RedirectPolicy::allow_downgrade to allow this");
   }
   if (becomes_get(request.method, response.status)) {
     request.method = "GET";
@@ -38,7 +38,7 @@ Result<> redirect(Request& request, bool has_body, const Response& response, con
       request.headers.remove(name);
     }
   } else if (!has_body) {
-    return refuse("the request's body was a stream, which cannot be sent twice");
+    return refuse("a streamed request body cannot be sent twice");
   }
   if (!is_same_origin(*from, *to)) {
     for (const std::string_view name : {"authorization", "cookie", "proxy-authorization"}) request.headers.remove(name);
@@ -69,7 +69,7 @@ Task<Response> follow_redirects(ClientCall call, Request request, bool has_body,
   call.follows = false;
   for (std::size_t count = 1; is_redirect(response); ++count) {
     if (count > policy.max) {
-      co_return Error::failed_precondition("{} redirects once more after {}, and no more are followed",
+      co_return Error::failed_precondition("too many redirects from {}: the limit is {} (RedirectPolicy::max)",
                                            request.authority, policy.max);
     }
     co_await redirect(request, has_body, response, policy);

@@ -14,7 +14,7 @@ std::optional<Error> passing_refusal(const Response& response) {
   if (response.status != 429 && response.status != 502 && response.status != 503 && response.status != 504) {
     return std::nullopt;
   }
-  Error refused = Error::unavailable("the server answered {}", response.status);
+  Error refused = Error::unavailable("the server returned {}", response.status);
   const std::optional<std::chrono::nanoseconds> pause = wanted_pause(response.headers);
   return pause ? retry_after(*pause, std::move(refused)) : std::move(refused);
 }

@@ -89,11 +89,11 @@ Task<std::shared_ptr<ClientExchange>> ClientCall::start(const RequestHead* head,
   return pool->start(head, end);
 }
 
-Error abandoned() { return Error::cancelled("the request was given up"); }
+Error abandoned() { return Error::cancelled("the request was cancelled"); }
 
 Error after_attempt(Error error) {
   if (!is_retry_safe(error)) return error;
-  return Error(error.code(), "the request may have been processed; then " + error.message())
+  return Error(error.code(), "the request may have been processed, and its retry failed: " + error.message())
       .caused_by(std::move(error));
 }
 

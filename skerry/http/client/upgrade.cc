@@ -93,7 +93,7 @@ Task<UpgradeAnswer> request_upgrade(RequestHead head, UpgradeRoute route) {
     if (step.event != Http1Event::kNeedMore) continue;
     const std::size_t size = co_await net::read_some(*answer.stream, buffer);
     if (size == 0 && co_await parser.finish()) break;
-    if (size == 0) co_return Error::unavailable("{} closed the connection before it answered", head.authority);
+    if (size == 0) co_return Error::unavailable("{} closed the connection before responding", head.authority);
     answer.first_bytes.append(buffer.data(), size);
   }
   answer.response.body = Body(std::move(body));
