@@ -90,7 +90,7 @@ TEST(RouteTable, never_routes_what_is_for_operators) {
   for (const char* path : {"/metrics", "/health", "/ready", "/debug", "/debug/tasks"}) {
     EXPECT_EQ(service_of(table, "GET", path), "404") << path;
   }
-  EXPECT_NE(refusal_of({{.path_prefix = "/debug/tasks", .service = "page"}}).find("operators"), std::string::npos);
+  EXPECT_NE(refusal_of({{.path_prefix = "/debug/tasks", .service = "page"}}).find("admin path"), std::string::npos);
 }
 
 TEST(RouteTable, compares_prefixes_in_their_canonical_form) {

@@ -48,6 +48,18 @@ TEST(EtcdSession, lives_as_long_as_its_body_and_gives_its_value) {
   EXPECT_TRUE(fixture.store.leases.empty());
 }
 
+TEST(EtcdSession, keeps_the_value_of_the_body_when_the_revocation_times_out) {
+  SessionFixture fixture;
+  const Result<int> value = fixture.run([&]() -> Task<int> {
+    co_return co_await etcd::with_session(fixture.client, {.revoke_timeout = 10ms}, [&](Session&) -> Task<int> {
+      fixture.member->silent = true;
+      co_return 42;
+    });
+  });
+  EXPECT_EQ(value, 42);
+  EXPECT_EQ(fixture.store.leases.size(), 1U);
+}
+
 TEST(EtcdSession, a_lost_lease_cancels_the_body) {
   SessionFixture fixture;
   bool went_on = false;

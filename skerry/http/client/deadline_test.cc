@@ -72,7 +72,7 @@ TEST(ClientDeadline, the_total_limit_holds_for_the_answer_and_for_reading_it) {
   run_served(handler, [](Served served) -> Task<> {
     Client client({.total_timeout = 50ms});
     const Result<Response> late = co_await client.get(served.url("/late")).result();
-    expect_error(late, Code::kDeadlineExceeded, {served.address.to_string(), "not complete", "50 ms"});
+    expect_error(late, Code::kDeadlineExceeded, {served.address.to_string(), "timed out", "50 ms"});
     Response response = co_await client.get(served.url("/endless"));
     EXPECT_EQ(co_await response.body.read(), "first");
     const Result<std::optional<std::string>> rest = co_await response.body.read().result();
