@@ -28,7 +28,7 @@ Task<> client_sample() {
   std::string body = co_await response.body.read_all(1 << 20);
 }
 
-void client_options_sample() { http::Client client({.first_byte_timeout = 500ms, .redirects = {.max = 0}}); }
+void client_options_sample() { http::Client client({.redirects = {.max = 0}, .first_byte_timeout = 500ms}); }
 
 Task<> json_client_sample(http::Client& client, Book change) {
   Book book = co_await http::get_json<Book>(client, "http://library/books/1");

@@ -2,7 +2,7 @@
 //
 // The connection, redirect, retry and timeout settings of an http::Client. The defaults suit calls between services.
 //
-//   http::Client client({.first_byte_timeout = 500ms, .redirects = {.max = 0}});
+//   http::Client client({.redirects = {.max = 0}, .first_byte_timeout = 500ms});
 #pragma once
 
 #include <chrono>
