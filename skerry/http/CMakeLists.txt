@@ -6,8 +6,8 @@ skerry_library(http
        client/decoding.cc client/endpoint_pool.cc client/exchange.cc client/http1.cc client/http2.cc client/pool.cc
        client/proxy_tunnel.cc client/redirect.cc client/retry.cc client/send.cc client/upgrade.cc
        compression/content_codecs.cc compression/content_coding.cc compression/content_decoding.cc files/reader.cc
-       files/tree.cc http1/framing.cc http1/request_parser.cc http1/response_parser.cc http2/blocks.cc http2/hpack.cc
-       http2/hpack_huffman.cc http2/hpack_table.cc http2/input.cc http2/message.cc http2/output.cc http2/session.cc
+       files/tree.cc http1/framing.cc http1/request_parser.cc http1/response_parser.cc http2/frame_queue.cc
+       http2/hpack.cc http2/hpack_huffman.cc http2/hpack_table.cc http2/message.cc http2/session.cc
        internal/client_span.cc internal/parameters.cc server/connection.cc server/http1.cc server/http1_output.cc
        server/http2.cc server/http2_exchange.cc server/telemetry.cc transport/connection.cc transport/inbound.cc
        transport/trace.cc websocket/client.cc websocket/deflate.cc websocket/frame.cc websocket/handshake.cc
@@ -21,10 +21,11 @@ skerry_library(http
         client/deadline_test.cc client/decoding_test.cc client/guide_test.cc client/http1_test.cc client/http2_test.cc
         client/pool_test.cc client/proxy_test.cc client/redirect_test.cc client/retry_test.cc http1/framing_test.cc
         http1/request_parser_test.cc http1/response_parser_test.cc http1/smuggling_test.cc http2/attack_test.cc
-        http2/guard_test.cc http2/hpack_table_test.cc http2/hpack_test.cc http2/keepalive_test.cc http2/nghttp2_test.cc
-        http2/rules_test.cc http2/session_test.cc server/attack_limits_test.cc server/attack_memory_test.cc
-        server/http1_test.cc server/http2_test.cc server/limits_test.cc server/stop_test.cc server/stream_test.cc
-        server/upgrade_test.cc transport/tls_test.cc websocket/attack_test.cc websocket/reader_test.cc
+        http2/flow_control_test.cc http2/guard_test.cc http2/hpack_table_test.cc http2/hpack_test.cc
+        http2/keepalive_test.cc http2/nghttp2_test.cc http2/rules_test.cc http2/session_test.cc
+        server/attack_limits_test.cc server/attack_memory_test.cc server/http1_test.cc server/http2_test.cc
+        server/limits_test.cc server/stop_test.cc server/stream_test.cc server/upgrade_test.cc transport/tls_test.cc
+        websocket/attack_test.cc websocket/reader_test.cc
   TEST_DEPS skerry::disk skerry::net_testing skerry::sim PkgConfig::nghttp2)
 
 skerry_fuzzer(http1 SRC http1/http1_fuzzer.cc DEPS skerry::http CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/http1)

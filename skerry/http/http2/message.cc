@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/http2/message.h"
 
+#include <string>
+#include <vector>
+
 #include "skerry/http/http1/framing.h"
+#include "skerry/http/http_error.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/http/transport/request_target.h"
 #include "skerry/http/transport/trace.h"
+#include "skerry/http/uri.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -180,6 +186,39 @@ HpackEncoder::Indexing indexing_of(std::string_view name) {
       break;
   }
   return HpackEncoder::Indexing::kIncremental;
+}
+
+void join_cookies(Headers& headers) {
+  const std::vector<std::string_view> crumbs = headers.get_all("cookie");
+  if (crumbs.size() < 2) return;
+  std::string joined;
+  for (const std::string_view crumb : crumbs) joined.append(joined.empty() ? "" : "; ").append(crumb);
+  // Crumbs were valid one by one, so this is.
+  (void)headers.set("cookie", joined);
+}
+
+std::optional<Error> find_refusal(RequestHead& head) {
+  if (head.method == "CONNECT") return http_error(501, "CONNECT is not supported");
+  const bool target_ok = head.target == "*" ? head.method == "OPTIONS" : head.target.starts_with('/');
+  if (!target_ok || !has_only_target_characters(head.target)) {
+    return http_error(400, "invalid method or path");
+  }
+  if (head.headers.contains("host")) {
+    const std::vector<std::string_view> hosts = head.headers.get_all("host");
+    if (head.authority.empty()) head.authority = hosts.front();
+    if (hosts.size() > 1 || !equals_ignoring_case(hosts.front(), head.authority)) {
+      return http_error(400, "invalid host, or Host differs from :authority");
+    }
+    head.headers.remove("host");
+  }
+  if (!is_valid_authority(head.authority)) {
+    // Clients of gRPC have written their whole target there, "http://127.0.0.1:2379". Nobody asks a call for its host.
+    if (!head.headers.get("content-type").value_or("").starts_with("application/grpc")) {
+      return http_error(400, "invalid host");
+    }
+    head.authority.clear();
+  }
+  return std::nullopt;
 }
 
 }  // namespace skerry::http::internal

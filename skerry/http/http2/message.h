@@ -9,6 +9,7 @@
 #include <optional>
 #include <string_view>
 
+#include "skerry/http/head.h"
 #include "skerry/http/http2/hpack.h"
 
 namespace skerry::http::internal {
@@ -65,5 +66,12 @@ bool is_left_out_of_http2(std::string_view name, std::string_view value);
 
 /// Values that hardly occur twice stay out of the peer's table: they would only drive out what does.
 HpackEncoder::Indexing indexing_of(std::string_view name);
+
+/// Joins all Cookie headers into one, as RFC 9113 section 8.2.3 requires before an application sees them.
+void join_cookies(Headers& headers);
+
+/// Validates a request as strictly as the HTTP/1.1 parser, so that it can be forwarded over either version, and moves
+/// Host to `authority`. Returns the error to respond with, if any.
+std::optional<Error> find_refusal(RequestHead& head);
 
 }  // namespace skerry::http::internal

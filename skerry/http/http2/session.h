@@ -27,6 +27,8 @@
 
 #include "skerry/async/internal/recycled.h"
 #include "skerry/http/head.h"
+#include "skerry/http/http2/flow_control.h"
+#include "skerry/http/http2/frame_queue.h"
 #include "skerry/http/http2/hpack.h"
 #include "skerry/http/http2/message.h"
 #include "skerry/http/http2/reset_streams.h"
@@ -35,20 +37,6 @@
 #include "skerry/resilience/internal/token_bucket.h"
 
 namespace skerry::http {
-
-/// The error codes of RFC 9113 section 7 that are used by name.
-enum class Http2Error : std::uint32_t {
-  kNoError = 0,
-  kProtocolError = 1,
-  kInternalError = 2,
-  kFlowControlError = 3,
-  kStreamClosed = 5,
-  kFrameSizeError = 6,
-  kRefusedStream = 7,
-  kCancel = 8,
-  kCompressionError = 9,
-  kEnhanceYourCalm = 11,
-};
 
 /// One request and its response. Owned by the session, from `Http2Events::on_head` (or `request`) until the end of
 /// `on_stream_closed`.
@@ -97,10 +85,8 @@ class Http2Stream {
   std::size_t charged_bytes_ = 0;
   /// Received and not yet consumed.
   std::size_t unconsumed_ = 0;
-  /// Received and not yet given back to the peer as window; of that, what is consumed.
-  std::int64_t received_window_ = 0;
-  std::int64_t consumed_window_ = 0;
-  std::int64_t send_window_ = 0;
+  internal::ReceiveWindow receive_window_;
+  internal::SendWindow send_window_;
 
   std::string queue_;
   std::size_t queue_start_ = 0;
@@ -237,7 +223,7 @@ class Http2Session {
   /// All that is kept because of the peer: the same, bodies that nobody has consumed, what is not complete, and frames
   /// that wait to be sent.
   std::size_t buffered_bytes() const {
-    return used_bytes_ + unread_bytes_ + partial_.size() + block_.size() + pending_.size();
+    return used_bytes_ + receive_window_.unread_bytes() + partial_.size() + block_.size() + frames_.size_bytes();
   }
   /// For reports: how many frames were faults of the peer.
   std::uint64_t glitches() const { return glitch_count_; }
@@ -279,27 +265,16 @@ class Http2Session {
   void finish_message(Http2Stream& stream);
 
   // Output (http2_output.cc).
-  void take_pending(std::string& output);
   Http2Stream* next_sendable();
   void produce_stream(std::string& output, Http2Stream& stream);
   void take_from_queue(Http2Stream& stream, std::size_t size);
   void finish_sending(Http2Stream& stream);
-  void encode_fields(std::string& out, const Headers& headers);
-  void encode_response(const Http2Stream& stream, const ResponseHead& head, std::optional<std::uint64_t> length);
-  void encode_request(const Http2Stream& stream);
-  void encode_interim(const Http2Stream& stream, std::string_view status);
   void send_unsent();
   void close_reset_streams();
   void queue_reset(std::int32_t id, Http2Error code);
-  void queue_goaway(std::int32_t last_stream, Http2Error code);
-  void queue_settings();
-  void queue_ping(std::uint8_t flags, std::string_view payload);
   void count_acknowledgement();
-  void return_window(Http2Stream& stream, std::size_t bytes);
-  void consume_connection(std::size_t bytes);
-  /// Gives the connection's window back for what has come, read or not: a stream that nobody reads must not hold up the
-  /// others. Only beyond max_connection_bytes the peer has to wait until something was read.
-  void credit_connection();
+  void credit_stream(Http2Stream& stream, std::size_t bytes);
+  void credit_connection(internal::WindowUpdate update);
   static bool may_send(const Http2Stream& stream);
   void update_ready(Http2Stream& stream);
   void remove_ready(Http2Stream& stream);
@@ -328,7 +303,6 @@ class Http2Session {
   Http2Events& events_;
   Streams streams_;
   internal::HpackDecoder decoder_;
-  internal::HpackEncoder encoder_;
 
   // What comes in.
   enum class Expects : std::uint8_t { kPreface, kSettings, kFrame, kData };
@@ -349,21 +323,13 @@ class Http2Session {
   /// The highest stream that the peer has opened, and of those that were looked at.
   std::int32_t last_peer_stream_ = 0;
   std::int32_t last_processed_stream_ = 0;
-  /// Of the connection's window: what the peer has used and not got back, and what of that is consumed.
-  std::int64_t received_window_ = 0;
-  std::int64_t consumed_window_ = 0;
-  const std::int64_t connection_window_;
-  /// Of all bodies: what nobody has consumed, and what has come and was not yet counted as consumed in that window.
-  std::size_t unread_bytes_ = 0;
-  std::size_t uncredited_ = 0;
+  internal::ConnectionReceiveWindow receive_window_;
   /// The peer keeps to our SETTINGS from now on.
   bool settings_acknowledged_ = false;
   bool settings_received_ = false;
 
-  // What goes out.
-  /// Everything but DATA, in the order in which it is sent; the encoder's state follows it.
-  std::string pending_;
-  std::size_t pending_frames_ = 0;
+  // Output state.
+  internal::Http2FrameQueue frames_;
   std::size_t pending_acknowledgements_ = 0;
   /// Whose turn it is in the ring of streams that may send.
   Http2Stream* ready_ = nullptr;
@@ -372,7 +338,7 @@ class Http2Session {
   std::vector<std::pair<std::int32_t, Http2Error>> resets_;
   internal::Http2ResetStreams reset_streams_;
   std::int32_t next_stream_ = 1;
-  std::int64_t send_window_ = internal::kDefaultWindowBytes;
+  internal::SendWindow send_window_;
   std::int64_t peer_stream_window_ = internal::kDefaultWindowBytes;
   std::size_t peer_max_streams_ = kMaxStreamsBeforeSettings;
 

@@ -8,6 +8,24 @@
 #include <string>
 #include <string_view>
 
+namespace skerry::http {
+
+/// The error codes of RFC 9113 section 7 that are used by name.
+enum class Http2Error : std::uint32_t {
+  kNoError = 0,
+  kProtocolError = 1,
+  kInternalError = 2,
+  kFlowControlError = 3,
+  kStreamClosed = 5,
+  kFrameSizeError = 6,
+  kRefusedStream = 7,
+  kCancel = 8,
+  kCompressionError = 9,
+  kEnhanceYourCalm = 11,
+};
+
+}  // namespace skerry::http
+
 namespace skerry::http::internal {
 
 inline constexpr std::size_t kFrameHeaderBytes = 9;
@@ -17,9 +35,6 @@ inline constexpr std::size_t kPriorityBytes = 5;
 inline constexpr std::size_t kMaxFrameBytes = 16'384;
 /// The largest that a peer may take (RFC 9113 section 6.5.2).
 inline constexpr std::size_t kMaxFrameLimit = (1 << 24) - 1;
-/// The window of streams and of the connection before anybody has said otherwise (RFC 9113 section 6.9.2).
-inline constexpr std::int64_t kDefaultWindowBytes = 65'535;
-inline constexpr std::int64_t kMaxWindowBytes = 0x7fff'ffff;
 inline constexpr std::int32_t kMaxStreamId = 0x7fff'ffff;
 inline constexpr std::string_view kClientPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
