@@ -5,13 +5,11 @@ skerry_library(http
        routes.cc server.cc server_sent_events.cc tunnel.cc typed.cc uri.cc websocket.cc client/deadline.cc
        client/decoding.cc client/endpoint_pool.cc client/exchange.cc client/http1.cc client/http2.cc client/pool.cc
        client/proxy_tunnel.cc client/redirect.cc client/retry.cc client/send.cc client/upgrade.cc
-       compression/content_codecs.cc compression/content_coding.cc compression/content_decoding.cc files/reader.cc
-       files/tree.cc http1/framing.cc http1/request_parser.cc http1/response_parser.cc http2/frame_queue.cc
-       http2/hpack.cc http2/hpack_huffman.cc http2/hpack_table.cc http2/message.cc http2/session.cc
-       internal/client_span.cc internal/parameters.cc server/connection.cc server/http1.cc server/http1_output.cc
-       server/http2.cc server/http2_exchange.cc server/telemetry.cc transport/connection.cc transport/inbound.cc
-       transport/trace.cc websocket/client.cc websocket/deflate.cc websocket/frame.cc websocket/handshake.cc
-       websocket/reader.cc websocket/server.cc websocket/session.cc
+       compression/content_coding.cc files/reader.cc files/tree.cc http1/framing.cc http2/frame_queue.cc http2/hpack.cc
+       http2/hpack_huffman.cc http2/hpack_table.cc http2/message.cc http2/session.cc internal/client_span.cc
+       internal/parameters.cc server/connection.cc server/http1.cc server/http2.cc server/telemetry.cc
+       transport/connection.cc transport/inbound.cc transport/trace.cc websocket/deflate.cc websocket/frame.cc
+       websocket/handshake.cc websocket/reader.cc websocket/session.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc

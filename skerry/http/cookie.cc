@@ -87,11 +87,4 @@ std::vector<std::pair<std::string_view, std::string_view>> parse_cookies(const H
   return cookies;
 }
 
-std::optional<std::string_view> Request::cookie(std::string_view name) const {
-  for (const auto& [candidate, value] : parse_cookies(headers)) {
-    if (candidate == name) return value;
-  }
-  return std::nullopt;
-}
-
 }  // namespace skerry::http

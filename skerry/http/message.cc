@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "skerry/base/json.h"
+#include "skerry/http/cookie.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/transport/error_fields.h"
@@ -39,6 +40,13 @@ Result<std::optional<std::string>> Request::query_param(std::string_view name) c
   const std::optional<std::string_view> value = parsed->get(name);
   if (!value) return std::nullopt;
   return std::string(*value);
+}
+
+std::optional<std::string_view> Request::cookie(std::string_view name) const {
+  for (const auto& [candidate, value] : parse_cookies(headers)) {
+    if (candidate == name) return value;
+  }
+  return std::nullopt;
 }
 
 Response Response::stream(int status, Headers headers, BodyProducer producer) {

@@ -1,11 +1,135 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/websocket.h"
 
+#include <array>
+
+#include "skerry/async/go.h"
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/defer.h"
+#include "skerry/http/client.h"
+#include "skerry/http/internal/client_span.h"
+#include "skerry/http/client/upgrade.h"
+#include "skerry/http/http_error.h"
+#include "skerry/http/resolver.h"
+#include "skerry/http/transport/trace.h"
+#include "skerry/http/transport/upgrade.h"
+#include "skerry/http/uri.h"
+#include "skerry/http/websocket/handshake.h"
 #include "skerry/http/websocket/session.h"
 
 namespace skerry::http {
 
 using internal::WebSocketOpcode;
+using internal::WebSocketSession;
+
+namespace {
+
+constexpr std::string_view kPlain = "ws:";
+constexpr std::string_view kSecure = "wss:";
+/// What is waited for at the end so that the peer takes the last bytes.
+constexpr std::chrono::milliseconds kWriteTimeout{30'000};
+
+/// A WebSocket's URL names what its opening request does by the scheme of HTTP.
+Result<Uri> parse_url(std::string_view url) {
+  if (url.starts_with(kPlain)) return Uri::parse("http:" + std::string(url.substr(kPlain.size())));
+  if (url.starts_with(kSecure)) return Uri::parse("https:" + std::string(url.substr(kSecure.size())));
+  return fail(Error::invalid_argument("the URL of a WebSocket begins with ws: or wss:"));
+}
+
+/// Within a span of the running task's trace, which the server goes on with.
+Task<internal::UpgradeAnswer> ask_to_upgrade(RequestHead head, const WebSocketClientOptions* options) {
+  internal::ClientSpan span(head);
+  internal::inject_trace(head.headers);
+  Result<internal::UpgradeAnswer> answer =
+      co_await internal::request_upgrade(
+          std::move(head),
+          {.resolver = options->resolver.get(), .tls = options->tls.get(), .proxies = &options->proxies})
+          .result();
+  span.finish(answer ? nullptr : &answer.error(), answer ? answer->response.status : 0);
+  co_return co_await std::move(answer);
+}
+
+Task<WebSocket> open_client_socket(Uri url, WebSocketClientOptions options) {
+  const std::string key = internal::random_opening_key();
+  RequestHead head{.target = url.target(), .authority = url.authority(), .scheme = url.scheme};
+  head.headers = std::move(options.headers);
+  co_await internal::add_opening(head.headers, key, options);
+  internal::UpgradeAnswer answer = co_await ask_to_upgrade(std::move(head), &options);
+  internal::WebSocketAgreement agreement = co_await internal::read_answer(answer.response, key, options);
+  auto connection = std::make_unique<internal::Connection>(std::move(answer.stream), kWriteTimeout);
+  auto session = std::make_shared<internal::WebSocketSession>(
+      *connection, internal::WebSocketSession::Setup{.is_server = false,
+                                                     .limits = options.limits,
+                                                     .deflate = agreement.deflate,
+                                                     .protocol = std::move(agreement.protocol)});
+  connection->set_protocol(session);
+  if (!answer.first_bytes.empty()) session->on_bytes(answer.first_bytes);
+  go_named(
+      "WebSocket connection", [](std::unique_ptr<internal::Connection> running) -> Task<> { co_await running->run(); },
+      std::move(connection));
+  co_return WebSocket(std::move(session));
+}
+
+struct WebSocketRoute {
+  WebSocketHandler handler;
+  WebSocketServerOptions options;
+};
+
+/// Ends some time after the WebSocket.
+Task<> handler_limit(WebSocketSession* session, std::chrono::milliseconds grace) {
+  co_await session->ended().wait();
+  co_await sleep(grace);
+}
+
+class WebSocketUpgrade final : public internal::Upgrade {
+ public:
+  WebSocketUpgrade(std::shared_ptr<const WebSocketRoute> route, internal::WebSocketAgreement agreement, Request request)
+      : route_(std::move(route)), agreement_(std::move(agreement)), request_(std::move(request)) {}
+
+  Task<> run(internal::Connection& connection, std::string first_bytes) override {
+    auto session = std::make_shared<WebSocketSession>(
+        connection, WebSocketSession::Setup{.limits = route_->options.limits,
+                                            .deflate = agreement_.deflate,
+                                            .protocol = std::move(agreement_.protocol)});
+    connection.set_protocol(session);
+    if (!first_bytes.empty()) session->on_bytes(first_bytes);
+    WebSocket socket(session);
+    std::uint16_t code = websocket_close::kInternalError;
+    const Defer goodbye([&] { session->begin_close({.code = code}); });
+    // The handler learns from the WebSocket that it is over, and may then finish what it does: it is not cancelled with
+    // the connection.
+    Task<> handling =
+        race(route_->handler(socket, std::move(request_)), handler_limit(session.get(), route_->options.handler_grace));
+    Result<> handled = co_await shielded(std::chrono::nanoseconds::max(), std::move(handling)).result();
+    if (handled) code = websocket_close::kNormal;
+    // A handler that cannot go on because the client has gone has not failed.
+    if (!session->ended().is_set()) co_await std::move(handled);
+  }
+
+ private:
+  const std::shared_ptr<const WebSocketRoute> route_;
+  internal::WebSocketAgreement agreement_;
+  Request request_;
+};
+
+Task<Response> open_websocket(std::shared_ptr<const WebSocketRoute> route, Request request) {
+  Result<internal::WebSocketAgreement> agreement = internal::read_opening(request, route->options);
+  if (!agreement) {
+    if (status_of(agreement.error()) != 426) co_return std::move(agreement).error();
+    Response refusal = error_response(agreement.error());
+    refusal.headers.add_validated("upgrade", "websocket");
+    refusal.headers.add_validated("sec-websocket-version", "13");
+    co_return std::move(refusal);
+  }
+  Response response(101);
+  response.headers = internal::answer_opening(request, *agreement);
+  response.upgrade = std::make_shared<WebSocketUpgrade>(std::move(route), *std::move(agreement), std::move(request));
+  co_return std::move(response);
+}
+
+}  // namespace
 
 WebSocket::WebSocket(std::shared_ptr<internal::WebSocketSession> session) : session_(std::move(session)) {}
 WebSocket::WebSocket(WebSocket&&) noexcept = default;
@@ -31,5 +155,23 @@ Task<> WebSocket::close(std::uint16_t code, std::string reason) {
 
 const WebSocketClose* WebSocket::closed() const { return session_->closed(); }
 const std::string& WebSocket::protocol() const { return session_->protocol(); }
+
+Task<WebSocket> WebSocket::connect(std::string url, WebSocketClientOptions options) {
+  const Uri parsed = co_await parse_url(url);
+  const std::chrono::milliseconds limit = options.connect_timeout;
+  co_return co_await with_timeout(limit, open_client_socket(parsed, std::move(options)));
+}
+
+Task<WebSocket> WebSocket::connect(const Client& client, std::string url, WebSocketClientOptions options) {
+  options.resolver = client.options().resolver;
+  options.tls = client.options().tls;
+  options.proxies = client.options().proxies;
+  return connect(std::move(url), std::move(options));
+}
+
+Handler websocket(WebSocketHandler handler, WebSocketServerOptions options) {
+  auto route = std::make_shared<const WebSocketRoute>(WebSocketRoute{std::move(handler), std::move(options)});
+  return [route](Request&& request) { return open_websocket(route, std::move(request)); };
+}
 
 }  // namespace skerry::http
