@@ -40,9 +40,11 @@ bool ServerWorker::is_over_budget() const {
 
 void ServerWorker::make_room() {
   while (!connections.empty() && is_over_budget()) {
-    const auto burden = [now = home->turn_time()](const Connection* connection) { return connection->burden(now); };
-    Connection* heaviest = *std::ranges::max_element(connections, {}, burden);
-    if (burden(heaviest) == 0) return;
+    const auto weight = [now = home->turn_time()](const Connection* connection) {
+      return connection->eviction_weight(now);
+    };
+    Connection* heaviest = *std::ranges::max_element(connections, {}, weight);
+    if (weight(heaviest) == 0) return;
     telemetry->count_limit("max_buffered_bytes");
     heaviest->close_now();
   }

@@ -91,7 +91,7 @@ class Connection final {
   static constexpr std::size_t kCountedBytes = 4096;
   /// How much this connection is in the way of others: what it keeps, and a part of that while it is quick, as a large
   /// answer that is just being taken.
-  std::uint64_t burden(TimePoint now) const {
+  std::uint64_t eviction_weight(TimePoint now) const {
     constexpr std::chrono::milliseconds kQuick{1000};
     const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(now - counted_since_);
     return counted_bytes_ * static_cast<std::uint64_t>(std::clamp(age, std::chrono::milliseconds(1), kQuick).count());
