@@ -208,7 +208,7 @@ TEST_P(HttpTelemetry, durations_are_counted_by_method_route_and_status) {
     const std::map<std::vector<std::string>, std::uint64_t> expected{
         {{"GET", "/users/{id}", "200"}, 2}, {{"GET", "", "404"}, 1}, {{"_OTHER", "/users/{id}", "200"}, 1}};
     // The last one is counted when its task ends, which is after its answer was sent.
-    co_await testing::wait_until([&] { return counts() == expected; });
+    co_await testing::eventually([&] { return counts() == expected; });
   });
 }
 

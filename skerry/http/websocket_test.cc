@@ -88,7 +88,7 @@ TEST(WebSocket, tells_the_server_why_it_ended) {
     WebSocket socket = co_await WebSocket::connect(ws(served));
     const std::string reason(200, 'r');
     co_await socket.close(4000, reason);
-    co_await wait_until([&] { return seen.code == 4000; });
+    co_await eventually([&] { return seen.code == 4000; });
     EXPECT_EQ(seen.reason, reason.substr(0, WebSocketClose::kMaxReasonBytes));
     EXPECT_EQ((co_await socket.close(1006).result()).error().code(), Code::kInvalidArgument);
     const Result<> sent = co_await socket.send("late").result();
@@ -203,9 +203,9 @@ TEST(WebSocket, a_handler_outlives_a_broken_connection_to_clean_up) {
   });
   run_served(handler, [&](Served served) -> Task<> {
     std::unique_ptr<RawConnection> raw = co_await open_websocket(served.address);
-    co_await wait_until([&] { return entered; });
+    co_await eventually([&] { return entered; });
     raw.reset();
-    co_await wait_until([&] { return code != 0; });
+    co_await eventually([&] { return code != 0; });
     EXPECT_EQ(code, websocket_close::kBroken);
   });
 }
@@ -226,7 +226,7 @@ TEST(WebSocket, a_handler_that_does_not_listen_ends_when_its_client_has_gone) {
       // The server has the messages when it asks for a sign of life.
       co_await raw->receive_through(server_frame({.opcode = WebSocketOpcode::kPing}));
     }
-    co_await wait_until([&] { return ended; });
+    co_await eventually([&] { return ended; });
   });
 }
 
@@ -255,7 +255,7 @@ TEST(WebSocket, who_does_not_receive_holds_the_sender_back) {
       receive.set();
     });
     co_await socket.close();
-    co_await wait_until([&] { return received == kCount; });
+    co_await eventually([&] { return received == kCount; });
   });
 }
 

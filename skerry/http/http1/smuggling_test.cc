@@ -163,7 +163,7 @@ TEST_P(Smuggler, is_refused_once_and_nothing_behind_the_trick_is_read) {
           EXPECT_EQ(rest, "") << smuggling.trick;
         }
         EXPECT_EQ(std::ranges::count(seen, "/hidden"), 0);
-        co_await wait_until([&] { return answers_by_status(server.metrics) == refused; });
+        co_await eventually([&] { return answers_by_status(server.metrics) == refused; });
       });
 }
 

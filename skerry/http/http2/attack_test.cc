@@ -122,7 +122,7 @@ TEST(AttackHttp2, a_client_that_makes_the_server_reset_streams_is_sent_away) {
           EXPECT_EQ(code, static_cast<std::uint32_t>(Http2Error::kEnhanceYourCalm));
           EXPECT_EQ(server.limits().at("glitches"), ++sent_away);
         }
-        co_await wait_until([&] { return running == 0; });
+        co_await eventually([&] { return running == 0; });
       },
       options);
   EXPECT_LE(most, std::size_t{2} * options.http2.max_concurrent_streams);

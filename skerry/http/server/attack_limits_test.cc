@@ -93,7 +93,7 @@ TEST(AttackLimits, a_body_that_comes_byte_by_byte_is_not_waited_for_over_either_
                    EXPECT_EQ(server.limits().at("min_body_bytes_per_second"), refused);
                  }
                  const std::map<std::string, std::uint64_t> expected{{"408", 2}};
-                 co_await wait_until([&] { return answers_by_status(server.metrics) == expected; });
+                 co_await eventually([&] { return answers_by_status(server.metrics) == expected; });
                },
                {.body_timeout = 500ms, .min_body_bytes_per_second = 1'000'000});
 }
@@ -124,7 +124,7 @@ TEST(AttackLimits, connections_up_to_the_limit_leave_descriptors_for_others) {
                [](Attacked server) -> Task<> {
                  std::vector<std::unique_ptr<RawConnection>> all;
                  for (int i = 0; i < 100; ++i) all.push_back(co_await RawConnection::open(server.address));
-                 co_await wait_until([&] { return server.server.counters().open_connections == 100; });
+                 co_await eventually([&] { return server.server.counters().open_connections == 100; });
                },
                {.max_connections = 200});
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &before), 0);

@@ -84,7 +84,7 @@ TEST_P(AttackMemory, many_connections_that_stall_get_no_more_than_the_budget) {
         most = std::max(most, kept());
       }
       co_await server.until_limit("max_buffered_bytes", closed_before + 1);
-      co_await wait_until([&] { return kept() <= kBudget; });
+      co_await eventually([&] { return kept() <= kBudget; });
       EXPECT_GT(most, kBudget / 2) << stall.trick;
       // Other workers take a moment to make room.
       if (GetParam() == 1) EXPECT_LE(most, kBudget) << stall.trick;
@@ -94,7 +94,7 @@ TEST_P(AttackMemory, many_connections_that_stall_get_no_more_than_the_budget) {
       const auto answer = co_await honest->response();
       EXPECT_EQ(answer.body.size(), kAnswerBytes) << stall.trick;
       all.clear();
-      co_await wait_until([&] { return kept() == 0; });
+      co_await eventually([&] { return kept() == 0; });
     }
   };
   run_attacked(&answer_much, attack, {.max_buffered_bytes = kBudget}, GetParam());
@@ -136,7 +136,7 @@ TEST(AttackMemoryIdle, who_has_sent_much_and_is_quiet_since_keeps_next_to_nothin
         co_await sleep(1ms);
         co_await all.back()->send(rest);
       }
-      co_await wait_until([&] {
+      co_await eventually([&] {
         const ServerCounters now = server.server.counters();
         return now.requests + now.refused_requests == seen + kConnections && now.buffered_bytes == 0;
       });
@@ -154,7 +154,7 @@ TEST(AttackMemoryPipeline, requests_that_are_sent_ahead_wait_until_the_answers_b
     for (std::size_t i = 0; i < kRequests; ++i) requests += "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
     co_await connection->send(requests);
     // A few answers fit into the buffers of the sockets.
-    co_await wait_until([&] { return server.server.counters().buffered_bytes > 0; });
+    co_await eventually([&] { return server.server.counters().buffered_bytes > 0; });
     const std::size_t served = server.server.counters().requests;
     EXPECT_LT(served, kRequests / 10);
     EXPECT_LE(server.server.counters().buffered_bytes, 2 * kAnswerBytes);
@@ -169,7 +169,7 @@ TEST(AttackMemoryPipeline, a_client_that_has_nothing_more_to_say_still_gets_the_
   run_attacked(&answer_much, [](Attacked server) -> Task<> {
     auto connection = co_await RawConnection::open(server.address);
     co_await connection->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
-    co_await wait_until([&] { return server.server.counters().requests == 1; });
+    co_await eventually([&] { return server.server.counters().requests == 1; });
     co_await sleep(1ms);
     connection->shutdown_write();
     const auto answer = co_await connection->response();

@@ -7,11 +7,11 @@
 namespace skerry::http {
 namespace {
 
+using testing::eventually;
 using testing::RawConnection;
 using testing::RawHttp2;
 using testing::run_served;
 using testing::Served;
-using testing::wait_until;
 using namespace std::chrono_literals;
 
 Task<Response> read_limited_body(Request request) {
@@ -182,14 +182,14 @@ TEST(ServerLimits, connections_past_the_limit_are_closed_at_once) {
              [](Served served) -> Task<> {
                auto first = co_await RawConnection::open(served.address);
                auto second = co_await RawConnection::open(served.address);
-               co_await wait_until([&] { return served.server.counters().open_connections == 2; });
+               co_await eventually([&] { return served.server.counters().open_connections == 2; });
                auto third = co_await RawConnection::open(served.address);
                const std::string nothing = co_await third->receive_to_end();
                EXPECT_EQ(nothing, "");
                EXPECT_EQ(served.server.counters().refused_connections, 1U);
                // When one has gone there is room again.
                first.reset();
-               co_await wait_until([&] { return served.server.counters().open_connections == 1; });
+               co_await eventually([&] { return served.server.counters().open_connections == 1; });
                auto fourth = co_await RawConnection::open(served.address);
                co_await fourth->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
                const auto response = co_await fourth->response();
@@ -204,8 +204,8 @@ TEST(ServerLimits, a_client_that_takes_nothing_is_cut_off) {
              [](Served served) -> Task<> {
                auto connection = co_await RawConnection::open(served.address);
                co_await connection->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
-               co_await wait_until([&] { return served.server.counters().requests == 1; });
-               co_await wait_until([&] { return served.server.counters().open_connections == 0; });
+               co_await eventually([&] { return served.server.counters().requests == 1; });
+               co_await eventually([&] { return served.server.counters().open_connections == 0; });
              },
              {.write_timeout = 30ms});
 }

@@ -10,12 +10,12 @@ namespace skerry::http {
 namespace {
 
 using testing::any_port;
+using testing::eventually;
 using testing::RawConnection;
 using testing::RawHttp2;
 using testing::run_limited;
 using testing::run_served;
 using testing::Served;
-using testing::wait_until;
 using namespace std::chrono_literals;
 
 struct HeldRequests {
@@ -115,7 +115,7 @@ TEST(ServerStop, idle_connections_are_closed) {
     co_await idle->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
     const auto response = co_await idle->response();
     EXPECT_TRUE(response.keep_alive);
-    co_await wait_until([&] { return served.server.counters().open_connections == 2; });
+    co_await eventually([&] { return served.server.counters().open_connections == 2; });
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { co_await served.server.stop(20s); });
       (void)co_await idle->receive_to_end();
@@ -135,7 +135,7 @@ TEST(ServerStop, what_takes_longer_than_the_limit_is_cancelled) {
     auto two = co_await RawHttp2::open(served.address);
     two->get("/");
     co_await two->flush();
-    co_await wait_until([&] { return served.server.counters().requests == 2; });
+    co_await eventually([&] { return served.server.counters().requests == 2; });
     co_await served.server.stop(20ms);
     EXPECT_EQ(held.cancelled, 2);
     EXPECT_EQ(served.server.counters().open_connections, 0U);
@@ -146,9 +146,9 @@ TEST(ServerStop, the_limit_is_kept_after_connections_have_come_and_gone) {
   HeldRequests held;
   run_served(held.handler(), [&](Served served) -> Task<> {
     auto first = co_await RawConnection::open(served.address);
-    co_await wait_until([&] { return served.server.counters().open_connections == 1; });
+    co_await eventually([&] { return served.server.counters().open_connections == 1; });
     first.reset();
-    co_await wait_until([&] { return served.server.counters().open_connections == 0; });
+    co_await eventually([&] { return served.server.counters().open_connections == 0; });
     auto connection = co_await RawConnection::open(served.address);
     co_await connection->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
     co_await held.began.wait();
@@ -199,7 +199,7 @@ TEST(ServerStop, what_outlasts_the_grace_of_an_old_connection_is_cancelled) {
                auto raw = co_await RawHttp2::open(served.address);
                raw->get("/");
                co_await raw->until_closed();
-               co_await wait_until([&] { return held.cancelled == 1; });
+               co_await eventually([&] { return held.cancelled == 1; });
              },
              {.max_connection_age = 10ms, .max_connection_age_grace = 10ms});
 }
@@ -212,7 +212,7 @@ TEST(ServerStop, client_that_does_not_even_answer_a_ping_is_given_up) {
                raw->get("/");
                co_await raw->flush();
                // It reads nothing from here on.
-               co_await wait_until([&] { return held.cancelled == 1; });
+               co_await eventually([&] { return held.cancelled == 1; });
              },
              {.keepalive_interval = 10ms, .keepalive_timeout = 20ms});
 }

@@ -9,12 +9,12 @@
 namespace skerry::http {
 namespace {
 
+using testing::eventually;
 using testing::PatternReader;
 using testing::RawConnection;
 using testing::RawHttp2;
 using testing::run_served;
 using testing::Served;
-using testing::wait_until;
 using namespace std::chrono_literals;
 
 constexpr std::size_t kMegabyte = 1 << 20;
@@ -302,7 +302,7 @@ TEST(ServerStreamRaw, a_body_that_is_kept_after_its_request_is_over_does_not_dis
         auto connection = co_await RawConnection::open(served.address);
         for (std::size_t i = 1; i <= 3; ++i) {
           co_await connection->send("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nha");
-          co_await wait_until([&] { return begun == i; });
+          co_await eventually([&] { return begun == i; });
           co_await connection->send("lf");
           const auto response = co_await connection->response();
           EXPECT_EQ(response.body, "half");

@@ -44,7 +44,7 @@ struct Attacked : Served {
   std::map<std::string, double> limits() const { return counts("http_server_limits_total"); }
   /// Until this limit has bitten that often.
   Task<> until_limit(std::string name, double times = 1) const {
-    co_await wait_until([&] {
+    co_await eventually([&] {
       const std::map<std::string, double> all = limits();
       return all.contains(name) && all.at(name) >= times;
     });

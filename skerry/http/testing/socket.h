@@ -24,6 +24,7 @@
 #include "skerry/http/testing/http2.h"
 #include "skerry/net/listener.h"
 #include "skerry/net/stream.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::http::testing {
 
@@ -32,11 +33,7 @@ using namespace std::chrono_literals;
 /// No test waits for longer than this; far more than one needs under a sanitizer.
 inline constexpr std::chrono::seconds kTestLimit{30};
 
-/// Lets other tasks run until the condition holds. It sleeps in between, so that the worker looks at its sockets.
-template <class Condition>
-Task<> wait_until(Condition condition) {
-  while (!condition()) co_await sleep(1ms);
-}
+using skerry::testing::eventually;
 
 inline net::Address any_port() { return *net::Address::from_ip("127.0.0.1", 0); }
 

@@ -88,7 +88,7 @@ TEST_F(HttpsTest, handshakes_are_counted_by_how_they_ended) {
         co_await plain->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
         (void)co_await plain->receive_to_end();
         const std::map<std::string, double> expected{{"failed", 1}, {"full", 1}, {"resumed", 1}};
-        co_await wait_until([&] { return server.counts("tls_handshakes_total") == expected; });
+        co_await eventually([&] { return server.counts("tls_handshakes_total") == expected; });
       },
       server_options());
 }
@@ -170,7 +170,7 @@ TEST_F(HttpsTest, handshakes_that_do_not_end_are_counted_and_cut_off) {
         auto one = co_await RawConnection::open(served.address);
         auto two = co_await RawConnection::open(served.address);
         co_await one->send("\x16\x03\x01");
-        co_await wait_until([&] { return served.server.counters().open_connections == 2; });
+        co_await eventually([&] { return served.server.counters().open_connections == 2; });
         const auto three = co_await RawConnection::open(served.address);
         EXPECT_EQ(co_await three->receive_to_end(), "");
         EXPECT_EQ(served.server.counters().refused_connections, 1U);
@@ -178,7 +178,7 @@ TEST_F(HttpsTest, handshakes_that_do_not_end_are_counted_and_cut_off) {
         co_await two->receive_to_end();
         one.reset();
         two.reset();
-        co_await wait_until([&] { return served.server.counters().open_connections == 0; });
+        co_await eventually([&] { return served.server.counters().open_connections == 0; });
         EXPECT_EQ(options.tls->counters().failed, 2U);
         Client client({.tls = trusting()});
         EXPECT_EQ(co_await read(client, https(served)), "HTTP/2 TLSv1.3 anonymous");

@@ -92,7 +92,7 @@ TEST(WebSocketAttack, who_takes_nothing_is_given_up) {
   run_attacked(handler,
                [&](Attacked attacked) -> Task<> {
                  auto raw = co_await open_websocket(attacked.address);
-                 co_await wait_until([&] { return failed; });
+                 co_await eventually([&] { return failed; });
                  co_await attacked.until_limit("write_timeout");
                },
                {.write_timeout = 50ms});
