@@ -23,10 +23,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "skerry/http/files.h"
+#include "skerry/http/internal/callable.h"
 #include "skerry/http/message.h"
 #include "skerry/http/middleware.h"
 #include "skerry/http/router.h"
@@ -48,6 +50,21 @@ class RouteGroup {
  public:
   /// Puts middleware around the routes that are added from now on, inside of what is there.
   void use(Middleware middleware) { chain_.push_back(std::move(middleware)); }
+  /// Reports at compile time why F cannot be used as middleware.
+  template <class F>
+    requires(!internal::StorableAs<F, Middleware>)
+  void use(F&&) {
+    if constexpr (internal::MoveOnlyFunction<F>) {
+      internal::reject_move_only<F>();
+    } else if constexpr (std::is_invocable_r_v<Middleware, F>) {
+      static_assert(internal::kIsAccepted<F>,
+                    "this function creates middleware: call it, as in use(http::access_log())");
+    } else {
+      static_assert(internal::kIsAccepted<F>,
+                    "invalid middleware: "
+                    "write [](http::Request request, http::Next next) -> Task<http::Response> { ... }");
+    }
+  }
   /// A group below this one, with its middleware as it is now.
   RouteGroup group(std::string_view prefix) const { return {*routes_, prefix_ + std::string(prefix), chain_}; }
 
@@ -99,6 +116,7 @@ class Routes : public RouteGroup {
 
   /// As RouteGroup::use, and around the answers to requests that no route has.
   void use(Middleware middleware);
+  using RouteGroup::use;
 
   /// The first route that was refused by `route`, `get` and so on. Service::run reports it.
   Result<> check() const;

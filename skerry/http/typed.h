@@ -20,17 +20,23 @@
 
 #include <cstddef>
 #include <functional>
+#include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
 
 #include "skerry/base/json.h"
+#include "skerry/http/internal/callable.h"
 #include "skerry/http/internal/parameters.h"
 #include "skerry/http/message.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http {
+
+class WebSocket;
 
 /// The largest body that becomes a struct, unless told otherwise.
 inline constexpr std::size_t kMaxBoundBodyBytes = 1 << 20;
@@ -149,9 +155,6 @@ Task<Response> answer_with(Task<R> result) {
     co_await result;
     co_return Response(204);
   } else {
-    static_assert(JsonContent<R>,
-                  "a handler gives a Response, a described struct, a vector, a map or nothing; "
-                  "for text write co_return http::text(...)");
     co_return json(co_await result);
   }
 }
@@ -177,27 +180,57 @@ class TypedHandler {
   F function_;
 };
 
-template <class F, class Signature>
-struct TypedHandlerOf;
-template <class F, class R, class... A>
-struct TypedHandlerOf<F, Task<R>(A...)> {
-  using Type = TypedHandler<F, R, std::remove_cvref_t<A>...>;
-};
+template <class A>
+concept HandlerParameter = std::is_same_v<A, Request> || requires(Request& request) { A::take(request); };
 
-template <class F>
-struct SignatureOf : SignatureOf<decltype(&F::operator())> {};
-template <class R, class... A>
-struct SignatureOf<R (*)(A...)> {
-  using Type = R(A...);
-};
-template <class C, class R, class... A>
-struct SignatureOf<R (C::*)(A...)> {
-  using Type = R(A...);
-};
-template <class C, class R, class... A>
-struct SignatureOf<R (C::*)(A...) const> {
-  using Type = R(A...);
-};
+template <class A>
+concept MutableReference = std::is_lvalue_reference_v<A> && !std::is_const_v<std::remove_reference_t<A>>;
+
+template <class A>
+inline constexpr bool kLacksDescription = false;
+template <class T>
+inline constexpr bool kLacksDescription<FromPath<T>> = !skerry::internal::DescribedStruct<T>;
+template <class T>
+inline constexpr bool kLacksDescription<FromQuery<T>> = !skerry::internal::DescribedStruct<T>;
+template <class T>
+inline constexpr bool kLacksDescription<FromForm<T>> = !skerry::internal::DescribedStruct<T>;
+
+/// Wraps `function` in a TypedHandler, or reports the first mistake in its signature.
+template <class F, class R, class... A>
+Handler make_typed_handler(F function, std::type_identity<std::function<Task<R>(A...)>>) {
+  if constexpr ((std::is_same_v<std::remove_cvref_t<A>, WebSocket> || ...)) {
+    static_assert(kIsAccepted<F>, "a WebSocket handler needs an adapter: write http::websocket(handler)");
+  } else if constexpr (!(HandlerParameter<std::remove_cvref_t<A>> && ...)) {
+    static_assert(kIsAccepted<F>,
+                  "unsupported route handler parameter: "
+                  "use http::Request, FromPath<T>, FromQuery<T>, FromJson<T> or FromForm<T>");
+  } else if constexpr ((MutableReference<A> || ...)) {
+    static_assert(kIsAccepted<F>, "a route handler cannot take a non-const reference: take the parameter by value");
+  } else if constexpr ((kLacksDescription<std::remove_cvref_t<A>> || ...)) {
+    static_assert(kIsAccepted<F>,
+                  "FromPath<T>, FromQuery<T> and FromForm<T> need a struct: "
+                  "give T one member per parameter and a BOOST_DESCRIBE_STRUCT line");
+  } else if constexpr (std::is_convertible_v<R, std::string_view>) {
+    static_assert(kIsAccepted<F>,
+                  "a route handler cannot return a string: use Task<http::Response> and co_return http::text(...)");
+  } else if constexpr (!std::is_void_v<R> && !std::is_same_v<R, Response> && !JsonContent<R>) {
+    static_assert(kIsAccepted<F>,
+                  "unsupported route handler result: return a Task of http::Response, void, a vector, "
+                  "a map with string keys or a struct with a BOOST_DESCRIBE_STRUCT line");
+  } else if constexpr (!std::is_invocable_v<const F&, std::remove_cvref_t<A>...>) {
+    static_assert(kIsAccepted<F>,
+                  "a route handler runs on all workers concurrently: remove 'mutable' or make operator() const");
+  } else {
+    return TypedHandler<F, R, std::remove_cvref_t<A>...>(std::move(function));
+  }
+  std::unreachable();
+}
+
+template <class F, class Function>
+Handler make_typed_handler(F, std::type_identity<Function>) {
+  static_assert(kIsAccepted<F>, "a route handler must return a Task: write -> Task<http::Response> and use co_return");
+  std::unreachable();
+}
 
 }  // namespace internal
 
@@ -207,11 +240,18 @@ class RouteHandler {
   template <class F>
     requires(!std::is_same_v<std::remove_cvref_t<F>, RouteHandler>)
   RouteHandler(F function) {
-    if constexpr (std::is_convertible_v<F, Handler>) {
+    if constexpr (internal::MoveOnlyFunction<F>) {
+      internal::reject_move_only<F>();
+    } else if constexpr (std::is_convertible_v<F, Handler>) {
       handler_ = std::move(function);
+    } else if constexpr (internal::HasSignature<F>) {
+      handler_ = internal::make_typed_handler(std::move(function), std::type_identity<internal::FunctionOf<F>>());
+    } else if constexpr (std::is_member_function_pointer_v<F>) {
+      static_assert(internal::kIsAccepted<F>, "a member function cannot be a route handler: call it from a lambda");
     } else {
-      using Signature = typename internal::SignatureOf<F>::Type;
-      handler_ = typename internal::TypedHandlerOf<F, Signature>::Type(std::move(function));
+      static_assert(internal::kIsAccepted<F>,
+                    "a route handler must be a function or lambda without 'auto' parameters: "
+                    "write [](http::Request request) -> Task<http::Response> { ... }");
     }
   }
 

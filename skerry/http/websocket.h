@@ -28,6 +28,7 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/http/internal/callable.h"
 #include "skerry/http/message.h"
 #include "skerry/http/proxy.h"
 #include "skerry/http/websocket_options.h"
@@ -118,13 +119,31 @@ using WebSocketHandler = std::function<Task<>(WebSocket&, Request)>;
 /// a page of another site. Middleware is around the opening request. When the server stops, clients are told (1001).
 Handler websocket(WebSocketHandler handler, WebSocketServerOptions options = {});
 
-/// The same for a handler that takes the WebSocket alone.
+namespace internal {
 template <class F>
-  requires std::is_invocable_r_v<Task<>, const F&, WebSocket&>
+concept SocketOnlyHandler = std::is_invocable_r_v<Task<>, const F&, WebSocket&> && !MoveOnlyFunction<F>;
+}
+
+/// The same for a handler that takes the WebSocket alone.
+template <internal::SocketOnlyHandler F>
 Handler websocket(F handler, WebSocketServerOptions options = {}) {
   return websocket(
       WebSocketHandler([handler = std::move(handler)](WebSocket& socket, const Request&) { return handler(socket); }),
       std::move(options));
+}
+
+/// Reports at compile time why F cannot be used as a WebSocket handler.
+template <class F>
+  requires(!internal::SocketOnlyHandler<std::decay_t<F>> && !internal::StorableAs<F, WebSocketHandler>)
+Handler websocket(F&&, const WebSocketServerOptions& = {}) {
+  if constexpr (internal::MoveOnlyFunction<F>) {
+    internal::reject_move_only<F>();
+  } else {
+    static_assert(internal::kIsAccepted<F>,
+                  "invalid WebSocket handler: write [](http::WebSocket& socket) -> Task<> { ... }, "
+                  "without 'mutable'; an http::Request parameter may follow");
+  }
+  std::unreachable();
 }
 
 }  // namespace skerry::http
