@@ -29,8 +29,6 @@ namespace {
 /// The part of a connection's age by which it may be more, or less.
 constexpr double kAgeSpread = 0.1;
 
-Task<> wait_for(Event* event) { co_await event->wait(); }
-
 /// Lets the process have a descriptor for each connection, and as many for files and connections of its own: with the
 /// 1024 that are customary, who opens a thousand connections would stop all that it does. As far as the system allows.
 void allow_descriptors(std::size_t connections) {
@@ -202,7 +200,7 @@ Task<> Server::Impl::drain(ServerWorker* worker) {
   worker->stopping.set();
   const std::vector<Connection*> open(worker->connections.begin(), worker->connections.end());
   for (Connection* connection : open) connection->protocol().drain();
-  if (!worker->connections.empty()) (void)co_await with_deadline(stop_deadline_, wait_for(&worker->empty)).result();
+  if (!worker->connections.empty()) (void)co_await with_deadline(stop_deadline_, worker->empty.wait()).result();
   const std::vector<Connection*> left(worker->connections.begin(), worker->connections.end());
   for (Connection* connection : left) connection->close_now();
   while (!worker->connections.empty()) co_await worker->empty.wait();
