@@ -37,13 +37,13 @@ UniqueFd open_idle_connection(std::uint16_t port) {
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   if (connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0 ||
       write(fd.get(), kRequest.data(), kRequest.size()) != static_cast<ssize_t>(kRequest.size())) {
-    throw std::runtime_error("no connection; are there enough file descriptors (ulimit -n)?");
+    throw std::runtime_error("cannot connect; check the file descriptor limit (ulimit -n)");
   }
   std::string answer;
   std::array<char, 1024> buffer{};
   while (!answer.ends_with(kEnd)) {
     const ssize_t size = read(fd.get(), buffer.data(), buffer.size());
-    if (size <= 0) throw std::runtime_error("a connection ended without an answer");
+    if (size <= 0) throw std::runtime_error("the server closed a connection without responding");
     answer.append(buffer.data(), static_cast<std::size_t>(size));
   }
   return fd;

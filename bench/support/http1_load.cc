@@ -43,7 +43,7 @@ class Connection final : public LoadConnection {
   void read() override {
     const std::string_view bytes = receive();
     if (received_ == 0 && !bytes.starts_with(kGoodStatus)) {
-      throw std::runtime_error(fmt::format("the server answers \"{}\"", bytes.substr(0, bytes.find('\r'))));
+      throw std::runtime_error(fmt::format("unexpected response \"{}\"", bytes.substr(0, bytes.find('\r'))));
     }
     if (response_bytes_ == 0) measure_first(bytes);
     received_ += bytes.size();
@@ -58,7 +58,7 @@ class Connection final : public LoadConnection {
   void measure_first(std::string_view bytes) {
     const Result<http::Http1Step> step = parser_.next(first_.append(bytes));
     if (!step || (step->event == http::Http1Event::kHead && !parser_.content_length())) {
-      throw std::runtime_error("the server does not tell how long its response is");
+      throw std::runtime_error("the response has no Content-Length");
     }
     first_.erase(0, step->consumed);
     head_bytes_ += step->consumed;

@@ -29,7 +29,7 @@ UniqueFd connect_to(std::uint16_t port) {
   const int on = 1;
   ::setsockopt(fd.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
-    throw std::runtime_error(fmt::format("nobody listens on port {}", port));
+    throw std::runtime_error(fmt::format("cannot connect to port {}", port));
   }
   return fd;
 }
@@ -40,7 +40,7 @@ LoadConnection::LoadConnection(std::uint16_t port) : fd_(connect_to(port)) {}
 
 void LoadConnection::send(std::string_view bytes) const {
   if (::send(fd(), bytes.data(), bytes.size(), MSG_NOSIGNAL) != static_cast<ssize_t>(bytes.size())) {
-    throw std::runtime_error("the server has gone, or does not read");
+    throw std::runtime_error("the server disconnected or is not reading");
   }
 }
 

@@ -103,7 +103,7 @@ Server::Server(std::vector<std::string> command, int processor) {
   }
   kill(pid_, SIGKILL);
   waitpid(pid_, nullptr, 0);
-  throw std::runtime_error(command.front() + " does not listen");
+  throw std::runtime_error(command.front() + " did not start listening");
 }
 
 Server::Server(std::vector<std::string> command, int processor, std::uint16_t port) : port_(port) {
@@ -116,7 +116,7 @@ Server::Server(std::vector<std::string> command, int processor, std::uint16_t po
     }
     kill(pid_, SIGKILL);
     waitpid(pid_, nullptr, 0);
-    throw std::runtime_error(command.front() + " does not listen");
+    throw std::runtime_error(command.front() + " did not start listening");
   }
 }
 

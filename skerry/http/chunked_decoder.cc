@@ -76,7 +76,7 @@ Result<ChunkedDecoder::Step> ChunkedDecoder::next(std::string_view input) {
     if (state_ == State::kDataEnd) {
       // Refused at the first wrong byte: nothing but CRLF may stand between a chunk and the next size.
       if (!std::string_view("\r\n").starts_with(rest.substr(0, 2))) {
-        return fail(http_error(400, "a chunk is longer than its size"));
+        return fail(http_error(400, "chunk data exceeds the declared chunk size"));
       }
       if (rest.size() < 2) return step;
       step.consumed += 2;
@@ -166,7 +166,7 @@ Result<> ChunkedDecoder::read_trailer(std::string_view line) {
   if (Result<> added = internal::append_field_line(line, trailers_); !added) return added;
   const std::string_view name = trailers_[trailers_.size() - 1].name;
   if (is_forbidden_trailer(name) || !internal::list_contains(announced_, name)) {
-    return fail(http_error(400, "the trailer field {} is not allowed", name));
+    return fail(http_error(400, "trailer {} is not allowed", name));
   }
   return {};
 }

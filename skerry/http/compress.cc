@@ -127,7 +127,7 @@ Task<Response> compressed(std::size_t min_bytes, Request request, Next next) {
 }
 
 Task<Response> refuse_coding(std::string coding) {
-  Response response = error_response(http_error(415, "a body with content-encoding {} is not accepted here", coding));
+  Response response = error_response(http_error(415, "unsupported content-encoding {}", coding));
   response.headers.add_validated("accept-encoding", internal::kAllCodings);
   co_return std::move(response);
 }

@@ -57,8 +57,10 @@ Response not_modified(const Validators& current) {
 }
 
 Response precondition_failed() {
-  return error_response(
-      with_status(Error::failed_precondition("there is another version than the request is for"), 412));
+  return error_response(with_status(
+      Error::failed_precondition(
+          "precondition failed: the current version of the resource does not satisfy the request's conditions"),
+      412));
 }
 
 /// Takes digits from the front; -1 where there are none.

@@ -22,19 +22,23 @@ bool is_attribute_value(std::string_view value) {
 
 Result<> check(const Cookie& cookie) {
   const auto refuse = [&](std::string_view problem) {
-    return fail(Error::invalid_argument("the cookie {}: {}", cookie.name, problem));
+    return fail(Error::invalid_argument("invalid cookie {}: {}", cookie.name, problem));
   };
-  if (!internal::is_token(cookie.name)) return fail(Error::invalid_argument("a cookie's name must be a token"));
-  if (!is_cookie_value(cookie.value)) return refuse("its value has characters that must be encoded");
-  if (cookie.name.size() + cookie.value.size() > kMaxCookieBytes) return refuse("it is longer than browsers keep");
-  if (!cookie.path.starts_with('/') || !is_attribute_value(cookie.path)) return refuse("its path is no path");
+  if (!internal::is_token(cookie.name))
+    return fail(Error::invalid_argument("invalid cookie name: expected an HTTP token"));
+  if (!is_cookie_value(cookie.value)) return refuse("the value has invalid characters; use percent_encode()");
+  if (cookie.name.size() + cookie.value.size() > kMaxCookieBytes)
+    return refuse("name and value exceed the browser limit of 4096 bytes");
+  if (!cookie.path.starts_with('/') || !is_attribute_value(cookie.path)) return refuse("invalid Path attribute");
   if (!cookie.domain.empty() && !internal::all_of_class(cookie.domain, internal::kHostCharacter)) {
-    return refuse("its domain is no name");
+    return refuse("invalid Domain attribute");
   }
-  if (cookie.same_site == SameSite::kNone && !cookie.secure) return refuse("SameSite=None needs Secure");
+  if (cookie.same_site == SameSite::kNone && !cookie.secure) return refuse("SameSite=None requires Secure");
   const bool for_host = cookie.name.starts_with("__Host-");
-  if ((for_host || cookie.name.starts_with("__Secure-")) && !cookie.secure) return refuse("its name needs Secure");
-  if (for_host && (cookie.path != "/" || !cookie.domain.empty())) return refuse("its name needs Path=/ and no domain");
+  if ((for_host || cookie.name.starts_with("__Secure-")) && !cookie.secure)
+    return refuse("the __Host- and __Secure- prefixes require Secure");
+  if (for_host && (cookie.path != "/" || !cookie.domain.empty()))
+    return refuse("the __Host- prefix requires Path=/ and no Domain");
   return {};
 }
 

@@ -30,9 +30,10 @@ Policy make_policy(const CorsOptions& options) {
                 .allowed_headers = fmt::format("{}", fmt::join(options.allowed_headers, ", ")),
                 .exposed_headers = fmt::format("{}", fmt::join(options.exposed_headers, ", ")),
                 .max_age = std::to_string(options.max_age.count())};
-  SKERRY_CHECK(!policy.every_origin || !policy.credentials, "CORS: every site could act for the user");
+  SKERRY_CHECK(!policy.every_origin || !policy.credentials,
+               "CORS: origin \"*\" with credentials would let any site act as the user; list the allowed origins");
   for (const std::string& value : {policy.methods, policy.allowed_headers, policy.exposed_headers}) {
-    SKERRY_CHECK(is_valid_field_value(value), "CORS: a method or header has a character that none has");
+    SKERRY_CHECK(is_valid_field_value(value), "CORS: a method or header name contains an invalid character");
   }
   return policy;
 }

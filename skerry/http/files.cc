@@ -28,7 +28,7 @@ struct Folder {
   FileOptions options;
 };
 
-Error not_found_error() { return Error::not_found("there is no such file"); }
+Error not_found_error() { return Error::not_found("file not found"); }
 
 /// The way below the folder, without a '/' at its end. NOT_FOUND for one that has more than one reading.
 Result<std::string> way_of(const Request& request, bool hidden) {
@@ -87,7 +87,8 @@ Response multipart_body(OpenFile file, const std::vector<ByteRange>& ranges, std
 }
 
 Response not_satisfiable(std::uint64_t size) {
-  Response response = error_response(with_status(Error::out_of_range("the file has {} bytes", size), 416));
+  Response response =
+      error_response(with_status(Error::out_of_range("range not satisfiable: the file has {} bytes", size), 416));
   response.headers.add_validated("content-range", content_range(std::nullopt, size));
   return response;
 }

@@ -173,7 +173,7 @@ void Headers::erase(std::size_t index) {
 }
 
 Headers::Entry Headers::append(std::string_view name, std::string_view value) {
-  SKERRY_CHECK(bytes_ + name.size() + value.size() <= kMaxBytes, "headers over their byte limit");
+  SKERRY_CHECK(bytes_ + name.size() + value.size() <= kMaxBytes, "the headers exceed Headers::kMaxBytes");
   // A name or value that came out of this object would move away when the block grows.
   std::string own_copy;
   if (points_into(name) || points_into(value)) {

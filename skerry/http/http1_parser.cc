@@ -92,7 +92,7 @@ Result<bool> Http1Parser::read_head(std::string_view input, std::size_t& consume
 Result<> Http1Parser::read_head_line(std::string_view line) {
   if (state_ == State::kFields) {
     if (headers().size() == limits_.max_fields) {
-      return fail(limit_error("max_fields", 431, "more than {} header fields", limits_.max_fields));
+      return fail(limit_error("max_fields", 431, "more than {} headers", limits_.max_fields));
     }
     return append_field_line(line, headers());
   }
@@ -109,7 +109,7 @@ Result<> Http1Parser::read_head_line(std::string_view line) {
 
 Result<> Http1Parser::check_head_size() const {
   if (head_bytes_ <= limits_.max_head_bytes) return {};
-  return fail(limit_error("max_head_bytes", 431, "the head is larger than {} bytes", limits_.max_head_bytes));
+  return fail(limit_error("max_head_bytes", 431, "the start line and headers exceed {} bytes", limits_.max_head_bytes));
 }
 
 void Http1Parser::begin_message() {
@@ -204,7 +204,7 @@ Result<> RequestParser::read_target(std::string_view target) {
     return {};
   }
   if (target == "*") {
-    if (head_.method != "OPTIONS") return fail(http_error(400, "the request target * is for OPTIONS alone"));
+    if (head_.method != "OPTIONS") return fail(http_error(400, "the request target * is only valid for OPTIONS"));
     head_.target = target;
     return {};
   }
@@ -230,13 +230,13 @@ Result<> RequestParser::read_host() {
   }
   if (hosts == 0) {
     if (head_.version == Version::kHttp10) return {};
-    return fail(http_error(400, "the Host field is missing"));
+    return fail(http_error(400, "missing Host header"));
   }
-  if (hosts > 1) return fail(http_error(400, "more than one Host field"));
+  if (hosts > 1) return fail(http_error(400, "duplicate Host header"));
   const std::string_view host = head_.headers[place].value;
-  if (!is_valid_authority(host)) return fail(http_error(400, "invalid Host field"));
+  if (!is_valid_authority(host)) return fail(http_error(400, "invalid Host header"));
   if (!head_.authority.empty() && !internal::equals_ignoring_case(head_.authority, host)) {
-    return fail(http_error(400, "the Host field differs from the request target"));
+    return fail(http_error(400, "the Host header does not match the request target"));
   }
   head_.authority = host;
   head_.headers.remove("host");
@@ -249,7 +249,7 @@ Result<> RequestParser::read_expectation() {
   if (!expectation) return {};
   const bool known =
       internal::equals_ignoring_case(*expectation, "100-continue") && head_.headers.get_all("expect").size() == 1;
-  if (!known) return fail(http_error(417, "the expectation is not known"));
+  if (!known) return fail(http_error(417, "unsupported Expect header; only 100-continue is supported"));
   // RFC 9110 section 10.1.1: to be ignored in a request of HTTP/1.0.
   expects_continue_ = head_.version == Version::kHttp11;
   return {};
@@ -284,7 +284,7 @@ void ResponseParser::expect_response_to(std::string_view method) {
 Result<bool> ResponseParser::finish() {
   if (between_messages()) return false;
   if (!reads_until_close()) {
-    return fail(Error::data_loss("the connection was closed within a response"));
+    return fail(Error::data_loss("the connection was closed before the response was complete"));
   }
   end_message();
   return true;

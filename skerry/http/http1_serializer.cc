@@ -99,7 +99,7 @@ Result<> write_request_head(std::string& output, const RequestHead& head, const 
 
 Result<> write_response_head(std::string& output, const ResponseHead& head, const Http1ResponseOptions& options) {
   if (head.status < kMinFinalStatus || head.status > kMaxStatus) {
-    return fail(Error::invalid_argument("a response cannot have the status {}", head.status));
+    return fail(Error::invalid_argument("invalid response status {}; expected 200 to 599", head.status));
   }
   append_status_line(output, head.status);
   append_framing(output, options.body);

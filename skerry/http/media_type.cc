@@ -102,7 +102,7 @@ std::optional<std::string> take_value(std::string_view& text) {
 }  // namespace
 
 Result<ParameterizedValue> ParameterizedValue::parse(std::string_view text) {
-  const auto malformed = [] { return fail(Error::invalid_argument("the field's parameters are malformed")); };
+  const auto malformed = [] { return fail(Error::invalid_argument("malformed header parameters")); };
   const std::size_t semicolon = std::min(text.find(';'), text.size());
   ParameterizedValue result{.value = lower(trim(text.substr(0, semicolon)))};
   text.remove_prefix(semicolon);

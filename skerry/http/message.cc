@@ -96,7 +96,7 @@ void add_error_fields(Headers& headers, const Error& error) {
 Error no_route(const Request& request) { return http_error(404, "no route for {} {}", request.method, request.path()); }
 
 Error wrong_method(const Request& request, const std::vector<std::string>& allow) {
-  return http_error(405, "{} is not allowed here", request.method)
+  return http_error(405, "method {} is not allowed for this path", request.method)
       .with_detail(std::string(kAllowDetail), fmt::format("{}", fmt::join(allow, ", ")));
 }
 

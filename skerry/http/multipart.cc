@@ -16,7 +16,7 @@ Result<FormPart> part_of(const Headers& headers) {
   if (!value) return fail(std::move(value));
   const std::optional<std::string_view> name = value->get("name");
   if (value->value != "form-data" || !name) {
-    return fail(Error::invalid_argument("the form is malformed: a part has no name"));
+    return fail(Error::invalid_argument("malformed form: a part has no name"));
   }
   FormPart part{.name = std::string(*name)};
   if (const std::optional<std::string_view> file_name = value->get("filename")) {
@@ -35,7 +35,7 @@ Result<MultipartReader> MultipartReader::open(Request& request, MultipartLimits 
   }
   const std::string_view coding = request.headers.get("content-encoding").value_or("identity");
   if (!internal::equals_ignoring_case(coding, "identity")) {
-    return fail(http_error(415, "a body with content-encoding {} is not accepted here", coding));
+    return fail(http_error(415, "unsupported content-encoding {}", coding));
   }
   const std::string_view boundary = type->get("boundary").value_or("");
   if (boundary.empty() || boundary.size() > kMaxBoundaryBytes) {
@@ -49,7 +49,7 @@ Task<MultipartEvent> MultipartReader::step() {
     const MultipartEvent event = co_await parser_.next();
     if (event != MultipartEvent::kNeedMore) co_return event;
     const std::optional<std::string> chunk = co_await body_.read();
-    if (!chunk) co_return Error::invalid_argument("the form is malformed: it is cut off");
+    if (!chunk) co_return Error::invalid_argument("malformed form: the body is truncated");
     parser_.append(*chunk);
   }
 }

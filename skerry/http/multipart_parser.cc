@@ -10,7 +10,7 @@ namespace skerry::http {
 namespace {
 
 std::unexpected<Error> malformed(std::string_view problem) {
-  return fail(Error::invalid_argument("the form is malformed: {}", problem));
+  return fail(Error::invalid_argument("malformed form: {}", problem));
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ Result<MultipartEvent> MultipartParser::read_start() {
   if (rest().size() < delimiter_.size() + 2) return MultipartEvent::kNeedMore;
   // Some clients send the line break themselves.
   if (rest().starts_with("\r\n\r\n")) at_ += 2;
-  if (!rest().starts_with(delimiter_)) return malformed("it does not begin with its boundary");
+  if (!rest().starts_with(delimiter_)) return malformed("the body does not start with the boundary");
   at_ += delimiter_.size();
   state_ = State::kDelimiter;
   return read_delimiter();
@@ -51,7 +51,7 @@ Result<MultipartEvent> MultipartParser::read_delimiter() {
   const std::string_view text = rest();
   if (text.size() < 2) return MultipartEvent::kNeedMore;
   if (text.starts_with("--")) return MultipartEvent::kEnd;
-  if (!text.starts_with("\r\n")) return malformed("something follows a boundary");
+  if (!text.starts_with("\r\n")) return malformed("unexpected data after a boundary");
   if (++parts_ > limits_.max_parts)
     return fail(limit_error("max_parts", 413, "the form has more than {} parts", limits_.max_parts));
   at_ += 2;

@@ -112,7 +112,7 @@ TEST(Multipart, a_form_without_files_becomes_a_struct) {
   EXPECT_EQ(testing::ask(routes, form_request(fields + "--xx--")).body.bytes(), R"({"title":"Ulysses","pages":730})");
   const Response file = testing::ask(routes, form_request(part("name=title; filename=a", "x") + "--xx--"));
   EXPECT_EQ(file.status, 400);
-  EXPECT_NE(file.body.bytes().find("title: a file is not expected here"), std::string::npos);
+  EXPECT_NE(file.body.bytes().find("title: unexpected file upload"), std::string::npos);
 }
 
 TEST(Multipart, a_compressed_form_is_refused_with_415) {

@@ -58,16 +58,16 @@ Result<PatternPart> parse_variable(std::string_view text) {
     text.remove_suffix(3);
   }
   if (!is_variable_name(text)) {
-    return fail(Error::invalid_argument(
-        "a variable has no valid name; write {{name}} or {{name...}}, without a type or regex"));
+    return fail(
+        Error::invalid_argument("invalid variable name; write {{name}} or {{name...}}, without a type or regex"));
   }
   part.text = text;
   return part;
 }
 
 Result<std::vector<PatternPart>> parse_pattern(std::string_view pattern) {
-  if (!pattern.starts_with('/')) return fail(Error::invalid_argument("it does not begin with '/'"));
-  if (pattern.size() > kMaxPatternBytes) return fail(Error::invalid_argument("it is too long"));
+  if (!pattern.starts_with('/')) return fail(Error::invalid_argument("the pattern must start with '/'"));
+  if (pattern.size() > kMaxPatternBytes) return fail(Error::invalid_argument("the pattern is too long"));
   std::vector<PatternPart> parts;
   std::string literal;
   for (std::string_view rest = pattern; !rest.empty();) {
@@ -77,7 +77,7 @@ Result<std::vector<PatternPart>> parse_pattern(std::string_view pattern) {
     literal.push_back('/');
     if (!segment.starts_with('{') || !segment.ends_with('}')) {
       if (segment.find_first_of("{}") != std::string_view::npos) {
-        return fail(Error::invalid_argument("a variable does not fill its segment"));
+        return fail(Error::invalid_argument("a variable must be a whole path segment, as in /users/{{id}}"));
       }
       for (const char character : segment) literal.append(character == '%' ? "%25" : std::string(1, character));
       continue;
@@ -85,7 +85,7 @@ Result<std::vector<PatternPart>> parse_pattern(std::string_view pattern) {
     Result<PatternPart> variable = parse_variable(segment.substr(1, segment.size() - 2));
     if (!variable) return fail(std::move(variable));
     if (variable->kind == PatternPart::Kind::kRest && !rest.empty()) {
-      return fail(Error::invalid_argument("something follows the rest of the path"));
+      return fail(Error::invalid_argument("{{name...}} must be the last segment"));
     }
     parts.push_back({.kind = PatternPart::Kind::kLiteral, .text = std::move(literal)});
     literal.clear();
@@ -100,9 +100,10 @@ Result<std::vector<std::string>> variable_names(const std::vector<PatternPart>& 
   for (const PatternPart& part : parts) {
     if (part.kind == PatternPart::Kind::kLiteral) continue;
     if (std::ranges::find(names, part.text) != names.end()) {
-      return fail(Error::invalid_argument("the variable {} occurs twice", part.text));
+      return fail(Error::invalid_argument("duplicate variable {}", part.text));
     }
-    if (names.size() == kMaxPatternVariables) return fail(Error::invalid_argument("it has too many variables"));
+    if (names.size() == kMaxPatternVariables)
+      return fail(Error::invalid_argument("the pattern has too many variables"));
     names.push_back(part.text);
   }
   return names;
@@ -158,7 +159,7 @@ Result<std::uint32_t> RouteTree::add(std::string_view method, std::string_view p
   }
   for (const Node::Endpoint& endpoint : node->endpoints) {
     if (endpoint.method == method) {
-      return fail(Error::already_exists("route {} {} is there already", method, pattern));
+      return fail(Error::already_exists("duplicate route {} {}", method, pattern));
     }
   }
   const auto route = static_cast<std::uint32_t>(variables_.size());

@@ -102,7 +102,7 @@ TEST(Routes, errors_may_have_a_form_of_their_own) {
   EXPECT_EQ(header(response, "retry-after"), "2");
   EXPECT_EQ(ask(routes, "GET", "/nowhere").body.bytes(), "sorry: no route for GET /nowhere");
   const Response wrong = ask(routes, "PUT", "/");
-  EXPECT_EQ(wrong.body.bytes(), "sorry: PUT is not allowed here");
+  EXPECT_EQ(wrong.body.bytes(), "sorry: method PUT is not allowed for this path");
   EXPECT_EQ(header(wrong, "allow"), "GET, HEAD, OPTIONS");
 }
 

@@ -34,7 +34,7 @@ void append_field(std::string& output, std::string_view name, std::string_view v
 Result<> write_event(std::string& output, const ServerSentEvent& event) {
   if (event.event.find_first_of(kLineEnds) != std::string::npos ||
       event.id.find_first_of(kLineEnds) != std::string::npos) {
-    return fail(Error::invalid_argument("the type and the id of an event are one line each"));
+    return fail(Error::invalid_argument("an event's type and id must not contain line breaks"));
   }
   append_field(output, "event", event.event);
   append_field(output, "id", event.id);

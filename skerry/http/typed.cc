@@ -23,7 +23,7 @@ std::optional<Error> wrong_body(const Request& request, std::string_view wanted,
   }
   const std::optional<std::string_view> coding = request.headers.get("content-encoding");
   if (!coding || equals_ignoring_case(*coding, "identity")) return std::nullopt;
-  return http_error(415, "a body with content-encoding {} is not accepted here", *coding);
+  return http_error(415, "unsupported content-encoding {}", *coding);
 }
 
 template <class T>
@@ -40,7 +40,7 @@ Task<Parameters> parse_form(Task<std::string> text) {
 Task<Parameters> collect_form(MultipartReader form, std::size_t max_bytes) {
   Parameters fields;
   while (std::optional<FormPart> part = co_await form.next()) {
-    if (part->file_name) co_return invalid_field(part->name, "a file is not expected here");
+    if (part->file_name) co_return invalid_field(part->name, "unexpected file upload");
     std::string value = co_await form.read_all(max_bytes);
     max_bytes -= value.size();
     fields.emplace_back(std::move(part->name), std::move(value));

@@ -139,7 +139,7 @@ Result<Uri> Uri::parse(std::string_view text) {
   Uri uri;
   uri.scheme = lower(text.substr(0, mark));
   if (uri.scheme != "http" && uri.scheme != "https") {
-    return fail(Error::invalid_argument("the URI's scheme is neither http nor https"));
+    return fail(Error::invalid_argument("unsupported URI scheme; expected http or https"));
   }
   std::string_view rest = text.substr(mark + 3);
   const std::size_t end = rest.find_first_of("/?#");
@@ -279,7 +279,7 @@ Result<std::string> normalize_path(std::string_view path) {
     if (!dots) return fail(Error(dots.error()));
     ends_in_directory = !dots->empty();
     if (*dots == "..") {
-      if (result.empty()) return fail(Error::invalid_argument("the path climbs above the root"));
+      if (result.empty()) return fail(Error::invalid_argument("the path escapes the root with \"..\""));
       result.resize(result.rfind('/'));
     } else if (dots->empty()) {
       result.append("/").append(segment);

@@ -35,7 +35,7 @@ constexpr std::chrono::milliseconds kWriteTimeout{30'000};
 Result<Uri> parse_url(std::string_view url) {
   if (url.starts_with(kPlain)) return Uri::parse("http:" + std::string(url.substr(kPlain.size())));
   if (url.starts_with(kSecure)) return Uri::parse("https:" + std::string(url.substr(kSecure.size())));
-  return fail(Error::invalid_argument("the URL of a WebSocket begins with ws: or wss:"));
+  return fail(Error::invalid_argument("a WebSocket URL must start with ws: or wss:"));
 }
 
 /// Within a span of the running task's trace, which the server goes on with.
@@ -147,7 +147,7 @@ Task<> WebSocket::send_binary(std::string bytes) { return session_->send(WebSock
 
 Task<> WebSocket::close(std::uint16_t code, std::string reason) {
   if (code != websocket_close::kNoCode && !internal::is_close_code(code)) {
-    co_await Error::invalid_argument("a WebSocket cannot be ended with the code {}", code);
+    co_await Error::invalid_argument("invalid WebSocket close code {}", code);
   }
   session_->begin_close({code, std::move(reason)});
   co_await session_->ended().wait();

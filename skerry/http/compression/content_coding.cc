@@ -88,7 +88,7 @@ class GzipEncoder final : public Encoder {
   GzipEncoder() {
     const int opened =
         deflateInit2(&stream_, kGzipLevel, Z_DEFLATED, kGzipWindow, kGzipMemoryLevel, Z_DEFAULT_STRATEGY);
-    SKERRY_CHECK(opened == Z_OK, "zlib has no memory");
+    SKERRY_CHECK(opened == Z_OK, "zlib is out of memory");
   }
   ~GzipEncoder() override { deflateEnd(&stream_); }
 
@@ -111,7 +111,7 @@ class GzipEncoder final : public Encoder {
 
 class GzipDecoder final : public Decoder {
  public:
-  GzipDecoder() { SKERRY_CHECK(inflateInit2(&stream_, kGzipWindow) == Z_OK, "zlib has no memory"); }
+  GzipDecoder() { SKERRY_CHECK(inflateInit2(&stream_, kGzipWindow) == Z_OK, "zlib is out of memory"); }
   ~GzipDecoder() override { inflateEnd(&stream_); }
 
   Result<> step(std::string_view& input, std::string& out) override {
@@ -144,7 +144,7 @@ class GzipDecoder final : public Decoder {
 class ZstdEncoder final : public Encoder {
  public:
   ZstdEncoder() {
-    SKERRY_CHECK(context_ != nullptr, "zstd has no memory");
+    SKERRY_CHECK(context_ != nullptr, "zstd is out of memory");
     ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_compressionLevel, kZstdLevel);
   }
 
@@ -156,7 +156,7 @@ class ZstdEncoder final : public Encoder {
     append_all(out, [&](char* to, std::size_t size, bool& more) {
       ZSTD_outBuffer output{to, size, 0};
       const std::size_t left = ZSTD_compressStream2(context_.get(), &output, &input, end);
-      SKERRY_CHECK(ZSTD_isError(left) == 0, "zstd refuses to compress");
+      SKERRY_CHECK(ZSTD_isError(left) == 0, "zstd compression failed");
       more = end == ZSTD_e_continue ? input.pos < input.size : left != 0;
       return output.pos;
     });
@@ -172,7 +172,7 @@ class ZstdEncoder final : public Encoder {
 class ZstdDecoder final : public Decoder {
  public:
   ZstdDecoder() {
-    SKERRY_CHECK(context_ != nullptr, "zstd has no memory");
+    SKERRY_CHECK(context_ != nullptr, "zstd is out of memory");
     ZSTD_DCtx_setParameter(context_.get(), ZSTD_d_windowLogMax, kMaxZstdWindowLog);
   }
 
@@ -201,7 +201,7 @@ class ZstdDecoder final : public Decoder {
 class BrotliEncoder final : public Encoder {
  public:
   BrotliEncoder() {
-    SKERRY_CHECK(state_ != nullptr, "brotli has no memory");
+    SKERRY_CHECK(state_ != nullptr, "brotli is out of memory");
     BrotliEncoderSetParameter(state_.get(), BROTLI_PARAM_QUALITY, kBrotliQuality);
   }
 
@@ -216,7 +216,7 @@ class BrotliEncoder final : public Encoder {
       auto* next = reinterpret_cast<std::uint8_t*>(to);
       const bool fine =
           BrotliEncoderCompressStream(state_.get(), operation, &in_size, &in, &room, &next, nullptr) == BROTLI_TRUE;
-      SKERRY_CHECK(fine, "brotli refuses to compress");
+      SKERRY_CHECK(fine, "brotli compression failed");
       more = in_size > 0 || BrotliEncoderHasMoreOutput(state_.get()) == BROTLI_TRUE;
       return size - room;
     });
@@ -231,7 +231,7 @@ class BrotliEncoder final : public Encoder {
 
 class BrotliDecoder final : public Decoder {
  public:
-  BrotliDecoder() { SKERRY_CHECK(state_ != nullptr, "brotli has no memory"); }
+  BrotliDecoder() { SKERRY_CHECK(state_ != nullptr, "brotli is out of memory"); }
 
   Result<> step(std::string_view& input, std::string& out) override {
     if (is_complete()) {
@@ -275,8 +275,7 @@ class DecodingReader final : public BodyReader {
       co_await decoder_->step(rest, out);
       at_ = chunk_.size() - rest.size();
       if (out.size() > max_bytes_ - given_) {
-        co_return limit_error("decompress", 413, "the body is larger than {} bytes when it is decompressed",
-                              max_bytes_);
+        co_return limit_error("decompress", 413, "the decompressed body is larger than {} bytes", max_bytes_);
       }
       given_ += out.size();
       if (!out.empty()) co_return std::move(out);
@@ -284,7 +283,7 @@ class DecodingReader final : public BodyReader {
       std::optional<std::string> next = co_await body_.read();
       if (!next) {
         trailers_ = body_.take_trailers();
-        if (!decoder_->is_complete()) co_return Error::invalid_argument("the compressed body is cut off");
+        if (!decoder_->is_complete()) co_return Error::invalid_argument("the compressed body is truncated");
         co_return std::nullopt;
       }
       chunk_.erase(0, at_);

@@ -12,7 +12,7 @@
 namespace skerry::http::internal {
 namespace {
 
-Error cut_off() { return Error::unavailable("the file has become shorter while it was sent"); }
+Error cut_off() { return Error::unavailable("the file was truncated while it was being sent"); }
 
 /// Whether the byte is in memory. File systems that cannot tell are taken to be memory themselves.
 bool is_cached(int fd, std::uint64_t offset) {

@@ -23,7 +23,7 @@ int openat2(int folder, const char* path, std::uint64_t flags, std::uint64_t res
   return static_cast<int>(::syscall(SYS_openat2, folder, path, &how, sizeof how));
 }
 
-Error not_there() { return Error::not_found("there is no such file"); }
+Error not_there() { return Error::not_found("file not found"); }
 
 Error open_error(int error) {
   switch (error) {
@@ -45,7 +45,7 @@ bool must_wait(const Error& error) { return error.code() == Code::kAborted; }
 Result<OpenFile> FileTree::open_now(const std::string& path, Wait wait) const {
   const std::uint64_t cached = wait == Wait::kNo ? RESOLVE_CACHED : 0;
   const auto failed = [](int error) {
-    return skerry::fail(error == EAGAIN ? Error::aborted("not in memory") : open_error(error));
+    return skerry::fail(error == EAGAIN ? Error::aborted("the path is not in the kernel's cache") : open_error(error));
   };
   const UniqueFd root(openat2(AT_FDCWD, root_.c_str(), O_PATH | O_DIRECTORY, cached));
   if (!root) return failed(errno);
@@ -81,7 +81,7 @@ Result<std::vector<std::string>> list_folder(const OpenFile& folder, bool hidden
     if (std::filesystem::is_directory(entry->symlink_status(unknown))) name.push_back('/');
     names.push_back(std::move(name));
   }
-  if (error) return fail(system_error(error.value(), "list a folder"));
+  if (error) return fail(system_error(error.value(), "list a directory"));
   std::ranges::sort(names);
   return names;
 }

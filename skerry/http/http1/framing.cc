@@ -97,14 +97,15 @@ Result<Framing> read_framing(const Headers& headers, bool http10) {
       Result<std::uint64_t> length = parse_content_length(field.value);
       if (!length) return fail(std::move(length));
       if (framing.content_length && *framing.content_length != *length) {
-        return fail(http_error(400, "different values of Content-Length"));
+        return fail(http_error(400, "conflicting Content-Length headers"));
       }
       framing.content_length = *length;
     }
   }
   if (!framing.chunked) return framing;
-  if (framing.content_length) return fail(http_error(400, "both Content-Length and Transfer-Encoding"));
-  if (http10) return fail(http_error(400, "Transfer-Encoding in HTTP/1.0"));
+  if (framing.content_length)
+    return fail(http_error(400, "a message cannot have both Content-Length and Transfer-Encoding"));
+  if (http10) return fail(http_error(400, "Transfer-Encoding is not allowed in HTTP/1.0"));
   if (Result<> checked = check_transfer_encoding(headers); !checked) return fail(std::move(checked));
   return framing;
 }

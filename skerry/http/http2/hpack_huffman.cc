@@ -64,8 +64,8 @@ constexpr Codes make_codes() {
 }
 
 constexpr Codes kCodes = make_codes();
-static_assert(kCodes.end == std::uint32_t{1} << kMaxBits, "every sequence of bits begins with one code");
-static_assert(kCodes.code[kEndSymbol] == kCodes.end - 1, "padding is the beginning of the end symbol");
+static_assert(kCodes.end == std::uint32_t{1} << kMaxBits, "the Huffman code must be complete");
+static_assert(kCodes.code[kEndSymbol] == kCodes.end - 1, "padding must be a prefix of the EOS symbol");
 
 struct Decoded {
   std::uint16_t symbol = 0;

@@ -126,7 +126,7 @@ HpackMatch find_hpack_static(std::string_view name, std::string_view value) {
 // The buffer is twice what the table may hold: texts are moved together only once in a table's worth of them.
 HpackTable::HpackTable(std::size_t max_bytes)
     : max_bytes_(max_bytes), buffer_bytes_(2 * max_bytes), slot_mask_(std::bit_ceil(max_bytes / kOverheadBytes) - 1) {
-  SKERRY_CHECK(slot_mask_ < std::numeric_limits<Place>::max(), "an HPACK table of more entries than can be told apart");
+  SKERRY_CHECK(slot_mask_ < std::numeric_limits<Place>::max(), "the HPACK table is too large to index");
 }
 
 void HpackTable::set_max_bytes(std::size_t bytes) {

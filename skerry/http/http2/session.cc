@@ -88,12 +88,12 @@ bool Http2Session::finished() const {
 
 Result<> Http2Session::submit_response(Http2Stream& stream, const ResponseHead& head, bool end,
                                        std::optional<std::uint64_t> content_length) {
-  SKERRY_CHECK(!stream.head_sent_, "a request is answered once");
+  SKERRY_CHECK(!stream.head_sent_, "a response was already sent for this request");
   if (!is_final_status(head.status)) {
-    return fail(Error::invalid_argument("a response cannot have the status {}", head.status));
+    return fail(Error::invalid_argument("invalid response status {}; expected 200 to 599", head.status));
   }
   if (head.headers.list_size_bytes() > kMaxSentHeaderBytes) {
-    return fail(Error::invalid_argument("a response cannot have more than {} bytes of headers", kMaxSentHeaderBytes));
+    return fail(Error::invalid_argument("the response headers exceed {} bytes", kMaxSentHeaderBytes));
   }
   stream.ended_in_head_ = end;
   stream.head_sent_ = true;
@@ -125,13 +125,13 @@ Result<Http2Stream*> Http2Session::request(const RequestHead& head, bool end) {
   const bool target_ok = head.target == "*" ? head.method == "OPTIONS" : head.target.starts_with('/');
   if (!internal::is_token(head.method) || !target_ok || !internal::has_only_target_characters(head.target) ||
       !is_valid_authority(head.authority)) {
-    return fail(Error::invalid_argument("invalid method, target or host of a request"));
+    return fail(Error::invalid_argument("invalid request method, target or host"));
   }
   if (head.headers.list_size_bytes() > kMaxSentHeaderBytes) {
-    return fail(Error::invalid_argument("a request cannot have more than {} bytes of headers", kMaxSentHeaderBytes));
+    return fail(Error::invalid_argument("the request headers exceed {} bytes", kMaxSentHeaderBytes));
   }
   if (available_streams() == 0) {
-    return fail(mark_retry_safe(Error::unavailable("the connection takes no more requests")));
+    return fail(mark_retry_safe(Error::unavailable("the connection cannot accept more requests")));
   }
   Http2Stream& stream = add_stream(next_stream_);
   next_stream_ += 2;
@@ -245,14 +245,15 @@ void Http2Session::close_stream(std::int32_t id, Http2Error code) {
 
 // RFC 9113 section 6.9.2: it counts for the open streams too, whose windows may thereby fall below zero.
 void Http2Session::set_peer_stream_window(std::uint32_t bytes) {
-  if (bytes > internal::kMaxWindowBytes) return fail_with(Http2Error::kFlowControlError, "too large a window");
+  if (bytes > internal::kMaxWindowBytes)
+    return fail_with(Http2Error::kFlowControlError, "flow control window overflow");
   const std::int64_t difference = static_cast<std::int64_t>(bytes) - std::exchange(peer_stream_window_, bytes);
   if (difference == 0 || streams_.empty()) return;
   // A few bytes of a client cost a look at each stream.
   if (side_ == Side::kServer) count_glitch();
   for (const auto& [id, stream] : streams_) {
     if (!stream->send_window_.adjust(difference)) {
-      return fail_with(Http2Error::kFlowControlError, "too large a window");
+      return fail_with(Http2Error::kFlowControlError, "flow control window overflow");
     }
     update_ready(*stream);
   }
@@ -282,7 +283,8 @@ void Http2Session::fault(Http2Stream& stream, Http2Error code) {
 
 void Http2Session::count_glitch() {
   ++glitch_count_;
-  if (!glitch_bucket_.take(now_)) exceed("glitches", "too many faults of the peer");
+  if (!glitch_bucket_.take(now_))
+    exceed("glitches", "the peer caused too many stream errors or sent too many useless frames");
 }
 
 void Http2Session::count_reset(const Http2Stream& stream) {
@@ -305,7 +307,7 @@ Result<> Http2Session::receive(std::string_view bytes, TimePoint now) {
     bytes.remove_prefix(taken);
   }
   if (!failure_ && frames_.frame_count() > options_.max_queued_frames) {
-    exceed("max_queued_frames", "the peer does not read what it asks for");
+    exceed("max_queued_frames", "too many queued frames; the peer is not reading");
   }
   if (failure_) return fail(Error(*failure_));
   return {};
@@ -332,7 +334,7 @@ std::size_t Http2Session::take_some(std::string_view bytes) {
 std::size_t Http2Session::take_preface(std::string_view bytes) {
   const std::size_t size = std::min(bytes.size(), internal::kClientPreface.size() - preface_taken_);
   if (bytes.substr(0, size) != internal::kClientPreface.substr(preface_taken_, size)) {
-    fail_with(Http2Error::kProtocolError, "it does not begin as HTTP/2 does");
+    fail_with(Http2Error::kProtocolError, "invalid connection preface");
   }
   preface_taken_ += size;
   if (preface_taken_ == internal::kClientPreface.size()) expects_ = Expects::kSettings;
@@ -351,7 +353,8 @@ std::size_t Http2Session::needed_bytes(std::string_view bytes) {
 void Http2Session::take_frame(std::string_view bytes) {
   const FrameHeader header = internal::read_frame_header(bytes);
   const std::string_view payload = bytes.substr(kFrameHeaderBytes);
-  if (header.length > internal::kMaxFrameBytes) return fail_with(Http2Error::kFrameSizeError, "a frame is too large");
+  if (header.length > internal::kMaxFrameBytes)
+    return fail_with(Http2Error::kFrameSizeError, "frame exceeds the maximum frame size");
   if (expects_ == Expects::kSettings) {
     if (header.type != FrameType::kSettings || header.has(internal::kAckFlag)) {
       return fail_with(Http2Error::kProtocolError, "the first frame is not SETTINGS");
@@ -360,7 +363,7 @@ void Http2Session::take_frame(std::string_view bytes) {
   }
   const bool continues = header.type == FrameType::kContinuation;
   if (continues != (block_stream_ != 0) || (continues && header.stream != block_stream_)) {
-    return fail_with(Http2Error::kProtocolError, "a header block is not in one piece");
+    return fail_with(Http2Error::kProtocolError, "missing or unexpected CONTINUATION frame");
   }
   take_payload(header, payload);
 }
@@ -380,7 +383,7 @@ void Http2Session::take_payload(const FrameHeader& header, std::string_view payl
     case FrameType::kSettings:
       return on_settings_frame(header, payload);
     case FrameType::kPushPromise:
-      return fail_with(Http2Error::kProtocolError, "a stream was pushed");
+      return fail_with(Http2Error::kProtocolError, "unexpected PUSH_PROMISE; server push is disabled");
     case FrameType::kPing:
       return on_ping_frame(header, payload);
     case FrameType::kGoaway:
@@ -403,19 +406,19 @@ bool Http2Session::is_idle(std::int32_t id) const {
 void Http2Session::expect_late_frame(std::int32_t id) {
   // What was opened after the last GOAWAY was never looked at.
   if (goaway_sent_ || reset_streams_.may_contain(id)) return;
-  fail_with(Http2Error::kStreamClosed, "a frame for a stream that was closed");
+  fail_with(Http2Error::kStreamClosed, "frame on a closed stream");
 }
 
 void Http2Session::begin_data(const FrameHeader& header, std::string_view padding_size) {
-  if (is_idle(header.stream)) return fail_with(Http2Error::kProtocolError, "DATA for a stream that is not open");
+  if (is_idle(header.stream)) return fail_with(Http2Error::kProtocolError, "DATA frame on an idle stream");
   std::size_t padding = 0;
   if (header.has(internal::kPaddedFlag)) {
     padding = padding_size.empty() ? header.length + 1 : 1 + internal::read_number(padding_size, 0, 1);
-    if (padding > header.length) return fail_with(Http2Error::kProtocolError, "a frame is all padding");
+    if (padding > header.length) return fail_with(Http2Error::kProtocolError, "invalid DATA frame padding");
   }
   if (header.length == 0 && !header.has(internal::kEndStreamFlag)) count_glitch();
   if (!receive_window_.receive(header.length)) {
-    return fail_with(Http2Error::kFlowControlError, "more DATA than the connection's window");
+    return fail_with(Http2Error::kFlowControlError, "DATA exceeds the connection's flow control window");
   }
   Http2Stream* stream = find_live(header.stream);
   if (stream == nullptr) {
@@ -467,9 +470,9 @@ void Http2Session::end_data() {
 }
 
 void Http2Session::on_priority(const FrameHeader& header, std::string_view payload) {
-  if (header.stream == 0) return fail_with(Http2Error::kProtocolError, "PRIORITY of no stream");
+  if (header.stream == 0) return fail_with(Http2Error::kProtocolError, "PRIORITY frame on stream 0");
   if (payload.size() != internal::kPriorityBytes)
-    return fail_with(Http2Error::kFrameSizeError, "PRIORITY of a wrong size");
+    return fail_with(Http2Error::kFrameSizeError, "invalid PRIORITY frame size");
   // Deprecated by RFC 9113 section 5.3.2: it is checked and no more.
   if (internal::read_stream_id(payload, 0) == header.stream) {
     fail_with(Http2Error::kProtocolError, "a stream depends on itself");
@@ -477,8 +480,8 @@ void Http2Session::on_priority(const FrameHeader& header, std::string_view paylo
 }
 
 void Http2Session::on_reset_frame(const FrameHeader& header, std::string_view payload) {
-  if (payload.size() != 4) return fail_with(Http2Error::kFrameSizeError, "RST_STREAM of a wrong size");
-  if (is_idle(header.stream)) return fail_with(Http2Error::kProtocolError, "RST_STREAM of a stream that is not open");
+  if (payload.size() != 4) return fail_with(Http2Error::kFrameSizeError, "invalid RST_STREAM frame size");
+  if (is_idle(header.stream)) return fail_with(Http2Error::kProtocolError, "RST_STREAM frame on an idle stream");
   Http2Stream* stream = find(header.stream);
   if (stream == nullptr) return;
   count_reset(*stream);
@@ -486,15 +489,15 @@ void Http2Session::on_reset_frame(const FrameHeader& header, std::string_view pa
 }
 
 void Http2Session::on_settings_frame(const FrameHeader& header, std::string_view payload) {
-  if (header.stream != 0) return fail_with(Http2Error::kProtocolError, "SETTINGS of a stream");
+  if (header.stream != 0) return fail_with(Http2Error::kProtocolError, "SETTINGS frame with a nonzero stream ID");
   if (header.has(internal::kAckFlag)) {
-    if (!payload.empty()) return fail_with(Http2Error::kFrameSizeError, "SETTINGS of a wrong size");
+    if (!payload.empty()) return fail_with(Http2Error::kFrameSizeError, "invalid SETTINGS frame size");
     settings_acknowledged_ = true;
     return;
   }
-  if (payload.size() % kSettingBytes != 0) return fail_with(Http2Error::kFrameSizeError, "SETTINGS of a wrong size");
+  if (payload.size() % kSettingBytes != 0) return fail_with(Http2Error::kFrameSizeError, "invalid SETTINGS frame size");
   if (payload.size() / kSettingBytes > options_.max_settings_entries) {
-    return exceed("max_settings_entries", "too many SETTINGS");
+    return exceed("max_settings_entries", "too many SETTINGS entries");
   }
   if (!std::exchange(settings_received_, true)) peer_max_streams_ = std::numeric_limits<std::uint32_t>::max();
   for (; !payload.empty(); payload.remove_prefix(kSettingBytes)) {
@@ -512,7 +515,7 @@ void Http2Session::take_setting(internal::Setting setting, std::uint32_t value) 
     case internal::Setting::kHeaderTableSize:
       return frames_.set_max_table_bytes(value);
     case internal::Setting::kEnablePush:
-      if (value > (side_ == Side::kServer ? 1U : 0U)) fail_with(Http2Error::kProtocolError, "a wrong SETTINGS value");
+      if (value > (side_ == Side::kServer ? 1U : 0U)) fail_with(Http2Error::kProtocolError, "invalid SETTINGS value");
       return;
     case internal::Setting::kMaxConcurrentStreams:
       peer_max_streams_ = value;
@@ -522,7 +525,7 @@ void Http2Session::take_setting(internal::Setting setting, std::uint32_t value) 
     case internal::Setting::kMaxFrameSize:
       // Frames of this side are never larger than the least that a peer must take.
       if (value < internal::kMaxFrameBytes || value > internal::kMaxFrameLimit) {
-        fail_with(Http2Error::kProtocolError, "a wrong SETTINGS value");
+        fail_with(Http2Error::kProtocolError, "invalid SETTINGS value");
       }
       return;
     default:
@@ -531,16 +534,16 @@ void Http2Session::take_setting(internal::Setting setting, std::uint32_t value) 
 }
 
 void Http2Session::on_ping_frame(const FrameHeader& header, std::string_view payload) {
-  if (header.stream != 0) return fail_with(Http2Error::kProtocolError, "PING of a stream");
-  if (payload.size() != kPingBytes) return fail_with(Http2Error::kFrameSizeError, "PING of a wrong size");
+  if (header.stream != 0) return fail_with(Http2Error::kProtocolError, "PING frame with a nonzero stream ID");
+  if (payload.size() != kPingBytes) return fail_with(Http2Error::kFrameSizeError, "invalid PING frame size");
   if (header.has(internal::kAckFlag)) return events_.on_ping_acknowledged();
   frames_.add_ping(internal::kAckFlag, payload);
   count_acknowledgement();
 }
 
 void Http2Session::on_goaway_frame(const FrameHeader& header, std::string_view payload) {
-  if (header.stream != 0) return fail_with(Http2Error::kProtocolError, "GOAWAY of a stream");
-  if (payload.size() < kMinGoawayBytes) return fail_with(Http2Error::kFrameSizeError, "GOAWAY of a wrong size");
+  if (header.stream != 0) return fail_with(Http2Error::kProtocolError, "GOAWAY frame with a nonzero stream ID");
+  if (payload.size() < kMinGoawayBytes) return fail_with(Http2Error::kFrameSizeError, "invalid GOAWAY frame size");
   const std::int32_t last = internal::read_stream_id(payload, 0);
   goaway_received_ = true;
   events_.on_goaway(last, static_cast<Http2Error>(internal::read_number(payload, 4, 4)));
@@ -554,19 +557,18 @@ void Http2Session::on_goaway_frame(const FrameHeader& header, std::string_view p
 }
 
 void Http2Session::on_window_update(const FrameHeader& header, std::string_view payload) {
-  if (payload.size() != 4) return fail_with(Http2Error::kFrameSizeError, "WINDOW_UPDATE of a wrong size");
+  if (payload.size() != 4) return fail_with(Http2Error::kFrameSizeError, "invalid WINDOW_UPDATE frame size");
   const std::int64_t increment = internal::read_stream_id(payload, 0);
   if (header.stream == 0) {
-    if (increment == 0) return fail_with(Http2Error::kProtocolError, "a window of nothing");
-    if (!send_window_.adjust(increment)) fail_with(Http2Error::kFlowControlError, "too large a window");
+    if (increment == 0) return fail_with(Http2Error::kProtocolError, "WINDOW_UPDATE with an increment of 0");
+    if (!send_window_.adjust(increment)) fail_with(Http2Error::kFlowControlError, "flow control window overflow");
     return;
   }
-  if (is_idle(header.stream))
-    return fail_with(Http2Error::kProtocolError, "WINDOW_UPDATE of a stream that is not open");
+  if (is_idle(header.stream)) return fail_with(Http2Error::kProtocolError, "WINDOW_UPDATE frame on an idle stream");
   Http2Stream* stream = find_live(header.stream);
   if (stream == nullptr) {
     if (increment > 0 || reset_streams_.may_contain(header.stream)) return;
-    return fail_with(Http2Error::kProtocolError, "a window of nothing");
+    return fail_with(Http2Error::kProtocolError, "WINDOW_UPDATE with an increment of 0");
   }
   if (increment == 0) return fault(*stream, Http2Error::kProtocolError);
   if (!stream->send_window_.adjust(increment)) return fault(*stream, Http2Error::kFlowControlError);
@@ -584,7 +586,7 @@ bool Http2Session::strip(const FrameHeader& header, std::string_view& payload) {
   }
   const std::size_t priority = header.has(internal::kPriorityFlag) ? internal::kPriorityBytes : 0;
   if (padding + priority > payload.size() || (header.has(internal::kPaddedFlag) && header.length == 0)) {
-    fail_with(Http2Error::kProtocolError, "HEADERS are shorter than they say");
+    fail_with(Http2Error::kProtocolError, "HEADERS frame too short for its padding or priority");
     return false;
   }
   if (priority > 0 && internal::read_stream_id(payload, 0) == header.stream) {
@@ -600,7 +602,7 @@ bool Http2Session::strip(const FrameHeader& header, std::string_view& payload) {
 Http2Stream* Http2Session::stream_of_headers(const FrameHeader& header) {
   const bool is_new = side_ == Side::kServer && header.stream > last_peer_stream_;
   if ((header.stream & 1) == 0 || (!is_new && is_idle(header.stream))) {
-    fail_with(Http2Error::kProtocolError, "HEADERS for a stream that cannot be opened");
+    fail_with(Http2Error::kProtocolError, "HEADERS frame with an invalid stream ID");
     return nullptr;
   }
   if (!is_new) {
@@ -667,7 +669,7 @@ void Http2Session::take_block(Http2Stream* stream, std::string_view block, bool 
   while ((step = decoder_.next(field)) == Step::kField) {
     if (stream != nullptr && !stream->reset_ && !stream->refusal_) take_field(*stream, field);
   }
-  if (step == Step::kError) return fail_with(Http2Error::kCompressionError, "a header block cannot be read");
+  if (step == Step::kError) return fail_with(Http2Error::kCompressionError, "HPACK decoding failed");
   if (stream != nullptr && !stream->reset_ && !failure_) finish_block(*stream, ends_stream);
 }
 
@@ -681,7 +683,7 @@ void Http2Session::take_field(Http2Stream& stream, const internal::HpackField& f
   if (too_large && side_ == Side::kServer && !stream.head_done_) {
     const bool too_many = stream.rules_.fields() > options_.max_header_fields;
     stream.refusal_ = limit_error(too_many ? "max_header_fields" : "max_header_list_bytes", 431,
-                                  "the head is larger than {} bytes or {} fields", options_.max_header_list_bytes,
+                                  "the request headers exceed {} bytes or {} entries", options_.max_header_list_bytes,
                                   options_.max_header_fields);
     stream.head_.headers.clear();
     return;
@@ -876,7 +878,7 @@ void Http2Session::queue_reset(std::int32_t id, Http2Error code) {
 
 void Http2Session::count_acknowledgement() {
   if (++pending_acknowledgements_ > options_.max_queued_acknowledgements) {
-    exceed("max_queued_acknowledgements", "the peer does not read what it asks for");
+    exceed("max_queued_acknowledgements", "too many queued frames; the peer is not reading");
   }
 }
 

@@ -34,7 +34,7 @@ Result<> write_field(const Parameters& parameters, const ParameterField& field, 
   bool found = false;
   for (const auto& [name, text] : parameters) {
     if (name != field.name || (text.empty() && !field.may_be_empty)) continue;
-    if (!is_utf8(text)) return fail(invalid_field(field.name, "expected a text in UTF-8"));
+    if (!is_utf8(text)) return fail(invalid_field(field.name, "expected valid UTF-8"));
     if (!found) out.key(field.name);
     if (!found && field.is_list) out.begin_array();
     found = true;

@@ -49,14 +49,16 @@ constexpr ParameterField parameter_field(std::string_view name) {
     return {.name = name, .is_text = true};
   } else {
     static_assert(std::is_arithmetic_v<T> || kIsNoParameter<T>,
-                  "a parameter is text, a number, a bool, a described enum, or an optional or a vector of these");
+                  "unsupported member type: use std::string, a number, bool, a described enum, or an optional or "
+                  "vector of these");
     return {.name = name};
   }
 }
 
 template <class T>
 constexpr auto parameter_fields() {
-  static_assert(skerry::internal::DescribedStruct<T>, "parameters go into a struct with a BOOST_DESCRIBE_STRUCT line");
+  static_assert(skerry::internal::DescribedStruct<T>,
+                "parameters must be parsed into a struct with a BOOST_DESCRIBE_STRUCT line");
   return []<class... D>(boost::mp11::mp_list<D...>) {
     return std::array<ParameterField, sizeof...(D)>{
         parameter_field<std::remove_cvref_t<decltype(std::declval<T&>().*D::pointer)>>(

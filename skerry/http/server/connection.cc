@@ -126,7 +126,7 @@ std::string_view current_date() {
 }
 
 Task<> ServerExchange::upgrade(Response& response) {
-  response = error_response(http_error(501, "this connection speaks nothing but HTTP"));
+  response = error_response(http_error(501, "this connection does not support protocol upgrades"));
   respond(response);
   co_return;
 }
@@ -139,7 +139,7 @@ bool ServerSink::begin() {
 
 namespace {
 
-Error client_gone() { return Error::unavailable("the client has gone, or the response is over"); }
+Error client_gone() { return Error::unavailable("the client disconnected or the response is already complete"); }
 
 }  // namespace
 

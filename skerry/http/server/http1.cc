@@ -116,7 +116,7 @@ void Http1Server::end_wait() {
   connection_.set_deadline(Connection::kNever);
   pace_.end_wait(steady_now());
   if (pace_.keeps_up(received_, options_)) return;
-  refuse(limit_error("min_body_bytes_per_second", 408, "the body of the request comes too slowly"));
+  refuse(limit_error("min_body_bytes_per_second", 408, "the request body is arriving too slowly"));
 }
 
 void Http1Server::serve(bool complete) {
@@ -214,7 +214,7 @@ bool Http1Server::on_peer_closed() {
     return false;
   }
   half_closed_ = true;
-  if (inbound_) inbound_->fail(Error::unavailable("the client closed the connection within the request"));
+  if (inbound_) inbound_->fail(Error::unavailable("the client closed the connection before completing the request"));
   connection_.set_deadline(in(kHalfCloseGrace));
   return false;
 }
@@ -222,11 +222,11 @@ bool Http1Server::on_peer_closed() {
 void Http1Server::on_deadline(TimePoint) {
   if (half_closed_) return connection_.close_now();
   if (phase_ == Phase::kServing) {
-    if (inbound_) refuse(limit_error("body_timeout", 408, "the body of the request did not come in time"));
+    if (inbound_) refuse(limit_error("body_timeout", 408, "timed out waiting for the request body"));
     return;
   }
   if (head_begun_ && message_ended_) {
-    return refuse(limit_error("header_timeout", 408, "the head of the request did not come in time"));
+    return refuse(limit_error("header_timeout", 408, "timed out waiting for the request headers"));
   }
   worker_.telemetry->count_limit("idle_timeout");
   connection_.close_after_flush();
@@ -239,7 +239,7 @@ void Http1Server::drain() {
 
 void Http1Server::on_closed() {
   end_sink();
-  if (inbound_) std::exchange(inbound_, nullptr)->detach(Error::unavailable("the client has gone"));
+  if (inbound_) std::exchange(inbound_, nullptr)->detach(Error::unavailable("the client disconnected"));
 }
 
 std::unique_ptr<ConnectionProtocol> make_http1_server(Connection& connection, ServerWorker& worker) {

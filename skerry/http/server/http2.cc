@@ -119,7 +119,7 @@ void Http2Server::on_data(Http2Stream& stream, std::string_view data) {
 bool Http2Server::end_wait(Http2Exchange& exchange) {
   exchange.pace_.end_wait(steady_now());
   if (!exchange.limited_ || !exchange.inbound_ || exchange.pace_.keeps_up(exchange.body_bytes_, options_)) return true;
-  const Error slow = limit_error("min_body_bytes_per_second", 408, "the body of the request comes too slowly");
+  const Error slow = limit_error("min_body_bytes_per_second", 408, "the request body is arriving too slowly");
   exchange.inbound_->fail(worker_.telemetry->count_limit_of(slow));
   return false;
 }
@@ -175,7 +175,7 @@ bool Http2Server::check_body_clocks(TimePoint now) {
     if (!exchange.pace_.is_waiting() || !exchange.inbound_ || !exchange.limited_) return;
     any_waits = true;
     if (exchange.pace_.silence(now) <= options_.body_timeout) return;
-    const Error late = limit_error("body_timeout", 408, "the body of the request did not come in time");
+    const Error late = limit_error("body_timeout", 408, "timed out waiting for the request body");
     exchange.inbound_->fail(worker_.telemetry->count_limit_of(late));
   });
   return any_waits;
@@ -242,7 +242,7 @@ void Http2Exchange::close() {
   end_sink();
   if (!inbound_) return;
   on_kept(0);
-  std::exchange(inbound_, nullptr)->detach(Error::unavailable("the client has gone, or reset the request"));
+  std::exchange(inbound_, nullptr)->detach(Error::unavailable("the client disconnected or reset the stream"));
 }
 
 void Http2Exchange::respond(Response& response) {

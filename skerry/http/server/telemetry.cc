@@ -44,12 +44,12 @@ std::string_view method_label(std::string_view method) {
 ServerTelemetry::ServerTelemetry(telemetry::Telemetry& telemetry)
     : telemetry_(telemetry),
       durations_(telemetry.metrics().histograms("http_server_request_duration_seconds",
-                                                "Time from a request's head to the end of its response",
+                                                "Time from receiving the request headers to completing the response",
                                                 {"http_request_method", "http_route", "http_response_status_code"})),
       limits_(limit_counters(telemetry.metrics())) {}
 
 telemetry::CounterFamily limit_counters(telemetry::Metrics& metrics) {
-  return metrics.counters("http_server_limits_total", "How often a limit of an HTTP server has bitten", {"limit"});
+  return metrics.counters("http_server_limits_total", "Number of times an HTTP server limit was hit", {"limit"});
 }
 
 Error ServerTelemetry::count_limit_of(const Error& error) {

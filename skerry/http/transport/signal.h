@@ -17,7 +17,7 @@ class Signal {
   Signal() = default;
   Signal(const Signal&) = delete;
   Signal& operator=(const Signal&) = delete;
-  ~Signal() { SKERRY_CHECK(fiber_ == nullptr, "a signal outlives who waits for it"); }
+  ~Signal() { SKERRY_CHECK(fiber_ == nullptr, "a Signal was destroyed while a task was waiting on it"); }
 
   class SignalWait final : public skerry::internal::Wait {
    public:
@@ -27,7 +27,7 @@ class Signal {
     std::coroutine_handle<> await_suspend(std::coroutine_handle<P> frame) noexcept {
       skerry::internal::Fiber* fiber = skerry::internal::Fiber::current();
       if (fiber->cancelled()) return skerry::internal::end_cancelled(&frame.promise());
-      SKERRY_CHECK(signal_.fiber_ == nullptr, "two tasks read, or write, one body at once");
+      SKERRY_CHECK(signal_.fiber_ == nullptr, "concurrent reads or writes of one body; use it from one task at a time");
       fiber->begin_wait(this, &frame.promise());
       signal_.fiber_ = fiber;
       return std::noop_coroutine();

@@ -111,7 +111,7 @@ struct ZlibStream {
     const int made = direction == Direction::kDeflate
                          ? deflateInit2(&stream, kLevel, Z_DEFLATED, -kWindowBits, kMemoryLevel, Z_DEFAULT_STRATEGY)
                          : inflateInit2(&stream, -kWindowBits);
-    SKERRY_CHECK(made == Z_OK, "zlib has no memory");
+    SKERRY_CHECK(made == Z_OK, "zlib is out of memory");
   }
   ~ZlibStream() {
     if (direction == Direction::kDeflate) {
@@ -159,7 +159,7 @@ void MessageDeflater::deflate(std::string_view message, std::string& output) {
   do {
     zlib->append(output, kStepBytes);
   } while (zlib->stream.avail_out == 0);
-  SKERRY_CHECK(output.ends_with(kFlushEnd), "a flush ends as RFC 7692 says");
+  SKERRY_CHECK(output.ends_with(kFlushEnd), "flushed deflate data must end in 00 00 ff ff (RFC 7692)");
   output.resize(output.size() - kFlushEnd.size());
 }
 

@@ -59,7 +59,8 @@ MaskingKey random_masking_key() {
   thread_local std::array<MaskingKey, kKeys> keys;
   thread_local std::size_t left = 0;
   if (left == 0) {
-    SKERRY_CHECK(RAND_bytes(reinterpret_cast<unsigned char*>(keys.data()), sizeof(keys)) == 1, "no random numbers");
+    SKERRY_CHECK(RAND_bytes(reinterpret_cast<unsigned char*>(keys.data()), sizeof(keys)) == 1,
+                 "the random number generator failed");
     left = kKeys;
   }
   return keys[--left];

@@ -75,13 +75,13 @@ std::string accept_key(std::string_view key) {
 
 Result<WebSocketAgreement> read_opening(const Request& request, const WebSocketServerOptions& options) {
   if (!asks_for_websocket(request)) {
-    return fail(http_error(426, "this is a WebSocket: open it over HTTP/1.1 with version {}", kVersion));
+    return fail(http_error(426, "this route requires a WebSocket upgrade over HTTP/1.1 with version {}", kVersion));
   }
   if (request.headers.get_all(kKeyField).size() != 1 || !is_key(*request.headers.get(kKeyField))) {
-    return fail(http_error(400, "sec-websocket-key is not 16 bytes in base64"));
+    return fail(http_error(400, "sec-websocket-key must be 16 base64-encoded bytes"));
   }
   if (!is_allowed_origin(request, options.origins)) {
-    return fail(http_error(403, "pages of {} may not connect", *request.headers.get("origin")));
+    return fail(http_error(403, "origin {} is not allowed to open this WebSocket", *request.headers.get("origin")));
   }
   WebSocketAgreement agreement;
   const std::string offered = joined(request.headers, kProtocolField);
@@ -111,7 +111,7 @@ Result<> add_opening(Headers& headers, std::string_view key, const WebSocketClie
   }
   std::string protocols;
   for (const std::string& protocol : options.protocols) {
-    if (!is_token(protocol)) return fail(Error::invalid_argument("invalid name of a subprotocol: {}", protocol));
+    if (!is_token(protocol)) return fail(Error::invalid_argument("invalid subprotocol name: {}", protocol));
     protocols.append(protocols.empty() ? "" : ", ").append(protocol);
   }
   if (!protocols.empty()) headers.add_validated(kProtocolField, protocols);
@@ -121,24 +121,24 @@ Result<> add_opening(Headers& headers, std::string_view key, const WebSocketClie
 Result<WebSocketAgreement> read_answer(const ResponseHead& answer, std::string_view key,
                                        const WebSocketClientOptions& options) {
   if (answer.status >= kMinErrorStatus) {
-    return fail(http_error(answer.status, "the server answered {} in place of a WebSocket", answer.status));
+    return fail(http_error(answer.status, "the server rejected the WebSocket upgrade with status {}", answer.status));
   }
-  const auto misfit = [](std::string_view what) {
-    return Error::unavailable("the server opened no WebSocket: {}", what);
-  };
-  if (answer.status != kSwitchingProtocols) return fail(misfit(fmt::format("it answered {}", answer.status)));
+  const auto misfit = [](std::string_view what) { return Error::unavailable("WebSocket handshake failed: {}", what); };
+  if (answer.status != kSwitchingProtocols)
+    return fail(misfit(fmt::format("expected status 101, got {}", answer.status)));
   if (!list_contains(answer.headers, "upgrade", kProtocolName) ||
       !list_contains(answer.headers, "connection", "upgrade") || answer.headers.get(kAcceptField) != accept_key(key)) {
-    return fail(misfit("its answer does not fit the request"));
+    return fail(misfit("invalid Upgrade, Connection or Sec-WebSocket-Accept header"));
   }
   WebSocketAgreement agreement{.protocol = std::string(answer.headers.get(kProtocolField).value_or(""))};
   if (!agreement.protocol.empty() &&
       std::ranges::find(options.protocols, agreement.protocol) == options.protocols.end()) {
-    return fail(misfit("it speaks a subprotocol that was not offered"));
+    return fail(misfit("the server chose a subprotocol that was not offered"));
   }
   const std::string extensions = joined(answer.headers, kExtensionsField);
   if (extensions.empty()) return agreement;
-  if (options.limits.compression == WebSocketCompression::kOff) return fail(misfit("it compresses unasked"));
+  if (options.limits.compression == WebSocketCompression::kOff)
+    return fail(misfit("the server chose an extension although none was offered"));
   const Result<DeflateTerms> terms = read_deflate_answer(extensions);
   if (!terms) return fail(misfit(terms.error().message()));
   agreement.deflate = *terms;

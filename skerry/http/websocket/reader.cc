@@ -67,15 +67,15 @@ WebSocketReader::Failure WebSocketReader::check_first_bytes(unsigned first, unsi
   const bool compressed = (first & kCompressedBit) != 0;
   if (is_control(opcode)) {
     if (compressed) return broken_rule("a control frame is compressed");
-    if ((first & kLastBit) == 0) return broken_rule("a control frame is in parts");
+    if ((first & kLastBit) == 0) return broken_rule("a control frame is fragmented");
     if ((second & ~kMaskBit) > kMaxControlBytes) return broken_rule("a control frame is too large");
     return std::nullopt;
   }
   if (compressed && (!rules_.may_compress || opcode == WebSocketOpcode::kContinuation)) {
-    return broken_rule("a frame is compressed that may not be");
+    return broken_rule("unexpected compressed frame");
   }
   if (in_message_ != (opcode == WebSocketOpcode::kContinuation)) {
-    return broken_rule(in_message_ ? "a message begins within another" : "a message goes on that did not begin");
+    return broken_rule(in_message_ ? "expected a continuation frame" : "unexpected continuation frame");
   }
   return std::nullopt;
 }
@@ -92,7 +92,7 @@ std::expected<std::size_t, WebSocketClose> WebSocketReader::read_head(std::strin
   if (input.size() < head_bytes) return 0;
   size_ = size_bytes == 0 ? short_size : big_endian(input.substr(2, size_bytes));
   if ((size_bytes == 2 && size_ <= kMaxControlBytes) || (size_bytes == 8 && size_ <= 0xffff) || size_ >> 63 != 0) {
-    return std::unexpected(broken_rule("a frame's size is not written as it must be"));
+    return std::unexpected(broken_rule("invalid payload length encoding"));
   }
   std::copy_n(input.data() + head_bytes - key_bytes, key_bytes, key_.data());
   opcode_ = opcode_of(first);
@@ -146,7 +146,7 @@ std::expected<WebSocketReader::Event, WebSocketClose> WebSocketReader::finish_me
     }
   }
   if (message_.is_text && !is_utf8(message_.data)) {
-    return refuse(websocket_close::kInvalidData, "the text is not UTF-8");
+    return refuse(websocket_close::kInvalidData, "the text is not valid UTF-8");
   }
   return Event::kMessage;
 }
@@ -157,9 +157,9 @@ std::expected<WebSocketReader::Event, WebSocketClose> WebSocketReader::read_clos
     return Event::kClose;
   }
   const auto code = static_cast<std::uint16_t>(big_endian(std::string_view(control_).substr(0, 2)));
-  if (control_.size() == 1 || !is_close_code(code)) return std::unexpected(broken_rule("invalid code for the end"));
+  if (control_.size() == 1 || !is_close_code(code)) return std::unexpected(broken_rule("invalid close code"));
   peer_close_ = {code, control_.substr(2)};
-  if (!is_utf8(peer_close_.reason)) return refuse(websocket_close::kInvalidData, "the reason is not UTF-8");
+  if (!is_utf8(peer_close_.reason)) return refuse(websocket_close::kInvalidData, "the close reason is not valid UTF-8");
   return Event::kClose;
 }
 

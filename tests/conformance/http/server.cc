@@ -74,7 +74,7 @@ int main(int argc, char** argv) {
   routes.put("/echo", &echo);
   routes.get("/count", &count);
   routes.files("/files", argv[1]);
-  SKERRY_CHECK(routes.check(), "the routes are good");
+  SKERRY_CHECK(routes.check(), "invalid route");
   auto tls = net::TlsServer::make({.certificates = {{.chain = argv[2], .key = argv[3]}}});
   SKERRY_CHECK(tls, tls.error().message().c_str());
   SignalSet signals({SIGINT, SIGTERM});

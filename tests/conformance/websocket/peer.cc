@@ -80,7 +80,7 @@ Task<> call(std::string url, WebSocketCompression compression) {
   const std::optional<http::WebSocketMessage> received = co_await socket.receive();
   if (!received || received->data != text) co_await Error::internal("the text did not come back");
   co_await socket.close(4000, "enough");
-  if (socket.closed()->code != 4000) co_await Error::internal("the end has the code {}", socket.closed()->code);
+  if (socket.closed()->code != 4000) co_await Error::internal("unexpected close code {}", socket.closed()->code);
 }
 
 Task<> call_all(std::string url) {
