@@ -25,6 +25,7 @@ skerry_library(http
         server/limits_test.cc server/stop_test.cc server/stream_test.cc server/upgrade_test.cc transport/tls_test.cc
         websocket/attack_test.cc websocket/reader_test.cc
   TEST_DEPS skerry::disk skerry::net_testing skerry::sim PkgConfig::nghttp2)
+skerry_header_samples(http SRC header_samples.cc)
 skerry_misuse_test(http SRC routes_misuse.cc)
 
 skerry_fuzzer(http1 SRC http1/http1_fuzzer.cc DEPS skerry::http CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/http1)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The access log and request ids. Every request has a span and is counted without them; they are for those who keep
-// their logs by request.
+// Middleware for an access log and request IDs. Every request has a span and metrics without them; use them if you want
+// one log line per request.
 //
 //   routes.use(http::request_id());
 //   routes.use(http::access_log());
@@ -16,15 +16,15 @@
 namespace skerry::http {
 
 inline constexpr std::string_view kRequestIdField = "x-request-id";
-/// A longer id of a client is replaced.
+/// A longer ID from a client is replaced.
 inline constexpr std::size_t kMaxRequestIdBytes = 128;
 
-/// Gives every request an id that the response says too: the client's or the gateway's where it sent one of letters,
-/// digits, '-', '_' and '.', else a new one. The handler finds it among the request's headers.
+/// Assigns every request an ID and echoes it in the response. Keeps the ID from the client or gateway if it consists of
+/// letters, digits, '-', '_' and '.'; otherwise generates one. The handler finds the ID in the request headers.
 Middleware request_id();
 
-/// Writes a line when a request was answered; of a response that streams when its body has ended, with what was sent of
-/// it. The query is left out: it may hold what nobody should keep.
+/// Logs one line per response. A streaming response is logged when its body ends, with the number of bytes sent. The
+/// query string is omitted because it may contain sensitive data.
 Middleware access_log();
 
 }  // namespace skerry::http

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Body: what follows a head, the same for requests and responses, sent and received: bytes that are all here, or a
-// stream of chunks. The one thing to know: reading a stream is what makes the peer send more. A received body that
-// nobody reads stops its sender after a window's worth of bytes, and costs no more memory than that.
+// Body is the content of a request or response, sent or received: either complete in memory or a stream of chunks.
+// Reading a stream is what lets the peer send more (backpressure). An unread body stops its sender after one flow
+// control window and uses no more memory than that.
 //
 //   while (std::optional<std::string> chunk = co_await request.body.read()) use(*chunk);
-//   std::string whole = co_await request.body.read_all(1 << 20);       // 413 for more
-//   return Response{.body = Body("hello")};
+//   std::string whole = co_await request.body.read_all(1 << 20);  // 413 if larger
+//   co_return Response(200, Body("hello"));
 //
-// A small message whose body came together with its head is all here: reading it suspends nothing and allocates
-// nothing. A body that streams belongs to the worker of its connection and is read there, by one task at a time.
+// A small body that arrived together with its headers is complete, and reading it neither suspends nor allocates. A
+// streaming body is not thread-safe: read it on its connection's worker, from one task at a time.
 #pragma once
 
 #include <cstddef>
@@ -30,61 +30,63 @@ namespace internal {
 class FileReader;
 }
 
-/// Where the chunks of a streamed body come from: a connection, or whatever a caller wants to send. Implement it to
-/// send a body that is not all here.
+/// The source of a streaming body's chunks, such as a connection. Implement it to send a body that is not in memory.
 class BodyReader {
  public:
   virtual ~BodyReader() = default;
-  /// The next chunk, never empty; nullopt at the end and ever after. Fails when the body cannot be completed.
+  /// Returns the next chunk, which is never empty, or nullopt at the end and on every later call. Fails if the body
+  /// cannot be completed.
   virtual Task<std::optional<std::string>> read() = 0;
-  /// The trailers, complete once `read` gave nullopt. May be moved from.
+  /// The trailers, complete once `read` has returned nullopt. The caller may move from them.
   virtual Headers& trailers() = 0;
   /// See Body::lift_limits.
   virtual void lift_limits() {}
   /// See Body::set_kept_bytes.
   virtual void set_kept_bytes(std::size_t bytes) { (void)bytes; }
-  /// For a body that is made of parts of a file: itself.
+  /// Returns this reader if the body consists of file ranges, otherwise null.
   virtual internal::FileReader* file() { return nullptr; }
 };
 
 class Body {
  public:
   Body() = default;
-  /// A body that is all here.
+  /// Creates a complete, in-memory body.
   Body(std::string bytes) : bytes_(std::move(bytes)) {}
   Body(const char* bytes) : bytes_(bytes) {}
   Body(std::string bytes, Headers trailers);
-  /// A stream; `size` in bytes where it is known before.
+  /// Creates a streaming body. `size` is its length in bytes, if known in advance.
   explicit Body(std::unique_ptr<BodyReader> reader, std::optional<std::uint64_t> size = std::nullopt)
       : reader_(std::move(reader)), size_(size) {}
 
-  /// Whether all of it is here and `bytes` has it. A stream never becomes complete.
+  /// Whether the whole body is available from `bytes`. A streaming body never becomes complete.
   bool is_complete() const { return reader_ == nullptr; }
   /// Precondition: is_complete().
   const std::string& bytes() const { return bytes_; }
   /// Moves the bytes out. Precondition: is_complete().
   std::string take_bytes() { return std::move(bytes_); }
-  /// The size in bytes where it is known.
+  /// The size in bytes, if known.
   std::optional<std::uint64_t> size() const;
 
-  /// The next chunk, never empty; nullopt at the end and ever after. Fails with the connection: UNAVAILABLE when the
-  /// peer is gone, a malformed or oversized body with the status that answers it. Cancelled, no chunk is lost.
+  /// Returns the next chunk, which is never empty, or nullopt at the end and on every later call. Fails with
+  /// UNAVAILABLE if the peer disconnected; the error for a malformed or oversized body carries the HTTP status to
+  /// respond with. Cancellation loses no data.
   Task<std::optional<std::string>> read();
-  /// Everything that is left. RESOURCE_EXHAUSTED, answered with 413, for more than `max_bytes`; else fails as `read`.
+  /// Reads the rest of the body. Fails with RESOURCE_EXHAUSTED (413) if it exceeds `max_bytes`, otherwise like `read`.
   Task<std::string> read_all(std::size_t max_bytes);
-  /// From here on the body may be of any size and come at any pace: for a stream of messages, each of which the reader
-  /// bounds, that lasts as long as both sides like. Flow control still holds its sender back. HTTP/2 alone.
+  /// Removes the size and speed limits from this body. Use it for a long-lived stream of messages whose sizes the
+  /// reader limits itself. Flow control still applies. HTTP/2 only.
   void lift_limits() {
     if (reader_) reader_->lift_limits();
   }
-  /// Says how much of what was read is kept until the rest has come, as `read_all` does: a server counts it in what
-  /// slow clients make it keep (ServerOptions::max_buffered_bytes).
+  /// Reports how many bytes the caller is buffering until the rest arrives, as `read_all` does. The server counts them
+  /// toward ServerOptions::max_buffered_bytes.
   void set_kept_bytes(std::size_t bytes) {
     if (reader_) reader_->set_kept_bytes(bytes);
   }
-  /// For the server: the reader of a body that is made of parts of a file; null for any other.
+  /// Used by the server: the reader of a body that consists of file ranges, otherwise null.
   internal::FileReader* file() { return reader_ ? reader_->file() : nullptr; }
-  /// The trailers, complete once `read` gave nullopt (at once when the body is complete). Valid while the body lives.
+  /// The trailers, available once `read` has returned nullopt, or immediately for a complete body. Valid for the
+  /// lifetime of the body.
   const Headers& trailers() const;
   /// Moves the trailers out.
   Headers take_trailers();
@@ -109,20 +111,20 @@ class BodySink {
 
 }  // namespace internal
 
-/// What a response's producer writes with. A handle: copies write to the same body. For one task at a time, on the
-/// worker of the connection.
+/// The handle with which a producer writes a response body. Copies write to the same body. Not thread-safe: use it on
+/// the connection's worker, from one task at a time.
 class BodyWriter {
  public:
   explicit BodyWriter(std::shared_ptr<internal::BodySink> sink) : sink_(std::move(sink)) {}
 
-  /// Sends a chunk; empty ones are skipped. Waits while the peer is slow (flow control, full socket), not until the
-  /// peer has the bytes. UNAVAILABLE when the peer is gone or the body is over.
+  /// Sends a chunk; an empty chunk is skipped. Waits under backpressure (flow control or a full socket buffer), but not
+  /// for delivery. Fails with UNAVAILABLE if the peer disconnected or the body has ended.
   Task<> write(std::string chunk) { return sink_->write(std::move(chunk)); }
-  /// What follows the body. The last call before the producer ends counts. Over HTTP/1.1 only fields are sent that the
-  /// response's Trailer field announced, since no receiver takes others.
+  /// Sets the trailers; the last call before the producer finishes wins. HTTP/1.1 only sends the trailers that the
+  /// response's Trailer header announced, because receivers do not accept others.
   void set_trailers(Headers trailers) { sink_->set_trailers(std::move(trailers)); }
-  /// The response's head while it has not been sent, to be changed by the producer; null from then on. It is sent
-  /// before the producer starts unless Response::defer_head says otherwise.
+  /// The status and headers, which the producer may change until they are sent; null afterwards. They are sent before
+  /// the producer starts unless Response::defer_head is set.
   ResponseHead* head() { return sink_->head(); }
 
  private:

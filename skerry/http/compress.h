@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Compression of bodies, both ways: responses in the best coding that the client takes (zstd, br or gzip), requests
-// restored before the handler reads them.
+// Middleware that compresses responses with the best encoding that the client accepts (zstd, br or gzip), and
+// decompresses request bodies for the handler.
 //
 //   routes.use(http::compress());
 //   routes.use(http::decompress(8 << 20));
 //
-// The one thing to know: a secret that stands in a compressed response beside text that an attacker chooses can be
-// guessed from the response's length. Do not compress such answers over TLS.
+// Do not compress a response that contains both a secret and attacker-controlled text: even over TLS, the attacker can
+// guess the secret from the response's length.
 #pragma once
 
 #include <cstddef>
@@ -17,16 +17,16 @@
 
 namespace skerry::http {
 
-/// Smaller responses fit into one packet as they are.
+/// Smaller responses fit in one packet without compression.
 inline constexpr std::size_t kMinCompressedBytes = 1024;
 
-/// Compresses responses of at least `min_bytes` whose type gains by it (skerry/http/media_type.h), unless they are
-/// compressed already, a part of something, or marked "no-transform". What a producer writes arrives as soon as without
-/// it. A strong ETag becomes a weak one, since the bytes differ.
+/// Compresses responses of at least `min_bytes` that have a compressible type (skerry/http/media_type.h), unless they
+/// are already compressed, partial, or marked "no-transform". Does not delay the chunks that a producer writes. A
+/// strong ETag becomes weak, because the bytes change.
 Middleware compress(std::size_t min_bytes = kMinCompressedBytes);
 
-/// Restores compressed bodies of requests while the handler reads them, up to `max_bytes`: 413 for more, whatever the
-/// size on the wire; 415 for another coding; 400 for what is not of the coding.
+/// Decompresses request bodies as the handler reads them. Responds with 413 if the decompressed size exceeds
+/// `max_bytes`, 415 for an unsupported encoding, and 400 for corrupt data.
 Middleware decompress(std::uint64_t max_bytes);
 
 }  // namespace skerry::http

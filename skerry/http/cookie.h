@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Cookies (RFC 6265): what a client keeps for us. The one thing to know: a cookie that says nothing else is safe. It
-// goes over TLS alone (and to this machine), scripts do not see it, and other sites cannot make a browser send it with
-// a POST.
+// Sets, deletes and parses cookies (RFC 6265). The defaults are secure: a cookie is only sent over TLS or to localhost,
+// is hidden from scripts, and is not sent with cross-site POST requests.
 //
 //   co_await http::set_cookie(response, {.name = "session", .value = id, .max_age = 24h});
 //   std::optional<std::string_view> session = request.cookie("session");
@@ -22,41 +21,41 @@
 
 namespace skerry::http {
 
-/// The longest name and value together, in bytes: browsers drop longer cookies without a word.
+/// The maximum combined size of name and value. Browsers silently drop larger cookies.
 inline constexpr std::size_t kMaxCookieBytes = 4096;
 
 enum class SameSite : std::uint8_t {
-  kLax,     ///< Other sites' links bring it, their forms and scripts do not.
-  kStrict,  ///< Nothing from another site brings it.
-  kNone,    ///< Everything brings it; needs `secure`.
+  kLax,     ///< Sent when following a link from another site, but not by its forms or scripts.
+  kStrict,  ///< Never sent with cross-site requests.
+  kNone,    ///< Sent with all requests; requires `secure`.
 };
 
 struct Cookie {
   std::string name;
-  /// Printable ASCII without space, quote, comma, semicolon and backslash; anything else is to be encoded by the
-  /// caller, by percent_encode for one.
+  /// Printable ASCII except space, double quote, comma, semicolon and backslash. Encode other characters, for example
+  /// with percent_encode.
   std::string value = {};
-  /// Where it is sent to.
+  /// The path prefix for which the client sends the cookie.
   std::string path = "/";
-  /// Sent to all hosts below it too; empty: to the host that set it alone.
+  /// The domain that receives the cookie, including subdomains. If empty, only the host that set it does.
   std::string domain = {};
-  /// How long it is kept; nullopt: until the browser is closed.
+  /// The cookie's lifetime. With nullopt, it lasts until the browser closes.
   std::optional<std::chrono::seconds> max_age = std::nullopt;
   bool secure = true;
   bool http_only = true;
   SameSite same_site = SameSite::kLax;
 };
 
-/// Adds the cookie to the response. INVALID_ARGUMENT, and nothing added, for what a browser would refuse: characters
-/// that do not belong there, too many of them, SameSite=None without `secure`, and a name that begins with `__Host-` or
-/// `__Secure-` and does not keep that promise.
+/// Adds the cookie to the response. Fails with INVALID_ARGUMENT, adding nothing, if a browser would reject it: invalid
+/// characters, excessive size, SameSite=None without `secure`, or a `__Host-` or `__Secure-` name without the
+/// attributes that the prefix requires.
 Result<> set_cookie(Response& response, const Cookie& cookie);
 
-/// Makes the client forget the cookie: name, path and domain must be those that it was set with.
+/// Tells the client to delete the cookie. Name, path and domain must match those that it was set with.
 Result<> delete_cookie(Response& response, Cookie cookie);
 
-/// The cookies of a request in their order, all Cookie fields taken together. What is no name with a value is skipped:
-/// it is not for us to complain about what others have set. Valid while the headers live.
+/// Returns the cookies of all Cookie headers, in order. Skips malformed pairs, which another application may have set.
+/// The views point into `headers`.
 std::vector<std::pair<std::string_view, std::string_view>> parse_cookies(const Headers& headers);
 
 }  // namespace skerry::http

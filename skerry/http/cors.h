@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CORS: which pages of other sites may call this one from a browser
-// (https://fetch.spec.whatwg.org/#http-cors-protocol). Without it none may read an answer, which is the right thing for
-// most services.
+// CORS middleware controls which other origins may call this service from a browser
+// (https://fetch.spec.whatwg.org/#http-cors-protocol). Without it, no cross-origin page can read a response, which is
+// right for most services.
 //
 //   api.use(http::cors({.origins = {"https://shop.example"}}));
 //
-// To be used before middleware that asks who the caller is: a browser's preflight request carries no credentials.
+// Add it before authentication middleware, because a preflight request carries no credentials.
 #pragma once
 
 #include <chrono>
@@ -18,20 +18,22 @@
 namespace skerry::http {
 
 struct CorsOptions {
-  /// "https://shop.example", with the port where it is not the scheme's own. "*" is every page, for what is public.
+  /// Allowed origins, such as "https://shop.example", with the port unless it is the default. "*" allows any origin,
+  /// for public resources.
   std::vector<std::string> origins;
   std::vector<std::string> methods = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"};
-  /// Fields that a page may set, besides those that every form can.
+  /// Request headers that a page may set, in addition to the CORS-safelisted ones.
   std::vector<std::string> allowed_headers = {"authorization", "content-type"};
-  /// Fields of the response that a page may read, besides the usual ones.
+  /// Response headers that a page may read, in addition to the CORS-safelisted ones.
   std::vector<std::string> exposed_headers = {};
-  /// Lets the browser send its cookies. Not together with "*".
+  /// Allows the browser to send cookies. Cannot be combined with the origin "*".
   bool credentials = false;
-  /// How long a browser need not ask again.
+  /// How long a browser may cache a preflight response.
   std::chrono::seconds max_age{600};
 };
 
-/// Precondition: no field has a character that a header must not have, and not both "*" and `credentials`.
+/// Preconditions: the options contain only characters that are valid in headers, and do not combine "*" with
+/// `credentials`.
 Middleware cors(const CorsOptions& options);
 
 }  // namespace skerry::http

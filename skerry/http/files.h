@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Static files: a folder below a path, as a web server answers it: content types, ranges, conditional requests, an
-// index for folders. Over HTTP/1.1 without TLS the kernel sends them.
+// Serves static files from a directory, with content types, range requests, conditional requests and index files. Uses
+// sendfile over HTTP/1.1 without TLS.
 //
 //   routes.files("/assets", "web/dist", {.cache_control = "max-age=3600"});       // GET /assets/{path...}
 //
-// The one thing to know: nothing outside of the folder is ever opened. The kernel itself refuses the way out (openat2),
-// whatever the path says and whoever changes the folder meanwhile.
+// Path traversal is impossible: the kernel refuses to open anything outside the directory (openat2), whatever the path
+// contains and even if the directory changes concurrently.
 #pragma once
 
 #include <cstdint>
@@ -18,28 +18,28 @@
 namespace skerry::http {
 
 enum class SymbolicLinks : std::uint8_t {
-  kInside,  ///< Followed where they lead to something in the folder, by a relative way.
+  kInside,  ///< Follows relative links that stay inside the directory.
   kNever,
-  kAnywhere,  ///< Followed: whoever can write to the folder can publish every file that this process can read.
+  kAnywhere,  ///< Follows all links: write access to the directory can expose any file that the process can read.
 };
 
 struct FileOptions {
-  /// The file that answers for its folder; empty: none does.
+  /// The file to serve for a directory. Empty disables index files.
   std::string index = "index.html";
-  /// Answers for a folder without an index with a list of what is in it.
+  /// Serves a listing for a directory that has no index file.
   bool listing = false;
-  /// The file that answers where there is none, with 200: the page of an application that does its own routing. Empty:
-  /// 404.
+  /// The file to serve, with 200, when the requested one does not exist, as a single-page application needs. If empty,
+  /// the response is 404.
   std::string fallback = {};
   SymbolicLinks links = SymbolicLinks::kInside;
-  /// Whether names that begin with a '.' are there.
+  /// Whether to serve names that start with '.'.
   bool hidden = false;
-  /// The value of Cache-Control; empty: none, and clients ask again whether a file has changed.
+  /// The Cache-Control value. If empty, the header is omitted and clients revalidate.
   std::string cache_control = {};
 };
 
-/// Answers requests for a route whose pattern ends in `{path...}`, which is the way below `folder`. A folder that is
-/// not there is one without files.
+/// Returns a handler for a route that ends in `{path...}`, the path relative to `folder`. A missing directory is
+/// treated as empty.
 Handler serve_files(std::filesystem::path folder, FileOptions options = {});
 
 }  // namespace skerry::http

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RequestHead and ResponseHead: what stands before a body, the same for HTTP/1.1 and HTTP/2. The one thing to know:
-// what frames a message is not in the headers. The host is `authority` and never a field; how long the body is follows
-// from the body, so Content-Length, Transfer-Encoding and Connection are written by the connection, and such fields set
-// by a caller are not sent. (On a received message Content-Length stays readable among the headers.)
+// RequestHead and ResponseHead hold everything that precedes the body, for both HTTP/1.1 and HTTP/2. Framing is not
+// part of `headers`. The host is in `authority`, and the connection writes Content-Length, Transfer-Encoding and
+// Connection itself, ignoring values that the caller set. A received Content-Length remains readable in `headers`.
 //
 //   RequestHead head{.method = "POST", .target = "/api/orders?dry_run=1", .authority = "127.0.0.1:8080"};
 #pragma once
@@ -20,21 +19,21 @@ enum class Version : std::uint8_t { kHttp10, kHttp11, kHttp2 };
 
 struct RequestHead {
   std::string method = "GET";
-  /// Path and query as they stand on the wire, percent-encoded: "/users/u1?full=1"; or "*" for OPTIONS.
+  /// The percent-encoded path and query, as on the wire: "/users/u1?full=1". May be "*" for OPTIONS.
   std::string target = "/";
-  /// Host and port, as in the Host field or :authority. Empty only for an HTTP/1.0 request without Host.
+  /// Host and port, as in the Host header or :authority. Empty only for an HTTP/1.0 request without Host.
   std::string authority = {};
-  /// "http" or "https"; empty where a message of HTTP/1.1 does not say.
+  /// "http" or "https". Empty if an HTTP/1.1 request does not specify it.
   std::string scheme = {};
   Headers headers = {};
   Version version = Version::kHttp11;
 
-  /// The target up to its query: "/users/u1".
+  /// The target without the query: "/users/u1".
   std::string_view path() const {
     const std::string_view whole = target;
     return whole.substr(0, whole.find('?'));
   }
-  /// What follows the first '?', still encoded: "full=1"; empty without one. See skerry/http/uri.h to take it apart.
+  /// The encoded text after the first '?' ("full=1"), or empty. Parse it with skerry/http/uri.h.
   std::string_view query() const {
     const std::size_t mark = target.find('?');
     return mark == std::string::npos ? std::string_view() : std::string_view(target).substr(mark + 1);
@@ -51,11 +50,11 @@ struct ResponseHead {
   friend bool operator==(const ResponseHead&, const ResponseHead&) = default;
 };
 
-/// Removes the fields that concern one connection and are never passed on: Connection and what it names, Keep-Alive,
-/// Proxy-Connection, Transfer-Encoding, TE (except "trailers"), Upgrade (RFC 9110 section 7.6.1).
+/// Removes the hop-by-hop headers, which a proxy must not forward: Connection and the headers it lists, Keep-Alive,
+/// Proxy-Connection, Transfer-Encoding, TE (except "trailers") and Upgrade (RFC 9110 section 7.6.1).
 void remove_hop_by_hop(Headers& headers);
 
-/// The phrase that RFC 9110 section 15 registers with a status ("Not Found"), or "Unknown".
+/// Returns the reason phrase of RFC 9110 section 15, such as "Not Found", or "Unknown".
 std::string_view reason_phrase(int status);
 
 }  // namespace skerry::http

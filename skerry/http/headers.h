@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Headers: the fields of a message, in order, with names that compare without regard to case and may occur more than
-// once. The one thing to know: what cannot be written safely cannot be stored. `add` and `set` refuse names that are
-// not tokens and values with CR, LF, NUL or another control character, so no value, wherever it came from, can split a
-// message; a refused field is not stored.
+// Headers is an ordered list of HTTP headers. Names are case-insensitive and may repeat. It prevents header injection
+// and response splitting: `add` and `set` reject, and do not store, names that are not tokens and values that contain
+// CR, LF, NUL or other control characters.
 //
 //   Headers headers;
-//   if (auto added = headers.add("Location", location); !added) return fail(std::move(added));
-//   headers.get("location");                  // std::optional<std::string_view>
-//   for (auto [name, value] : headers) ...    // names in lower case, as HTTP/2 requires
+//   co_await headers.add("Location", location);
+//   headers.get("location");                              // std::optional<std::string_view>
+//   for (auto [name, value] : headers) use(name, value);  // names are lower case, as HTTP/2 requires
 //
-// Everything sits in one block of memory, so a message costs one allocation, a copy of it another, and to move it costs
-// nothing. The views given out are valid until the next change of the object; to move it is none.
+// All headers share one block of memory, so a message or a copy costs one allocation and a move costs none. Returned
+// views are valid until the object is modified; moving it does not invalidate them.
 #pragma once
 
 #include <cstddef>
@@ -36,11 +35,11 @@ class Headers {
     friend bool operator==(const Field&, const Field&) = default;
   };
 
-  /// What RFC 9113 section 6.5.2 adds to each field when it counts the size of a header list, in bytes.
+  /// The overhead per header in the size of a header list (RFC 9113 section 6.5.2).
   static constexpr std::size_t kFieldOverheadBytes = 32;
   /// The longest name that can be stored, in bytes.
   static constexpr std::size_t kMaxNameBytes = 0xffff;
-  /// The most bytes that one object holds.
+  /// The maximum total size of one Headers object.
   static constexpr std::size_t kMaxBytes = 0x7fff'ffff;
 
   Headers() = default;
@@ -60,33 +59,33 @@ class Headers {
   }
   ~Headers() = default;
 
-  /// Appends a field. Spaces and tabs around the value are dropped. InvalidArgument, and nothing stored, when the name
-  /// is not a token (RFC 9110 section 5.6.2) or the value holds a character that a field value must not (section 5.5);
-  /// ResourceExhausted past kMaxBytes.
+  /// Appends a header, trimming spaces and tabs around the value. Fails with INVALID_ARGUMENT if the name is not a
+  /// token (RFC 9110 section 5.6.2) or the value has an invalid character (section 5.5), and with RESOURCE_EXHAUSTED
+  /// beyond kMaxBytes. Stores nothing on failure.
   Result<> add(std::string_view name, std::string_view value);
-  /// Makes `value` the only value of `name`; the field keeps the place of its first occurrence. Errors as `add`.
+  /// Replaces all values of `name` with `value`, at the position of the first one. Fails like `add`.
   Result<> set(std::string_view name, std::string_view value);
-  /// Removes all fields of that name; answers how many there were.
+  /// Removes all headers with this name and returns their number.
   std::size_t remove(std::string_view name);
   void clear();
-  /// Makes room for that many bytes of names and values.
+  /// Reserves space for this many bytes of names and values.
   void reserve(std::size_t bytes);
 
-  /// Appends a field that the caller has validated already: for the parsers. Precondition: `add` would not refuse it,
-  /// the value has no space at its ends, and neither view is into this object.
+  /// Appends a header without validating it; meant for parsers. Preconditions: `add` would accept it, the value is
+  /// trimmed, and neither view points into this object.
   void add_validated(std::string_view name, std::string_view value) { push(append(name, value)); }
 
-  /// The first value of that name.
+  /// Returns the first value with this name, or nullopt.
   std::optional<std::string_view> get(std::string_view name) const;
-  /// All values of that name, in order.
+  /// Returns all values with this name, in order.
   std::vector<std::string_view> get_all(std::string_view name) const;
   bool contains(std::string_view name) const { return find(name, 0) < count_; }
 
   std::size_t size() const { return count_; }
   bool empty() const { return count_ == 0; }
-  /// The field at `index`. Precondition: index < size().
+  /// The header at `index`. Precondition: index < size().
   Field operator[](std::size_t index) const;
-  /// The size as RFC 9113 section 6.5.2 counts it: names, values and 32 bytes for each field.
+  /// The header list size of RFC 9113 section 6.5.2: names, values and 32 bytes per header.
   std::size_t list_size_bytes() const;
 
   class Iterator {
@@ -113,11 +112,11 @@ class Headers {
   Iterator begin() const { return {this, 0}; }
   Iterator end() const { return {this, count_}; }
 
-  /// The same fields in the same order.
+  /// True if both have the same headers in the same order.
   friend bool operator==(const Headers& a, const Headers& b);
 
  private:
-  /// A name and, directly behind it, its value, as offsets into the block.
+  /// The position in the block of a name, which its value follows directly.
   struct Entry {
     std::uint32_t offset;
     std::uint32_t value_size;
@@ -137,16 +136,16 @@ class Headers {
   void make_room(std::size_t bytes);
   bool points_into(std::string_view text) const;
 
-  /// Names and values from its front, entries from its back: the first one is the last.
+  /// Names and values grow from the front of the block; entries grow backwards from its end.
   std::unique_ptr<char[]> block_;
   std::size_t capacity_ = 0;
   std::uint32_t bytes_ = 0;
   std::uint32_t count_ = 0;
 };
 
-/// Whether `name` may be the name of a field: a token of at most kMaxNameBytes.
+/// Whether `name` is a valid header name: a token of at most kMaxNameBytes.
 bool is_valid_field_name(std::string_view name);
-/// Whether `value` may be the value of a field: no control characters but the tab.
+/// Whether `value` is a valid header value: no control characters except tab.
 bool is_valid_field_value(std::string_view value);
 
 }  // namespace skerry::http

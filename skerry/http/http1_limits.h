@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Http1Limits: how much of a message is read before it is refused. Every number is a count or in bytes.
+// Http1Limits bounds the size of received HTTP/1 messages; a message that exceeds a limit is rejected. Every value is a
+// count or a number of bytes.
 #pragma once
 
 #include <cstddef>
@@ -9,13 +10,13 @@
 namespace skerry::http {
 
 struct Http1Limits {
-  /// Request line or status line, without its CRLF. A longer request line is answered with 414.
+  /// The request line or status line, excluding CRLF. A longer request line gets 414.
   std::size_t max_start_line_bytes = 8 * 1024;
-  /// Start line and fields together, with their line ends. A larger head is answered with 431.
+  /// The start line and all headers, including line endings; 431 if exceeded.
   std::size_t max_head_bytes = 32 * 1024;
-  /// Fields of a head. More are answered with 431.
+  /// The number of headers; 431 if exceeded.
   std::size_t max_fields = 128;
-  /// The decoded body. A larger one is answered with 413.
+  /// The decoded body; 413 if exceeded.
   std::uint64_t max_body_bytes = 64 * 1024 * 1024;
   /// One line with a chunk's size and extensions.
   std::size_t max_chunk_line_bytes = 1024;
@@ -28,7 +29,7 @@ struct Http1Limits {
   std::size_t max_interim_responses = 16;
 };
 
-/// Empty lines before a request line that are skipped (RFC 9112 section 2.2).
+/// How many empty lines before a request line are ignored (RFC 9112 section 2.2).
 inline constexpr std::size_t kMaxEmptyLinesBeforeRequest = 2;
 /// Digits of a chunk size: 15 hexadecimal digits cannot overflow 64 bits.
 inline constexpr std::size_t kMaxChunkSizeDigits = 15;

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RequestParser and ResponseParser: HTTP/1.1 and 1.0 messages from bytes (RFC 9112), incrementally and without I/O. The
-// one thing to know: a message has one reading or it is refused. Where implementations are known to read differently
-// (bare LF, obs-fold, two lengths, a length beside a transfer coding, odd chunk extensions) the answer is an error with
-// the status to send, and the connection is not read any further.
+// RequestParser and ResponseParser parse HTTP/1.1 and HTTP/1.0 (RFC 9112) incrementally and without I/O. To prevent
+// request smuggling, they reject anything that implementations are known to interpret differently: bare LF, obs-fold,
+// conflicting lengths, a length with a transfer coding, malformed chunk extensions. The error carries the status to
+// respond with, and the connection must not be read any further.
 //
 //   RequestParser parser(limits);
 //   while (true) {
 //     Result<Http1Step> step = parser.next(input);
-//     if (!step) ...answer status_of(step.error()) and close...
+//     if (!step) return respond_and_close(status_of(step.error()));
 //     input.remove_prefix(step->consumed);
 //     switch (step->event) {
-//       case Http1Event::kNeedMore: ...read more, append it to what is left of input...
-//       case Http1Event::kHead:     ...parser.take_head()...
-//       case Http1Event::kData:     ...step->data...
-//       case Http1Event::kEnd:      ...parser.trailers(); the next call begins the next message...
+//       case Http1Event::kNeedMore: input = append_more_to(input); break;
+//       case Http1Event::kHead: use(parser.take_head()); break;
+//       case Http1Event::kData: use(step->data); break;
+//       case Http1Event::kEnd: use(parser.trailers()); break;  // the next call starts the next message
 //     }
 //   }
 //
-// The parser keeps no reference to its input between two calls. A message costs one or two allocations.
+// The parser keeps no reference to the input between calls. A message costs one or two allocations.
 #pragma once
 
 #include <cstddef>
@@ -35,15 +35,15 @@
 namespace skerry::http {
 
 enum class Http1Event : std::uint8_t {
-  kNeedMore,  ///< Nothing more can be read from this input.
-  kHead,      ///< The head is complete: `take_head`.
+  kNeedMore,  ///< The parser needs more input.
+  kHead,      ///< The start line and headers are complete; call `take_head`.
   kData,      ///< `data` is the next part of the body.
-  kEnd,       ///< The message is complete, its trailers are in `trailers`.
+  kEnd,       ///< The message is complete, and `trailers` is available.
 };
 
 struct Http1Step {
   Http1Event event = Http1Event::kNeedMore;
-  /// How many bytes of the input are done with. The caller presents the rest again, followed by what has arrived.
+  /// The number of input bytes processed. Pass the rest again, followed by any new input.
   std::size_t consumed = 0;
   /// For kData: a view into the input.
   std::string_view data = {};
@@ -51,26 +51,26 @@ struct Http1Step {
 
 namespace internal {
 
-/// What reading a request and reading a response have in common.
+/// The logic shared by RequestParser and ResponseParser.
 class Http1Parser {
  public:
   Http1Parser(const Http1Parser&) = delete;
   Http1Parser& operator=(const Http1Parser&) = delete;
 
-  /// The next event. Errors carry the status to answer with (skerry/http/http_error.h) and are final: every later call
-  /// answers the same error.
+  /// Returns the next event. An error carries the status to respond with (skerry/http/http_error.h) and is final: every
+  /// later call returns it again.
   Result<Http1Step> next(std::string_view input);
 
-  /// Whether nothing of the current message was consumed yet: the place where a connection may end, unless the caller
-  /// still holds bytes that were not consumed.
+  /// True if no byte of the next message has been consumed. The connection may close cleanly here, unless the caller
+  /// still holds unconsumed bytes.
   bool between_messages() const { return state_ == State::kStart && head_bytes_ == 0; }
 
-  /// What is kept of a head that is not complete.
+  /// The number of bytes buffered for an incomplete head.
   std::size_t head_bytes() const { return head_bytes_; }
 
-  // The following speak of the message whose head was read last.
+  // The next three functions describe the message whose head was parsed last.
 
-  /// The body's length where it is known from the head; 0 for a message without a body.
+  /// The body length if the headers determine it; 0 for a message without a body.
   std::optional<std::uint64_t> content_length() const { return content_length_; }
   /// Whether the connection may carry another message after this one.
   bool keep_alive() const { return keep_alive_; }
@@ -87,10 +87,10 @@ class Http1Parser {
   virtual Result<> read_start_line(std::string_view line) = 0;
   /// The headers of the message being read.
   virtual Headers& headers() = 0;
-  /// Checks the complete head and decides about its body. True for an interim response: the head is dropped and the
-  /// next one read.
+  /// Validates the complete head and determines the body's framing. Returns true for an interim response, which is
+  /// skipped.
   virtual Result<bool> finish_head() = 0;
-  /// Whether empty lines before the start line are skipped, and what a start line that is too long answers.
+  /// Whether empty lines before the start line are ignored.
   virtual bool skips_empty_lines() const = 0;
 
   void set_body(Body body, std::uint64_t length);
@@ -118,7 +118,7 @@ class Http1Parser {
   std::size_t head_bytes_ = 0;
   std::size_t scanned_ = 0;
   std::size_t empty_lines_ = 0;
-  /// What is still to come of a body of known length, and what has come of one that ends with the connection.
+  /// Bytes remaining in a fixed-length body, or bytes received of a body that ends with the connection.
   std::uint64_t body_bytes_ = 0;
   std::optional<std::uint64_t> content_length_ = 0;
   ChunkedDecoder decoder_;
@@ -127,15 +127,15 @@ class Http1Parser {
 
 }  // namespace internal
 
-/// Reads the requests of one connection, one after the other. Statuses of its errors: 400 malformed, 413 body too
-/// large, 414 request line too long, 417 unknown expectation, 431 head too large, 501 CONNECT or an unknown transfer
-/// coding, 505 another major version.
+/// Parses the requests of one connection in order. Error statuses: 400 malformed, 413 body too large, 414 request line
+/// too long, 417 unsupported Expect, 431 headers too large, 501 CONNECT or an unknown transfer coding, 505 unsupported
+/// version.
 class RequestParser final : public internal::Http1Parser {
  public:
   explicit RequestParser(const Http1Limits& limits = {}) : Http1Parser(limits) {}
 
-  /// Gives the head that kHead announced. Host is taken out of the headers into `authority`; an absolute target is
-  /// taken apart into scheme, authority and path. Valid once for each kHead.
+  /// Moves the parsed head out; call it once per kHead. Host moves from the headers to `authority`, and an absolute
+  /// target is split into scheme, authority and path.
   RequestHead take_head() { return std::move(head_); }
   /// Whether the client waits for "100 Continue" before it sends the body (RFC 9110 section 10.1.1).
   bool expects_continue() const { return expects_continue_; }
@@ -153,21 +153,21 @@ class RequestParser final : public internal::Http1Parser {
   bool expects_continue_ = false;
 };
 
-/// Reads the responses of one connection. Interim responses (1xx but 101) are skipped. The errors mean that the peer
-/// does not speak HTTP/1.1 as it is written; the connection cannot be used any more.
+/// Parses the responses of one connection, skipping interim responses (1xx except 101). An error means that the peer
+/// violated HTTP/1.1, and the connection is no longer usable.
 class ResponseParser final : public internal::Http1Parser {
  public:
   explicit ResponseParser(const Http1Limits& limits = {}) : Http1Parser(limits) {}
 
-  /// Says which method the next response answers: a response to HEAD has no body whatever its fields say. To be called
-  /// before the response's first byte is presented.
+  /// Sets the request method for the next response, because a response to HEAD has no body regardless of its headers.
+  /// Call it before passing the response's first byte.
   void expect_response_to(std::string_view method);
-  /// Gives the head that kHead announced. Valid once for each kHead.
+  /// Moves the parsed head out; call it once per kHead.
   ResponseHead take_head() { return std::move(head_); }
   /// Whether an interim "100 Continue" has been read since `expect_response_to`.
   bool got_continue() const { return got_continue_; }
-  /// Tells that the peer has closed the connection. True when that ended a body that lasts until then (kEnd follows
-  /// from it); false between messages; DataLoss within a message.
+  /// Call this when the peer closes the connection. Returns true if that completes a close-delimited body (equivalent
+  /// to kEnd), and false between messages. Fails with DATA_LOSS in the middle of a message.
   Result<bool> finish();
 
  private:

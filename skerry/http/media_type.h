@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Media types, and the form that Content-Type shares with Content-Disposition and others: a word, then parameters.
+// Media types, and a parser for headers that consist of a value followed by parameters, such as Content-Type and
+// Content-Disposition.
 //
 //   auto type = ParameterizedValue::parse("multipart/form-data; boundary=\"x y\"");
-//   type->value;                    // "multipart/form-data"
-//   type->get("boundary");          // "x y"
+//   use(type->value);            // "multipart/form-data"
+//   use(type->get("boundary"));  // "x y"
 #pragma once
 
 #include <optional>
@@ -18,29 +19,28 @@
 
 namespace skerry::http {
 
-/// RFC 9110 section 5.6.6.
+/// A header value with parameters (RFC 9110 section 5.6.6).
 struct ParameterizedValue {
   /// In lower case.
   std::string value;
   /// Names in lower case, values without quotes.
   std::vector<std::pair<std::string, std::string>> parameters = {};
 
-  /// INVALID_ARGUMENT for what is not of that form, and for a name that occurs twice.
+  /// Fails with INVALID_ARGUMENT for invalid syntax or a duplicate parameter.
   static Result<ParameterizedValue> parse(std::string_view text);
   std::optional<std::string_view> get(std::string_view name) const;
 };
 
-/// The type that Content-Type names, in lower case and without its parameters; empty without one.
+/// Returns the Content-Type in lower case and without parameters, or an empty string if the header is missing.
 std::string media_type_of(const Headers& headers);
 
-/// Whether a type as media_type_of gives it is JSON: application/json, or any +json.
+/// Whether a result of media_type_of is application/json or a +json type.
 bool is_json(std::string_view media_type);
 
-/// The Content-Type for a file of that name, by its extension; "application/octet-stream" for an unknown one.
+/// Returns the Content-Type for the file's extension, or "application/octet-stream" if the extension is unknown.
 std::string_view content_type_for(std::string_view file_name);
 
-/// Whether text of this type gets shorter when it is compressed: false for images, archives and what else is
-/// compressed already.
+/// Whether content of this type benefits from compression. False for images, archives and other compressed formats.
 bool is_compressible(std::string_view media_type);
 
 }  // namespace skerry::http

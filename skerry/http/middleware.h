@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Middleware: a function around handlers. It takes the request and what comes next, and gives the response: it may look
-// at either, change them, or answer by itself.
+// Middleware wraps handlers. It takes the request and the next handler and returns the response. It may inspect or
+// modify both messages, or respond without calling the handler.
 //
 //   Task<http::Response> require_key(http::Request request, http::Next next) {
 //     if (request.headers.get("x-api-key") != "secret") co_return Error::unauthenticated("no valid x-api-key");
@@ -11,9 +11,9 @@
 //   http::RouteGroup api = routes.group("/api");
 //   api.use(require_key);
 //
-// The one thing to know: `next(request)` fails as the handler does, and passes the failure on to the middleware
-// outside, where the server makes a response of it at last; `next.respond(request)` makes it at once, for a middleware
-// that has something to do to every response.
+// `next(request)` propagates the handler's error through the outer middleware to the server, which turns it into a
+// response. `next.respond(request)` converts the error immediately; use it in middleware that must process every
+// response.
 #pragma once
 
 #include <chrono>
@@ -25,15 +25,15 @@
 
 namespace skerry::http {
 
-/// The rest of the way to the handler. Valid while the middleware's task runs.
+/// The remaining middleware and the handler. Valid while the middleware's task runs.
 class Next {
  public:
   explicit Next(const Handler& handler) : handler_(&handler) {}
 
-  /// Fails as the handler does.
+  /// Runs the rest of the chain and propagates its error.
   Task<Response> operator()(Request&& request) const { return (*handler_)(std::move(request)); }
-  /// The response that the client is to get: the answer to an error is its error_response. A panic goes on to the
-  /// server, which answers it with 500.
+  /// Runs the rest of the chain and converts an error with error_response. A panic still propagates to the server,
+  /// which responds with 500.
   Task<Response> respond(Request&& request) const { return answered((*handler_)(std::move(request))); }
 
  private:
@@ -42,22 +42,23 @@ class Next {
   const Handler* handler_;
 };
 
-/// Called on every worker at once, as handlers are.
+/// Called concurrently on all workers, like a handler, so it must be thread-safe.
 using Middleware = std::function<Task<Response>(Request, Next)>;
 
-/// The handler with the middleware around it.
+/// Returns `handler` wrapped in `middleware`.
 Handler wrap(Middleware middleware, Handler handler);
 
 using ErrorAnswer = std::function<Response(const Error&)>;
-/// Answers errors by `answer`, also of paths without a route. To be used after what looks at all responses: access_log.
+/// Converts errors, including those for unknown paths, to responses with `answer`. Add it after middleware that
+/// inspects all responses, such as access_log.
 Middleware map_errors(ErrorAnswer answer);
 
-/// Ends the request when it has not been answered after this time: 504. The body of a response that streams is not
-/// counted.
+/// A request timeout: cancels the handler and responds with 504 after `limit`. Streaming the response body does not
+/// count.
 Middleware limit_time(std::chrono::nanoseconds limit);
 
-/// Refuses bodies that are larger: 413, before the handler runs where the size is announced, else when it reads past
-/// the limit. ServerOptions::max_body_bytes bounds all routes; this is for those that take less.
+/// Rejects larger request bodies with 413: before the handler runs if the size is declared, otherwise when the handler
+/// reads past the limit. Use it for routes that need a lower limit than ServerOptions::max_body_bytes.
 Middleware limit_body(std::uint64_t max_bytes);
 
 }  // namespace skerry::http

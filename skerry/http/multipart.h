@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Forms with files (multipart/form-data, RFC 7578), part by part while they come in: a file of any size goes where it
-// is wanted in chunks, and never has to be in memory.
+// Reads file uploads (multipart/form-data, RFC 7578) part by part as they arrive, so a file of any size can be
+// processed in chunks without holding it in memory.
 //
 //   http::MultipartReader form = co_await http::MultipartReader::open(request);
 //   while (std::optional<http::FormPart> part = co_await form.next()) {
@@ -12,10 +12,9 @@
 //     while (std::optional<std::string> chunk = co_await form.read()) co_await store.write(std::move(*chunk));
 //   }
 //
-// The one thing to know: a file's name is what the client says it is. It never has a '/' or a '\', and is still no name
-// to store the file under.
+// File names are untrusted client input. They never contain '/' or '\', but are still not safe to store a file under.
 //
-// A form without files goes into a struct: skerry/http/typed.h.
+// To parse a form without files into a struct, see skerry/http/typed.h.
 #pragma once
 
 #include <cstddef>
@@ -30,29 +29,30 @@ namespace skerry::http {
 
 struct FormPart {
   std::string name;
-  /// The last part of the path that the client gave; nullopt for a field that is no file.
+  /// The last component of the path that the client sent; nullopt if the part is not a file.
   std::optional<std::string> file_name = std::nullopt;
-  /// "text/plain" unless the client says another.
+  /// "text/plain" unless the client specifies a type.
   std::string content_type = "text/plain";
 };
 
 class MultipartReader {
  public:
-  /// Takes the request's body out of it. 415 when it is no such form, 400 when it has no boundary.
+  /// Moves the body out of the request. Fails with 415 if it is not a multipart form, and with 400 if it has no
+  /// boundary.
   static Result<MultipartReader> open(Request& request, MultipartLimits limits = {});
 
-  /// The next part, after what was not read of the one before was skipped; nullopt at the end and ever after.
-  /// INVALID_ARGUMENT for a malformed form, RESOURCE_EXHAUSTED (413) past the limits; else fails as Body::read.
+  /// Skips the rest of the current part and returns the next one, or nullopt at the end and on every later call. Fails
+  /// with INVALID_ARGUMENT for a malformed form, RESOURCE_EXHAUSTED (413) if a limit is exceeded, or like Body::read.
   Task<std::optional<FormPart>> next();
-  /// The next chunk of the part, never empty; nullopt at its end.
+  /// Returns the part's next chunk, which is never empty, or nullopt at the end of the part.
   Task<std::optional<std::string>> read();
-  /// What is left of the part. 413 for more than `max_bytes`.
+  /// Reads the rest of the part. Fails with 413 if it exceeds `max_bytes`.
   Task<std::string> read_all(std::size_t max_bytes);
 
  private:
   MultipartReader(Body body, std::string_view boundary, MultipartLimits limits)
       : body_(std::move(body)), parser_(boundary, limits) {}
-  /// Steps until there is an event that is not kNeedMore.
+  /// Feeds the parser until it returns an event other than kNeedMore.
   Task<MultipartEvent> step();
 
   Body body_;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// MultipartParser: bytes in, parts out (RFC 2046 section 5.1), without I/O. Strict, as everything that is read here:
-// lines end in CRLF, nothing stands before the first boundary, and each part is a field of a form with a name.
+// MultipartParser splits a multipart body into parts (RFC 2046 section 5.1), without I/O. It is strict: lines must end
+// in CRLF, no preamble may precede the first boundary, and each part is a named form field.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@ namespace skerry::http {
 
 struct MultipartLimits {
   std::size_t max_parts = 100;
-  /// The head of one part.
+  /// The total size of one part's headers.
   std::size_t max_part_head_bytes = 8 * 1024;
 };
 
@@ -23,7 +23,7 @@ struct MultipartLimits {
 inline constexpr std::size_t kMaxBoundaryBytes = 70;
 
 enum class MultipartEvent : std::uint8_t {
-  kNeedMore,  ///< Nothing more can be said before `append`.
+  kNeedMore,  ///< The parser needs more input; call `append`.
   kPart,      ///< A part begins: see `headers`.
   kData,      ///< See `data`.
   kPartEnd,
@@ -36,15 +36,15 @@ class MultipartParser {
   explicit MultipartParser(std::string_view boundary, MultipartLimits limits = {})
       : limits_(limits), delimiter_("\r\n--" + std::string(boundary)) {}
 
-  /// Gives more of the input. The views given out before are no longer valid.
+  /// Adds input. Invalidates previously returned views.
   void append(std::string_view bytes);
-  /// INVALID_ARGUMENT for a malformed form, RESOURCE_EXHAUSTED (413) past the limits. After an error, and after kEnd,
-  /// not to be called again.
+  /// Returns the next event. Fails with INVALID_ARGUMENT for a malformed form, and RESOURCE_EXHAUSTED (413) if a limit
+  /// is exceeded. Do not call it again after an error or kEnd.
   Result<MultipartEvent> next();
 
-  /// The fields of the part that has begun.
+  /// The headers of the current part.
   Headers& headers() { return headers_; }
-  /// The bytes of kData, until the next call.
+  /// The bytes of a kData event, valid until the next call.
   std::string_view data() const { return data_; }
 
  private:
@@ -59,7 +59,7 @@ class MultipartParser {
   MultipartLimits limits_;
   std::string delimiter_;
   State state_ = State::kStart;
-  /// The line break that the first boundary needs, too, is taken to stand before the input.
+  /// Starts with CRLF so that the first boundary matches the same delimiter as the others.
   std::string input_ = "\r\n";
   std::size_t at_ = 0;
   std::size_t parts_ = 0;

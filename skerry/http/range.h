@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Ranges of a representation (RFC 9110 section 14): which bytes a request asks for.
+// Range requests (RFC 9110 section 14): determines which bytes a client asks for.
 //
-//   auto ranges = parse_ranges("bytes=0-99,-50", 1000);     // {{0, 100}, {950, 50}}
-//   if (!ranges) ...                                        // answer with all of it: 200
-//   if (ranges->empty()) ...                                // nothing of it: 416
+//   auto ranges = parse_ranges("bytes=0-99,-50", 1000);  // {{0, 100}, {950, 50}}
+//   if (!ranges) co_return Response(200, content);       // ignore the header
+//   if (ranges->empty()) co_return Response(416);        // not satisfiable
 #pragma once
 
 #include <cstddef>
@@ -16,23 +16,23 @@
 
 namespace skerry::http {
 
-/// A request for more ranges is answered as if it had asked for none.
+/// A Range header with more ranges is ignored.
 inline constexpr std::size_t kMaxRanges = 16;
 
 struct ByteRange {
   std::uint64_t offset = 0;
-  /// Not 0.
+  /// In bytes; never 0.
   std::uint64_t size = 0;
 
   friend bool operator==(const ByteRange&, const ByteRange&) = default;
 };
 
-/// What the value of a Range field asks for of `size` bytes, in the request's order, each within them. Empty when none
-/// of it is there. Nullopt for what is to be ignored: another unit, a malformed value, too many ranges, or ranges that
-/// come to more than the whole.
+/// Parses a Range header for content of `size` bytes. Returns the ranges in request order, clamped to the content, or
+/// an empty list if none is satisfiable. Returns nullopt if the header must be ignored: another unit, invalid syntax,
+/// too many ranges, or ranges that add up to more than `size`.
 std::optional<std::vector<ByteRange>> parse_ranges(std::string_view value, std::uint64_t size);
 
-/// The value of Content-Range: "bytes 0-99/1000"; without a range "bytes */1000", for 416.
+/// Formats Content-Range: "bytes 0-99/1000", or "bytes */1000" without a range, for a 416 response.
 std::string content_range(const std::optional<ByteRange>& range, std::uint64_t size);
 
 }  // namespace skerry::http

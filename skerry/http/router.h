@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Router: which handler a method and a path belong to. Patterns are literal text with `{name}` for one whole segment
-// and `{name...}` at the end for the rest of the path. The one thing to know: what is more specific wins, whatever was
-// added first: literal text before `{name}` before `{name...}`, decided segment by segment from the left, and a
-// choice that leads nowhere is taken back.
+// Router maps a method and a path to a handler. A pattern is literal text, with `{name}` for one whole segment and a
+// final `{name...}` for the rest of the path. The most specific pattern wins, regardless of registration order: literal
+// text, then `{name}`, then `{name...}`, compared segment by segment from the left, with backtracking.
 //
 //   Router<Handler> router;
-//   router.add("GET", "/users/{id}", get_user);
-//   router.add("GET", "/files/{path...}", get_file);
+//   co_await router.add("GET", "/users/{id}", get_user);
+//   co_await router.add("GET", "/files/{path...}", get_file);
 //   auto match = router.find("GET", "/users/u%201");
-//   if (match.outcome == RouteOutcome::kFound) (*match.value)(match.params);       // {{"id", "u 1"}}
+//   if (match.outcome == RouteOutcome::kFound) use(*match.value, match.parameters);  // {{"id", "u 1"}}
 //
-// A look-up walks a radix tree: it costs as much as the path is long, not as there are routes. Reading from several
-// threads is safe once the last route was added.
+// A lookup walks a radix tree, so its cost depends on the path length, not on the number of routes. Lookups are
+// thread-safe once all routes have been added.
 #pragma once
 
 #include <cstddef>
@@ -28,9 +27,9 @@
 
 namespace skerry::http {
 
-/// The method of a route that answers every method.
+/// The method of a route that matches every method.
 inline constexpr std::string_view kAnyMethod = "*";
-/// The longest pattern, in bytes, and the most variables of one.
+/// The maximum length of a pattern, and its maximum number of variables.
 inline constexpr std::size_t kMaxPatternBytes = 1024;
 inline constexpr std::size_t kMaxPatternVariables = 16;
 
@@ -43,7 +42,7 @@ enum class RouteOutcome : std::uint8_t {
 
 namespace internal {
 
-/// The tree behind Router, from method and path to the number of a route.
+/// The radix tree behind Router. Maps a method and a path to a route index.
 class RouteTree {
  public:
   struct Match {
@@ -58,7 +57,7 @@ class RouteTree {
   RouteTree(const RouteTree&) = delete;
   RouteTree& operator=(const RouteTree&) = delete;
 
-  /// The new route's number: 0 for the first, then 1, and so on.
+  /// Returns the new route's index, counting from 0.
   Result<std::uint32_t> add(std::string_view method, std::string_view pattern);
   Match find(std::string_view method, std::string_view path) const;
 
@@ -83,25 +82,24 @@ class Router {
     RouteOutcome outcome = RouteOutcome::kNotFound;
     /// The route's value; null unless found. Valid while the router lives.
     const T* value = nullptr;
-    /// The route's pattern, as it was added: the label to count a request under. Valid while the router lives.
+    /// The pattern as it was added, suitable as a metric label. Valid while the router lives.
     std::string_view pattern = {};
     PathParameters parameters = {};
-    /// For kMethodNotAllowed: the methods that the path has, sorted.
+    /// For kMethodNotAllowed: the methods that the path supports, sorted.
     std::vector<std::string> allow = {};
   };
 
-  /// Adds a route. InvalidArgument for a pattern that is not well formed: it must begin with '/', a variable must fill
-  /// a segment and have a name of letters, digits and '_' that occurs once, `{name...}` must come last. AlreadyExists
-  /// for a method and pattern that match exactly what another route matches.
+  /// Adds a route. The pattern must start with '/', each variable must be a whole segment with a unique name of
+  /// letters, digits and '_', and `{name...}` must come last; otherwise the error is INVALID_ARGUMENT. Fails with
+  /// ALREADY_EXISTS if another route matches exactly the same requests.
   Result<> add(std::string_view method, std::string_view pattern, T value) {
     if (Result<std::uint32_t> added = tree_.add(method, pattern); !added) return fail(std::move(added));
     routes_.push_back({std::string(pattern), std::move(value)});
     return {};
   }
 
-  /// The route for a method and a path (without query, percent-encoded). A HEAD request finds a GET route when there is
-  /// none for HEAD. `{name}` matches one non-empty segment, `{name...}` also nothing. An encoded slash never separates
-  /// segments.
+  /// Finds the route for a method and a percent-encoded path without query. HEAD falls back to the GET route. `{name}`
+  /// matches one non-empty segment; `{name...}` may match an empty string. An encoded slash never separates segments.
   Match find(std::string_view method, std::string_view path) const {
     internal::RouteTree::Match found = tree_.find(method, path);
     Match match{.outcome = found.outcome, .parameters = std::move(found.parameters), .allow = std::move(found.allow)};

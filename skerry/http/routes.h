@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Routes: which handler answers a request, with middleware around it. Patterns are those of skerry/http/router.h:
-// "/users/{id}", "/files/{path...}".
+// Routes dispatches requests to handlers, through middleware. Patterns such as "/users/{id}" and "/files/{path...}" are
+// described in skerry/http/router.h.
 //
 //   http::Routes routes;
 //   routes.use(http::access_log());
@@ -9,14 +9,16 @@
 //
 //   http::RouteGroup api = routes.group("/api/v1");
 //   api.use(require_key);
-//   api.get("/orders/{id}", [&](http::FromPath<OrderPath> path) -> Task<Order> { ... });
+//   api.get("/orders/{id}", [&](http::FromPath<OrderPath> path) -> Task<Order> {
+//     co_return co_await orders.find(path->id);
+//   });
 //   api.post("/orders", create_order, {http::limit_body(64 << 10), http::limit_time(2s)});
 //
 //   http::Server server(routes.handler());
 //
-// The one thing to know: middleware is around the routes that are added after it, the first one outermost; that of all
-// routes is around the answers to requests that no route has, too. HEAD is answered by the route for GET, OPTIONS with
-// the methods that the path has, through the route's middleware, so that CORS works for it; another method gets 405.
+// Middleware only wraps the routes that are added after it, and the first one added is outermost. Top-level middleware
+// also wraps requests that match no route. HEAD uses the GET route. OPTIONS returns the path's methods and passes
+// through the route's middleware, so that CORS works. Other unsupported methods get 405.
 #pragma once
 
 #include <filesystem>
@@ -38,17 +40,17 @@ namespace skerry::http {
 
 class Routes;
 
-/// What a route answers.
+/// Identifies a route.
 struct RouteName {
   std::string method;
   std::string pattern;
 };
 
-/// Routes that have the beginning of their paths and their middleware in common. A handle: the Routes must outlive it.
-/// Nothing is added while requests are handled.
+/// Routes that share a path prefix and middleware. This is a handle, and the Routes must outlive it. Not thread-safe:
+/// do not add routes or middleware while requests are being handled.
 class RouteGroup {
  public:
-  /// Puts middleware around the routes that are added from now on, inside of what is there.
+  /// Wraps all routes added from now on in `middleware`, inside the existing middleware.
   void use(Middleware middleware) { chain_.push_back(std::move(middleware)); }
   /// Reports at compile time why F cannot be used as middleware.
   template <class F>
@@ -65,15 +67,15 @@ class RouteGroup {
                     "write [](http::Request request, http::Next next) -> Task<http::Response> { ... }");
     }
   }
-  /// A group below this one, with its middleware as it is now.
+  /// Creates a nested group that starts with a copy of this group's middleware.
   RouteGroup group(std::string_view prefix) const { return {*routes_, prefix_ + std::string(prefix), chain_}; }
 
-  /// Answers the method and the pattern, which stands behind the group's prefix. `around` is middleware for this route
-  /// alone. Fails as Router::add.
+  /// Adds a route for the method and the group's prefix followed by `pattern`. `around` is middleware for this route
+  /// only. Fails like Router::add.
   Result<> add(std::string_view method, std::string_view pattern, RouteHandler handler,
                const std::vector<Middleware>& around = {});
 
-  /// The same, where a failure is a bug that Routes::check tells of.
+  /// Like `add`, but treats a failure as a programming error, which Routes::check reports.
   void route(std::string_view method, std::string_view pattern, RouteHandler handler,
              const std::vector<Middleware>& around = {});
   void get(std::string_view pattern, RouteHandler handler, const std::vector<Middleware>& around = {}) {
@@ -92,7 +94,7 @@ class RouteGroup {
     route("DELETE", pattern, std::move(handler), around);
   }
 
-  /// Answers paths below `prefix` with the files of the folder (skerry/http/files.h).
+  /// Serves the files of a directory under `prefix` (skerry/http/files.h).
   void files(std::string_view prefix, std::filesystem::path folder, FileOptions options = {},
              const std::vector<Middleware>& around = {}) {
     get(std::string(prefix) + "/{path...}", serve_files(std::move(folder), std::move(options)), around);
@@ -114,27 +116,27 @@ class Routes : public RouteGroup {
   Routes(const Routes&) = delete;
   Routes& operator=(const Routes&) = delete;
 
-  /// As RouteGroup::use, and around the answers to requests that no route has.
+  /// Like RouteGroup::use, but also wraps requests that match no route.
   void use(Middleware middleware);
   using RouteGroup::use;
 
-  /// The first route that was refused by `route`, `get` and so on. Service::run reports it.
+  /// Returns the error of the first route that `route`, `get` and so on rejected. Service::run reports it.
   Result<> check() const;
 
   /// All routes, in the order in which they were added.
   const std::vector<RouteName>& names() const { return names_; }
 
-  /// Answers the request by its route. May be called on every worker at once. The routes must outlive the task.
+  /// Dispatches the request to its route. Thread-safe. This object must outlive the task.
   Task<Response> handle(Request request) const;
 
-  /// Calls `handle`. The routes must outlive it. Precondition: check().
+  /// Returns a handler that calls `handle`. This object must outlive it. Precondition: check() succeeds.
   Handler handler() const;
 
  private:
   friend class RouteGroup;
   struct Route {
     Handler handler;
-    /// Answers OPTIONS with the same middleware around it; empty where there is none.
+    /// Responds to OPTIONS through the same middleware. Empty if the route has no middleware.
     Handler options;
   };
 
@@ -145,7 +147,7 @@ class Routes : public RouteGroup {
 
   Router<Route> router_;
   std::vector<RouteName> names_;
-  /// Answers what no route does, with the middleware of all routes around it.
+  /// Handles requests that match no route, through the top-level middleware.
   Handler unrouted_;
   std::optional<Error> refused_;
 };

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Server-sent events (the "text/event-stream" of browsers' EventSource): a response that goes on for as long as there
-// is something to tell.
+// Server-sent events (SSE): a long-lived "text/event-stream" response, which browsers read with EventSource.
 //
 //   app.get("/prices", [&](http::Request request) -> Task<http::Response> {
 //     co_return http::event_stream(request, [&](http::EventWriter events) -> Task<> {
@@ -12,8 +11,8 @@
 //     });
 //   });
 //
-// The one thing to know: such a response ends when the client goes, and, in good order, when the server stops. The
-// browser then comes back by itself and says which event it has seen last.
+// The response ends when the client disconnects, and ends cleanly when the server shuts down. A browser then reconnects
+// automatically and sends the ID of the last event that it received.
 #pragma once
 
 #include <chrono>
@@ -29,39 +28,40 @@
 namespace skerry::http {
 
 struct ServerSentEvent {
-  /// Text of any number of lines; their ends arrive as "\n".
+  /// The payload, which may have several lines. Line endings arrive as "\n".
   std::string data;
-  /// The event's type; empty stands for "message".
+  /// The event type. Empty means "message".
   std::string event = {};
-  /// What the client is to say when it comes back; empty leaves it as it is.
+  /// The ID that the client sends when it reconnects. Empty keeps the previous ID.
   std::string id = {};
-  /// How long the client is to wait before it comes back.
+  /// How long the client should wait before reconnecting.
   std::optional<std::chrono::milliseconds> retry = std::nullopt;
 
   friend bool operator==(const ServerSentEvent&, const ServerSentEvent&) = default;
 };
 
-/// Appends the event as it is sent. INVALID_ARGUMENT, and nothing appended, for a type or an id with the end of a line
-/// in it: it could be mistaken for another field.
+/// Appends the event in wire format. Fails with INVALID_ARGUMENT, appending nothing, if the type or ID contains a line
+/// break, which could inject another field.
 Result<> write_event(std::string& output, const ServerSentEvent& event);
 
 class EventWriter;
-/// Writes the events of one response; it ends with the task.
+/// Writes the events of one response. The response ends when the task finishes.
 using EventProducer = std::function<Task<>(EventWriter)>;
 
-/// A stream of events that was silent for so long is sent an empty comment, so that nothing between takes it for dead.
+/// An idle stream sends an empty comment at this interval, so that proxies do not close it.
 inline constexpr std::chrono::milliseconds kEventHeartbeat{15'000};
 
-/// The response that streams what `producer` sends.
+/// Returns a response that streams the events that `producer` sends.
 Response event_stream(const Request& request, EventProducer producer,
                       std::chrono::milliseconds heartbeat = kEventHeartbeat);
 
-/// What an event stream is written with. A handle; tasks of the connection's worker may share it.
+/// A handle for writing to an event stream. Tasks on the connection's worker may share it.
 class EventWriter {
  public:
-  /// Sends an event. Waits while the client is slow. UNAVAILABLE when it is gone, INVALID_ARGUMENT as write_event.
+  /// Sends an event, waiting under backpressure. Fails with UNAVAILABLE if the client disconnected, or like
+  /// write_event.
   Task<> send(ServerSentEvent event);
-  /// The id of the last event that this client has seen on an earlier connection; empty for one that is new.
+  /// The ID of the last event that the client received on an earlier connection. Empty for a new client.
   const std::string& last_event_id() const;
 
  private:
@@ -79,13 +79,13 @@ class EventWriter {
 ///   while (std::optional<http::ServerSentEvent> event = co_await events.next()) use(event->data);
 class EventReader {
  public:
-  /// The most bytes of one event, its field names and comments counted.
+  /// The maximum size of one event, including field names and comments.
   static constexpr std::size_t kMaxEventBytes = std::size_t{1} << 20;
 
   explicit EventReader(Body body) : body_(std::move(body)) {}
 
-  /// The next event, whose `id` is the last that was sent; nullopt at the end of the stream. Fails as Body::read, and
-  /// with RESOURCE_EXHAUSTED for an event of more than kMaxEventBytes.
+  /// Returns the next event, with the most recently sent `id`, or nullopt at the end of the stream. Fails with
+  /// RESOURCE_EXHAUSTED if an event exceeds kMaxEventBytes, or like Body::read.
   Task<std::optional<ServerSentEvent>> next();
 
  private:
@@ -96,7 +96,7 @@ class EventReader {
   Body body_;
   std::string received_;
   std::size_t from_ = 0;
-  /// What `received_` was searched for the end of a line up to.
+  /// How far `received_` has been searched for a line ending.
   std::size_t scanned_ = 0;
   std::size_t event_bytes_ = 0;
   bool begun_ = false;

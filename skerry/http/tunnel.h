@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A tunnel: what a gateway makes of a request to upgrade, a WebSocket for one. It asks the service for the same, and
-// when that agrees passes the bytes on both ways, without a look at them:
+// Proxies an upgrade request, such as a WebSocket handshake, for a gateway. The tunnel forwards the request upstream
+// and, if the upstream accepts, relays bytes in both directions without inspecting them:
 //
 //   co_return co_await http::open_tunnel(std::move(head), {.resolver = resolver, .tls = tls});
 //
-// The one thing to know: each side is read no faster than the other takes it, and a tunnel ends with either side.
+// Each side is read only as fast as the other side accepts data. The tunnel closes when either side does.
 #pragma once
 
 #include <chrono>
@@ -18,20 +18,20 @@
 namespace skerry::http {
 
 struct TunnelOptions {
-  /// From the request's authority to endpoints. Must not be null.
+  /// Resolves the request's authority to endpoints. Must not be null.
   std::shared_ptr<Resolver> resolver;
-  /// For a request whose scheme is https.
+  /// Used if the request's scheme is https.
   std::shared_ptr<net::TlsClient> tls = nullptr;
-  /// For the connection to an instance, before the next one is tried.
+  /// The time allowed for connecting to one instance before trying the next.
   std::chrono::milliseconds connect_timeout{3'000};
-  /// A tunnel in which nobody says anything for so long is closed.
+  /// The idle timeout: the tunnel closes after this long without data in either direction.
   std::chrono::milliseconds max_silence{300'000};
-  /// Lives as long as the tunnel.
+  /// An object to keep alive until the tunnel closes.
   std::shared_ptr<const void> keep = nullptr;
 };
 
-/// Sends the request, which has an Upgrade field, to the service and gives its answer, to be returned by a handler over
-/// HTTP/1.1: a 101 with the tunnel behind it, or any other. UNAVAILABLE when no endpoint can be reached.
+/// Sends the request, which has an Upgrade header, upstream and returns the response for an HTTP/1.1 handler to return:
+/// a 101 with the tunnel attached, or any other response. Fails with UNAVAILABLE if no endpoint is reachable.
 Task<Response> open_tunnel(RequestHead head, TunnelOptions options);
 
 }  // namespace skerry::http

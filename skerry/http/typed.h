@@ -1,21 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Typed handlers: what a handler needs of a request are its parameters, and what it answers with is its result. Structs
-// with a BOOST_DESCRIBE_STRUCT line are all that is needed (skerry/base/json.h):
+// Typed handlers declare what they need from a request as parameters, and return the response's content. Each struct
+// only needs a BOOST_DESCRIBE_STRUCT line (skerry/base/json.h):
 //
 //   struct UserPath { std::string id; };
+//   BOOST_DESCRIBE_STRUCT(UserPath, (), (id))
 //   struct OrderFilter { std::uint32_t limit = 20; std::optional<OrderState> state; };
+//   BOOST_DESCRIBE_STRUCT(OrderFilter, (), (limit, state))
 //
 //   app.get("/users/{id}/orders",
 //           [&](http::FromPath<UserPath> path, http::FromQuery<OrderFilter> filter) -> Task<OrderPage> {
 //             co_return co_await orders.page(path->id, filter->limit, filter->state);
 //           });
 //
-// A request that does not fit is answered before the handler runs: 400 with the field and what is wrong with it
-// ("limit: expected an integer, got \"x\""), 413 for too large a body, 415 for one of another type.
+// An invalid request is rejected before the handler runs: 400 with the field and the problem ("limit: expected an
+// integer, got \"x\""), 413 if the body is too large, or 415 for the wrong content type.
 //
-// A handler gives a Task of: a Response; a described struct, a vector or a map, which is answered as JSON; or nothing,
-// which is answered with 204. Handlers that take the whole Request get the same by the functions below.
+// A handler returns Task<Response>; a Task of a described struct, vector or map, which is sent as JSON; or Task<>,
+// which sends 204. A handler that takes the whole Request can do the same parsing with the functions below.
 #pragma once
 
 #include <cstddef>
@@ -38,28 +40,28 @@ namespace skerry::http {
 
 class WebSocket;
 
-/// The largest body that becomes a struct, unless told otherwise.
+/// The default size limit for a body that is parsed into a struct.
 inline constexpr std::size_t kMaxBoundBodyBytes = 1 << 20;
 
-/// The variables of the route. A field that the route has no variable for is a bug: INTERNAL.
+/// Parses the path variables into T. A field without a matching variable is a programming error: INTERNAL.
 template <class T>
 Result<T> parse_path(const Request& request);
 
-/// The parameters of the query; unknown ones are ignored. A vector takes all values of its name.
+/// Parses the query into T, ignoring unknown parameters. A vector field receives all values with its name.
 template <class T>
 Result<T> parse_query(const Request& request);
 
-/// The body of type application/json, or any +json. The type is required: a page of another site can send others
-/// without being asked (RFC 6454's simple requests).
+/// Parses an application/json or +json body into T. The content type is required to prevent CSRF: another site's page
+/// can send other types without a CORS preflight.
 template <class T>
 Task<T> read_json(Request& request, std::size_t max_bytes = kMaxBoundBodyBytes);
 
-/// The body of a form: application/x-www-form-urlencoded, or multipart/form-data without files. For these see
-/// skerry/http/multipart.h.
+/// Parses an application/x-www-form-urlencoded body, or multipart/form-data without files, into T. For file uploads,
+/// see skerry/http/multipart.h.
 template <class T>
 Task<T> read_form(Request& request, std::size_t max_bytes = kMaxBoundBodyBytes);
 
-/// A described struct, a vector or a map as a response.
+/// A type that can be sent as a JSON response: a described struct, a vector or a map.
 template <class T>
 concept JsonContent =
     skerry::internal::DescribedStruct<T> || skerry::internal::kIsVector<T> || skerry::internal::kIsStringMap<T>;
@@ -86,8 +88,8 @@ class Taken {
 
 }  // namespace internal
 
-// What a handler takes as its parameters, in any order, with or without the Request itself, whose body is empty then
-// when another parameter has read it. Each is used like a pointer to the struct.
+// Handler parameter types, each used like a pointer to its struct. They may appear in any order, with or without the
+// Request itself. The Request's body is empty if another parameter has read it.
 
 template <class T>
 struct FromPath : internal::Taken<T> {
@@ -112,11 +114,11 @@ struct FromForm : internal::Taken<T> {
 
 namespace internal {
 
-/// Fails where the route has no variable for a field that needs one.
+/// Fails if the route has no variable for a field that needs one.
 Result<> check_variables(const Request& request, std::span<const ParameterField> fields);
-/// The body when it is JSON; 415 when not, or when it is compressed.
+/// Reads a JSON body. Fails with 415 if the body has another type or is compressed.
 Task<std::string> read_json_text(Request& request, std::size_t max_bytes);
-/// The same for the fields of a form.
+/// Like read_json_text, for the fields of a form.
 Task<Parameters> read_form_fields(Request& request, std::size_t max_bytes);
 
 template <class T>
@@ -131,7 +133,7 @@ Task<T> form_of(Task<Parameters> form) {
   co_return co_await parse_parameters<T>(fields);
 }
 
-/// A parameter of a typed handler, between the request and the call.
+/// Holds a typed handler's argument between extraction and the call.
 template <class A>
 struct Argument {
   std::optional<A> value;
@@ -160,7 +162,7 @@ Task<Response> answer_with(Task<R> result) {
 }
 inline Task<Response> answer_with(Task<Response> response) { return response; }
 
-/// The handler, called with what its parameters take of the request.
+/// Extracts the arguments from the request and calls the handler.
 template <class F, class R, class... A>
 class TypedHandler {
  public:
@@ -234,7 +236,8 @@ Handler make_typed_handler(F, std::type_identity<Function>) {
 
 }  // namespace internal
 
-/// A handler in any of the forms that a route takes: see the head of this file.
+/// Accepts a handler in any form described at the top of this file. The handler must be copyable and thread-safe.
+/// A wrong signature fails to compile with a message that says what to write instead.
 class RouteHandler {
  public:
   template <class F>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WebSocket (RFC 6455), both ends: messages over one connection for as long as both like. A route that is one:
+// WebSocket (RFC 6455) server and client: two-way messages over one long-lived connection. A server route:
 //
 //   app.get("/chat", http::websocket([](http::WebSocket& socket) -> Task<> {
 //     while (std::optional<http::WebSocketMessage> message = co_await socket.receive()) {
@@ -8,14 +8,13 @@
 //     }
 //   }));
 //
-// and who talks to it:
+// A client:
 //
 //   http::WebSocket socket = co_await http::WebSocket::connect("ws://127.0.0.1:8080/chat");
 //   co_await socket.send("hello");
 //
-// The one thing to know: `receive` gives nothing when the WebSocket has ended, however it did, and `closed` says why.
-// Pings are answered, and peers that are gone found out, without anybody's help. It is spoken over HTTP/1.1 alone; a
-// browser opens such a connection for it by itself.
+// `receive` returns nullopt once the WebSocket has closed for any reason, and `closed` reports the reason. Pings and
+// dead peer detection are automatic. WebSockets only use HTTP/1.1; browsers open such a connection automatically.
 #pragma once
 
 #include <chrono>
@@ -43,33 +42,33 @@ class WebSocketSession;
 }
 
 struct WebSocketClientOptions {
-  /// Sent with the opening request: cookies, credentials.
+  /// Extra headers for the handshake request, such as cookies or credentials.
   Headers headers = {};
-  /// The subprotocols that are offered, the preferred first.
+  /// The subprotocols to offer, in order of preference.
   std::vector<std::string> protocols = {};
-  /// For "wss:". Null: the authorities of the system are trusted.
+  /// Used for "wss:". If null, the system's certificate authorities are trusted.
   std::shared_ptr<net::TlsClient> tls = nullptr;
-  /// From the host of the URL to addresses. Null: AuthorityResolver.
+  /// Resolves the URL's host to addresses. If null, AuthorityResolver is used.
   std::shared_ptr<Resolver> resolver = nullptr;
-  /// Each opens a tunnel (CONNECT), for "ws:" too.
+  /// A proxy is always used through a CONNECT tunnel, even for "ws:".
   ProxyOptions proxies = {};
-  /// For everything up to the server's answer.
+  /// The time allowed until the server's handshake response has arrived.
   std::chrono::milliseconds connect_timeout{10'000};
   WebSocketLimits limits = {};
 };
 
-/// One end of a WebSocket. Belongs to the worker that it was opened on. Any number of tasks there may send, and one may
-/// receive at the same time. Movable; a client's WebSocket that goes says goodbye (1001).
+/// One end of a WebSocket. Not thread-safe: use it on the worker that opened it, where any number of tasks may send
+/// while one task receives. Movable. Destroying a client's WebSocket closes it with 1001.
 class WebSocket {
  public:
   using Close = WebSocketClose;
 
-  /// Opens a WebSocket to a URL that begins with "ws:" or "wss:". Fails with the error of the status that the server
-  /// answered instead, UNAVAILABLE when it cannot be reached, DEADLINE_EXCEEDED after `connect_timeout`.
+  /// Connects to a "ws:" or "wss:" URL. Fails with the error for the HTTP status if the server rejects the upgrade,
+  /// UNAVAILABLE if the server is unreachable, and DEADLINE_EXCEEDED after `connect_timeout`.
   static Task<WebSocket> connect(std::string url, WebSocketClientOptions options = {});
 
-  /// The same by what `client` knows: its resolver, so that ws://order/feed finds a service of the registry, its
-  /// proxies and its trust. Those of the options do not count.
+  /// Connects with the resolver, proxies and TLS settings of `client`, ignoring those in `options`. This lets
+  /// ws://order/feed find a service in the registry.
   static Task<WebSocket> connect(const Client& client, std::string url, WebSocketClientOptions options = {});
 
   explicit WebSocket(std::shared_ptr<internal::WebSocketSession> session);
@@ -77,19 +76,20 @@ class WebSocket {
   WebSocket& operator=(WebSocket&&) noexcept;
   ~WebSocket();
 
-  /// The next message; nullopt when there is none to come. A peer that sends faster than this is called is held back.
+  /// Returns the next message, or nullopt once the WebSocket has closed. Applies backpressure to a peer that sends
+  /// faster than messages are received.
   Task<std::optional<WebSocketMessage>> receive();
-  /// Sends text, which must be UTF-8: a peer ends the connection for anything else. Waits while the peer is slow, not
-  /// until it has the message. UNAVAILABLE when the WebSocket is closed.
+  /// Sends text, which must be valid UTF-8 or the peer closes the connection. Waits under backpressure, but not for
+  /// delivery. Fails with UNAVAILABLE if the WebSocket is closed.
   Task<> send(std::string text);
   Task<> send_binary(std::string bytes);
-  /// Ends the WebSocket and waits until the peer has agreed, at most `close_timeout`. What it sends meanwhile is
-  /// dropped. INVALID_ARGUMENT for a code that may not be sent.
+  /// Closes the WebSocket and waits up to `close_timeout` for the peer's confirmation, dropping messages that arrive
+  /// meanwhile. Fails with INVALID_ARGUMENT for a code that must not be sent.
   Task<> close(std::uint16_t code = websocket_close::kNormal, std::string reason = {});
 
-  /// Why the WebSocket has ended; null while it has not. Valid while the WebSocket lives.
+  /// The close code and reason, or null while the WebSocket is open. Valid for the lifetime of this object.
   const Close* closed() const;
-  /// The subprotocol that was agreed on; may be empty. Valid while the WebSocket lives.
+  /// The negotiated subprotocol, or empty. Valid for the lifetime of this object.
   const std::string& protocol() const;
 
  private:
@@ -97,26 +97,26 @@ class WebSocket {
 };
 
 struct WebSocketServerOptions {
-  /// The sites whose pages may connect, beside that of the service itself: "https://shop.example", or "*" for all. A
-  /// browser sends its cookies along whatever page asks it to connect, and nothing but this keeps strangers' pages out.
-  /// Who is no browser does not say where it comes from and is let in.
+  /// Origins that may connect in addition to the service's own: "https://shop.example", or "*" for any. Browsers send
+  /// cookies regardless of which page connects, so this is the only protection against cross-site WebSocket hijacking.
+  /// Non-browser clients send no Origin and are accepted.
   std::vector<std::string> origins = {};
-  /// The subprotocols that are spoken, the preferred first. A client that offers others alone gets none.
+  /// The supported subprotocols, in order of preference. A client that offers none of them gets no subprotocol.
   std::vector<std::string> protocols = {};
   WebSocketLimits limits = {};
-  /// How long a handler may go on when its WebSocket has ended or its client has gone; then it is cancelled.
+  /// How long a handler may keep running after the WebSocket closes or the client disconnects, before it is cancelled.
   std::chrono::milliseconds handler_grace{5'000};
 };
 
-/// Whether the request is to open a WebSocket, as a server has to read it.
+/// Whether the request asks for a WebSocket upgrade.
 bool asks_for_websocket(const Request& request);
 
-/// Serves one WebSocket; the request is the one that opened it. Called on every worker at once. When it returns the
-/// WebSocket is closed: with 1000, or with 1011 when it failed or panicked.
+/// Serves one WebSocket, given its handshake request. Called concurrently on all workers. When it returns, the
+/// WebSocket is closed with 1000, or with 1011 after an error or panic.
 using WebSocketHandler = std::function<Task<>(WebSocket&, Request)>;
 
-/// The handler of a route whose requests open a WebSocket. Others are answered: 426 for one that asks for none, 403 for
-/// a page of another site. Middleware is around the opening request. When the server stops, clients are told (1001).
+/// Returns a route handler that upgrades requests to WebSockets. It responds with 426 to a request without an upgrade
+/// and 403 to a disallowed origin. Middleware wraps the handshake request. Server shutdown closes sockets with 1001.
 Handler websocket(WebSocketHandler handler, WebSocketServerOptions options = {});
 
 namespace internal {
@@ -124,7 +124,7 @@ template <class F>
 concept SocketOnlyHandler = std::is_invocable_r_v<Task<>, const F&, WebSocket&> && !MoveOnlyFunction<F>;
 }
 
-/// The same for a handler that takes the WebSocket alone.
+/// The overload for a handler that only takes the WebSocket.
 template <internal::SocketOnlyHandler F>
 Handler websocket(F handler, WebSocketServerOptions options = {}) {
   return websocket(
