@@ -48,7 +48,7 @@ void a_handler_is_a_copyable_function(Routes& routes) {
   // expected-error@*:* {{must be copyable}}
   routes.get("/", [owned = std::make_unique<int>()](FromPath<Book>) -> Task<> { co_return; });
   // expected-error@*:* {{remove 'mutable'}}
-  routes.get("/", [](FromPath<Book>) mutable -> Task<> { co_return; });
+  routes.get("/", [next = 0](FromPath<Book>) mutable -> Task<Book> { co_return Book{++next}; });
 }
 
 void parameters_come_from_the_request(Routes& routes) {
