@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a connection of HTTP/1.1 costs a server that has answered a request on it and waits for the next: resident
-// memory, as the slope between 1,000 and 15,000 connections.
+// Measures a server's resident memory per idle HTTP/1.1 connection after one request, as the slope between 1,000 and
+// 15,000 connections.
 #pragma once
 
 #include <string>

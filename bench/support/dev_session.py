@@ -53,7 +53,7 @@ class Session:
     def seconds_to_ready(self):
         while not any(line.startswith(b"ready ") for line in self.output.split(b"\n")[:-1]):
             if not self.take_output(self.begun + READY_LIMIT_SECONDS):
-                sys.exit("skerry dev was not ready:\n" + self.output.decode(errors="replace"))
+                sys.exit("skerry dev did not become ready:\n" + self.output.decode(errors="replace"))
         return time.monotonic() - self.begun
 
     def endpoints(self):
@@ -75,7 +75,7 @@ class Session:
         while self.take_output(until):
             pass
         if self.process.poll() is not None:
-            sys.exit("skerry dev ended:\n" + self.output.decode(errors="replace"))
+            sys.exit("skerry dev exited unexpectedly:\n" + self.output.decode(errors="replace"))
 
     def drain(self):
         """From now on what the processes print is taken beside whatever the caller does."""

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Http2Connection: a connection of a load generator with the session of our HTTP/2 client. The program derives from it,
-// overrides what it wants to hear of, and polls as load_connection.h says.
+// Http2Connection is a load generator's connection, built on Skerry's HTTP/2 client session. Derive from it, override
+// the events you need, and poll as described in load_connection.h.
 //
 //   struct Calls final : Http2Connection { void on_end(http::Http2Stream& stream) override { ... } };
 //
-// Throws std::runtime_error when the server goes away or speaks something else.
+// Throws std::runtime_error if the server disconnects or violates the protocol.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Loads on HTTP servers, ours and their peers in turn: http1_load.cc, http2_load.cc, wrk where it is TLS, and h2load
-// for an open loop, each on one processor. All throw std::runtime_error when a request fails.
+// Runs load against Skerry's HTTP server and its peers in turn, each on one CPU. The generators are http1_load.cc,
+// http2_load.cc, wrk for TLS and h2load for open-loop load. All functions throw std::runtime_error if a request fails.
 //
 //   const Contender ours{"", &server, "http://127.0.0.1:.../ok"};
 //   const Contender peer{"nginx", &nginx, "http://127.0.0.1:.../ok"};

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LoadConnection: one connection of a load generator, a bare socket, so that a request costs the load as little as it
-// can. The program derives from it and polls.
+// LoadConnection is a load generator's connection: a raw socket, to minimize the cost per request. Derive from it and
+// poll.
 //
 //   struct Requests final : LoadConnection { void read() override { ...receive()... send(next_request); } };
 //   Poller poller;
 //   poller.add(connection);
 //   while (!finished) poller.poll(-1ns);
 //
-// All throw std::runtime_error when the server goes away.
+// All functions throw std::runtime_error if the server disconnects.
 #pragma once
 
 #include <chrono>

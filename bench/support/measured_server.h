@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The main() of a server that is measured: one worker, a free port that it says on its standard output ("listening on
-// PORT"), telemetry at its defaults with somebody who takes the spans (--no-tracing turns tracing off), until SIGTERM.
+// The main() of a benchmarked server. It runs one worker until SIGTERM, prints its port to standard output ("listening
+// on PORT"), and uses default telemetry with a span consumer (--no-tracing disables tracing).
 //
 //   int main(int argc, char** argv) {
 //     http::Routes routes = ...;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// nginx as a peer: one process, whose processor time is then all of its, with what makes it fastest: no access log,
-// connections that stay, sendfile.
+// Runs nginx for comparison, as a single process so that its CPU time is easy to measure, with its fastest settings: no
+// access log, keep-alive and sendfile.
 //
 //   const std::uint16_t port = free_port();
-//   const auto nginx = start_nginx(folder, port, fmt::format("server {{ listen 127.0.0.1:{}; return 200 OK; }}",
-//   port));
+//   const std::string server = fmt::format("server {{ listen 127.0.0.1:{}; return 200 OK; }}", port);
+//   const auto nginx = start_nginx(folder, port, server);
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Processes for benchmarks: each on a processor of its own, so that a server and its load do not take turns on one.
+// Starts benchmark processes, each pinned to its own CPU so that a server does not compete with its load generator.
 //
 //   Server server({"build/lto/bin/bench_grpc_server"}, /*processor=*/0);
 //   std::string output = run({"h2load", ...}, /*processor=*/1);

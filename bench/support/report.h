@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a benchmark leaves: lines for people, and build/bench/NAME.json for programs (design: a list of objects with
-// name, unit, ours, peer, peer_name and ratio, which above 1 is better than the peer whatever the unit).
+// Prints benchmark results and writes them to build/bench/NAME.json: a list of objects with name, unit, ours, peer,
+// peer_name and ratio. A ratio above 1 is better than the peer, whatever the unit.
 //
 //   int main(int argc, char** argv) { return skerry::bench::run_benchmark("http", argc, argv, &measure_all); }
 #pragma once

@@ -191,7 +191,7 @@ using http::testing::make_request;
 
 constexpr std::pair<std::string_view, std::string_view> kJson{"content-type", "application/json"};
 
-TEST(HttpGuide, typed_handlers_answer) {
+TEST(HttpGuide, typed_handlers_parse_requests_and_return_json) {
   Shelf shelf;
   http::Routes app;
   add_books(app, shelf);
@@ -217,7 +217,7 @@ TEST(HttpGuide, groups_have_middleware) {
   EXPECT_EQ(ask(app, make_request("POST", "/api/v1/books", {kJson, {"x-api-key", "secret"}}, large)).status, 413);
 }
 
-TEST(HttpGuide, who_has_a_book_is_not_sent_it_again) {
+TEST(HttpGuide, returns_304_when_etag_matches) {
   Shelf shelf;
   http::Routes app;
   add_current(app, shelf);
@@ -225,7 +225,7 @@ TEST(HttpGuide, who_has_a_book_is_not_sent_it_again) {
   EXPECT_EQ(ask(app, "GET", "/current/1", {{"if-none-match", "\"1\""}}).status, 304);
 }
 
-TEST(HttpGuide, files_come_in_and_go_out) {
+TEST(HttpGuide, accepts_uploads_and_serves_static_files) {
   std::vector<std::string> covers;
   http::Routes app;
   add_upload(app, covers);
@@ -239,7 +239,7 @@ TEST(HttpGuide, files_come_in_and_go_out) {
   EXPECT_EQ(ask(app, "GET", "/app/shelves/7").body.bytes(), "<title>books</title>");
 }
 
-TEST(HttpGuide, sessions_are_cookies_and_bodies_may_stream) {
+TEST(HttpGuide, sets_cookies_and_streams_bodies) {
   http::Routes app;
   add_session(app);
   add_stream(app);
@@ -250,7 +250,7 @@ TEST(HttpGuide, sessions_are_cookies_and_bodies_may_stream) {
   EXPECT_TRUE(ask(app, "GET", "/numbers").producer);
 }
 
-TEST(HttpGuide, news_come_as_events) {
+TEST(HttpGuide, streams_server_sent_events) {
   http::Routes app;
   add_news(app);
   http::testing::run_served(app.handler(), [](http::testing::Served served) -> Task<> {
@@ -260,7 +260,7 @@ TEST(HttpGuide, news_come_as_events) {
   });
 }
 
-TEST(HttpGuide, a_server_takes_the_routes) {
+TEST(HttpGuide, standalone_server_serves_routes) {
   Shelf shelf;
   http::Routes app;
   add_books(app, shelf);
@@ -270,7 +270,7 @@ TEST(HttpGuide, a_server_takes_the_routes) {
   });
 }
 
-TEST(HttpGuide, messages_go_both_ways) {
+TEST(HttpGuide, websocket_echoes_messages) {
   http::Routes app;
   add_chat(app);
   http::testing::run_served(app.handler(), [](http::testing::Served served) -> Task<> {

@@ -13,7 +13,7 @@
 namespace skerry::http::internal {
 namespace {
 
-/// Room for the fields of an ordinary message, so that they cost one allocation.
+/// Enough for the headers of a typical message, so that they cost one allocation.
 constexpr std::size_t kTypicalHeaderBytes = 256;
 
 }  // namespace
@@ -208,7 +208,7 @@ Result<> RequestParser::read_target(std::string_view target) {
     head_.target = target;
     return {};
   }
-  // The absolute form: what follows the authority is kept to the letter, so the URI is checked here and cut below.
+  // Absolute form. Uri::parse only validates here, because the path and query must be preserved exactly.
   const Result<Uri> uri = Uri::parse(target);
   if (!uri) return fail(http_error(400, "invalid request target"));
   const std::string_view rest = target.substr(target.find("://") + 3);
@@ -270,7 +270,7 @@ Result<bool> RequestParser::finish_head() {
   } else {
     set_body(Body::kFixed, framing->content_length.value_or(0));
   }
-  // A body that is not there needs no invitation.
+  // An empty body needs no 100 Continue.
   if (content_length() == 0) expects_continue_ = false;
   return false;
 }

@@ -16,7 +16,7 @@
 namespace skerry::http {
 namespace {
 
-/// The detail with the methods that a path has.
+/// The error detail that lists a path's allowed methods.
 constexpr std::string_view kAllowDetail = "allow";
 
 Response with_type(std::string_view type, std::string body, int status) {

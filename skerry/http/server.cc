@@ -26,11 +26,11 @@ using internal::ServerWorker;
 
 namespace {
 
-/// The part of a connection's age by which it may be more, or less.
+/// The jitter of max_connection_age, as a fraction.
 constexpr double kAgeSpread = 0.1;
 
-/// Lets the process have a descriptor for each connection, and as many for files and connections of its own: with the
-/// 1024 that are customary, who opens a thousand connections would stop all that it does. As far as the system allows.
+/// Raises the file descriptor limit, as far as the system allows, to twice the connection limit, leaving room for files
+/// and outgoing connections. With the usual 1024, a thousand clients could block the whole process.
 void allow_descriptors(std::size_t connections) {
   rlimit files{};
   if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur >= 2 * connections) return;
@@ -51,7 +51,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 
  private:
   using Opened = Channel<Result<>>;
-  /// A connection, known to its worker from when it was accepted to the end of its task.
+  /// A connection that is registered with its worker from accept until its task ends.
   struct Hosted;
 
   void make_workers();
@@ -63,7 +63,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 
   const Handler handler_;
   const ServerOptions options_;
-  /// Guards the making of workers_, which does not change afterwards.
+  /// Guards the initialization of workers_, which does not change afterwards.
   mutable std::mutex make_workers_;
   std::vector<std::shared_ptr<ServerWorker>> workers_;
   std::atomic<std::size_t> open_connections_{0};
@@ -109,19 +109,19 @@ Task<net::Address> Server::Impl::listen(net::Address address) {
 
 Task<> Server::Impl::serve_worker(std::shared_ptr<Impl> self, ServerWorker* worker, net::ListenAddress bound,
                                   Opened opened) {
-  // On every way out, cancellation too, the one who stops the server must not wait for ever.
+  // Signal completion on every path, including cancellation, so that `stop` cannot hang.
   struct Done {
     Impl* impl;
     ~Done() {
       if (impl->listeners_running_.fetch_sub(1) == 1) impl->stopped_.set();
     }
   } done{self.get()};
-  // This worker's own: the requests of all workers would count their references to the same one. Requests do not belong
-  // to the span in which the server was started.
+  // Attach per worker, so that workers do not share one reference count, and so that requests do not become children of
+  // the span that started the server.
   const telemetry::AttachTelemetry attached(telemetry::current());
   if (!worker->telemetry) worker->telemetry.emplace(telemetry::current());
   Result<std::unique_ptr<net::Listener>> listener = net::Listener::open(bound);
-  // A port is held until all listeners have it; the path of a socket until they have gone.
+  // A port is reserved until all listeners are bound; a Unix socket path is held until they close.
   bound.holder.reset();
   const bool open = listener.has_value();
   opened.try_send(open ? Result<>() : skerry::fail(Error(listener.error())));
@@ -142,7 +142,7 @@ Task<> Server::Impl::accept_until_stopped(ServerWorker* worker, net::Listener* l
 
 Task<> Server::Impl::accept_all(ServerWorker* worker, net::Listener* listener) {
   while (true) {
-    // A connection that fails while it is accepted concerns nobody else.
+    // A failed accept affects only that connection.
     Result<std::unique_ptr<net::Stream>> stream = co_await listener->accept().result();
     if (!stream) {
       co_await yield();
@@ -158,7 +158,7 @@ struct Server::Impl::Hosted {
     connection.set_budget(*worker);
     connection.set_protocol(internal::make_sniffing_protocol(connection, *worker));
     if (impl->options_.max_connection_age.count() > 0) {
-      // Not all at once: those that came together would come back together.
+      // Jitter keeps clients that connected together from reconnecting together.
       const auto age = impl->options_.max_connection_age * (1 + kAgeSpread * (2 * random_fraction() - 1));
       connection.set_end(steady_now() + std::chrono::duration_cast<std::chrono::milliseconds>(age),
                          impl->options_.max_connection_age_grace);

@@ -28,17 +28,17 @@ namespace {
 
 constexpr std::string_view kPlain = "ws:";
 constexpr std::string_view kSecure = "wss:";
-/// What is waited for at the end so that the peer takes the last bytes.
+/// The write timeout of a client's connection.
 constexpr std::chrono::milliseconds kWriteTimeout{30'000};
 
-/// A WebSocket's URL names what its opening request does by the scheme of HTTP.
+/// Converts a WebSocket URL to the HTTP URI of its handshake request.
 Result<Uri> parse_url(std::string_view url) {
   if (url.starts_with(kPlain)) return Uri::parse("http:" + std::string(url.substr(kPlain.size())));
   if (url.starts_with(kSecure)) return Uri::parse("https:" + std::string(url.substr(kSecure.size())));
   return fail(Error::invalid_argument("a WebSocket URL must start with ws: or wss:"));
 }
 
-/// Within a span of the running task's trace, which the server goes on with.
+/// Sends the handshake in a client span and propagates the trace to the server.
 Task<internal::UpgradeAnswer> ask_to_upgrade(RequestHead head, const WebSocketClientOptions* options) {
   internal::ClientSpan span(head);
   internal::inject_trace(head.headers);
@@ -77,7 +77,7 @@ struct WebSocketRoute {
   WebSocketServerOptions options;
 };
 
-/// Ends some time after the WebSocket.
+/// Finishes `grace` after the WebSocket closes.
 Task<> handler_limit(WebSocketSession* session, std::chrono::milliseconds grace) {
   co_await session->ended().wait();
   co_await sleep(grace);
@@ -98,13 +98,12 @@ class WebSocketUpgrade final : public internal::Upgrade {
     WebSocket socket(session);
     std::uint16_t code = websocket_close::kInternalError;
     const Defer goodbye([&] { session->begin_close({.code = code}); });
-    // The handler learns from the WebSocket that it is over, and may then finish what it does: it is not cancelled with
-    // the connection.
+    // The handler is not cancelled with the connection: it sees the WebSocket close and may finish its work.
     Task<> handling =
         race(route_->handler(socket, std::move(request_)), handler_limit(session.get(), route_->options.handler_grace));
     Result<> handled = co_await shielded(std::chrono::nanoseconds::max(), std::move(handling)).result();
     if (handled) code = websocket_close::kNormal;
-    // A handler that cannot go on because the client has gone has not failed.
+    // A handler's error is ignored if the WebSocket had already closed.
     if (!session->ended().is_set()) co_await std::move(handled);
   }
 

@@ -22,7 +22,7 @@ constexpr std::array kPreferred{ContentCoding::kZstd, ContentCoding::kBrotli, Co
 
 constexpr int kFullWeight = 1000;
 
-/// A weight in thousandths (RFC 9110 section 12.4.2); 0, which refuses, for one that is malformed.
+/// Parses a weight into thousandths (RFC 9110 section 12.4.2). A malformed weight is 0, meaning not acceptable.
 int parse_weight(std::string_view text) {
   if (text.empty() || text.size() > 5 || (text[0] != '0' && text[0] != '1')) return 0;
   if (text.size() > 1 && text[1] != '.') return 0;
@@ -36,7 +36,7 @@ int parse_weight(std::string_view text) {
   return std::min(weight, kFullWeight);
 }
 
-/// What one member of the list says: "gzip;q=0.5".
+/// One element of Accept-Encoding: "gzip;q=0.5".
 struct Member {
   std::string_view name;
   int weight = kFullWeight;
@@ -52,7 +52,7 @@ Member parse_member(std::string_view text) {
   return member;
 }
 
-// Levels for answers that are made while somebody waits: most of what there is to gain for little time.
+// Levels for on-the-fly compression: most of the size reduction for little CPU time.
 constexpr int kGzipLevel = 4;
 constexpr int kZstdLevel = 3;
 constexpr int kBrotliQuality = 4;
@@ -67,7 +67,7 @@ Error malformed(ContentCoding coding) {
   return Error::invalid_argument("the body is not valid {} data", coding_name(coding));
 }
 
-/// Calls `produce(begin, size)`, which gives how much it wrote and whether there is more, until there is none.
+/// Calls `produce(begin, size)`, which returns the bytes written and whether there is more, until it is done.
 template <class F>
 void append_all(std::string& out, F produce) {
   for (bool more = true; more;) {
@@ -260,7 +260,7 @@ class BrotliDecoder final : public Decoder {
   std::unique_ptr<BrotliDecoderState, Free> state_{BrotliDecoderCreateInstance(nullptr, nullptr, nullptr)};
 };
 
-/// A compressed body, restored while it is read.
+/// Decompresses a body as it is read.
 class DecodingReader final : public BodyReader {
  public:
   DecodingReader(Body body, ContentCoding coding, std::uint64_t max_bytes)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// FileReader: a body that is made of parts of an open file, with texts between them. A connection without TLS lets the
-// kernel send them (sendfile); every other reads them. The one thing to know: a worker never waits for the disk. What
-// is not in the page cache is read by the blocking pool first. Internal to http/.
+// FileReader is a body made of ranges of an open file, with text between them. Connections without TLS use sendfile;
+// others read the data. A worker never blocks on the disk: the blocking pool first reads data that is not in the page
+// cache.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// FileTree: opens files below a folder and nothing else. Internal to http/.
+// FileTree opens files inside one directory and prevents path traversal.
 #pragma once
 
 #include <sys/stat.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The lines and framing rules that requests, responses and trailers of HTTP/1 share. Internal to http/.
+// Line parsing and framing rules shared by HTTP/1 requests, responses and trailers.
 #pragma once
 
 #include <cstdint>

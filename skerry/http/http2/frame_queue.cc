@@ -13,7 +13,7 @@
 namespace skerry::http::internal {
 namespace {
 
-/// A number as text.
+/// Formats a number without allocating.
 class Digits {
  public:
   explicit Digits(std::uint64_t number)
@@ -25,7 +25,7 @@ class Digits {
   const char* end_;
 };
 
-/// Writes a header block that `encode` appends, as HEADERS and, where it is long, CONTINUATION frames.
+/// Writes the header block that `encode` appends as a HEADERS frame, followed by CONTINUATION frames if necessary.
 template <class F>
 void append_headers(std::string& out, std::int32_t stream, bool ends_stream, F encode) {
   const std::size_t start = out.size();
@@ -112,7 +112,7 @@ void Http2FrameQueue::add_preface(bool is_server, const Http2Options& options) {
       {Setting::kMaxHeaderListSize, static_cast<std::uint32_t>(options.max_header_list_bytes)},
       {Setting::kEnablePush, 0},
   }};
-  // A server must not send ENABLE_PUSH other than 0, and some clients do not even take that.
+  // A server may only send ENABLE_PUSH with 0, and some clients reject even that.
   const std::size_t count = is_server ? settings.size() - 1 : settings.size();
   append_frame_header(bytes_, {.length = 6 * count, .type = FrameType::kSettings});
   for (const auto& [setting, value] : std::span(settings).first(count)) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// HPACK, the compression of HTTP/2's header blocks (RFC 7541). Pure; internal to http/. The blocks of a connection
-// share a table on each side, so every block must be decoded, and in order, and must be encoded in the order of
-// sending.
+// HPACK header compression for HTTP/2 (RFC 7541), without I/O. A connection's header blocks share one table per
+// direction, so every block must be decoded in order, and encoded in the order in which it is sent.
 #pragma once
 
 #include <array>

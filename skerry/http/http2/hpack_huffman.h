@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The Huffman code of HPACK (RFC 7541 section 5.2 and appendix B). Pure; internal to http/.
+// The Huffman code of HPACK (RFC 7541 section 5.2 and appendix B).
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tables of HPACK (RFC 7541 section 2.3): one of 61 fields that never changes, and one of what the blocks of this
-// connection have added, the newest first. Pure; internal to http/.
+// The HPACK tables (RFC 7541 section 2.3): the static table of 61 entries, and a connection's dynamic table, newest
+// entry first.
 #pragma once
 
 #include <array>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Keepalive: finds out whether a silent HTTP/2 peer is still there, by a PING and the time that its answer takes. Pure.
-// Internal to http/.
+// Keepalive detects a dead HTTP/2 peer: it decides when to send a PING and when the reply has timed out. No I/O.
 #pragma once
 
 #include <chrono>
@@ -14,7 +13,7 @@ class Keepalive {
   using TimePoint = std::chrono::steady_clock::time_point;
   static constexpr TimePoint kNever = TimePoint::max();
 
-  /// `interval`: of silence until the peer is asked; 0: never. `timeout`: for anything to come then.
+  /// `interval` is the silence before a PING (0 disables it); `timeout` is the wait for any input after the PING.
   Keepalive(std::chrono::milliseconds interval, std::chrono::milliseconds timeout, TimePoint now)
       : interval_(interval), timeout_(timeout), last_received_(now) {}
 

@@ -16,7 +16,7 @@ namespace {
 
 using Kind = Http2MessageRules::Kind;
 
-/// HpackField::note of a field without a rule of its own, whose characters are good.
+/// The HpackField::note of a valid header that has no special rule.
 constexpr std::uint8_t kOrdinary = 1;
 
 constexpr std::uint8_t bit(Kind kind) { return static_cast<std::uint8_t>(1U << static_cast<unsigned>(kind)); }
@@ -36,7 +36,7 @@ bool is_valid_value(std::string_view value) {
   return all_of_class(value, kFieldCharacter);
 }
 
-/// The fields that have a rule of their own. TE, Host, and those of one connection, which HTTP/2 does not know.
+/// Headers with special rules: TE, Host, and the connection-specific headers that HTTP/2 forbids.
 bool has_rule(std::string_view name) {
   switch (name.size()) {
     case 2:
@@ -81,7 +81,7 @@ void Http2MessageRules::begin(Block block) {
   seen_ = 0;
   fields_ = 0;
   bytes_ = 0;
-  // An interim response may stand before this one.
+  // An interim response may precede this one.
   if (block != Block::kTrailers) content_length_.reset();
 }
 
@@ -193,7 +193,7 @@ void join_cookies(Headers& headers) {
   if (crumbs.size() < 2) return;
   std::string joined;
   for (const std::string_view crumb : crumbs) joined.append(joined.empty() ? "" : "; ").append(crumb);
-  // Crumbs were valid one by one, so this is.
+  // Cannot fail: each part was a valid value.
   (void)headers.set("cookie", joined);
 }
 
@@ -212,7 +212,7 @@ std::optional<Error> find_refusal(RequestHead& head) {
     head.headers.remove("host");
   }
   if (!is_valid_authority(head.authority)) {
-    // Clients of gRPC have written their whole target there, "http://127.0.0.1:2379". Nobody asks a call for its host.
+    // Some gRPC clients send their whole target, "http://127.0.0.1:2379". gRPC does not use the host.
     if (!head.headers.get("content-type").value_or("").starts_with("application/grpc")) {
       return http_error(400, "invalid host");
     }

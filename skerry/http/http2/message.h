@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Http2MessageRules: what the fields of an HTTP/2 message may be (RFC 9113 sections 8.1 to 8.3). A message that breaks
-// a rule is malformed as a whole: it must not be handled, in no reading. Pure; internal to http/.
+// Validates the headers of HTTP/2 messages (RFC 9113 sections 8.1 to 8.3), without I/O. A message that breaks any rule
+// is malformed and must not be processed.
 #pragma once
 
 #include <cstddef>
@@ -19,21 +19,21 @@ class Http2MessageRules {
   enum class Block : std::uint8_t { kRequest, kResponse, kTrailers };
   enum class Kind : std::uint8_t { kField, kMethod, kScheme, kPath, kAuthority, kStatus, kMalformed };
 
-  /// Begins a header block. The length of the body that an earlier block has told stays.
+  /// Starts a header block. Trailers keep the Content-Length of the preceding head.
   void begin(Block block);
-  /// What the next field is. `note` is HpackField::note: a field that was found to be an ordinary one is not looked at
-  /// again when it comes out of the table.
+  /// Validates and classifies a header. `note` is HpackField::note, which lets an ordinary header skip validation when
+  /// it is reused from the HPACK table.
   Kind check(std::string_view name, std::string_view value, bool is_static, std::uint8_t* note);
-  /// At the end of the head of a request: whether nothing is missing.
+  /// Whether a finished request head has all required pseudo-headers.
   bool is_complete_request() const;
   /// The response has no body whatever its Content-Length says: to HEAD, and 204 and 304.
   void expect_no_body() { content_length_ = 0; }
-  /// Counts bytes of the body. False when they are more than Content-Length has told.
+  /// Counts body bytes. Returns false if they exceed Content-Length.
   bool take_body(std::size_t bytes) {
     body_bytes_ += bytes;
     return !content_length_ || body_bytes_ <= *content_length_;
   }
-  /// Whether the body that has ended is as long as Content-Length has told.
+  /// Whether the finished body matches Content-Length.
   bool is_whole_body() const { return !content_length_ || body_bytes_ == *content_length_; }
 
   /// Counts the field in the size of the block, as RFC 9113 section 6.5.2 does.
@@ -64,7 +64,7 @@ class Http2MessageRules {
 /// Fields that HTTP/2 does not carry or that the session writes itself (RFC 9113 section 8.2.2).
 bool is_left_out_of_http2(std::string_view name, std::string_view value);
 
-/// Values that hardly occur twice stay out of the peer's table: they would only drive out what does.
+/// Values that rarely repeat are not indexed, because they would evict useful entries.
 HpackEncoder::Indexing indexing_of(std::string_view name);
 
 /// Joins all Cookie headers into one, as RFC 9113 section 8.2.3 requires before an application sees them.

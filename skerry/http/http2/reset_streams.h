@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Http2ResetStreams: the streams that this side has reset not long ago. The peer may not have heard of it yet, so what
-// it still sends for them is passed over; a frame for any other closed stream is a fault (RFC 9113 section 5.1).
-// Internal to http/.
+// Http2ResetStreams remembers the streams that this side recently reset. Their frames may still be in flight and are
+// ignored; a frame on any other closed stream is an error (RFC 9113 section 5.1).
 #pragma once
 
 #include <algorithm>
@@ -14,7 +13,7 @@ namespace skerry::http::internal {
 
 class Http2ResetStreams {
  public:
-  /// How many are kept. Of those before them nothing is known, so everything up to the highest counts as reset.
+  /// How many IDs are remembered. Every ID up to the highest forgotten one is assumed to be reset.
   static constexpr std::size_t kMaxKept = 64;
 
   void add(std::int32_t id) {

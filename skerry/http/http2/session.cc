@@ -21,7 +21,7 @@ using internal::kFrameHeaderBytes;
 
 namespace {
 
-/// The payload of our PINGs: the peer sends it back, and nobody looks at it.
+/// The payload of our PINGs. The echoed copy is not checked.
 constexpr std::string_view kPingPayload("\0\0\0\0\0\0\0\0", 8);
 
 bool is_final_status(int status) { return status >= 200 && status <= 599; }
@@ -30,7 +30,7 @@ constexpr std::size_t kSettingBytes = 6;
 constexpr std::size_t kPingBytes = 8;
 constexpr std::size_t kMinGoawayBytes = 8;
 
-/// Sent bytes at the front of a stream's queue that are kept before the rest is moved down.
+/// A stream's queue is compacted when the already sent prefix exceeds this.
 constexpr std::size_t kMaxSentPrefixBytes = 64 * 1024;
 
 }  // namespace
@@ -177,7 +177,7 @@ void Http2Session::reset(Http2Stream& stream, Http2Error code) {
   if (std::exchange(stream.reset_, true)) return;
   remove_ready(stream);
   resets_.emplace_back(stream.id_, code);
-  // The peer knows nothing yet of a request whose head was not sent.
+  // The peer does not know a stream whose head was never sent.
   if (!stream.unsent_) queue_reset(stream.id_, code);
 }
 
@@ -186,7 +186,7 @@ void Http2Session::consume(Http2Stream& stream, std::size_t bytes) {
   if (bytes == 0) return;
   stream.unconsumed_ -= bytes;
   credit_connection(receive_window_.consume(bytes));
-  // A stream whose peer has ended needs no window any more.
+  // No more window is needed once the peer has finished sending.
   if (!stream.remote_ended_ && !stream.reset_) credit_stream(stream, bytes);
 }
 
@@ -234,7 +234,7 @@ void Http2Session::charge(Http2Stream& stream, std::size_t bytes) {
 void Http2Session::close_stream(std::int32_t id, Http2Error code) {
   const auto found = streams_.find(id);
   if (found == streams_.end()) return;
-  // Out of the map first: the owner may look at open_streams, or open another stream.
+  // Erase the stream first: the callback may read open_streams or open another stream.
   const std::unique_ptr<Http2Stream> stream = std::move(found->second);
   streams_.erase(found);
   remove_ready(*stream);
@@ -243,13 +243,13 @@ void Http2Session::close_stream(std::int32_t id, Http2Error code) {
   events_.on_stream_closed(*stream, code);
 }
 
-// RFC 9113 section 6.9.2: it counts for the open streams too, whose windows may thereby fall below zero.
+// The setting also applies to open streams, whose windows may become negative (RFC 9113 section 6.9.2).
 void Http2Session::set_peer_stream_window(std::uint32_t bytes) {
   if (bytes > internal::kMaxWindowBytes)
     return fail_with(Http2Error::kFlowControlError, "flow control window overflow");
   const std::int64_t difference = static_cast<std::int64_t>(bytes) - std::exchange(peer_stream_window_, bytes);
   if (difference == 0 || streams_.empty()) return;
-  // A few bytes of a client cost a look at each stream.
+  // A few bytes from the client make the server visit every stream.
   if (side_ == Side::kServer) count_glitch();
   for (const auto& [id, stream] : streams_) {
     if (!stream->send_window_.adjust(difference)) {
@@ -259,7 +259,7 @@ void Http2Session::set_peer_stream_window(std::uint32_t bytes) {
   }
 }
 
-// Until the peer has acknowledged our SETTINGS it may count on the default.
+// The peer may use the default window until it has acknowledged our SETTINGS.
 std::int64_t Http2Session::stream_window() const {
   const std::int64_t window = options_.stream_window_bytes;
   return settings_acknowledged_ ? window : std::max(window, internal::kDefaultWindowBytes);
@@ -321,7 +321,7 @@ std::size_t Http2Session::take_some(std::string_view bytes) {
     take_frame(bytes.substr(0, size));
     return size;
   }
-  // A frame that came in pieces, or its header did: put together, as far as it is needed at once.
+  // Reassemble a frame, or its header, that is split across reads.
   const std::size_t size = std::min(needed_bytes(partial_) - partial_.size(), bytes.size());
   partial_.append(bytes.substr(0, size));
   if (needed_bytes(partial_) == partial_.size()) {
@@ -341,7 +341,7 @@ std::size_t Http2Session::take_preface(std::string_view bytes) {
   return size;
 }
 
-// What has to be there before the frame is looked at: all of it, but of DATA only what stands before the payload.
+// The bytes needed to start processing a frame: all of it, or for DATA only the part before the body bytes.
 std::size_t Http2Session::needed_bytes(std::string_view bytes) {
   if (bytes.size() < kFrameHeaderBytes) return kFrameHeaderBytes;
   const FrameHeader header = internal::read_frame_header(bytes);
@@ -391,20 +391,20 @@ void Http2Session::take_payload(const FrameHeader& header, std::string_view payl
     case FrameType::kWindowUpdate:
       return on_window_update(header, payload);
     default:
-      // RFC 9113 section 5.5: frames of unknown types are nothing.
+      // Unknown frame types are ignored (RFC 9113 section 5.5).
       return;
   }
 }
 
 bool Http2Session::is_idle(std::int32_t id) const {
   const bool is_odd = (id & 1) != 0;
-  // No stream is pushed, so only clients open any.
+  // Server push is disabled, so only clients open streams.
   if (!is_odd) return true;
   return side_ == Side::kServer ? id > last_peer_stream_ : id >= next_stream_;
 }
 
 void Http2Session::expect_late_frame(std::int32_t id) {
-  // What was opened after the last GOAWAY was never looked at.
+  // Streams opened after the final GOAWAY were never processed.
   if (goaway_sent_ || reset_streams_.may_contain(id)) return;
   fail_with(Http2Error::kStreamClosed, "frame on a closed stream");
 }
@@ -473,7 +473,7 @@ void Http2Session::on_priority(const FrameHeader& header, std::string_view paylo
   if (header.stream == 0) return fail_with(Http2Error::kProtocolError, "PRIORITY frame on stream 0");
   if (payload.size() != internal::kPriorityBytes)
     return fail_with(Http2Error::kFrameSizeError, "invalid PRIORITY frame size");
-  // Deprecated by RFC 9113 section 5.3.2: it is checked and no more.
+  // Deprecated by RFC 9113 section 5.3.2: validated, then ignored.
   if (internal::read_stream_id(payload, 0) == header.stream) {
     fail_with(Http2Error::kProtocolError, "a stream depends on itself");
   }
@@ -523,7 +523,7 @@ void Http2Session::take_setting(internal::Setting setting, std::uint32_t value) 
     case internal::Setting::kInitialWindowSize:
       return set_peer_stream_window(value);
     case internal::Setting::kMaxFrameSize:
-      // Frames of this side are never larger than the least that a peer must take.
+      // This side never sends frames larger than the minimum that every peer must accept.
       if (value < internal::kMaxFrameBytes || value > internal::kMaxFrameLimit) {
         fail_with(Http2Error::kProtocolError, "invalid SETTINGS value");
       }
@@ -598,7 +598,7 @@ bool Http2Session::strip(const FrameHeader& header, std::string_view& payload) {
   return true;
 }
 
-// The stream that the block belongs to; null when the block must be read, for the sake of the table, and forgotten.
+// Returns the block's stream, or null if the block is only decoded to update the HPACK table.
 Http2Stream* Http2Session::stream_of_headers(const FrameHeader& header) {
   const bool is_new = side_ == Side::kServer && header.stream > last_peer_stream_;
   if ((header.stream & 1) == 0 || (!is_new && is_idle(header.stream))) {
@@ -620,7 +620,7 @@ Http2Stream* Http2Session::stream_of_headers(const FrameHeader& header) {
     return stream;
   }
   last_peer_stream_ = header.stream;
-  // What was opened after the last GOAWAY is not processed (RFC 9113 section 6.8).
+  // Streams opened after the final GOAWAY are not processed (RFC 9113 section 6.8).
   if (goaway_sent_) return nullptr;
   if (streams_.size() >= options_.max_concurrent_streams) {
     events_.on_limit("max_concurrent_streams");
@@ -649,7 +649,7 @@ void Http2Session::on_headers_frame(const FrameHeader& header, std::string_view 
 }
 
 void Http2Session::on_continuation(const FrameHeader& header, std::string_view payload) {
-  // A block this large is refused whatever it holds: nobody makes fields larger than they are.
+  // No legitimate encoder expands headers this much, so a larger block is rejected without decoding.
   const std::size_t max_block_bytes = 2 * options_.max_header_list_bytes + internal::kMaxFrameBytes;
   if (++continuations_ > options_.max_continuations || block_.size() + payload.size() > max_block_bytes) {
     return exceed("max_continuations", "too many CONTINUATION frames");
@@ -675,7 +675,7 @@ void Http2Session::take_block(Http2Stream* stream, std::string_view block, bool 
 
 void Http2Session::take_field(Http2Stream& stream, const internal::HpackField& field) {
   const std::size_t bytes = field.name.size() + field.value.size() + Headers::kFieldOverheadBytes;
-  // Counted before anything is stored: a reference of one byte to the peer's table may stand for kilobytes.
+  // Count before storing: a one-byte HPACK reference can expand to kilobytes.
   stream.rules_.count(bytes);
   const bool too_large = stream.rules_.fields() > options_.max_header_fields ||
                          stream.rules_.bytes() > options_.max_header_list_bytes ||
@@ -786,7 +786,7 @@ bool Http2Session::produce(std::string& output, std::size_t max_bytes) {
   }
 }
 
-// Of the streams that may send; only ends of messages need no window of the connection.
+// While the connection's window is closed, a stream can only send the end of its message.
 Http2Stream* Http2Session::next_sendable() {
   if (terminated_ || ready_ == nullptr || send_window_.is_open()) return terminated_ ? nullptr : ready_;
   Http2Stream* stream = ready_;
@@ -797,7 +797,7 @@ Http2Stream* Http2Session::next_sendable() {
   return nullptr;
 }
 
-// One frame of DATA, and the trailers when that was the last.
+// Writes one DATA frame, followed by the trailers if it is the last.
 void Http2Session::produce_stream(std::string& output, Http2Stream& stream) {
   const std::size_t window = std::min(send_window_.available_bytes(), stream.send_window_.available_bytes());
   const std::size_t queued = stream.queued_bytes();
@@ -805,7 +805,7 @@ void Http2Session::produce_stream(std::string& output, Http2Stream& stream) {
   const bool is_last = stream.local_ended_ && size == queued;
   const bool has_trailers = !stream.outgoing_trailers_.empty();
   const bool ends_with_data = is_last && !has_trailers && !stream.ended_in_head_;
-  // The next frame is another stream's.
+  // Round robin: the next frame comes from another stream.
   ready_ = stream.next_ready_;
   if (size > 0 || ends_with_data) {
     internal::append_frame_header(output, {.length = size,
@@ -844,13 +844,13 @@ void Http2Session::finish_sending(Http2Stream& stream) {
   remove_ready(stream);
   if (!stream.remote_ended_) {
     if (side_ == Side::kClient) return;
-    // RFC 9113 section 8.1: the response is complete and nobody wants the rest of the request.
+    // The response is complete, so the rest of the request is not needed (RFC 9113 section 8.1).
     queue_reset(stream.id_, Http2Error::kNoError);
   }
   close_stream(stream.id_, Http2Error::kNoError);
 }
 
-// The heads of requests wait for the turn's end, so that what was given up meanwhile is never sent.
+// Request heads are encoded at the end of the turn, so a request that is cancelled before then is never sent.
 void Http2Session::send_unsent() {
   if (unsent_.empty() || terminated_) return;
   for (const std::int32_t id : std::exchange(unsent_, {})) {
@@ -859,7 +859,7 @@ void Http2Session::send_unsent() {
     frames_.add_request(id, stream->head_, stream->ended_in_head_, stream->sends_length_);
     stream->unsent_ = false;
     stream->head_sent_ = true;
-    // The response's fields take their place.
+    // The response headers are stored here next.
     stream->head_.headers = {};
     update_ready(*stream);
   }
@@ -903,7 +903,7 @@ void Http2Session::update_ready(Http2Stream& stream) {
     ready_ = stream.next_ready_ = stream.previous_ready_ = &stream;
     return;
   }
-  // Behind all others.
+  // Insert at the back of the ring.
   stream.next_ready_ = ready_;
   stream.previous_ready_ = ready_->previous_ready_;
   stream.previous_ready_->next_ready_ = &stream;

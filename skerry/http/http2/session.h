@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Http2Session: one side of an HTTP/2 connection (RFC 9113) without I/O: bytes in, events out; messages in, bytes out,
-// with the guards against hostile peers (http2_options.h). The one thing to know: nothing is sent by itself. Everything
-// that a turn causes waits until `produce` puts it into one buffer, and windows open only as the consumer says that it
-// has consumed. What comes in is in http2_input.cc and http2_blocks.cc, what a message may hold in http2_message.h,
-// what goes out in http2_output.cc.
+// Http2Session is one side of an HTTP/2 connection (RFC 9113), without I/O: bytes in, events out; messages in, bytes
+// out. It enforces the limits against hostile peers in skerry/http/http2_options.h. It never sends on its own: output
+// waits until `produce` writes it all to one buffer, and a stream's window only reopens when the owner calls `consume`.
+// See also flow_control.h (windows), frame_queue.h (outgoing frames) and message.h (header validation).
 //
 //   Http2Session session(Http2Session::Side::kServer, options, events);
-//   Result<> read = session.receive(bytes, now);      // calls events.on_head, on_data, on_end, on_stream_closed ...
-//   session.respond(stream, head, body, trailers);
-//   session.produce(output, kMaxBytes);               // even after an error: it says goodbye to the peer
-//   if (session.finished()) ...close...
-//
-// Internal to http/.
+//   Result<> read = session.receive(bytes, now);  // calls events.on_head, on_data, on_end, on_stream_closed
+//   Result<> sent = session.respond(stream, head, body, trailers, body.size());
+//   session.produce(output, kMaxBytes);           // even after an error, to send the GOAWAY
+//   if (session.finished()) close();
 #pragma once
 
 #include <boost/unordered/unordered_flat_map.hpp>
@@ -49,23 +46,23 @@ class Http2Stream {
   /// For the owner of the session.
   void* context = nullptr;
 
-  /// The received head. Valid once, from on_head on; `take_request` on the server's side, `take_response` on the
-  /// client's.
+  /// Moves the received head out. Call once, in or after on_head: `take_request` on a server, `take_response` on a
+  /// client.
   RequestHead take_request();
   ResponseHead take_response();
   std::string_view method() const { return head_.method; }
   /// The received headers, until the head is taken.
   const Headers& headers() const { return head_.headers; }
-  /// Why the request must not be handled, with the status to answer it with (431, 400, 501).
+  /// Why the request is rejected, with the response status (431, 400 or 501).
   const std::optional<Error>& refusal() const { return refusal_; }
   bool expects_continue() const { return expects_continue_; }
   /// The received trailers, complete at on_end. The owner may move them out.
   Headers& trailers() { return trailers_; }
   /// Whether the peer has sent everything.
   bool remote_ended() const { return remote_ended_; }
-  /// Whether the whole message of this side was handed over.
+  /// Whether the whole outgoing message has been submitted.
   bool local_ended() const { return local_ended_; }
-  /// Bytes that were handed over and not yet produced.
+  /// Body bytes submitted but not yet produced.
   std::size_t queued_bytes() const { return queue_.size() - queue_start_; }
 
  private:
@@ -79,9 +76,9 @@ class Http2Stream {
   bool expects_continue_ = false;
   bool head_done_ = false;
   bool remote_ended_ = false;
-  /// What the fields of the head, or of the trailers, have shown so far.
+  /// Validation state of the current headers or trailers.
   internal::Http2MessageRules rules_;
-  /// What this stream's fields are counted with in the connection's budget.
+  /// This stream's header bytes, as charged to the connection's memory budget.
   std::size_t charged_bytes_ = 0;
   /// Received and not yet consumed.
   std::size_t unconsumed_ = 0;
@@ -93,26 +90,25 @@ class Http2Stream {
   /// The head waits in `unsent_` (client).
   bool unsent_ = false;
   bool sends_length_ = false;
-  /// The head of this side's message was encoded; it was also the end.
+  /// Whether the outgoing head was encoded, and whether it carries END_STREAM.
   bool head_sent_ = false;
   bool ended_in_head_ = false;
   bool local_ended_ = false;
   /// The last frame of this side's message was produced.
   bool end_sent_ = false;
-  /// A RST_STREAM is on its way; nothing that comes or is handed over counts any more.
+  /// A RST_STREAM is queued; further input and output are ignored.
   bool reset_ = false;
   Headers outgoing_trailers_;
-  /// When `tick` first saw that the stream waits for the peer, and what the peer has taken since; no time at all while
-  /// it does not wait.
+  /// When `tick` first saw the stream waiting for the peer (zero if it is not waiting), and the bytes sent since.
   std::chrono::steady_clock::time_point stalled_since_{};
   std::size_t taken_while_stalled_ = 0;
-  /// The ring of streams that have something to send and window to send it; null while it is not in there.
+  /// Links in the round-robin ring of streams that can send. Null if the stream is not in the ring.
   Http2Stream* next_ready_ = nullptr;
   Http2Stream* previous_ready_ = nullptr;
 };
 
-/// What the session tells its owner, from within `receive`, `produce` and `tick`. The owner may hand messages over and
-/// reset streams in a call, but must not call those three.
+/// Callbacks from `receive`, `produce` and `tick`. A callback may submit messages and reset streams, but must not call
+/// those three functions.
 class Http2Events {
  public:
   /// A complete head: of a request on the server's side, of a final response on the client's.
@@ -123,16 +119,16 @@ class Http2Events {
   virtual void on_end(Http2Stream& stream) = 0;
   /// All queued bytes of the stream were produced.
   virtual void on_drained(Http2Stream& stream) = 0;
-  /// The stream is gone after this call. `code` is kNoError where both messages are complete.
+  /// The stream is destroyed after this call. `code` is kNoError if both messages are complete.
   virtual void on_stream_closed(Http2Stream& stream, Http2Error code) = 0;
-  /// The peer opens and answers no more streams; those above `last_stream` were not processed, and are closed with
+  /// The peer accepts and opens no new streams. Streams above `last_stream` were not processed and are closed with
   /// kRefusedStream.
   virtual void on_goaway(std::int32_t last_stream, Http2Error code) = 0;
-  /// The first SETTINGS frame of the peer, or a later one: `max_outgoing_streams` may have changed.
+  /// A SETTINGS frame arrived; `available_streams` may have changed.
   virtual void on_settings() = 0;
   /// The peer has acknowledged a `ping`.
   virtual void on_ping_acknowledged() = 0;
-  /// A limit of this name in Http2Options has bitten. A head that is refused (Http2Stream::refusal) says so itself.
+  /// The named limit in Http2Options was hit. A rejected head names its limit in Http2Stream::refusal instead.
   virtual void on_limit(std::string_view name) { (void)name; }
 
  protected:
@@ -143,37 +139,37 @@ class Http2Session {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
   enum class Side : std::uint8_t { kServer, kClient };
-  /// Streams that a client opens before the server has said how many it takes (RFC 9113 section 6.5.2).
+  /// How many streams a client opens before it knows the server's limit (RFC 9113 section 6.5.2).
   static constexpr std::size_t kMaxStreamsBeforeSettings = 100;
-  /// Who takes less than this of a stream within Http2Options::stall_timeout, and not all that there is, takes nothing:
-  /// windows of a byte each would keep it for ever.
+  /// A stream is stalled unless the peer accepts this much, or everything queued, within Http2Options::stall_timeout.
+  /// Otherwise one-byte window updates could keep a stream open forever.
   static constexpr std::size_t kMinTakenBytes = 4096;
-  /// The part of the stall timeout that is left to streams of a connection that keeps more than max_connection_bytes.
+  /// The stall timeout is divided by this while the connection exceeds max_connection_bytes.
   static constexpr int kPatienceWhenFull = 10;
   /// The largest head or trailers that are sent, as RFC 9113 section 6.5.2 counts them.
   static constexpr std::size_t kMaxSentHeaderBytes = 1024 * 1024;
 
-  /// `events` must outlive the session. The preface and SETTINGS of this side are the first thing that `produce` gives.
+  /// `events` must outlive the session. The first output of `produce` is the preface and SETTINGS.
   Http2Session(Side side, const Http2Options& options, Http2Events& events);
   ~Http2Session();
   Http2Session(const Http2Session&) = delete;
   Http2Session& operator=(const Http2Session&) = delete;
 
-  /// Takes in bytes of the peer. An error means that the connection is over: `produce` gives the goodbye, then close.
+  /// Processes input. An error is fatal: call `produce` to send the GOAWAY, then close the connection.
   Result<> receive(std::string_view bytes, TimePoint now);
-  /// Appends what is to be sent to `output`, until there is no more or more than `max_bytes` were appended. Data is
-  /// taken only as far as the peer's windows allow. True while there may be more.
+  /// Appends pending output until there is none left or more than `max_bytes` were appended. Sends DATA only as far as
+  /// the send windows allow. Returns true if there may be more.
   bool produce(std::string& output, std::size_t max_bytes);
-  /// To be called now and then (a second is often enough): resets streams that wait for the peer for too long, with
-  /// something to send or with a head that does not end. True while a stream waits.
+  /// Call periodically; once a second is enough. Resets streams that have waited too long for the peer to accept data
+  /// or to finish its headers. Returns true while any stream is waiting.
   bool tick(TimePoint now);
   /// Whether there is nothing more to read or to send.
   bool finished() const;
 
   // Server.
 
-  /// Answers a request with a complete response; `content_length` is sent where given. InvalidArgument for a status
-  /// that is none or a head that is too large to be sent.
+  /// Sends a complete response, with `content_length` if set. Fails with INVALID_ARGUMENT for an invalid status or
+  /// oversized headers.
   Result<> respond(Http2Stream& stream, const ResponseHead& head, std::string body, Headers trailers,
                    std::optional<std::uint64_t> content_length);
   /// Begins a response; `write` and `end` follow.
@@ -184,10 +180,10 @@ class Http2Session {
 
   // Client.
 
-  /// Sends the head of a request; `write` and `end` follow unless `end` is set. InvalidArgument for a head that cannot
-  /// be sent, Unavailable (safe to retry) when the connection takes no more streams.
+  /// Sends a request head; `write` and `end` follow unless `end` is set. Fails with INVALID_ARGUMENT for an invalid
+  /// head, and UNAVAILABLE (safe to retry) if no stream is available.
   Result<Http2Stream*> request(const RequestHead& head, bool end);
-  /// How many streams may be opened now: what the peer allows, less what is open. 0 after a GOAWAY.
+  /// How many streams may be opened now: the peer's limit minus the open streams, or 0 after a GOAWAY.
   std::size_t available_streams() const;
 
   // Both.
@@ -196,17 +192,17 @@ class Http2Session {
   void write(Http2Stream& stream, std::string data);
   /// Ends the message.
   void end(Http2Stream& stream, Headers trailers = {});
-  /// Gives the stream up. `on_stream_closed` follows when the frame is produced.
+  /// Resets the stream. `on_stream_closed` follows when the RST_STREAM is produced.
   void reset(Http2Stream& stream, Http2Error code);
   /// The consumer is done with that many bytes of the stream's body.
   void consume(Http2Stream& stream, std::size_t bytes);
   /// Sends a PING; `on_ping_acknowledged` follows.
   void ping();
-  /// Says that no more streams are welcome, without an end to those that are on their way (a GOAWAY with the highest
-  /// id, RFC 9113 section 6.8), and sends a PING. When that is acknowledged, every stream that the peer opened before
-  /// it heard of the end has arrived: call `finish_shutdown`.
+  /// Starts a graceful shutdown: sends a GOAWAY with the maximum stream ID, which does not affect streams in flight
+  /// (RFC 9113 section 6.8), and a PING. Once the PING is acknowledged, all streams that the peer opened before the
+  /// GOAWAY have arrived; then call `finish_shutdown`.
   void begin_shutdown();
-  /// Sends the GOAWAY with the last stream's real id. Streams that are open go on.
+  /// Sends the final GOAWAY with the actual last stream ID. Open streams continue.
   void finish_shutdown();
   /// Ends the connection with an error.
   void terminate(Http2Error code);
@@ -218,21 +214,19 @@ class Http2Session {
     for (const auto& [id, stream] : streams_) visit(*stream);
   }
   bool goaway_received() const { return goaway_received_; }
-  /// Bytes kept for the open streams: received fields and what waits to be sent.
+  /// Memory used by open streams: received headers and queued body bytes.
   std::size_t used_bytes() const { return used_bytes_; }
-  /// All that is kept because of the peer: the same, bodies that nobody has consumed, what is not complete, and frames
-  /// that wait to be sent.
+  /// All memory held for the peer: `used_bytes`, unread bodies, incomplete input and queued frames.
   std::size_t buffered_bytes() const {
     return used_bytes_ + receive_window_.unread_bytes() + partial_.size() + block_.size() + frames_.size_bytes();
   }
-  /// For reports: how many frames were faults of the peer.
+  /// The number of stream errors and useless frames that the peer has caused.
   std::uint64_t glitches() const { return glitch_count_; }
 
  private:
   using Streams = boost::unordered_flat_map<std::int32_t, std::unique_ptr<Http2Stream>>;
 
-  // Input (http2_input.cc, and http2_blocks.cc from on_headers_frame on).
-  /// Answers how many of the bytes were taken: at least one.
+  // Input. The first three functions return the number of bytes consumed, at least one.
   std::size_t take_some(std::string_view bytes);
   std::size_t take_preface(std::string_view bytes);
   std::size_t take_data(std::string_view bytes);
@@ -250,11 +244,11 @@ class Http2Session {
   void on_ping_frame(const internal::FrameHeader& header, std::string_view payload);
   void on_goaway_frame(const internal::FrameHeader& header, std::string_view payload);
   void on_window_update(const internal::FrameHeader& header, std::string_view payload);
-  /// Cuts padding and priority off. False after a connection error.
+  /// Removes padding and priority. Returns false after a connection error.
   bool strip(const internal::FrameHeader& header, std::string_view& payload);
   void take_setting(internal::Setting setting, std::uint32_t value);
   bool is_idle(std::int32_t id) const;
-  /// Ends the connection unless the peer may have sent the frame before it heard that the stream was reset.
+  /// Fails the connection unless the peer may have sent the frame before it received our RST_STREAM.
   void expect_late_frame(std::int32_t id);
   Http2Stream* stream_of_headers(const internal::FrameHeader& header);
   void take_block(Http2Stream* stream, std::string_view block, bool ends_stream);
@@ -264,7 +258,7 @@ class Http2Session {
   void finish_head(Http2Stream& stream);
   void finish_message(Http2Stream& stream);
 
-  // Output (http2_output.cc).
+  // Output.
   Http2Stream* next_sendable();
   void produce_stream(std::string& output, Http2Stream& stream);
   void take_from_queue(Http2Stream& stream, std::size_t size);
@@ -281,19 +275,19 @@ class Http2Session {
 
   // Both.
   Http2Stream* find(std::int32_t id);
-  /// The same, but null for one that is reset.
+  /// Like `find`, but returns null for a stream that was reset.
   Http2Stream* find_live(std::int32_t id);
   Http2Stream& add_stream(std::int32_t id);
   void close_stream(std::int32_t id, Http2Error code);
   void charge(Http2Stream& stream, std::size_t bytes);
   void set_peer_stream_window(std::uint32_t bytes);
   std::int64_t stream_window() const;
-  /// A fault of the peer that concerns one stream: resets it.
+  /// Handles a stream error caused by the peer: resets the stream and counts a glitch.
   void fault(Http2Stream& stream, Http2Error code);
   void count_glitch();
   void count_reset(const Http2Stream& stream);
   void fail_with(Http2Error code, std::string_view reason);
-  /// Ends the connection because of the limit of this name.
+  /// Fails the connection because the named limit was exceeded.
   void exceed(std::string_view limit, std::string_view reason);
   Result<> submit_response(Http2Stream& stream, const ResponseHead& head, bool end,
                            std::optional<std::uint64_t> content_length);
@@ -304,34 +298,34 @@ class Http2Session {
   Streams streams_;
   internal::HpackDecoder decoder_;
 
-  // What comes in.
+  // Input state.
   enum class Expects : std::uint8_t { kPreface, kSettings, kFrame, kData };
   Expects expects_;
   std::size_t preface_taken_ = 0;
-  /// The beginning of a frame whose rest has not come.
+  /// A partially received frame.
   std::string partial_;
   /// The DATA frame that is being read: payload and padding that are still to come.
   internal::FrameHeader data_;
   std::size_t data_left_ = 0;
   std::size_t padding_left_ = 0;
-  /// The header block that CONTINUATION frames go on with: its stream (0: there is none) and what has come of it.
+  /// The header block that awaits CONTINUATION frames: its stream (0 if none) and its bytes so far.
   std::int32_t block_stream_ = 0;
   bool block_is_wanted_ = false;
   bool block_ends_stream_ = false;
   std::string block_;
   std::size_t continuations_ = 0;
-  /// The highest stream that the peer has opened, and of those that were looked at.
+  /// The highest stream ID that the peer opened, and the highest that was processed.
   std::int32_t last_peer_stream_ = 0;
   std::int32_t last_processed_stream_ = 0;
   internal::ConnectionReceiveWindow receive_window_;
-  /// The peer keeps to our SETTINGS from now on.
+  /// The peer has applied our SETTINGS.
   bool settings_acknowledged_ = false;
   bool settings_received_ = false;
 
   // Output state.
   internal::Http2FrameQueue frames_;
   std::size_t pending_acknowledgements_ = 0;
-  /// Whose turn it is in the ring of streams that may send.
+  /// The next stream to send in the round-robin ring.
   Http2Stream* ready_ = nullptr;
   /// Requests whose heads go out at the next `produce`, and streams to close then.
   std::vector<std::int32_t> unsent_;

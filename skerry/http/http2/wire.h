@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The bytes of HTTP/2 frames (RFC 9113 sections 4 and 6). Pure; internal to http/.
+// The wire format of HTTP/2 frames (RFC 9113 sections 4 and 6). No I/O.
 #pragma once
 
 #include <cstddef>
@@ -29,11 +29,11 @@ enum class Http2Error : std::uint32_t {
 namespace skerry::http::internal {
 
 inline constexpr std::size_t kFrameHeaderBytes = 9;
-/// The payload of PRIORITY, and what HEADERS may begin with.
+/// The size of a PRIORITY payload, and of the optional priority prefix of HEADERS.
 inline constexpr std::size_t kPriorityBytes = 5;
-/// The largest payload that this side takes and makes: SETTINGS_MAX_FRAME_SIZE stays at its initial value.
+/// The largest payload that this side accepts or sends: the initial value of SETTINGS_MAX_FRAME_SIZE.
 inline constexpr std::size_t kMaxFrameBytes = 16'384;
-/// The largest that a peer may take (RFC 9113 section 6.5.2).
+/// The largest valid SETTINGS_MAX_FRAME_SIZE (RFC 9113 section 6.5.2).
 inline constexpr std::size_t kMaxFrameLimit = (1 << 24) - 1;
 inline constexpr std::int32_t kMaxStreamId = 0x7fff'ffff;
 inline constexpr std::string_view kClientPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";

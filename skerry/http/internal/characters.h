@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The character classes of HTTP and URIs, one table look-up each. Internal to http/; everything that reads or writes a
-// message decides by these and by nothing else, so that reader and writer agree on what is allowed.
+// The character classes of HTTP and URIs, one table lookup each. All parsers and serializers use them, so that they
+// agree on what is valid.
 #pragma once
 
 #include <array>

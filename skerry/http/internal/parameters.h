@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Names and texts (a route's variables, a query, a form) as the fields of a described struct. They become a JSON text
-// with values of the kinds that the fields have, so that one mapping (skerry/base/json.h) decides what fits, requires
-// and validates, and says what is wrong in one way. Internal to http/.
+// Parses name-value pairs (path variables, a query or a form) into a described struct. The pairs are converted to JSON
+// of the fields' types, so that skerry/base/json.h handles type checks, required fields, validation and error messages.
 #pragma once
 
 #include <array>

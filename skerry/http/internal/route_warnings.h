@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Warnings about routes in another framework's syntax, such as "/:id" or "/*". These are valid literal patterns, so
-// they cannot be refused. Internal.
+// they cannot be rejected.
 #pragma once
 
 #include "skerry/http/routes.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// BodyPace: how fast the body of a request comes while its handler waits for it. Who sends a byte now and then, so that
-// it is never silent, could otherwise hold a connection for as long as it likes. Internal to http/.
+// BodyPace measures how fast a request body arrives while its handler waits. Without it, a client could hold a
+// connection forever by sending an occasional byte.
 #pragma once
 
 #include <chrono>

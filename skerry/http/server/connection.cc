@@ -19,7 +19,7 @@ namespace skerry::http::internal {
 void ServerWorker::change(std::int64_t difference) {
   buffered_bytes.add(difference);
   if (difference < 0 || !is_over_budget()) return;
-  // The fullest worker makes room: this one may keep nothing but what its clients are about to take.
+  // Evict on the fullest worker: this one may only hold output that its clients are about to read.
   const std::shared_ptr<ServerWorker>& fullest =
       *std::ranges::max_element(all, {}, [](const auto& worker) { return worker->buffered_bytes.value(); });
   if (fullest.get() == this) return make_room();
@@ -55,7 +55,7 @@ namespace {
 constexpr std::string_view kHttp2Preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 constexpr std::string_view kHttp2Protocol = "h2";
 
-// A client that has connected is about to send, and would take the end of a fresh connection for a failure.
+// A newly connected client is about to send a request, and would treat an immediate close as a failure.
 constexpr std::chrono::milliseconds kFirstRequestGrace{1'000};
 
 class SniffingProtocol final : public ConnectionProtocol {
@@ -71,7 +71,7 @@ class SniffingProtocol final : public ConnectionProtocol {
       if (seen_.empty()) seen_ = bytes;
       return;
     }
-    // What was agreed on by ALPN holds, whatever the bytes look like.
+    // The ALPN result takes precedence over the first bytes.
     const std::shared_ptr<const net::TlsInfo> tls = connection_.stream().tls();
     const bool is_http2 = tls && !tls->protocol.empty() ? tls->protocol == kHttp2Protocol : may_be_http2;
     // Keeps this object alive until the call is over.
@@ -108,7 +108,7 @@ std::shared_ptr<const ConnectionInfo> connection_info(net::Stream& stream) {
   return info;
 }
 
-// Made once a second, and looked up by the time of the worker's turn, which costs nothing.
+// Formatted once a second. The check uses the worker's turn time, which needs no clock read.
 std::string_view current_date() {
   using namespace std::chrono_literals;
   thread_local std::chrono::steady_clock::time_point from;
@@ -186,7 +186,7 @@ Task<> send_body(Response* response, ServerSink* sink, BodyWriter writer) {
 
 Task<> wait_for_stop(ServerWorker* worker) { co_await worker->stopping.wait(); }
 
-// What is pointed to outlives the task.
+// The arguments must outlive the task.
 Task<> stream_response(ServerWorker* worker, ServerExchange* exchange, RequestRecord* record, Response* response) {
   auto sink = std::make_shared<ServerSink>(exchange, response);
   exchange->sink = sink;
@@ -209,7 +209,7 @@ Task<> stream_response(ServerWorker* worker, ServerExchange* exchange, RequestRe
   Headers trailers = std::move(response->trailers);
   const Headers late = sink->take_trailers();
   for (const auto [name, value] : late) trailers.add_validated(name, value);
-  // Nothing was written: the head is all that there is.
+  // Nothing was written, so the response consists of the head only.
   if (sink->head() != nullptr && trailers.empty()) {
     std::exchange(exchange->sink, nullptr)->detach();
     response->producer = nullptr;
@@ -230,7 +230,7 @@ Task<> run_upgrade(ServerWorker* worker, ServerExchange* exchange, RequestRecord
   }
 }
 
-// The following are not inlined, so that the frames of requests under way have no room for what they need.
+// These functions are not inlined, to keep their locals out of each request's coroutine frame.
 
 [[gnu::noinline]] Task<Response> start_handling(const Handler& handler, Request& request) {
   return handler(std::move(request));
@@ -244,7 +244,7 @@ Task<> run_upgrade(ServerWorker* worker, ServerExchange* exchange, RequestRecord
 
 }  // namespace
 
-// A server has as many of these frames as there are requests under way.
+// Keep this coroutine frame small: there is one per request in flight.
 Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* request) {
   RequestRecord record(*worker->telemetry, *request);
   Response response;

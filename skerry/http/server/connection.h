@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The part of serving that does not depend on the protocol's version: a request goes to the handler in a task of its
-// own, and whatever comes of it (a response, an error, a panic, a stream of chunks) goes to the exchange. Internal to
-// http/.
+// The version-independent part of the server. Each request runs its handler in its own task, and the outcome (a
+// response, an error, a panic or a stream of chunks) goes to the ServerExchange.
 #pragma once
 
 #include <atomic>
@@ -34,22 +33,22 @@ class WorkerCounter {
   std::atomic<std::uint64_t> value_{0};
 };
 
-/// What the connections of one server on one worker share.
+/// State shared by a server's connections on one worker.
 struct alignas(64) ServerWorker final : MemoryBudget {
   void change(std::int64_t difference) override;
 
   Worker* home = nullptr;
-  /// Those of the server, this one among them. As the next two, valid while there are connections.
+  /// All workers of the server, including this one. Like the next two members, valid while connections exist.
   std::span<const std::shared_ptr<ServerWorker>> all;
   const Handler* handler = nullptr;
   const ServerOptions* options = nullptr;
-  /// That of the task that listens. Made on the worker, before there are connections.
+  /// The listening task's telemetry. Created on the worker before the first connection.
   std::optional<ServerTelemetry> telemetry;
   std::unordered_set<Connection*> connections;
   /// Set while there are no connections.
   Event empty;
   bool draining = false;
-  /// Set with it.
+  /// Set together with `draining`.
   Event stopping;
   WorkerCounter connection_count;
   WorkerCounter refused_connections;
@@ -57,12 +56,12 @@ struct alignas(64) ServerWorker final : MemoryBudget {
   WorkerCounter requests;
   WorkerCounter panics;
   WorkerCounter refused_requests;
-  /// What the connections keep, as max_buffered_bytes counts it.
+  /// The memory that this worker's connections count toward max_buffered_bytes.
   WorkerCounter buffered_bytes;
 
  private:
   bool is_over_budget() const;
-  /// Closes the connections that keep most until those of all workers keep no more than they may.
+  /// Closes connections by eviction weight until the total across all workers is within the budget.
   void make_room();
 
   std::atomic<bool> asked_for_room_ = false;
@@ -74,28 +73,28 @@ class ServerSink;
 class ServerExchange {
  public:
   virtual ~ServerExchange() = default;
-  /// Answers with a response that is all here, and uses it up.
+  /// Sends a complete response and consumes it.
   virtual void respond(Response& response) = 0;
   /// Begins a response whose body follows by `push_chunk`. False when it has no body (HEAD): it is complete then.
   virtual bool begin_stream(Response& response) = 0;
   virtual void push_chunk(std::string chunk) = 0;
-  /// Whether files need not be read: `push_file` may be called then. Once the response has begun.
+  /// Whether `push_file` (sendfile) is available. Valid once the response has begun.
   virtual bool can_push_files() const { return false; }
-  /// To be followed by nothing before there is room again.
+  /// Push nothing else until `has_room` is true again.
   virtual void push_file(const net::FileSlice& slice) { (void)slice; }
   /// Whether the writer need not wait.
   virtual bool has_room() const = 0;
   virtual void finish_stream(Headers trailers) = 0;
   /// Makes the client see that the body is not complete.
   virtual void abort_stream() = 0;
-  /// Answers 101 and lets `response.upgrade` have the connection; ends with that. HTTP/1.1 alone.
+  /// Sends 101 and runs `response.upgrade` on the connection until it finishes. HTTP/1.1 only.
   virtual Task<> upgrade(Response& response);
 
-  /// The sink of the response that streams; to be told of room and of the end.
+  /// The sink of a streaming response. Notify it when there is room and when the exchange ends.
   std::shared_ptr<ServerSink> sink;
 };
 
-/// Where a producer writes to. It outlives the exchange when somebody keeps the BodyWriter.
+/// Receives a producer's output. Outlives the exchange if the application keeps the BodyWriter.
 class ServerSink final : public BodySink {
  public:
   /// `response` has the head, and must stay until the head is sent or the exchange is over.
@@ -105,7 +104,7 @@ class ServerSink final : public BodySink {
   Task<> write_files(FileReader* file);
   void set_trailers(Headers trailers) override { trailers_ = std::move(trailers); }
   ResponseHead* head() override { return unsent_; }
-  /// Sends the head if it was not sent before. False when there is no body to follow, or nobody to take it.
+  /// Sends the head unless already sent. Returns false if no body follows or the exchange has ended.
   bool begin();
   /// Whether `write_files` may be called. Once the response has begun.
   bool can_write_files() const { return exchange_ != nullptr && exchange_->can_push_files(); }
@@ -126,14 +125,14 @@ class ServerSink final : public BodySink {
   Signal room_;
 };
 
-/// Serves one request: handler, then response. Ends by its cancellation when the client has gone. The exchange and the
-/// request must stay until the task has ended; the request is moved from.
+/// Runs the handler and sends the response. Cancelled if the client disconnects. The exchange and the request must
+/// outlive the task; the request is moved from.
 Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* request);
 
-/// The value of the Date field now; made once a second.
+/// The current Date header value, formatted once a second.
 std::string_view current_date();
 
-/// The protocol that finds out which one the client speaks (RFC 9113 section 3.4).
+/// A protocol that detects the client's HTTP version (RFC 9113 section 3.4).
 std::unique_ptr<ConnectionProtocol> make_sniffing_protocol(Connection& connection, ServerWorker& worker);
 std::unique_ptr<ConnectionProtocol> make_http1_server(Connection& connection, ServerWorker& worker);
 std::unique_ptr<ConnectionProtocol> make_http2_server(Connection& connection, ServerWorker& worker);

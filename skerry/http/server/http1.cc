@@ -8,10 +8,9 @@
 namespace skerry::http::internal {
 namespace {
 
-/// Bytes of a body that are kept while the handler does not read; more make the client wait.
+/// The body bytes buffered while the handler is not reading. Beyond this, the client has to wait.
 constexpr std::size_t kMaxBufferedBodyBytes = 64 * 1024;
-/// How long a request may go on after the client has closed its direction: it may have gone, or only said that it has
-/// nothing to add.
+/// How long a request may continue after a half-close, which can mean either a disconnect or just the end of input.
 constexpr std::chrono::milliseconds kHalfCloseGrace{100};
 
 }  // namespace
@@ -30,17 +29,17 @@ void Http1Server::on_bytes(std::string_view bytes) {
 void Http1Server::start_head_clock() {
   if (phase_ != Phase::kIdle || connection_.is_closing() || !has_room()) return;
   const bool within_head = !held_.empty() || !parser_.between_messages();
-  // The first byte of a head starts its clock; further ones do not put it off.
+  // The first byte starts the header timeout; later bytes do not extend it.
   if (within_head && !head_begun_) connection_.set_deadline(in(options_.header_timeout));
   head_begun_ = within_head;
 }
 
 bool Http1Server::may_read() const {
   if (connection_.is_closing()) return false;
-  // Who does not take the answers gets no more of them.
+  // Stop reading requests from a client that does not read its responses.
   if (phase_ == Phase::kIdle) return has_room();
   if (phase_ != Phase::kServing) return true;
-  // The next request waits until this one is answered, and a body until it is read.
+  // The next request waits for this response, and more body bytes wait for the handler to read.
   if (message_ended_) return false;
   return !inbound_ || inbound_->buffered_bytes() < kMaxBufferedBodyBytes;
 }
@@ -147,7 +146,7 @@ void Http1Server::serve(bool complete) {
   connection_.spawn(
       "http request",
       [this, number = request_count_](const skerry::internal::SpawnEnd<void>&) {
-        // Cancelled in the middle: there is no way to go on.
+        // The task was cancelled before completing the response, so the connection is unusable.
         if (answered_count_ < number) connection_.close_now();
       },
       &serve_request, &worker_, static_cast<ServerExchange*>(this), &request_);
@@ -157,7 +156,7 @@ void Http1Server::refuse(const Error& error) {
   worker_.refused_requests.add();
   keep_alive_ = false;
   if (phase_ == Phase::kServing) {
-    // The handler has the request and learns from its body what is wrong with it.
+    // The handler is already running and gets the error when it reads the body.
     if (inbound_) std::exchange(inbound_, nullptr)->detach(worker_.telemetry->count_limit_of(error));
     message_ended_ = true;
     return;
@@ -208,7 +207,7 @@ void Http1Server::on_wanted() {
 
 bool Http1Server::on_peer_closed() {
   if (phase_ != Phase::kServing) {
-    // It has closed one direction only, perhaps, and takes the rest of its answers.
+    // The client may only have half-closed the connection and still read the remaining output.
     if (connection_.unwritten_bytes() == 0) return true;
     connection_.close_after_flush();
     return false;
@@ -247,7 +246,7 @@ std::unique_ptr<ConnectionProtocol> make_http1_server(Connection& connection, Se
 }
 
 Http1ResponseOptions Http1Server::response_options(const Response& response) {
-  // What is announced and will not be read to its end closes the connection, and the client must know beforehand.
+  // Too large an unread body closes the connection, and the response must announce that.
   const bool unread = !message_ended_ && parser_.content_length().value_or(0) > received_ + kMaxDiscardedBytes;
   keep_alive_ = keep_alive_ && !draining_ && !half_closed_ && !continue_expected_ && !unread;
   Http1ResponseOptions options{.keep_alive = keep_alive_, .to_http10 = to_http10_, .date = current_date()};
@@ -270,7 +269,7 @@ void Http1Server::write_head(Response& response, const Http1ResponseOptions& opt
   if (chunked_) announced_trailers_ = response.headers.get("trailer").value_or("");
   const Result<> written = write_response_head(connection_.output(), response, options);
   if (written) return;
-  // A status that is none is a fault of the handler.
+  // An invalid status is a bug in the handler.
   response = error_response(written.error());
   response.status = 500;
   Http1ResponseOptions changed = options;
@@ -295,7 +294,7 @@ void Http1Server::respond(Response& response) {
 }
 
 bool Http1Server::begin_stream(Response& response) {
-  // The body may be read while the answer streams, and no interim response can follow the head.
+  // The request body may be read while the response streams, and 100 Continue cannot follow the final head.
   if (inbound_) say_continue();
   const Http1ResponseOptions options = response_options(response);
   write_head(response, options);
@@ -319,7 +318,7 @@ void Http1Server::finish_stream(Headers trailers) {
   finish_response();
 }
 
-// What there is of the response still goes out, with its head above all.
+// The buffered part of the response, especially its head, is still sent.
 void Http1Server::abort_stream() {
   end_sink();
   answered_count_ = request_count_;
@@ -359,7 +358,7 @@ void Http1Server::say_continue() {
 void Http1Server::on_written() {
   if (sink) sink->notify_room();
   if (phase_ != Phase::kIdle || held_.empty()) return;
-  // What came while the answers were not taken.
+  // Process requests that arrived while output was blocked.
   read_held();
   start_head_clock();
 }

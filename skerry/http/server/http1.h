@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Http1Server: HTTP/1.1 on one connection of a server. What comes in is in server_http1.cc, what goes out in
-// server_http1_output.cc. Internal to http/.
+// Http1Server serves HTTP/1.1 on one connection: it parses requests, starts their handlers and writes the responses.
 #pragma once
 
 #include <chrono>
@@ -18,10 +17,10 @@
 
 namespace skerry::http::internal {
 
-/// Bytes of a request that nobody wants which are read all the same, so that the connection can be kept.
+/// Up to this much of an unread request body is discarded so that the connection can be reused.
 inline constexpr std::uint64_t kMaxDiscardedBytes = 256 * 1024;
 
-/// Requests one after the other (RFC 9112 section 9.3.2: pipelined ones are answered in order).
+/// Serves one request at a time, so pipelined requests get their responses in order (RFC 9112 section 9.3.2).
 class Http1Server final : public ConnectionProtocol, public ServerExchange, public InboundSource {
  public:
   Http1Server(Connection& connection, ServerWorker& worker)
@@ -72,7 +71,7 @@ class Http1Server final : public ConnectionProtocol, public ServerExchange, publ
   void take_data(std::string_view data);
   void end_wait();
   void read_held();
-  /// Is done with that much of it.
+  /// Removes bytes from the front of `held_`.
   void drop_held(std::size_t bytes);
   void serve(bool complete);
   void refuse(const Error& error);
@@ -92,24 +91,24 @@ class Http1Server final : public ConnectionProtocol, public ServerExchange, publ
   std::string held_;
   bool reading_ = false;
   Phase phase_ = Phase::kIdle;
-  /// What was read of a request. The next head goes here when the handler has taken this one.
+  /// The request being parsed. Reused once the handler has taken it.
   Request request_;
   std::string body_;
-  /// The body that the handler reads, until all of it is here.
+  /// The streaming request body, until it has fully arrived.
   std::shared_ptr<Inbound> inbound_;
-  /// What the reader keeps of it, and the fields before it.
+  /// The body bytes that the reader buffers, and the size of the request headers.
   std::size_t kept_bytes_ = 0;
   std::size_t head_bytes_ = 0;
   BodyPace pace_;
   std::shared_ptr<const ConnectionInfo> info_;
   std::uint64_t request_count_ = 0;
   std::uint64_t answered_count_ = 0;
-  /// Of the body of the last message: what has come, and what of it nobody wanted.
+  /// Bytes of the current request body that were received, and that were discarded.
   std::uint64_t received_ = 0;
   std::uint64_t discarded_ = 0;
-  /// The last message, whether it was answered or not, was read to its end; true before the first one.
+  /// The latest request was read completely, with or without a response. Initially true.
   bool message_ended_ = true;
-  /// A part of a head has come.
+  /// A partial head has arrived.
   bool head_begun_ = false;
   bool is_head_request_ = false;
   bool to_http10_ = false;

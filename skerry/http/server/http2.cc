@@ -6,11 +6,11 @@
 namespace skerry::http::internal {
 namespace {
 
-/// Output made in one go; more is made when that was written.
+/// The output produced per batch. The next batch follows when this one has been written.
 constexpr std::size_t kMaxOutputBytes = 256 * 1024;
-/// How often streams are looked at that may have stalled.
+/// How often to check for stalled streams.
 constexpr std::chrono::milliseconds kTickInterval{1000};
-/// The same while no stream waits for its client.
+/// The check interval while no stream is waiting for the client.
 constexpr std::chrono::milliseconds kIdleTickInterval{10'000};
 /// Handlers that still run although their streams were reset, as a multiple of the streams that may be open. Streams
 /// beyond it are refused, so that resetting does not buy more work than the limit of streams allows.
@@ -143,7 +143,7 @@ void Http2Server::on_stream_closed(Http2Stream& stream, Http2Error) {
   Http2Exchange& exchange = *held;
   exchange.stream_ = nullptr;
   exchange.close();
-  // A response that is complete ends its task by itself; of any other nobody wants the rest.
+  // A task whose response is complete finishes by itself; any other task is no longer needed.
   if (exchange.fiber_ != nullptr && !stream.local_ended()) {
     exchange.fiber_->cancel(skerry::internal::CancelState::kCancelled);
   }
@@ -183,13 +183,13 @@ bool Http2Server::check_body_clocks(TimePoint now) {
 
 void Http2Server::on_deadline(TimePoint now) {
   if (session_.open_streams() == 0) {
-    // The last stream may have gone without an answer, as a cancelled request does.
+    // The last stream may have closed without a response, as a cancelled request does.
     if (!draining_ && now < idle_end()) return connection_.set_deadline(idle_end());
     if (!draining_) worker_.telemetry->count_limit("idle_timeout");
     session_.terminate(Http2Error::kNoError);
     return connection_.close_after_flush();
   }
-  // A client that does not answer the PING is told of the end all the same.
+  // Send the final GOAWAY even if the client does not acknowledge the PING.
   finish_drain();
   const bool streams_wait = session_.tick(now);
   const bool bodies_wait = check_body_clocks(now);
@@ -260,7 +260,7 @@ void Http2Exchange::respond(Response& response) {
 
 bool Http2Exchange::begin_stream(Response& response) {
   if (stream_ == nullptr) return false;
-  // The body may be read while the answer streams, and no interim response can follow the head.
+  // The request body may be read while the response streams, and 100 Continue cannot follow the final head.
   if (inbound_ && stream_->expects_continue()) server_->session_.send_continue(*stream_);
   add_date(response);
   const bool may_have_body = response.status != 204 && response.status != 304;
@@ -321,7 +321,7 @@ void Http2Exchange::on_kept(std::size_t bytes) {
 
 void Http2Exchange::on_abandoned() {
   on_kept(0);
-  // What comes from now on is consumed unread.
+  // Further data is discarded.
   const std::size_t unread = inbound_->buffered_bytes();
   inbound_.reset();
   on_consumed(unread);

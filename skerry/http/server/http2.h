@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Http2Server: HTTP/2 on one connection of a server, and Http2Exchange: one request on it (server_http2_exchange.cc).
-// Internal to http/.
+// Http2Server serves HTTP/2 on one connection, and Http2Exchange is one request on that connection.
 #pragma once
 
 #include <algorithm>
@@ -56,21 +55,21 @@ class Http2Exchange final : public ServerExchange, public InboundSource {
   /// Until the handler takes it.
   Request request_;
   std::shared_ptr<Inbound> inbound_;
-  /// What came before the handler was started.
+  /// Body bytes that arrived before the handler started.
   std::string early_body_;
   std::uint64_t body_bytes_ = 0;
-  /// What the reader keeps of the body.
+  /// The body bytes that the reader buffers.
   std::size_t kept_bytes_ = 0;
   skerry::internal::Fiber* fiber_ = nullptr;
   bool started_ = false;
   bool too_large_ = false;
-  /// Size and pace of the body are the server's to bound, and not the reader's.
+  /// The server enforces the body's size and speed limits; see Body::lift_limits.
   bool limited_ = true;
   bool is_head_request_ = false;
   BodyPace pace_;
 };
 
-/// What a request that has not ended costs beside its fields and its body: stream, exchange, and the handler's task.
+/// The memory of a request in flight, excluding headers and body: stream, exchange and handler task.
 inline constexpr std::size_t kRequestBytes = 4096;
 
 class Http2Server final : public ConnectionProtocol, public Http2Events {
@@ -114,15 +113,15 @@ class Http2Server final : public ConnectionProtocol, public Http2Events {
   static Http2Exchange* exchange_of(Http2Stream& stream) { return static_cast<Http2Exchange*>(stream.context); }
   void serve(std::shared_ptr<Http2Exchange> exchange);
   void refuse(Http2Stream& stream, const Error& error);
-  /// Ends the wait for a body of which something has come. False when it comes too slowly.
+  /// Called when awaited body bytes arrive. Returns false if the body is too slow.
   bool end_wait(Http2Exchange& exchange);
   Error too_large() const {
     return limit_error("max_body_bytes", 413, "the body is larger than {} bytes", options_.max_body_bytes);
   }
-  /// Fails bodies that did not come in time. True while one is waited for.
+  /// Fails bodies that timed out. Returns true while a handler is waiting for a body.
   bool check_body_clocks(TimePoint now);
   void finish_drain();
-  /// When the connection ends unless a request comes. Who only pings is idle too. Precondition: there is no stream.
+  /// When the idle timeout expires; PINGs do not extend it. Precondition: no stream is open.
   TimePoint idle_end();
 
   Connection& connection_;
@@ -131,14 +130,13 @@ class Http2Server final : public ConnectionProtocol, public Http2Events {
   Http2Session session_;
   Keepalive keepalive_;
   std::shared_ptr<const ConnectionInfo> info_;
-  /// Streams whose heads came with this input. They are served when all of it was read: most requests are complete
-  /// then.
+  /// Streams opened by the current input. They are served after the whole input is parsed, when most are complete.
   std::vector<std::shared_ptr<Http2Exchange>> arrived_;
   std::uint64_t request_count_ = 0;
-  /// Since when there is no stream, as far as that was looked at.
+  /// When the connection was first seen without streams.
   TimePoint idle_since_{};
   std::size_t running_handlers_ = 0;
-  /// What the readers of all bodies keep.
+  /// The bytes buffered by all body readers.
   std::size_t kept_bytes_ = 0;
   bool draining_ = false;
   bool drained_ = false;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a server records of its requests, by OpenTelemetry's conventions for HTTP servers: a span for each request,
-// below the caller's, and the histogram http.server.request.duration by method, route and status (in Prometheus's
-// writing, http_server_request_duration_seconds); and each time that a limit bites. gRPC calls are left to grpc/, which
-// knows their names and codes. Internal to http/.
+// Server telemetry, following the OpenTelemetry HTTP conventions: one span per request, as a child of the caller's; the
+// histogram http.server.request.duration (http_server_request_duration_seconds in Prometheus) by method, route and
+// status; and a counter of limit hits. gRPC calls are recorded by skerry/grpc, which knows their names and codes.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A server under attack over loopback sockets, whose metrics say which of its limits have bitten.
+// A loopback server for attack tests, whose metrics show which limits were hit.
 #pragma once
 
 #include <map>
@@ -40,9 +40,9 @@ struct Attacked : Served {
   const telemetry::Metrics& metrics;
 
   std::map<std::string, double> counts(std::string_view name) const { return counts_by_label(metrics, name); }
-  /// How often each limit has bitten.
+  /// How often each limit was hit.
   std::map<std::string, double> limits() const { return counts("http_server_limits_total"); }
-  /// Until this limit has bitten that often.
+  /// Waits until the limit has been hit this many times.
   Task<> until_limit(std::string name, double times = 1) const {
     co_await eventually([&] {
       const std::map<std::string, double> all = limits();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads messages with the HTTP/1 parsers and writes down what they saw, for tests and fuzzers.
+// Runs the HTTP/1 parsers and records their events, for tests and fuzzers.
 #pragma once
 
 #include <algorithm>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Two HTTP/2 sessions that talk to each other, one that writes down what it is told, and frames made by hand: for tests
-// and fuzzers.
+// A connected pair of HTTP/2 sessions, an event recorder and raw frame builders, for tests and fuzzers.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Servers, and peers that put bytes on the wire by hand, over loopback sockets: for tests of the server and the client.
+// Test servers and raw peers on loopback sockets, for testing the server and the client.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Frames by hand, and what a WebSocketReader makes of them, for tests and fuzzers.
+// Builds raw frames and records what a WebSocketReader parses from them, for tests and fuzzers.
 #pragma once
 
 #include <algorithm>

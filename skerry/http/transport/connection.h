@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Connection: what serving and asking have in common below the protocol: one task that reads, output that is written
-// once at the end of a turn, deadlines without a timer for each, and an orderly end. What is spoken on it is a
-// ConnectionProtocol: a plain state machine between bytes and messages, which starts tasks where it must wait. Internal
-// to http/.
+// Connection is the transport that server and client share: one reading task, output flushed once per turn, deadlines
+// that share one timer, and graceful close. It drives a ConnectionProtocol, a state machine between bytes and messages
+// that starts tasks when it has to wait.
 //
 // Invariants:
-//  1. Everything runs on the worker that the connection was made on.
-//  2. Tasks that the connection starts (`spawn`) end before `run` does, on every way out.
-//  3. Nothing reads from the stream but `run`, nothing writes to it but `flush`.
+//  1. Everything runs on the worker that created the connection.
+//  2. Tasks started with `spawn` finish before `run` does, on every path.
+//  3. Only `run` reads from the stream, and only `flush` writes to it.
 #pragma once
 
 #include <algorithm>
@@ -37,9 +36,9 @@ class ConnectionProtocol {
 
   virtual ~ConnectionProtocol() = default;
   virtual void on_bytes(std::string_view bytes) = 0;
-  /// The peer sends no more. True when that is the end; false to go on writing, until `close_after_flush`.
+  /// The peer half-closed. Return true to close now, or false to keep writing until `close_after_flush`.
   virtual bool on_peer_closed() = 0;
-  /// Whether bytes are welcome; see Connection::resume_reading.
+  /// Whether the protocol accepts more input; see Connection::resume_reading.
   virtual bool wants_bytes() const { return true; }
   /// Appends output that is made only when there is room for it. True when there is more.
   virtual bool produce(std::string& output) {
@@ -48,7 +47,7 @@ class ConnectionProtocol {
   }
   /// All output was written.
   virtual void on_written() {}
-  /// What it keeps of input that nobody has taken yet, and of output that it has not produced, in bytes.
+  /// The bytes buffered as unread input and as output not yet produced.
   virtual std::size_t buffered_bytes() const { return 0; }
   /// The deadline that was set last has passed.
   virtual void on_deadline(TimePoint now) = 0;
@@ -58,10 +57,10 @@ class ConnectionProtocol {
   virtual void on_closed() = 0;
 };
 
-/// Who bounds what connections keep in memory because their peers, or those who read from them, are slow.
+/// Limits the memory that connections buffer for slow peers or slow readers.
 class MemoryBudget {
  public:
-  /// A connection keeps so many bytes more, or less. The budget may close connections then, this one too.
+  /// Reports a change in a connection's buffered bytes. May close connections, including the caller.
   virtual void change(std::int64_t difference) = 0;
 
  protected:
@@ -76,28 +75,28 @@ class Connection final {
   static constexpr std::size_t kReadBytes = 64 * 1024;
   /// Bytes written to a connection in one turn, before others have theirs.
   static constexpr std::size_t kMaxTurnBytes = 1024 * 1024;
-  /// How long the end of the connection is waited for once the last byte was sent.
+  /// How long to wait for the peer to close after the last byte was sent.
   static constexpr std::chrono::milliseconds kLingerTime{1000};
 
-  /// `write_timeout`: the longest time in which the peer takes nothing.
+  /// `write_timeout` is how long the peer may accept no output.
   Connection(std::unique_ptr<net::Stream> stream, std::chrono::milliseconds write_timeout);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Has the memory of this connection counted. To be called before `run`; the budget must outlive the connection.
+  /// Counts this connection's memory toward `budget`, which must outlive the connection. Call before `run`.
   void set_budget(MemoryBudget& budget) { budget_ = &budget; }
-  /// What the budget was told is in whole kCountedBytes: little never counts, so that quick peers cost no counting.
+  /// Buffered bytes are rounded down to a multiple of this, so fast peers cause no accounting work.
   static constexpr std::size_t kCountedBytes = 4096;
-  /// How much this connection is in the way of others: what it keeps, and a part of that while it is quick, as a large
-  /// answer that is just being taken.
+  /// Eviction weight: buffered bytes x time buffered, with the time capped at one second. A large response that the
+  /// peer reads promptly therefore weighs little.
   std::uint64_t eviction_weight(TimePoint now) const {
     constexpr std::chrono::milliseconds kQuick{1000};
     const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(now - counted_since_);
     return counted_bytes_ * static_cast<std::uint64_t>(std::clamp(age, std::chrono::milliseconds(1), kQuick).count());
   }
 
-  /// Sets what is spoken from now on. The one before stays until the next call: it may be the one that calls.
+  /// Switches the protocol. The previous one lives until the next switch, because it may be the caller.
   void set_protocol(std::shared_ptr<ConnectionProtocol> protocol);
   ConnectionProtocol& protocol() { return *protocol_; }
 
@@ -108,49 +107,49 @@ class Connection final {
   /// What is to be written. Append, then schedule_flush.
   std::string& output() {
     if (!has_buffer()) take_buffer();
-    // Else who is served again and again before all is written would get an ever larger buffer.
+    // Drop the written prefix, or the buffer would grow forever on a connection that never fully drains.
     if (written_ > unwritten_bytes()) out_.erase(0, std::exchange(written_, 0));
     return out_;
   }
   /// Bytes that wait to be written.
   std::size_t unwritten_bytes() const { return out_.size() - written_; }
-  /// Whether at most that much waits, and no part of a file.
+  /// Whether at most `max_bytes`, and no file slice, are waiting to be written.
   bool has_room(std::size_t max_bytes) const { return !is_writing_file() && unwritten_bytes() <= max_bytes; }
-  /// Has a part of a file written behind the output. Until it is, nothing is to be appended there, and no other part
-  /// given. Precondition: stream().can_send_files().
+  /// Queues a file slice after the output. Add no output or further slice until it has been written. Precondition:
+  /// stream().can_send_files().
   void write_file(net::FileSlice slice);
   bool is_writing_file() const { return file_.size > 0; }
-  /// Writes what is there at the end of this turn.
+  /// Writes the pending output at the end of this turn.
   void schedule_flush();
-  /// Writes what is there, says that no more comes, and waits a little for the peer to do the same.
+  /// Flushes, half-closes, and waits briefly for the peer to close.
   void close_after_flush();
-  /// Ends the connection and its tasks without regard to what is under way.
+  /// Closes the connection immediately and cancels its tasks.
   void close_now();
   bool is_closing() const { return closing_; }
-  /// Whether the peer took nothing for too long, which has ended the connection.
+  /// Whether the write timeout closed the connection.
   bool write_timed_out() const { return write_timed_out_; }
-  /// UNAVAILABLE with this message, and why reading failed where it did.
+  /// UNAVAILABLE with this message and the read error, if any.
   Error broken(std::string_view message) const;
   void resume_reading() {
     count_memory();
     gate_.notify();
   }
-  /// Tells the budget what has changed. After input and output that is done here; the protocol calls it for the rest.
+  /// Updates the budget. Automatic after reads and writes; the protocol calls it for other changes.
   void count_memory() {
     // The whole of the output stays until its last byte was written.
     if (budget_ != nullptr && !over_) set_counted_bytes(out_.size() + protocol_->buffered_bytes());
   }
   net::Stream& stream() { return *stream_; }
-  /// When this turn of the worker began. For deadlines, which need no more, and it costs nothing.
+  /// The start of the worker's current turn. Precise enough for deadlines, and needs no clock read.
   TimePoint turn_time() const { return worker_.turn_time(); }
 
-  /// Makes on_deadline be called when this time has passed and no later one was set. kNever: not at all.
+  /// Schedules on_deadline, replacing the previous deadline. kNever cancels it.
   void set_deadline(TimePoint when);
   static constexpr TimePoint kNever = TimePoint::max();
 
-  /// Has the protocol drained at this time, and ends the connection with all that is left `grace` later.
+  /// Drains the protocol at `when`, and closes the connection forcibly `grace` later.
   void set_end(TimePoint when, std::chrono::milliseconds grace);
-  /// Whether that time has come.
+  /// Whether the time passed to `set_end` has been reached.
   bool reached_end() const { return reached_end_; }
 
   /// Starts f(args...), which returns a Task<T>, on this worker; `on_end(SpawnEnd<T>)` is called when it has ended. The
@@ -186,7 +185,7 @@ class Connection final {
   Task<> await_writable();
   void write_blocked();
   void finish_writing();
-  /// Buffers for output are lent: a connection that has nothing to write has none.
+  /// Output buffers are pooled: a connection with nothing to write holds none.
   bool has_buffer() const { return out_.capacity() > std::string().capacity(); }
   void take_buffer();
   void give_buffer_back();
@@ -208,7 +207,7 @@ class Connection final {
   const std::chrono::milliseconds write_timeout_;
   MemoryBudget* budget_ = nullptr;
   std::size_t counted_bytes_ = 0;
-  /// Since when that is not 0.
+  /// When `counted_bytes_` last became nonzero.
   TimePoint counted_since_{};
   skerry::internal::ScopeState* group_ = nullptr;
   Signal gate_;

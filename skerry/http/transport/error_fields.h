@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What belongs to the answer to an error in whatever form it is given, and the errors of requests that no route has.
-// Internal to http/.
+// The headers that every error response gets, whatever its format, and the errors for requests that match no route.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Inbound: a body on its way in, between the connection that receives it and the task that reads it. Both sides of both
-// protocols use it. It outlives the connection when somebody still holds the body. Internal to http/.
+// Inbound buffers a received body between its connection and the reading task, for server and client in both HTTP
+// versions. It outlives the connection if the application still holds the body.
 #pragma once
 
 #include <cstdint>

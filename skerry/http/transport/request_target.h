@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The characters that a request target may have, for both HTTP versions and both directions. Internal to http/.
+// The characters allowed in a request target, sent or received, in both HTTP versions.
 #pragma once
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Signal: wakes the one task that waits for something to change, on one worker and without a lock. The waiter looks at
-// the condition itself, in a loop, as with a condition variable. Internal to http/.
+// Signal wakes a single waiting task on the same worker, without a lock. As with a condition variable, the waiter
+// checks its condition in a loop.
 #pragma once
 
 #include <coroutine>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How a trace and its baggage travel in the fields of a message: W3C Trace Context and W3C Baggage. Internal to http/.
+// Propagates traces and baggage in headers: W3C Trace Context and W3C Baggage.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Upgrade: what a connection is used for when it leaves HTTP by a response with the status 101 (RFC 9110 section 7.8).
-// A handler answers with one in Response::upgrade, over HTTP/1.1 alone. Internal to http/.
+// Upgrade takes over a connection after a 101 response (RFC 9110 section 7.8). A handler sets it in Response::upgrade.
+// HTTP/1.1 only.
 #pragma once
 
 #include <string>

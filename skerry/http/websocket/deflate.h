@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// permessage-deflate (RFC 7692): what the ends of a WebSocket agree on, and messages made smaller and whole again. The
-// one thing to know: where an end does not keep what went before, its messages go through one compressor of the worker,
-// which costs the connection nothing. Internal to http/.
+// WebSocket permessage-deflate (RFC 7692): negotiation, compression and decompression. Without context takeover,
+// messages use the worker's shared compressor and need no memory per connection.
 #pragma once
 
 #include <memory>

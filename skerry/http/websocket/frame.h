@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The frames of WebSocket (RFC 6455 section 5): written here, read by WebSocketReader. Pure functions. Internal to
-// http/.
+// The WebSocket frame format (RFC 6455 section 5) and pure functions that write it. WebSocketReader parses it.
 #pragma once
 
 #include <array>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How a WebSocket is opened (RFC 6455 section 4): what a server makes of a request, and a client of the answer. Pure
-// functions. Internal to http/.
+// The WebSocket opening handshake (RFC 6455 section 4) for server and client, as pure functions.
 #pragma once
 
 #include <optional>

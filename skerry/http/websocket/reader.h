@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WebSocketReader: what one end of a WebSocket receives, bytes in, messages out, without I/O. It reads strictly: what
-// RFC 6455 does not allow ends the connection with the code that belongs to it. Internal to http/.
+// WebSocketReader parses received bytes into messages, without I/O. It is strict: any violation of RFC 6455 closes the
+// connection with the matching close code.
 //
 //   while (!bytes.empty()) {
 //     auto step = reader.next(bytes);                        // an error is why the connection has to end

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WebSocketSession: one end of a WebSocket between its connection and the tasks that use it. It answers pings, asks for
-// signs of life and shakes hands on the end by itself, whatever the tasks do. Internal to http/.
+// WebSocketSession connects one end of a WebSocket to the tasks that use it. It handles pings, keepalive and the
+// closing handshake independently of those tasks.
 //
 // Invariants:
-//  1. At most one message waits to be received; what its sender sent behind it stays as bytes, and then in the socket.
-//     Control frames that come before the next message are read all the same.
-//  2. `closed` is set once, behind all messages that came before it: at most the one that waits is still to be
-//  received.
+//  1. At most one message waits to be received. Later input stays unparsed, and eventually in the socket. Control
+//     frames that precede the next message are still processed.
+//  2. `closed` is set once, after all earlier messages: only the waiting message can still be received.
 #pragma once
 
 #include <memory>
