@@ -229,10 +229,4 @@ Task<> HttpChannel::call_with_stream(ClientCall& call, CallAttempt& attempt, htt
   if (!*outcome) co_await (attempt.is_last ? not_repeatable(outcome->error()) : outcome->error());
 }
 
-std::shared_ptr<Channel> Channel::create(std::string target) { return create(std::move(target), {}); }
-
-std::shared_ptr<Channel> Channel::create(std::string target, ChannelOptions options) {
-  return std::make_shared<HttpChannel>(std::move(target), std::move(options));
-}
-
 }  // namespace skerry::grpc
