@@ -14,7 +14,7 @@ skerry_library(grpc
         rest/http_rule_test.cc rest/rest_test.cc server/attack_test.cc server/connect_call_test.cc
         server/grpc_web_call_test.cc server/json_call_test.cc server/storm_test.cc server/wire_test.cc
         testing/typed_suite.cc wire/http_call_test.cc wire/json_array_test.cc
-  TEST_DEPS skerry::disk skerry::grpc_testing skerry::net_testing)
+  TEST_DEPS skerry::disk skerry::grpc_testing skerry::testing)
 add_subdirectory(testing)
 
 # The standard services that every server offers; their messages are in proto/grpc.

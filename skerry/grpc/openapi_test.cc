@@ -10,7 +10,7 @@
 
 #include "skerry/base/json.h"
 #include "skerry/grpc/server.h"
-#include "skerry/http/testing/handler.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::grpc {
 namespace {
@@ -23,8 +23,8 @@ class GrpcOpenApi : public ::testing::Test {
     routes_.del("/v1/books/{id}", [](http::Request) -> Task<http::Response> { co_return http::text("x"); });
     server_.add_routes(routes_);
     add_openapi(routes_, server_, "library");
-    const http::Response response = http::testing::ask(routes_, "GET", "/openapi.json");
-    EXPECT_EQ(http::testing::header(response, "content-type"), "application/json");
+    const http::Response response = skerry::testing::send_request(routes_, "GET", "/openapi.json");
+    EXPECT_EQ(skerry::testing::header(response, "content-type"), "application/json");
     document_ = parse_json_value(response.body.bytes()).value();
   }
   /// The value at a JSON pointer (RFC 6901), as text.

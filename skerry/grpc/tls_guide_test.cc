@@ -11,7 +11,7 @@
 #include "skerry/grpc/server.h"
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/http/server.h"
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry {
 namespace {
@@ -40,7 +40,7 @@ class TlsGuide : public ::testing::Test {
   std::string in(const std::string& name) const { return directory_.path(name); }
 
   const disk::TemporaryDirectory directory_;
-  const net::testing::TestAuthority authority_;
+  const skerry::testing::CertificateAuthority authority_;
   const net::TlsCertificate user_ = authority_.issue({.common_name = "user"});
   const net::TlsCertificate billing_ = authority_.issue({.common_name = "billing"});
 };

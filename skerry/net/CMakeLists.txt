@@ -5,7 +5,4 @@ skerry_library(net
   PRIVATE_DEPS OpenSSL::SSL
   TESTS address_test.cc dns_cache_test.cc happy_eyeballs_test.cc stream_test.cc tls_test.cc socket/unix_socket_test.cc
         tls/attack_test.cc
-  TEST_DEPS skerry::disk skerry::net_testing skerry::sim OpenSSL::SSL)
-if(SKERRY_BUILD_TESTS OR SKERRY_BUILD_BENCHMARKS)
-  add_subdirectory(testing)
-endif()
+  TEST_DEPS skerry::disk skerry::testing_tls skerry::sim OpenSSL::SSL)

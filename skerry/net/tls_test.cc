@@ -28,8 +28,8 @@ class Tls : public ::testing::Test {
     return *std::move(client);
   }
   /// Why a client does not talk to a server with this certificate.
-  std::string refusal(const TestAuthority::Subject& subject, const std::string& host = "localhost",
-                      const TestAuthority* issuer = nullptr) const {
+  std::string refusal(const CertificateAuthority::Subject& subject, const std::string& host = "localhost",
+                      const CertificateAuthority* issuer = nullptr) const {
     std::string message = "connected";
     run_tls([&]() -> Task<> {
       const auto server = make_server({.certificates = {(issuer != nullptr ? *issuer : authority_).issue(subject)}});
@@ -40,7 +40,7 @@ class Tls : public ::testing::Test {
     return message;
   }
 
-  const TestAuthority authority_;
+  const CertificateAuthority authority_;
 };
 
 TEST_F(Tls, carries_bytes_both_ways_and_ends_in_good_order) {
@@ -162,7 +162,7 @@ TEST_F(Tls, a_client_says_why_it_refuses_a_server) {
                   .starts_with("UNAUTHENTICATED: the certificate of localhost expired on "));
   EXPECT_TRUE(refusal({.valid_from = std::chrono::hours(2)})
                   .starts_with("UNAUTHENTICATED: the certificate of localhost is not valid before "));
-  const TestAuthority stranger("Stranger");
+  const CertificateAuthority stranger("Stranger");
   EXPECT_EQ(
       refusal({}, "localhost", &stranger),
       "UNAUTHENTICATED: the certificate of localhost is from an unknown authority, \"CN=Stranger\": add that to the "
@@ -208,7 +208,7 @@ TEST_F(Tls, a_server_knows_who_its_client_is) {
 
 TEST_F(Tls, a_server_refuses_clients_without_a_certificate_it_trusts) {
   run_tls([&]() -> Task<> {
-    const TestAuthority stranger("Stranger");
+    const CertificateAuthority stranger("Stranger");
     const auto strict = make_server({.client_ca = authority_.certificate()});
     const auto lenient = make_server({.client_ca = authority_.certificate(), .client_certificate_optional = true});
     const auto anonymous = make_client();

@@ -6,16 +6,16 @@
 #include "library.skerry.h"
 
 #include "skerry/grpc/server.h"
-#include "skerry/http/testing/handler.h"
 #include "skerry/http/testing/socket.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::grpc {
 namespace {
 
-using http::testing::ask;
-using http::testing::FieldList;
-using http::testing::header;
-using http::testing::make_request;
+using skerry::testing::header;
+using skerry::testing::HeaderList;
+using skerry::testing::make_request;
+using skerry::testing::send_request;
 using testing::Book;
 
 class Library final : public testing::LibraryService {
@@ -45,7 +45,8 @@ class GrpcRest : public ::testing::Test {
 
   http::Response send(std::string method, std::string target, std::string body = "",
                       std::string_view type = "application/json") {
-    return ask(routes_, make_request(std::move(method), std::move(target), {{"content-type", type}}, std::move(body)));
+    return send_request(routes_,
+                        make_request(std::move(method), std::move(target), {{"content-type", type}}, std::move(body)));
   }
   /// The book that is answered, as text; else the status.
   std::string book(std::string method, std::string target, std::string body = "") {

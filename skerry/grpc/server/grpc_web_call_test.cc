@@ -6,7 +6,7 @@
 #include "skerry/base/encoding.h"
 #include "skerry/grpc/cors.h"
 #include "skerry/grpc/testing/wire_suite.h"
-#include "skerry/http/testing/handler.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::grpc {
 namespace {
@@ -170,14 +170,14 @@ TEST(GrpcServerWeb, pages_of_other_origins_are_let_in_by_the_middleware_of_the_r
   routes.use(http::cors(cors_options({std::string(kShop)})));
   grpc.add_routes(routes);
   ASSERT_TRUE(routes.check());
-  const http::Response allowed = http::testing::ask(routes, "OPTIONS", std::string(kPath),
-                                                    {{"origin", kShop}, {"access-control-request-method", "POST"}});
+  const http::Response allowed = skerry::testing::send_request(
+      routes, "OPTIONS", std::string(kPath), {{"origin", kShop}, {"access-control-request-method", "POST"}});
   EXPECT_EQ(allowed.status, 204);
-  EXPECT_NE(http::testing::header(allowed, "access-control-allow-headers").find("x-grpc-web"), std::string::npos);
-  const http::Response answer =
-      http::testing::ask(routes, "POST", std::string(kPath), {{"origin", kShop}, {"content-type", kWebType}});
-  EXPECT_EQ(http::testing::header(answer, "access-control-allow-origin"), kShop);
-  EXPECT_NE(http::testing::header(answer, "access-control-expose-headers").find("grpc-status"), std::string::npos);
+  EXPECT_NE(skerry::testing::header(allowed, "access-control-allow-headers").find("x-grpc-web"), std::string::npos);
+  const http::Response answer = skerry::testing::send_request(routes, "POST", std::string(kPath),
+                                                              {{"origin", kShop}, {"content-type", kWebType}});
+  EXPECT_EQ(skerry::testing::header(answer, "access-control-allow-origin"), kShop);
+  EXPECT_NE(skerry::testing::header(answer, "access-control-expose-headers").find("grpc-status"), std::string::npos);
 }
 
 }  // namespace

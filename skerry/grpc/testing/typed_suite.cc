@@ -6,7 +6,7 @@
 #include "skerry/grpc/client.h"
 #include "skerry/grpc/server.h"
 #include "skerry/http/server.h"
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::grpc {
 namespace {
@@ -39,7 +39,7 @@ Task<> run_remote(EchoBody body) { return serve_and_call(std::move(body), any_po
 
 /// Both sides show a certificate.
 Task<> run_over_tls(EchoBody body) {
-  const net::testing::TestAuthority authority;
+  const skerry::testing::CertificateAuthority authority;
   http::ServerOptions options;
   options.tls = *net::TlsServer::make({.certificates = {authority.issue({})}, .client_ca = authority.certificate()});
   ChannelOptions channel;

@@ -14,10 +14,12 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/net/listener.h"
-#include "skerry/net/testing/test_authority.h"
 #include "skerry/net/tls.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::net::testing {
+
+using skerry::testing::CertificateAuthority;
 
 /// No test waits for longer than this.
 inline constexpr std::chrono::seconds kTlsTestLimit{30};

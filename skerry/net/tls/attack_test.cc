@@ -120,7 +120,7 @@ class TlsAttack : public ::testing::Test {
   }
 
   telemetry::Telemetry telemetry_{{.tracing = false, .log = {.target = telemetry::LogTarget::kNone}}};
-  const TestAuthority authority_;
+  const CertificateAuthority authority_;
   std::shared_ptr<TlsServer> server_ = *TlsServer::make({.certificates = {authority_.issue({})}});
 };
 

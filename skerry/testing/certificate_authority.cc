@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 #include <fmt/format.h>
 #include <openssl/evp.h>
@@ -11,7 +11,7 @@
 #include "skerry/base/check.h"
 #include "skerry/net/address.h"
 
-namespace skerry::net::testing {
+namespace skerry::testing {
 namespace {
 
 struct FreeIssued {
@@ -36,10 +36,11 @@ void add_extension(X509* certificate, X509* issuer, int kind, const std::string&
   X509V3_CTX context;
   X509V3_set_ctx(&context, issuer, certificate, nullptr, nullptr, 0);
   const Owned<X509_EXTENSION> extension(X509V3_EXT_conf_nid(nullptr, &context, kind, value.c_str()));
-  SKERRY_CHECK(extension && X509_add_ext(certificate, extension.get(), -1) == 1, "OpenSSL refuses an extension");
+  SKERRY_CHECK(extension && X509_add_ext(certificate, extension.get(), -1) == 1,
+               "OpenSSL rejected a certificate extension; check Subject::names");
 }
 
-/// Everything but what differs between an authority and whom it certifies.
+/// An unsigned certificate with the fields that CA and leaf certificates share.
 Owned<X509> draft(const std::string& common_name, EVP_PKEY* key, std::chrono::seconds from,
                   std::chrono::seconds until) {
   static std::atomic<long> serial{1};
@@ -58,7 +59,7 @@ std::string alternative_names(const std::vector<std::string>& names) {
   std::vector<std::string> entries;
   for (const std::string& name : names) {
     const bool is_uri = name.find("://") != std::string::npos;
-    const char* kind = is_uri ? "URI" : Address::from_ip(name, 0) ? "IP" : "DNS";
+    const char* kind = is_uri ? "URI" : net::Address::from_ip(name, 0) ? "IP" : "DNS";
     entries.push_back(fmt::format("{}:{}", kind, name));
   }
   return fmt::format("{}", fmt::join(entries, ","));
@@ -66,12 +67,12 @@ std::string alternative_names(const std::vector<std::string>& names) {
 
 }  // namespace
 
-struct TestAuthority::Keys {
+struct CertificateAuthority::Keys {
   Owned<EVP_PKEY> key;
   Owned<X509> certificate;
 };
 
-TestAuthority::TestAuthority(const std::string& name) : keys_(std::make_unique<Keys>()) {
+CertificateAuthority::CertificateAuthority(const std::string& name) : keys_(std::make_unique<Keys>()) {
   keys_->key.reset(EVP_EC_gen("P-256"));
   keys_->certificate = draft(name, keys_->key.get(), std::chrono::hours(-24 * 365), std::chrono::hours(24));
   X509* certificate = keys_->certificate.get();
@@ -82,9 +83,9 @@ TestAuthority::TestAuthority(const std::string& name) : keys_(std::make_unique<K
   certificate_ = pem_of([&](BIO* output) { return PEM_write_bio_X509(output, certificate); });
 }
 
-TestAuthority::~TestAuthority() = default;
+CertificateAuthority::~CertificateAuthority() = default;
 
-TlsCertificate TestAuthority::issue(const Subject& subject) const {
+net::TlsCertificate CertificateAuthority::issue(const Subject& subject) const {
   const Owned<EVP_PKEY> key(EVP_EC_gen("P-256"));
   const Owned<X509> certificate = draft(subject.common_name, key.get(), subject.valid_from, subject.valid_until);
   X509_set_issuer_name(certificate.get(), X509_get_subject_name(keys_->certificate.get()));
@@ -98,4 +99,4 @@ TlsCertificate TestAuthority::issue(const Subject& subject) const {
           })};
 }
 
-}  // namespace skerry::net::testing
+}  // namespace skerry::testing
