@@ -5,6 +5,7 @@
 
 #include "skerry/grpc/call.h"
 #include "skerry/grpc/testing/typed_suite.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::grpc {
 namespace {
@@ -156,10 +157,11 @@ TEST_P(GrpcTelemetry, cancelled_calls_are_counted_as_such) {
     request.set_delay_ms(60'000);
     (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { co_await setup.client->Echo(request); });
-      (void)co_await eventually([&] { return setup.implementation->running() == 1; });
+      (void)co_await testing::eventually([&] { return setup.implementation->running() == 1; }, kShortWait).result();
       scope.cancel();
     }).result();
-    const bool ended = co_await eventually([&] { return setup.implementation->running() == 0; });
+    const Result<> ended =
+        co_await testing::eventually([&] { return setup.implementation->running() == 0; }, kShortWait).result();
     EXPECT_TRUE(ended);
   });
   EXPECT_NE(telemetry_.metrics().text().find(R"(grpc_method="Echo",grpc_code="Canceled"} 1)"), std::string::npos);

@@ -2,6 +2,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/open.h"
 #include "skerry/grpc/testing/typed_suite.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::grpc {
 namespace {
@@ -74,7 +75,8 @@ TEST_P(GrpcTypedStream, server_stream_waits_for_a_slow_receiver_and_ends_when_it
         }
         EXPECT_EQ(setup.implementation->running(), 1);
       }
-      const bool ended = co_await eventually([&] { return setup.implementation->running() == 0; });
+      const Result<> ended =
+          co_await testing::eventually([&] { return setup.implementation->running() == 0; }, kShortWait).result();
       EXPECT_TRUE(ended);
     });
   });
@@ -92,7 +94,8 @@ TEST_P(GrpcTypedStream, receiver_that_goes_ends_a_stream_that_sends_nothing) {
       }
       co_return;
     });
-    const bool ended = co_await eventually([&] { return setup.implementation->running() == 0; });
+    const Result<> ended =
+        co_await testing::eventually([&] { return setup.implementation->running() == 0; }, kShortWait).result();
     EXPECT_TRUE(ended);
   });
 }
@@ -178,7 +181,8 @@ TEST_P(GrpcTypedStream, half_an_upload_is_no_upload) {
       EXPECT_FALSE(response);
       if (!response) EXPECT_EQ(response.error().code(), Code::kCancelled);
     });
-    const bool ended = co_await eventually([&] { return setup.implementation->running() == 0; });
+    const Result<> ended =
+        co_await testing::eventually([&] { return setup.implementation->running() == 0; }, kShortWait).result();
     EXPECT_TRUE(ended);
   });
 }
@@ -259,7 +263,8 @@ TEST_P(GrpcTypedStream, deadline_ends_a_conversation_on_both_sides) {
             .result();
     EXPECT_FALSE(outcome);
     if (!outcome) EXPECT_EQ(outcome.error().code(), Code::kDeadlineExceeded);
-    const bool ended = co_await eventually([&] { return setup.implementation->running() == 0; });
+    const Result<> ended =
+        co_await testing::eventually([&] { return setup.implementation->running() == 0; }, kShortWait).result();
     EXPECT_TRUE(ended);
     Result<std::optional<EchoResponse>> end = co_await responses.receiver.receive().result();
     EXPECT_FALSE(end);

@@ -2,6 +2,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/call.h"
 #include "skerry/grpc/testing/typed_suite.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::grpc {
 namespace {
@@ -76,7 +77,8 @@ TEST_P(GrpcTyped, deadline_ends_the_call_on_both_sides) {
     Result<EchoResponse> response = co_await with_timeout(30ms, setup.client->Echo(request)).result();
     EXPECT_FALSE(response);
     if (!response) EXPECT_EQ(response.error().code(), Code::kDeadlineExceeded);
-    const bool ended = co_await eventually([&] { return setup.implementation->running() == 0; });
+    const Result<> ended =
+        co_await testing::eventually([&] { return setup.implementation->running() == 0; }, kShortWait).result();
     EXPECT_TRUE(ended);
     EXPECT_EQ(setup.implementation->started(), 2);
   });
@@ -104,14 +106,17 @@ TEST_P(GrpcTyped, cancelled_caller_cancels_the_service) {
   run([](EchoSetup setup) -> Task<> {
     EchoRequest request = echo_request("never");
     request.set_delay_ms(60'000);
-    Result<> outcome = co_await with_scope([&](Scope& scope) -> Task<> {
-                         scope.go([&]() -> Task<> { co_await setup.client->Echo(request); });
-                         const bool began = co_await eventually([&] { return setup.implementation->running() == 1; });
-                         EXPECT_TRUE(began);
-                         scope.cancel();
-                       }).result();
+    Result<> outcome =
+        co_await with_scope([&](Scope& scope) -> Task<> {
+          scope.go([&]() -> Task<> { co_await setup.client->Echo(request); });
+          const Result<> began =
+              co_await testing::eventually([&] { return setup.implementation->running() == 1; }, kShortWait).result();
+          EXPECT_TRUE(began);
+          scope.cancel();
+        }).result();
     EXPECT_FALSE(outcome);
-    const bool ended = co_await eventually([&] { return setup.implementation->running() == 0; });
+    const Result<> ended =
+        co_await testing::eventually([&] { return setup.implementation->running() == 0; }, kShortWait).result();
     EXPECT_TRUE(ended);
   });
 }

@@ -27,18 +27,18 @@ std::vector<std::string> mixed(std::initializer_list<std::string> ips) {
   return order;
 }
 
-TEST(HappyEyeballs, the_families_take_turns_and_the_first_address_begins) {
+TEST(HappyEyeballs, interleaves_families_starting_with_the_first_address) {
   using Order = std::vector<std::string>;
   EXPECT_EQ(mixed({"::1", "::2", "::3", "10.0.0.1", "10.0.0.2"}), (Order{"::1", "10.0.0.1", "::2", "10.0.0.2", "::3"}));
   EXPECT_EQ(mixed({"10.0.0.1", "::1", "::2"}), (Order{"10.0.0.1", "::1", "::2"}));
   EXPECT_EQ(mixed({}), Order{});
 }
 
-/// Two hosts: one that answers, and one in trouble.
+/// Two simulated hosts: a healthy one, and one that a test may make unreachable.
 struct TwoHosts {
   sim::Simulation simulation{{.seed = 1}};
   sim::Host& broken = simulation.add_host("broken", listen);
-  sim::Host& sound = simulation.add_host("sound", listen);
+  sim::Host& healthy = simulation.add_host("healthy", listen);
 
   static Task<> listen(sim::Host& host) {
     const std::unique_ptr<Listener> listener = co_await Listener::open({host.address(80), nullptr});
@@ -49,24 +49,25 @@ struct TwoHosts {
     const Result<> outcome = simulation.run(std::move(test));
     EXPECT_TRUE(outcome) << outcome.error().to_string();
   }
-  /// How long it takes to reach the sound host; how many connections are left then.
+  /// Connects to the healthy host and checks that no other connection remains. Returns the elapsed simulated time,
+  /// which does not depend on the machine's load.
   Task<std::chrono::nanoseconds> reach(std::vector<Address> to) {
     const auto began = steady_now();
     const std::unique_ptr<Stream> stream = co_await connect_any(std::move(to));
-    EXPECT_EQ(stream->peer_address().ip(), sound.address(80).ip());
+    EXPECT_EQ(stream->peer_address().ip(), healthy.address(80).ip());
     EXPECT_EQ(simulation.network().open_streams(simulation.test_host()), 1U);
     co_return steady_now() - began;
   }
 };
 
-TEST(HappyEyeballs, an_address_that_does_not_answer_costs_the_attempt_delay) {
+TEST(HappyEyeballs, an_unreachable_address_costs_the_attempt_delay) {
   TwoHosts hosts;
   hosts.run([&]() -> Task<> {
     co_await sleep(1s);
     hosts.simulation.network().isolate(hosts.broken);
-    const auto took = co_await hosts.reach({hosts.broken.address(80), hosts.sound.address(80)});
-    EXPECT_GE(took, kConnectAttemptDelay);
-    EXPECT_LT(took, 2 * kConnectAttemptDelay);
+    const auto simulated_time = co_await hosts.reach({hosts.broken.address(80), hosts.healthy.address(80)});
+    EXPECT_GE(simulated_time, kConnectAttemptDelay);
+    EXPECT_LT(simulated_time, 2 * kConnectAttemptDelay);
   });
 }
 
@@ -74,17 +75,17 @@ TEST(HappyEyeballs, after_a_refusal_the_next_address_is_tried_at_once) {
   TwoHosts hosts;
   hosts.run([&]() -> Task<> {
     co_await sleep(1s);
-    const auto took = co_await hosts.reach({hosts.broken.address(81), hosts.sound.address(80)});
-    EXPECT_LT(took, kConnectAttemptDelay);
+    const auto simulated_time = co_await hosts.reach({hosts.broken.address(81), hosts.healthy.address(80)});
+    EXPECT_LT(simulated_time, kConnectAttemptDelay);
   });
 }
 
-TEST(HappyEyeballs, when_none_answers_the_failure_is_the_last_ones) {
+TEST(HappyEyeballs, returns_the_last_error_when_all_attempts_fail) {
   TwoHosts hosts;
   hosts.run([&]() -> Task<> {
     co_await sleep(1s);
     const Result<std::unique_ptr<Stream>> refused =
-        co_await connect_any({hosts.broken.address(81), hosts.sound.address(82)}).result();
+        co_await connect_any({hosts.broken.address(81), hosts.healthy.address(82)}).result();
     EXPECT_FALSE(refused);
     if (!refused) EXPECT_EQ(refused.error().code(), Code::kUnavailable);
     hosts.simulation.network().isolate(hosts.broken);

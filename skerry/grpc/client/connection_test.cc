@@ -11,6 +11,7 @@
 #include "skerry/grpc/testing/typed_suite.h"
 #include "skerry/http/server.h"
 #include "skerry/net/listener.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::grpc {
 namespace {
@@ -79,7 +80,8 @@ TEST(GrpcConnection, calls_under_way_end_well_when_their_server_stops) {
         EchoResponse response = co_await client->Echo(slow);
         answered = response.text() == "slow";
       });
-      const bool began = co_await eventually([&] { return server.implementation().running() == 1; });
+      const Result<> began =
+          co_await testing::eventually([&] { return server.implementation().running() == 1; }, kShortWait).result();
       EXPECT_TRUE(began);
       co_await server.stop();
     });
@@ -99,7 +101,8 @@ TEST(GrpcConnection, stop_cancels_what_outlasts_its_limit) {
         Result<EchoResponse> outcome = co_await client->Echo(endless).result();
         EXPECT_FALSE(outcome);
       });
-      const bool began = co_await eventually([&] { return server.implementation().running() == 1; });
+      const Result<> began =
+          co_await testing::eventually([&] { return server.implementation().running() == 1; }, kShortWait).result();
       EXPECT_TRUE(began);
       co_await server.stop(20ms);
       EXPECT_EQ(server.implementation().running(), 0);

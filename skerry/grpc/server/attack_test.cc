@@ -9,6 +9,7 @@
 #include "skerry/grpc/compression.h"
 #include "skerry/grpc/server/protocols.h"
 #include "skerry/grpc/testing/wire_suite.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::grpc {
 namespace {
@@ -158,7 +159,7 @@ TEST(GrpcAttack, halves_of_messages_count_as_memory_in_every_protocol) {
           }
           co_await server.until_limit("max_buffered_bytes", bitten + 1);
           all.clear();
-          co_await http::testing::wait_until([&] { return server.server.counters().open_connections == 0; });
+          co_await skerry::testing::eventually([&] { return server.server.counters().open_connections == 0; });
           bitten = server.limits().at("max_buffered_bytes");
         }
       },

@@ -9,6 +9,7 @@
 #include "skerry/grpc/open.h"
 #include "skerry/grpc/testing/typed_suite.h"
 #include "skerry/grpc/testing/wire_suite.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::grpc {
 namespace {
@@ -28,7 +29,8 @@ EchoRequest endless_request() {
 }
 
 Task<> expect_calm(WireSetup& setup, EchoService& client) {
-  const bool ended = co_await eventually([&] { return setup.implementation->running() == 0; });
+  const Result<> ended =
+      co_await testing::eventually([&] { return setup.implementation->running() == 0; }, kShortWait).result();
   EXPECT_TRUE(ended);
   const EchoResponse response = co_await client.Echo(echo_request("still here"));
   EXPECT_EQ(response.text(), "still here");
@@ -78,7 +80,8 @@ TEST(GrpcStorm, client_that_resets_more_than_the_server_bears_goes_on_over_a_new
       (void)co_await with_scope([&](Scope& scope) -> Task<> {
         const int before = setup.implementation->started();
         for (int i = 0; i < 100; ++i) scope.go([&]() -> Task<> { (void)co_await client->Echo(endless_request()); });
-        (void)co_await eventually([&] { return setup.implementation->started() >= before + 100; });
+        (void)co_await testing::eventually([&] { return setup.implementation->started() >= before + 100; }, kShortWait)
+            .result();
         scope.cancel();
       }).result();
     }

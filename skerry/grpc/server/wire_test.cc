@@ -3,6 +3,7 @@
 #include "skerry/grpc/compression.h"
 #include "skerry/grpc/server/call.h"
 #include "skerry/grpc/testing/wire_suite.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::grpc {
 namespace {
@@ -237,15 +238,10 @@ TEST(GrpcServerWire, client_that_goes_cancels_the_method) {
         http::Exchange exchange = co_await setup.http2->open(std::move(call));
         co_await exchange.write(echo_frame(request));
         co_await exchange.finish();
-        const auto began = std::chrono::steady_clock::now();
-        while (setup.implementation->running() == 0 && std::chrono::steady_clock::now() < began + 10s) {
-          co_await sleep(1ms);
-        }
+        co_await testing::eventually([&] { return setup.implementation->running() != 0; }, {.timeout = 10s});
         EXPECT_EQ(setup.implementation->running(), 1);
       }
-      const auto gone = std::chrono::steady_clock::now();
-      while (setup.implementation->running() != 0 && std::chrono::steady_clock::now() < gone + 10s) co_await sleep(1ms);
-      EXPECT_EQ(setup.implementation->running(), 0);
+      co_await testing::eventually([&] { return setup.implementation->running() == 0; }, {.timeout = 10s});
     }
   });
 }

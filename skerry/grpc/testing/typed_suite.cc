@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/grpc/testing/typed_suite.h"
 
-#include "skerry/base/clock.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/client.h"
 #include "skerry/grpc/server.h"
@@ -37,7 +36,7 @@ net::Address any_port() { return *net::Address::from_ip("127.0.0.1", 0); }
 
 Task<> run_remote(EchoBody body) { return serve_and_call(std::move(body), any_port(), {}, {}); }
 
-/// Both sides show a certificate.
+/// Mutual TLS.
 Task<> run_over_tls(EchoBody body) {
   const skerry::testing::CertificateAuthority authority;
   http::ServerOptions options;
@@ -56,15 +55,6 @@ Task<> run_over_unix_socket(EchoBody body) {
 
 std::vector<EchoTransport> echo_transports() {
   return {{"local", run_local}, {"remote", run_remote}, {"tls", run_over_tls}, {"unix", run_over_unix_socket}};
-}
-
-Task<bool> eventually(std::function<bool()> condition) {
-  const auto give_up = steady_now() + std::chrono::seconds(10);
-  while (!condition()) {
-    if (steady_now() > give_up) co_return false;
-    co_await sleep(std::chrono::milliseconds(1));
-  }
-  co_return true;
 }
 
 }  // namespace skerry::grpc

@@ -14,10 +14,11 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::grpc {
 
-/// What a test sees: a client, and the implementation behind it.
+/// A client and the implementation behind it.
 struct EchoSetup {
   std::shared_ptr<testing::EchoService> client;
   std::shared_ptr<testing::EchoImplementation> implementation;
@@ -27,11 +28,11 @@ using EchoBody = std::function<Task<>(EchoSetup setup)>;
 
 struct EchoTransport {
   std::string name;
-  /// Sets the service up, runs the body in a task and takes everything down again.
+  /// Starts the service, runs the body in a task and stops the service.
   std::function<Task<>(EchoBody body)> run;
 };
 
-/// The transports that exist, each test runs over each.
+/// All transports. Every test runs over each one.
 std::vector<EchoTransport> echo_transports();
 
 inline testing::EchoRequest echo_request(std::string text) {
@@ -40,8 +41,8 @@ inline testing::EchoRequest echo_request(std::string text) {
   return request;
 }
 
-/// Waits until the condition holds, for at most ten seconds.
-Task<bool> eventually(std::function<bool()> condition);
+/// Much shorter than the delay of a slow request, so that a call cannot pass for cancelled by running to completion.
+inline constexpr testing::EventuallyOptions kShortWait{.timeout = std::chrono::seconds(10)};
 
 /// A test over every transport.
 class GrpcTyped : public ::testing::TestWithParam<EchoTransport> {
