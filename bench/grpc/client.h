@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the two clients that are measured, ours and grpc++'s, have in common: their command line and what they say.
+// The command line and output format shared by the Skerry and grpc++ benchmark clients.
 //
 //   PROGRAM calls PORT CALLS AT_ONCE     "RATE req/s, COUNT failed"
 //   PROGRAM memory PORT COUNT            "SIZE bytes per channel, SIZE bytes per stream"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The comments of .proto files as data in the generated code, for documents that a server makes of itself.
+// Embeds .proto comments in the generated code, so that a server can include them in its API documentation.
 #pragma once
 
 #include <google/protobuf/descriptor.h>

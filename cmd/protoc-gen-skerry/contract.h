@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the callers of a contract rely on. They were built on an earlier state of the .proto files, the baseline, and go
-// on as they are when the files change: what was there then must keep its number, its type and its name in JSON, and
-// services their methods. New messages, fields, values and methods harm nobody.
+// Detects breaking changes in .proto files. Clients built from an earlier version, the baseline, keep running after the
+// files change. Existing elements must therefore keep their number, type and JSON name, and services must keep their
+// methods. Adding messages, fields, enum values and methods is safe.
 #pragma once
 
 #include <google/protobuf/descriptor.pb.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The code generator that protoc drives. For X.proto it writes X.skerry.h and X.skerry.cc, which belong beside the
-// X.pb.h and X.pb.cc of --cpp_out. With the parameter "contract=FILE,target=NAME" it writes nothing, and fails when the
-// files break callers that were built on the descriptor set in FILE (contract.h); the build's target NAME writes that.
+// The protoc plugin. For X.proto it writes X.skerry.h and X.skerry.cc, which belong next to the X.pb.h and X.pb.cc from
+// --cpp_out. With the parameter "contract=FILE,target=NAME" it writes nothing, and fails if the files are incompatible
+// with the descriptor set in FILE (contract.h). NAME is the build target that updates FILE.
 #pragma once
 
 #include <google/protobuf/compiler/code_generator.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The C++ names of what a .proto file declares. Messages are named by protobuf's own generator; services and methods
-// here. A name that is a C++ keyword, or that the generated class could not have, gets an underscore.
+// C++ names for the services and methods of a .proto file; protobuf's own generator names the messages. A name that is
+// a C++ keyword, or is otherwise invalid in the generated class, gets an underscore.
 #pragma once
 
 #include <google/protobuf/descriptor.h>

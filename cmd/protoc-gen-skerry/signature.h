@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The C++ signature of a method, one shape for each of the four kinds:
+// The C++ signature for each of the four kinds of method:
 //
 //   unary            Task<R> M(Q request)
 //   server stream    Task<> M(Q request, Sender<R> responses)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Writes the two generated files of one .proto file: text in, text out.
+// Returns the text of the header and source file generated for one .proto file.
 #pragma once
 
 #include <google/protobuf/descriptor.h>

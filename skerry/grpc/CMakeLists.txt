@@ -15,6 +15,7 @@ skerry_library(grpc
         server/grpc_web_call_test.cc server/json_call_test.cc server/storm_test.cc server/wire_test.cc
         testing/typed_suite.cc wire/http_call_test.cc wire/json_array_test.cc
   TEST_DEPS skerry::disk skerry::grpc_testing skerry::testing)
+skerry_header_samples(grpc SRC header_samples.cc)
 add_subdirectory(testing)
 
 # The standard services that every server offers; their messages are in proto/grpc.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What goes with a call beside its messages. A client wraps the call; a service's method asks for the call it serves:
+// Per-call options and metadata. A client wraps the call, and a service method inspects the call that it is serving:
 //
-//   co_await with_metadata({{"x-tenant", "blue"}}, users.GetUser(request));          // in the client
-//   auto tenant = grpc::call().metadata().find("x-tenant");                          // in the service
+//   co_await grpc::with_metadata({{"x-tenant", "blue"}}, shelf.Find(request));  // in the client
+//   auto tenant = grpc::call().metadata().find("x-tenant");                     // in the service
 //
-// Deadline and cancellation need nothing from here: they belong to the running task and travel by themselves, so
-// `co_await with_timeout(200ms, users.GetUser(request))` is a call with a deadline.
+// Deadlines and cancellation belong to the current task and propagate automatically, so `co_await with_timeout(200ms,
+// shelf.Find(request))` is a call with a deadline.
 #pragma once
 
 #include <memory>
@@ -28,22 +28,22 @@ struct TlsIdentity;
 
 namespace skerry::grpc {
 
-/// What the server sent beside its messages.
+/// The metadata that the server sent with its response.
 struct ResponseMetadata {
   Metadata headers;
   Metadata trailers;
 };
 
-/// How a call is made, beside its messages.
+/// Options for outgoing calls; see with_options.
 struct CallOptions {
   /// Sent to the server before the first message.
   Metadata metadata = {};
-  /// While no server can be reached, wait for one until the deadline, where a call otherwise fails with UNAVAILABLE.
-  /// Not said: as the channel's service config has it, else no.
+  /// If no server is reachable, wait until the deadline instead of failing with UNAVAILABLE. If unset, the channel's
+  /// service config decides; the default is false.
   std::optional<bool> wait_for_ready = std::nullopt;
-  /// How the requests are compressed.
+  /// The compression of request messages.
   Compression compression = Compression::kIdentity;
-  /// Filled when the call has ended, well or not, where it is set. Must outlive the call.
+  /// If set, receives the response metadata when the call ends, even on failure. Must outlive the call.
   ResponseMetadata* received = nullptr;
 };
 
@@ -51,7 +51,7 @@ class ServerCall;
 
 namespace internal {
 
-/// What a task knows of calls: the one that it serves, and the options for those that it makes.
+/// A task's gRPC context: the call that it is serving and the options for its outgoing calls.
 class TaskCall {
  public:
   virtual ServerCall* server() const = 0;
@@ -61,10 +61,10 @@ class TaskCall {
   ~TaskCall() = default;
 };
 
-/// The running task's, or null.
+/// Returns the current task's context, or null.
 const TaskCall* current_call();
 
-/// Makes it the running task's for the life of this object.
+/// Sets the current task's context for the lifetime of this object.
 class CallValue final : skerry::internal::ContextValue {
  public:
   explicit CallValue(std::shared_ptr<const TaskCall> call)
@@ -77,13 +77,13 @@ class CallValue final : skerry::internal::ContextValue {
   const std::shared_ptr<const TaskCall> call_;
 };
 
-/// The running task's with these options for its calls, which come on top of those in force.
+/// Returns the current task's context with `options` merged over the options already in effect.
 std::shared_ptr<const TaskCall> call_with_options(CallOptions options);
 
 }  // namespace internal
 
-/// The call that a service's method serves. It lives as long as the method's task and the tasks that it started, but is
-/// not for use by two of them at once. What it sends goes out while the call lasts.
+/// The call that a service method is serving. It remains valid for the method's task and the tasks that the method
+/// starts, but must not be used by two tasks concurrently. Metadata is only sent while the call is in progress.
 class ServerCall : public internal::TaskCall {
  public:
   explicit ServerCall(Method method) : method_(method) {}
@@ -92,27 +92,28 @@ class ServerCall : public internal::TaskCall {
   ServerCall& operator=(const ServerCall&) = delete;
 
   const Method& method() const { return method_; }
-  /// What the client sent beside its messages.
+  /// The request metadata.
   const Metadata& metadata() const;
-  /// The client's address, "127.0.0.1:51234"; "local" for a call within the process.
+  /// The client's address, such as "127.0.0.1:51234"; "local" for an in-process call.
   virtual std::string_view peer() const = 0;
-  /// Who the client has proved to be by its certificate; null without one. Valid as long as the call.
+  /// The identity in the client's verified certificate, or null. Valid for the lifetime of the call.
   virtual const net::TlsIdentity* peer_identity() const { return nullptr; }
-  /// The caller is in this process.
+  /// Whether the caller is in this process.
   virtual bool is_local() const { return false; }
-  /// The caller's span where it came over the network; invalid otherwise.
+  /// The caller's span context if it was received over the network; otherwise invalid.
   virtual telemetry::SpanContext remote_span() const { return {}; }
-  /// The caller's baggage header likewise; empty otherwise.
+  /// The caller's baggage header if it was received over the network; otherwise empty.
   virtual std::string_view remote_baggage() const { return {}; }
 
-  /// Sent before the first message. FAILED_PRECONDITION after that, INVALID_ARGUMENT for what cannot be sent.
+  /// Adds a response header, sent before the first message. Fails with FAILED_PRECONDITION after that message, and with
+  /// INVALID_ARGUMENT for invalid metadata.
   Result<> add_header(std::string_view key, std::string value);
-  /// Sent after the last message. INVALID_ARGUMENT for what cannot be sent.
+  /// Adds a trailer, sent after the last message. Fails with INVALID_ARGUMENT for invalid metadata.
   Result<> add_trailer(std::string_view key, std::string value);
-  /// Compresses the responses from now on, if the client accepts that; else nothing changes.
+  /// Compresses subsequent responses. Has no effect if the client does not accept this compression.
   void compress_responses(Compression compression) { response_compression_ = compression; }
 
-  // For the transports.
+  // Used by the transports.
   const Metadata& headers() const { return headers_; }
   const Metadata& trailers() const { return trailers_; }
   Compression response_compression() const { return response_compression_; }
@@ -121,7 +122,7 @@ class ServerCall : public internal::TaskCall {
   const CallOptions* client() const final { return nullptr; }
 
  protected:
-  /// The client's metadata; called once, when it is asked for.
+  /// Returns the request metadata. Called once, on first use.
   virtual Metadata received_metadata() const = 0;
 
  private:
@@ -133,12 +134,12 @@ class ServerCall : public internal::TaskCall {
   bool headers_sent_ = false;
 };
 
-/// The call that the running task serves. Panics when it serves none: see find_call.
+/// Returns the call that the current task is serving. Panics if there is none; see find_call.
 ServerCall& call();
-/// The call that the running task serves, or null.
+/// Returns the call that the current task is serving, or null.
 ServerCall* find_call();
 
-/// Makes the calls of `task` with these options. They add to those of a surrounding with_options.
+/// Applies the options to every call that `task` makes, in addition to those of an enclosing with_options.
 template <class T>
 Task<T> with_options(CallOptions options, Task<T> task) {
   const internal::CallValue value(internal::call_with_options(std::move(options)));
@@ -149,7 +150,7 @@ Task<T> with_options(CallOptions options, Task<T> task) {
   }
 }
 
-/// Sends metadata with the calls of `task`.
+/// Sends the metadata with every call that `task` makes.
 template <class T>
 Task<T> with_metadata(Metadata metadata, Task<T> task) {
   CallOptions options;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Channel: the way to the servers of a service, behind every generated client. Two kinds: over HTTP/2 (client.h) and
-// within the process (local.h).
+// A Channel carries the calls of a generated client to a service, either over HTTP/2 (client.h) or in-process
+// (local.h). Client interceptors run around every call on either kind.
 #pragma once
 
 #include <google/protobuf/message.h>
@@ -19,29 +19,29 @@
 
 namespace skerry::grpc {
 
-/// Where a channel over the network takes the requests of a client stream from.
+/// Supplies the requests of a client stream to a network channel.
 class RequestSource {
  public:
   virtual ~RequestSource() = default;
-  /// The next request as an uncompressed frame; nullopt at the end of the stream.
+  /// Returns the next request as an uncompressed frame, or nullopt at the end of the stream.
   virtual Task<std::optional<std::string>> next_frame() = 0;
 };
 
-/// Where a channel over the network puts the responses of a server stream.
+/// Receives the responses of a server stream from a network channel.
 class ResponseSink {
  public:
   virtual ~ResponseSink() = default;
-  /// Takes one message; waits while the receiver is slow. `bytes` must stay until the task has ended.
+  /// Delivers one message, waiting if the receiver is slow. `bytes` must outlive the task.
   virtual Task<> push(std::string_view bytes) = 0;
 };
 
-/// One call on its way out. Interceptors may change its options.
+/// An outgoing call. Interceptors may change its options.
 struct ClientCall {
   Method method;
   CallOptions options = {};
-  /// The typed arguments, for a channel within the process; `request` and `response` for every channel.
+  /// The typed arguments. In-process channels use all of them; network channels use `request` and `response`.
   MethodArguments arguments = {};
-  /// The streams without their types, for a channel over the network; null where the method has none.
+  /// The type-erased streams for a network channel; null if the method does not stream in that direction.
   RequestSource* requests = nullptr;
   ResponseSink* responses = nullptr;
 };
@@ -52,16 +52,16 @@ class Dispatcher;
 struct ChannelInfo;
 struct ChannelOptions;
 
-/// Runs around every call of a channel, in the order given:
+/// Wraps every call on a channel. Interceptors run in the order listed:
 ///
-///   [token](ClientCall& call, ClientNext next) -> Task<> {
+///   grpc::ClientInterceptor add_token = [token](grpc::ClientCall& call, grpc::ClientNext next) -> Task<> {
 ///     call.options.metadata.add("authorization", "Bearer " + token);
 ///     co_await next();
-///   }
+///   };
 using ClientInterceptor = std::function<Task<>(ClientCall& call, ClientNext next)>;
 using ClientInterceptors = std::vector<ClientInterceptor>;
 
-/// The rest of a call's way out. `co_await next()` goes it, once.
+/// `co_await next()` runs the remaining interceptors and the call itself. Call it at most once.
 class ClientNext {
  public:
   ClientNext(std::span<const ClientInterceptor> rest, ClientCall& call, Channel& channel)
@@ -74,7 +74,7 @@ class ClientNext {
   Channel* channel_;
 };
 
-/// May be used by tasks of all workers at once.
+/// Thread-safe: tasks on all workers may use a channel concurrently.
 class Channel {
  public:
   explicit Channel(ClientInterceptors interceptors = {}) : interceptors_(std::move(interceptors)) {}
@@ -82,19 +82,19 @@ class Channel {
   Channel(const Channel&) = delete;
   Channel& operator=(const Channel&) = delete;
 
-  /// A channel over HTTP/2 to "host:port". Makes no connection yet. Options and what they mean are in client.h.
+  /// Creates an HTTP/2 channel to "host:port", which connects on first use. The options are described in client.h.
   static std::shared_ptr<Channel> create(std::string target);
   static std::shared_ptr<Channel> create(std::string target, ChannelOptions options);
 
-  /// Makes the call, inside the interceptors, with the options of the surrounding with_options. For generated code:
-  /// `call` must stay until the task has ended, which it does with the call's failure.
+  /// For generated code. Runs the call through the interceptors, with the options of the enclosing with_options. The
+  /// task fails if the call fails. `call` must outlive the task.
   Task<> call(ClientCall& call);
 
-  /// The services that the channel leads to where they are in this process, else null. Valid as long as the channel.
+  /// Returns the dispatcher of an in-process channel, otherwise null. Valid for the lifetime of the channel.
   const Dispatcher* services_here() const { return services_here_; }
   bool has_interceptors() const { return !interceptors_.empty(); }
 
-  /// For those who look into the process (channel_info.h); nothing for a channel within it.
+  /// Returns diagnostics (channel_info.h); empty for an in-process channel.
   virtual Task<ChannelInfo> describe();
 
  protected:
@@ -103,7 +103,7 @@ class Channel {
 
  private:
   friend class ClientNext;
-  /// The call itself.
+  /// Performs the call, after the interceptors.
   virtual Task<> transmit(ClientCall& call) = 0;
 
   ClientInterceptors interceptors_;

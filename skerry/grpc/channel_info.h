@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a channel is and does, for those who look into the process: /debug/grpc of a service.
+// A snapshot of a channel's target, call counts and connections, as shown on a service's /debug/grpc page.
 #pragma once
 
 #include <string>

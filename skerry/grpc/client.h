@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Calling services over the network. A channel leads to all servers of a target, keeps connections to them on each
-// worker, and spreads the calls over those that live:
+// Calls services over the network. A channel keeps per-worker connections to the servers of a target and balances calls
+// across the healthy ones:
 //
 //   auto channel = grpc::Channel::create("127.0.0.1:9090");
-//   std::shared_ptr<UserService> users = grpc::make_client<UserService>(channel);
-//   UserResponse user = co_await with_timeout(200ms, users->GetUser(request));
+//   std::shared_ptr<ShelfService> shelf = grpc::make_client<ShelfService>(channel);
+//   Book book = co_await with_timeout(200ms, shelf->Find(request));
 //
-// A call is repeated by the channel only where the server cannot have processed it (the connection was refused, or the
-// server said so), or where the service config says so. Everything else fails with the call's status and is the
-// caller's to repeat.
+// The channel retries a call only if the server cannot have processed it (the connection was refused, or the server
+// reported so), or if the service config allows it. Any other failure is returned with the call's status, and the
+// caller decides whether to retry.
 #pragma once
 
 #include <chrono>
@@ -28,27 +28,27 @@
 namespace skerry::grpc {
 
 struct ChannelOptions {
-  /// The largest response message, counted after decompression. A larger one fails the call with RESOURCE_EXHAUSTED.
+  /// The maximum response message size after decompression. A larger message fails the call with RESOURCE_EXHAUSTED.
   std::size_t receive_message_bytes_max = kReceiveMessageBytesMax;
   ClientInterceptors interceptors = {};
-  /// Where the target's servers are; null: the target is "host:port", its host looked up in the DNS, or "unix:PATH".
+  /// Finds the target's servers. If null, the target is "host:port", resolved through DNS, or "unix:PATH".
   std::shared_ptr<http::Resolver> resolver = nullptr;
-  /// Which of them a call goes to; null: the less busy of two drawn at random.
+  /// Picks a server for each call. If null, the less busy of two random servers is used (power of two choices).
   std::shared_ptr<http::Balancer> balancer = nullptr;
-  /// Calls go over TLS, to servers with a certificate for the target's host; null: without encryption.
+  /// Enables TLS. Server certificates must match the target's host. If null, calls are not encrypted.
   std::shared_ptr<net::TlsClient> tls = nullptr;
-  /// A connection with calls on it that was silent for so long is asked for a sign of life; 0: never. Servers end
-  /// connections that ask too often (gRFC A8): many allow one in five minutes.
+  /// Sends a keepalive ping when a connection with active calls has been silent this long; 0 disables pings. Servers
+  /// close connections that ping too often (gRFC A8); many allow one ping every five minutes.
   std::chrono::milliseconds keepalive_interval{0};
-  /// How long it has for that before the connection is given up.
+  /// How long to wait for the ping's acknowledgement before closing the connection.
   std::chrono::milliseconds keepalive_timeout{20'000};
-  /// Deadlines, retries and limits of the calls, by method. A change counts for the calls that begin after it.
+  /// Per-method deadlines, retries and limits. An update applies to calls that start after it.
   std::optional<Live<ServiceConfig>> service_config = std::nullopt;
-  /// Between attempts to connect to a server that cannot be reached. Calls meanwhile fail at once.
+  /// The backoff between attempts to connect to an unreachable server. Calls fail immediately during the backoff.
   BackoffPolicy connect_backoff = http::kConnectBackoff;
 };
 
-/// The generated client of a service over a channel.
+/// Creates the generated client of service S on a channel. The client must outlive its calls.
 template <Service S>
 std::unique_ptr<S> make_client(std::shared_ptr<Channel> channel) {
   return ServiceTraits<S>::make_client(std::move(channel));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a content-type says about a call: in which protocol it comes, and in what its messages are written.
+// Maps a content-type header to the RPC protocol and message format of a call, and back.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +9,12 @@
 namespace skerry::grpc {
 
 enum class Protocol : std::uint8_t {
-  kNone,         ///< Not a call.
+  kNone,         ///< Not an RPC content type
   kGrpc,         ///< application/grpc, with or without "+proto"
   kGrpcWeb,      ///< application/grpc-web, with or without "+proto", "+json"
-  kGrpcWebText,  ///< application/grpc-web-text, with or without "+proto": the same in base64
-  kConnect,      ///< application/connect+proto, application/connect+json: streams of Connect
-  kMessage,      ///< application/json, application/proto: the message alone
+  kGrpcWebText,  ///< application/grpc-web-text, with or without "+proto": gRPC-Web in base64
+  kConnect,      ///< application/connect+proto, application/connect+json: Connect streaming
+  kMessage,      ///< application/json, application/proto: an unframed message
 };
 
 enum class MessageFormat : std::uint8_t { kProto, kJson };
@@ -25,10 +25,10 @@ struct ContentType {
   friend bool operator==(const ContentType&, const ContentType&) = default;
 };
 
-/// Classifies a value of content-type, without regard to case and parameters. Formats that could not be read, such as
-/// "application/grpc+thrift", are Protocol::kNone.
+/// Parses a content-type value, ignoring case and parameters. Returns Protocol::kNone for unsupported formats such as
+/// "application/grpc+thrift".
 ContentType parse_content_type(std::string_view value);
-/// The value that stands for it. Precondition: not Protocol::kNone.
+/// Returns the content-type value. The protocol must not be Protocol::kNone.
 std::string_view content_type_name(const ContentType& type);
 
 }  // namespace skerry::grpc

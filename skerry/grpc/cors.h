@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CORS for pages of other origins that call services by gRPC-Web or Connect:
+// CORS settings for web pages that call services from another origin with gRPC-Web or Connect. In a Service, add the
+// middleware to `app.routes()`.
 //
-//   app.routes().use(http::cors(grpc::cors_options({"https://shop.example"})));
+//   routes.use(http::cors(grpc::cors_options({"https://shop.example"})));
 #pragma once
 
 #include <string>
@@ -12,9 +13,8 @@
 
 namespace skerry::grpc {
 
-/// Options that let pages of these origins set the fields that clients of both protocols set, and read those that carry
-/// the outcome of a call. Metadata of your own is to be added: to `allowed_headers` what pages send, to
-/// `exposed_headers` what they read.
+/// Returns options that let these origins send the request headers of both protocols and read the status headers. For
+/// custom metadata, add request keys to `allowed_headers` and response keys to `exposed_headers`.
 http::CorsOptions cors_options(std::vector<std::string> origins);
 
 }  // namespace skerry::grpc

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ServiceDefinition: an implementation of a service with a table of its methods, each as functions that do not know its
-// types. It connects typed methods with the dispatcher; generated code makes it:
+// A ServiceDefinition pairs a service implementation with a table of type-erased methods, so that the dispatcher can
+// call them. Generated code builds it:
 //
-//   ServiceDefinition definition = ServiceTraits<UserService>::definition(std::make_shared<Users>());
+//   grpc::ServiceDefinition definition = grpc::ServiceTraits<ShelfService>::definition(std::make_shared<Shelf>());
 #pragma once
 
 #include <google/protobuf/message.h>
@@ -20,8 +20,8 @@
 
 namespace skerry::grpc {
 
-/// The arguments of a method as pointers to objects of exactly its types: Q, R, Receiver<Q> and Sender<R>. Those that
-/// the method's kind does not have are null. The objects outlive the call; the ends are moved from.
+/// Pointers to a method's arguments, of exactly the types Q, R, Receiver<Q> and Sender<R>. Arguments that the method
+/// does not have are null. The objects must outlive the call; the receiver and sender are moved from.
 struct MethodArguments {
   google::protobuf::Message* request = nullptr;
   google::protobuf::Message* response = nullptr;
@@ -29,25 +29,26 @@ struct MethodArguments {
   void* responses = nullptr;
 };
 
+/// The type-erased entry points of one method.
 struct MethodDefinition {
   Method method;
-  /// The messages' types, as their default instances.
+  /// The default instances of the message types.
   const google::protobuf::Message* request = nullptr;
   const google::protobuf::Message* response = nullptr;
 
   /// Calls the method with typed arguments.
   Task<> (*call)(void* service, MethodArguments arguments) = nullptr;
-  /// Unary methods: parses the request (INTERNAL when that fails) and calls the method. `frame` comes with what
-  /// `request` refers to and leaves with the reply, as a frame that is not compressed; it must outlive the task.
+  /// For unary methods: parses the request (INTERNAL on failure) and calls the method. On entry, `frame` owns the bytes
+  /// that `request` refers to; on return, it holds the response as an uncompressed frame. It must outlive the task.
   Task<> (*serve_unary)(void* service, std::string_view request, std::string& frame) = nullptr;
-  /// All other kinds: calls the method with ends on the stream, which must outlive the task and what the method has
-  /// started with them.
+  /// For streaming methods: calls the method with a sender or receiver on the stream. The stream must outlive the task
+  /// and any work that the method starts with them.
   Task<> (*serve_stream)(void* service, std::shared_ptr<MessageStream> stream) = nullptr;
 };
 
 class MethodMetrics;
 
-/// A method with the implementation of its service.
+/// A method bound to its service implementation.
 struct ServedMethod {
   const MethodDefinition* definition = nullptr;
   void* implementation = nullptr;
@@ -73,7 +74,7 @@ struct MethodShape<Task<R> (S::*)(Q)> {
   static Task<> serve_unary(void* service, std::string_view bytes, std::string& frame) {
     Q request;
     if (!parse_message(request, bytes)) co_await unreadable_message(request);
-    // The message has its own copy, and the method may take long.
+    // Free the buffer: the parsed message has its own copy, and the method may run for a long time.
     frame = std::string();
     R response = co_await (static_cast<S*>(service)->*kMethod)(std::move(request));
     co_await append_message_frame(frame, response);
@@ -151,7 +152,7 @@ struct MethodShape<Task<> (S::*)(Receiver<Q>, Sender<R>)> {
 
 }  // namespace internal
 
-/// A comment of a .proto file, by the full name of what it describes.
+/// A comment from a .proto file, with the full name of the element that it documents.
 struct Comment {
   std::string_view name;
   std::string_view text;
@@ -159,7 +160,7 @@ struct Comment {
 
 class ServiceDefinition {
  public:
-  /// `implementation` is a shared_ptr to the generated interface itself, since add() finds the methods through it.
+  /// `implementation` must point to the generated interface, not to a derived class: methods are called through it.
   ServiceDefinition(std::string_view full_name, std::shared_ptr<void> implementation)
       : full_name_(full_name), implementation_(std::move(implementation)) {}
 
@@ -175,11 +176,11 @@ class ServiceDefinition {
     methods_.push_back(definition);
   }
 
-  /// Keeps the comments on the service, its methods and their messages, which live as long as the program.
+  /// Sets the comments of the service, its methods and their messages. They must have static storage duration.
   void set_comments(std::span<const Comment> comments) { comments_ = comments; }
   std::span<const Comment> comments() const { return comments_; }
 
-  /// "shop.v1.UserService".
+  /// For example, "shop.v1.UserService".
   const std::string& full_name() const { return full_name_; }
   const std::vector<MethodDefinition>& methods() const { return methods_; }
   void* implementation() const { return implementation_.get(); }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Dispatcher: the services of a process and what surrounds each of their calls: interceptors, the boundary where a
-// panic becomes INTERNAL, and the context that `grpc::call()` finds. It knows no network: the server (server.h) and the
-// channel for calls within the process (local.h) both go through it, which is why a call is the same either way.
+// The Dispatcher holds a process's services and wraps each call: it runs the interceptors, converts panics to INTERNAL
+// and sets the context that `grpc::call()` returns. It does no networking. The server (server.h) and in-process
+// channels (local.h) both use it, so local and remote calls behave the same.
 #pragma once
 
 #include <cstdint>
@@ -23,16 +23,16 @@ namespace skerry::grpc {
 
 class ServerNext;
 
-/// Runs around every call, local or remote, in the order of registration. It may look at the metadata, refuse the call
-/// by failing instead of calling `next`, and map the failure of `next`:
+/// Wraps every call, local or remote. Interceptors run in registration order. An interceptor may inspect the metadata,
+/// reject the call by failing instead of calling `next`, or translate the error from `next`:
 ///
-///   server.add_interceptor([](ServerCall& call, ServerNext next) -> Task<> {
-///     if (!call.metadata().find("authorization")) co_await Error::unauthenticated("no token");
+///   server.add_interceptor([](grpc::ServerCall& call, grpc::ServerNext next) -> Task<> {
+///     if (!call.metadata().find("authorization")) co_await Error::unauthenticated("missing token");
 ///     co_await next();
 ///   });
 using ServerInterceptor = std::function<Task<>(ServerCall& call, ServerNext next)>;
 
-/// The rest of a call's way to its method. `co_await next()` goes it, once; its failure is the call's.
+/// `co_await next()` runs the remaining interceptors and the method, and fails if they do. Call it at most once.
 class ServerNext {
  public:
   ServerNext(std::span<const ServerInterceptor> rest, ServerCall& call, Task<>& method)
@@ -45,10 +45,10 @@ class ServerNext {
   Task<>* method_;
 };
 
-/// What a caller may see of an error: not its cause, which is about the inside of the service, nor what it says of a
-/// connection of this process.
+/// Returns the error as a caller may see it: without its cause, which is internal to the service, and without details
+/// about this process's connections.
 Error visible_error(const Error& error);
-/// What a caller learns of a panic.
+/// Returns the error that a caller receives when a method panics.
 Error panic_error();
 
 class Dispatcher {
@@ -57,45 +57,45 @@ class Dispatcher {
   Dispatcher(const Dispatcher&) = delete;
   Dispatcher& operator=(const Dispatcher&) = delete;
 
-  /// Adds a service before the first call. Precondition: no service of that name is there.
+  /// Adds a service, whose name must be unique. Add services and interceptors before the first call.
   void add(ServiceDefinition definition);
   void add_interceptor(ServerInterceptor interceptor);
   bool has_interceptors() const { return !interceptors_.empty(); }
 
   using Entry = ServedMethod;
-  /// The method of "/pkg.Service/Method", or an entry of nulls.
+  /// Looks up "/pkg.Service/Method". Returns an entry of null pointers if the method is unknown.
   Entry find(std::string_view path) const {
     const Entry* entry = find_entry(path);
     return entry != nullptr ? *entry : Entry{};
   }
-  /// The same or null, valid as long as the dispatcher.
+  /// Like find(), but returns null for an unknown method. The entry is valid for the lifetime of the dispatcher.
   const Entry* find_entry(std::string_view path) const {
     for (std::size_t slot = slot_of(path); by_address_[slot] != nullptr; slot = next_slot(slot)) {
-      // Paths are whole literals, so that no two begin at one place.
+      // Paths are complete string literals, so no two start at the same address.
       if (by_address_[slot]->definition->method.path.data() == path.data()) return by_address_[slot];
     }
     return find_by_text(path);
   }
-  /// All methods, sorted by their paths.
+  /// Returns all methods, sorted by path.
   std::vector<Entry> methods() const;
-  /// The comments of all services' .proto files, by what they describe. Valid as long as the program.
+  /// Returns the .proto comments of all services, keyed by element name. The views have static storage duration.
   std::unordered_map<std::string_view, std::string_view> comments() const;
-  /// What a call to a path fails with that find() does not know: UNIMPLEMENTED, saying whether the service is unknown
-  /// or the method.
+  /// Returns the UNIMPLEMENTED error for an unknown path. The message says whether the service or the method is
+  /// unknown.
   Error unknown_method(std::string_view path) const;
   bool has_service(std::string_view full_name) const { return services_.contains(full_name); }
-  /// The full names of all services, sorted.
+  /// Returns the full names of all services, sorted.
   std::vector<std::string> service_names() const;
-  /// How the calls of each method went, those within the process too.
+  /// Returns the call counts of each method, including in-process calls.
   std::vector<MethodCalls> calls() const;
 
-  /// Runs a call of a method that find() gave: `method` inside the interceptors, with `call` as what grpc::call()
-  /// gives, in a span of its own. A panic is recorded and becomes INTERNAL; causes of errors are dropped, since they
-  /// are not for the caller. Ends with the running task's cancellation like any task.
+  /// Runs `method`, the task for an entry from find(), inside the interceptors and a new span. grpc::call() returns
+  /// `call` meanwhile. A panic is recorded and becomes INTERNAL. Error causes are removed, because they are not meant
+  /// for the caller. Cancelling the task cancels the call.
   Task<> run(Entry entry, std::shared_ptr<ServerCall> call, Task<> method) const;
 
  private:
-  /// The ends of paths tell methods apart, and this is looked up for every call.
+  /// Hashes only the end of a path, which distinguishes methods, because every call needs a lookup.
   struct HashPathEnd {
     std::size_t operator()(std::string_view path) const {
       std::uint64_t end = path.size();
@@ -113,8 +113,8 @@ class Dispatcher {
 
   std::unordered_map<std::string_view, std::unique_ptr<ServiceDefinition>> services_;
   std::unordered_map<std::string_view, Entry, HashPathEnd> methods_;
-  /// The same by where their paths stand in memory, which costs a client in this process no hash: at their slot or the
-  /// next free one. Their number is a power of two, and most are empty.
+  /// The methods indexed by the memory address of their path, which saves in-process clients a hash. Uses linear
+  /// probing; the size is a power of two, and most slots are empty.
   std::vector<const Entry*> by_address_ = {nullptr};
   std::vector<std::unique_ptr<MethodMetrics>> metrics_;
   std::vector<ServerInterceptor> interceptors_;

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The framing of gRPC messages: a message is one flag byte (1: compressed), its length in four bytes, big-endian, and
-// its bytes; HTTP/2 DATA frames cut this stream anywhere (PROTOCOL-HTTP2, "Length-Prefixed-Message"). Pure: bytes in,
-// messages out. The one thing to know: a Frame that `next` gives points into the deframer and is valid until the next
-// `feed`.
+// gRPC message framing (PROTOCOL-HTTP2, "Length-Prefixed-Message"): a flag byte (1 means compressed), a four-byte
+// big-endian length and the payload. HTTP/2 DATA frames may split this stream anywhere. This code does no I/O. A Frame
+// returned by next() points into the deframer and is valid only until the next feed().
 //
-//   Deframer deframer(kReceiveMessageBytesMax);
+//   grpc::Deframer deframer(grpc::kReceiveMessageBytesMax);
 //   deframer.feed(std::move(chunk));
-//   auto frame = deframer.next();          // Result<std::optional<Frame>>: nullopt means feed more
+//   Result<std::optional<grpc::Frame>> frame = deframer.next();  // nullopt: feed more bytes
 #pragma once
 
 #include <array>
@@ -21,48 +20,48 @@
 
 namespace skerry::grpc {
 
-/// The flag byte and the length before each message.
+/// The size of the flag and length that precede each message.
 inline constexpr std::size_t kMessagePrefixBytes = 5;
 
-/// The largest message that is accepted unless configured otherwise: gRPC's own default.
+/// The default size limit for received messages, the same as in other gRPC implementations.
 inline constexpr std::size_t kReceiveMessageBytesMax = std::size_t{4} * 1024 * 1024;
 
-/// What errors about it name as the limit, and metrics count (skerry/http/limit.h): the server's option that sets it.
+/// The name of that limit in errors and metrics (skerry/http/limit.h). It matches the server option.
 inline constexpr std::string_view kMessageLimit = "receive_message_bytes_max";
 
-/// The longest message that the prefix can express.
+/// The largest length that the prefix can encode.
 inline constexpr std::size_t kMessageBytesLimit = 0xFFFFFFFF;
 
-/// The prefix of a message of `length` bytes. Precondition: length <= kMessageBytesLimit.
+/// Returns the prefix for a message of `length` bytes. Requires length <= kMessageBytesLimit.
 std::array<char, kMessagePrefixBytes> message_prefix(bool compressed, std::size_t length);
 
-/// Appends the prefix and the message to `out`. Precondition: as message_prefix.
+/// Appends the prefix and the message to `out`. The message must not exceed kMessageBytesLimit.
 void append_frame(std::string& out, bool compressed, std::string_view message);
 
-/// One message as it stood on the wire.
+/// One message as received, possibly still compressed.
 struct Frame {
   bool compressed = false;
   std::string_view payload;
 };
 
-/// Cuts a stream of bytes into messages. Holds at most one incomplete message and what was fed beyond it. After an
-/// error it stays failed, because the boundaries are lost.
+/// Splits a byte stream into messages. Buffers at most one incomplete message plus the bytes fed after it. Errors are
+/// permanent, because the message boundaries are lost. Not thread-safe.
 class Deframer {
  public:
-  /// A prefix that announces more than `message_bytes_max` fails with kResourceExhausted before its bytes are kept.
+  /// A length above `message_bytes_max` fails with RESOURCE_EXHAUSTED before the payload is buffered.
   explicit Deframer(std::size_t message_bytes_max) : message_bytes_max_(message_bytes_max) {}
 
-  /// Takes more bytes of the stream. Frames given before are no longer valid.
+  /// Appends bytes. Invalidates all frames returned so far.
   void feed(std::string bytes);
 
-  /// The next complete message, or nullopt when more bytes are needed. kResourceExhausted for a message over the limit,
-  /// kInternal for a flag other than 0 and 1.
+  /// Returns the next complete message, or nullopt if more bytes are needed. Fails with RESOURCE_EXHAUSTED if the
+  /// message exceeds the limit, and with INTERNAL if the flag is not 0 or 1.
   Result<std::optional<Frame>> next();
 
-  /// What the end of the stream means: kInternal when it cuts a message in two.
+  /// Call at the end of the stream. Fails with INTERNAL if the last message is truncated.
   Result<> finish() const;
 
-  /// Bytes held that `next` has not given yet.
+  /// The number of buffered bytes that next() has not yet returned.
   std::size_t buffered_bytes() const { return buffer_.size() - offset_; }
 
  private:
@@ -72,8 +71,8 @@ class Deframer {
   std::optional<Error> failure_;
 };
 
-/// The whole of `body` as exactly one message: what a complete unary request or response is. kInternal when it is less
-/// or more than one message, else as Deframer::next. The frame points into `body`.
+/// Parses a complete unary request or response body. Fails with INTERNAL unless it contains exactly one message, and
+/// otherwise like Deframer::next. The frame points into `body`.
 Result<Frame> single_frame(std::string_view body, std::size_t message_bytes_max);
 
 }  // namespace skerry::grpc

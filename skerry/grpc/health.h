@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// HealthStatuses: behind the standard service grpc.health.v1.Health, which load balancers and orchestrators ask. The
-// empty name stands for the server as a whole.
+// The standard health checking service, grpc.health.v1.Health, which load balancers and orchestrators query. The empty
+// service name refers to the whole server.
 //
-//   auto health = std::make_shared<HealthStatuses>();
-//   grpc.add(health_definition(health));
-//   health->set("", ServingStatus::kServing);
-//   ...
-//   health->stop();          // draining: everybody who watches learns of it
+//   auto health = std::make_shared<grpc::HealthStatuses>();
+//   server.add(grpc::health_definition(health));
+//   health->set("", grpc::ServingStatus::kServing);
+//   // At shutdown, tell all watchers that the server is draining:
+//   health->stop();
 #pragma once
 
 #include <cstdint>
@@ -22,18 +22,19 @@
 
 namespace skerry::grpc {
 
-/// With the numbers of grpc.health.v1.HealthCheckResponse.ServingStatus.
+/// The values match grpc.health.v1.HealthCheckResponse.ServingStatus.
 enum class ServingStatus : std::uint8_t { kUnknown = 0, kServing = 1, kNotServing = 2 };
 
-/// The statuses of a server's services. Any thread.
+/// The health of a server's services. Thread-safe.
 class HealthStatuses {
  public:
   using Statuses = std::map<std::string, ServingStatus, std::less<>>;
 
-  /// Sets the status of a service, given by its full name. Ignored after stop().
+  /// Sets the status of the service with this full name. Ignored after stop().
   void set(std::string service, ServingStatus status);
-  /// Everything is NOT_SERVING from now on and stays so.
+  /// Permanently sets all services to NOT_SERVING.
   void stop();
+  /// Returns nullopt for an unknown service.
   std::optional<ServingStatus> get(std::string_view service) const;
   const Live<Statuses>& statuses() const { return statuses_; }
 
@@ -43,7 +44,7 @@ class HealthStatuses {
   Live<Statuses> statuses_{Statuses()};
 };
 
-/// The service, to be added to a Server.
+/// Returns the health service, to pass to Server::add.
 ServiceDefinition health_definition(std::shared_ptr<HealthStatuses> health);
 
 }  // namespace skerry::grpc

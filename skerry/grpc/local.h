@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Calls within the process. A local client is the generated client over a channel that leads to an implementation
-// instead of a connection: the same interceptors, deadline, panic boundary and status mapping as over the network, but
-// messages are moved and not serialised.
+// In-process calls. A local client is a generated client whose channel calls an implementation directly. Interceptors,
+// deadlines, panic handling and status mapping work as they do over the network, but messages are moved instead of
+// serialized.
 //
-//   std::shared_ptr<UserService> users = grpc::local_client<UserService>(std::make_shared<Users>());
+//   std::shared_ptr<ShelfService> shelf = grpc::local_client<ShelfService>(std::make_shared<Shelf>());
 #pragma once
 
 #include <memory>
@@ -15,11 +15,11 @@
 
 namespace skerry::grpc {
 
-/// A channel to the dispatcher's services. A method that it does not have answers UNIMPLEMENTED.
+/// Creates a channel to the dispatcher's services. Calls to unknown methods fail with UNIMPLEMENTED.
 std::shared_ptr<Channel> local_channel(std::shared_ptr<const Dispatcher> dispatcher,
                                        ClientInterceptors interceptors = {});
 
-/// A client of one implementation.
+/// Creates an in-process client that shares ownership of the implementation. The client must outlive its calls.
 template <Service S>
 std::unique_ptr<S> local_client(std::shared_ptr<S> implementation) {
   auto dispatcher = std::make_shared<Dispatcher>();

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Metadata: the named values that travel with a call beside its messages, in both directions. Keys are lower case; a
-// key that ends in "-bin" holds arbitrary bytes, any other printable ASCII. Values are plain here: base64 is applied
-// and removed on the wire (PROTOCOL-HTTP2, "Custom-Metadata").
+// The key-value pairs sent with a request or response (PROTOCOL-HTTP2, "Custom-Metadata"). Keys are lowercase. A key
+// that ends in "-bin" may hold arbitrary bytes; other values must be printable ASCII. Pass binary values unencoded: the
+// transport adds and removes base64.
 //
-//   Metadata metadata{{"x-tenant", "blue"}, {"signature-bin", bytes}};
-//   co_await with_metadata(metadata, users.GetUser(request));
+//   grpc::Metadata metadata{{"x-tenant", "blue"}, {"signature-bin", bytes}};
+//   co_await grpc::with_metadata(metadata, shelf.Find(request));
 #pragma once
 
 #include <initializer_list>
@@ -29,15 +29,15 @@ class Metadata {
   Metadata() = default;
   Metadata(std::initializer_list<Entry> entries);
 
-  /// Adds an entry after those of the same key. The key is turned to lower case. Whether both may be sent is checked
-  /// when they are (check_metadata).
+  /// Lowercases the key and appends the entry, keeping earlier values of that key. Entries are validated when they are
+  /// sent (check_metadata).
   void add(std::string_view key, std::string value);
-  /// Adds all entries of the other.
+  /// Appends all entries of `other`.
   void append(const Metadata& other);
 
-  /// The first value of the key (in lower case), or nullopt. Valid until the metadata changes.
+  /// Returns the first value of a lowercase key, or nullopt. The view is valid until the metadata changes.
   std::optional<std::string_view> find(std::string_view key) const;
-  /// All values of the key, in order.
+  /// Returns all values of the key, in order.
   std::vector<std::string_view> find_all(std::string_view key) const;
 
   bool empty() const { return entries_.empty(); }
@@ -51,23 +51,23 @@ class Metadata {
   std::vector<Entry> entries_;
 };
 
-/// True for keys whose values are bytes.
+/// Whether the key holds binary values, that is, ends in "-bin".
 bool is_binary_key(std::string_view key);
 
-/// True for names that belong to gRPC and HTTP and are neither sent nor received as metadata: pseudo-headers, names
-/// that begin with "grpc-", and content-type, te, user-agent, content-length, host and the headers of one connection.
+/// Whether gRPC or HTTP reserves the name, so that it is neither sent nor received as metadata: pseudo-headers, names
+/// that start with "grpc-", content-type, te, user-agent, content-length, host and hop-by-hop headers.
 bool is_reserved_key(std::string_view key);
 
-/// kInvalidArgument when an entry cannot be sent: a key that is empty, reserved or has a character outside [a-z0-9_.-],
-/// or a value that is not printable ASCII under a key without "-bin".
+/// Fails with INVALID_ARGUMENT if a key is empty, is reserved or contains a character outside [a-z0-9_.-], or if the
+/// value of a key without "-bin" is not printable ASCII.
 Result<> check_metadata(const Metadata& metadata);
 
-/// The value as it stands in a header: base64 without padding under a "-bin" key, else unchanged.
+/// Returns the header value: unpadded base64 for a "-bin" key, otherwise the value unchanged.
 std::string encode_metadata_value(std::string_view key, std::string_view value);
 
-/// Adds the entries of one received header field: under a "-bin" key the value is cut at commas and each part decoded,
-/// padded or not; any other value is trimmed. Reserved keys and parts that are not base64 are left out, since no valid
-/// HTTP value may fail a call.
+/// Adds the entries of a received header. A "-bin" value is split at commas, and each part is decoded, with or without
+/// padding. Other values are trimmed. Reserved keys and invalid base64 parts are skipped, because a valid HTTP header
+/// must not fail a call.
 void add_received_header(Metadata& metadata, std::string_view name, std::string_view value);
 
 }  // namespace skerry::grpc

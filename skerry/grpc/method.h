@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Method: what is known of an RPC from its .proto file alone. Generated code holds one constant per method.
+// Describes an RPC as declared in its .proto file. Generated code defines one Method constant per RPC.
 #pragma once
 
 #include <cstdint>
@@ -16,29 +16,30 @@ enum class MethodKind : std::uint8_t {
   kBidirectional,
 };
 
-/// "unary", "server_stream", "client_stream" or "bidi_stream", as the field's metrics write it.
+/// Returns the conventional metric label: "unary", "server_stream", "client_stream" or "bidi_stream".
 std::string_view method_kind_name(MethodKind kind);
 
 struct Method {
-  /// "/shop.v1.UserService/GetUser": the HTTP path. The other names are parts of it; all live as long as the program.
+  /// The HTTP path, such as "/shop.v1.UserService/GetUser", with static storage duration. service() and name() return
+  /// views into it.
   std::string_view path;
   MethodKind kind = MethodKind::kUnary;
-  /// The option idempotency_level says that a second execution does no harm.
+  /// Whether the idempotency_level option declares the method safe to run twice.
   bool idempotent = false;
 
-  /// "shop.v1.UserService".
+  /// For example, "shop.v1.UserService".
   std::string_view service() const;
-  /// "GetUser".
+  /// For example, "GetUser".
   std::string_view name() const;
 };
 
-/// The two parts of a request's path.
+/// The two parts of a request path.
 struct MethodPath {
   std::string_view service;
   std::string_view method;
 };
 
-/// Cuts "/pkg.Service/Method" (case-sensitive, no query) in two; nullopt when it has another form. The views point into
+/// Splits "/pkg.Service/Method" (case-sensitive, no query). Returns nullopt for any other form. The views point into
 /// `path`.
 std::optional<MethodPath> parse_method_path(std::string_view path);
 

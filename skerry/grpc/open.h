@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// open: makes a streaming call and gives the caller the ends of its streams, in the way that a pair of channels is
-// used. The call runs as a child of a scope:
+// grpc::open starts a streaming call and returns its sender and receiver, which are used like a pair of channels. The
+// call runs as a child task of a scope:
 //
 //   co_await with_scope([&](Scope& scope) -> Task<> {
-//     auto watch = grpc::open(scope, *watcher, &Watcher::Watch);
-//     co_await watch.requests.send(request);
-//     while (auto event = co_await watch.responses.receive()) handle(*event);   // fails with the call's error
+//     auto read = grpc::open(scope, shelf, &ShelfService::Read);
+//     co_await read.requests.send(request);
+//     read.requests.close();
+//     while (auto book = co_await read.responses.receive()) use(*book);  // fails with the call's error
 //   });
 //
-// The one thing to know: the call's failure comes out of `responses` and does not fail the scope. Dropping `responses`
-// cancels the call, so a scope's body that has read enough just ends.
+// A failed call reports its error through `responses` and does not itself fail the scope. Destroying `responses`
+// cancels the call, so the scope's body can simply return when it has read enough.
 #pragma once
 
 #include <memory>
@@ -25,14 +26,14 @@
 
 namespace skerry::grpc {
 
-/// The caller's ends of a bidirectional call. Close `requests` when there are no more.
+/// The client side of a bidirectional streaming call. Close `requests` after the last request.
 template <class Q, class R>
 struct Duplex {
   Sender<Q> requests;
   Receiver<R> responses;
 };
 
-/// The caller's ends of a call with a stream of requests. `response` gives one message.
+/// The client side of a client-streaming call. `response` delivers one message.
 template <class Q, class R>
 struct Upload {
   Sender<Q> requests;
@@ -41,7 +42,7 @@ struct Upload {
 
 namespace internal {
 
-/// Cancels a running call from outside. Any thread.
+/// Cancels a running call from another task. Thread-safe.
 class CallCanceller {
  public:
   void cancel() {
@@ -61,7 +62,7 @@ class CallCanceller {
   bool cancelled_ = false;
 };
 
-/// Runs a call so that the canceller can end it.
+/// Runs a call that `canceller` can cancel.
 template <class T>
 Task<T> run_cancellable(std::shared_ptr<CallCanceller> canceller, Task<T> call) {
   return with_scope([canceller = std::move(canceller), call = std::move(call)](Scope& scope) mutable -> Task<T> {
@@ -75,7 +76,7 @@ Task<T> run_cancellable(std::shared_ptr<CallCanceller> canceller, Task<T> call) 
   });
 }
 
-/// Runs a call whose responses go into a pipe, and ends the pipe as the call ends.
+/// Runs a call that writes its responses to a pipe, then ends the pipe with the call's result.
 template <class R>
 Task<> run_responses(std::shared_ptr<CallCanceller> canceller, Task<> call, std::shared_ptr<PipeState<R>> responses) {
   Sender<R> end(std::make_shared<PipeSender<R>>(responses));
@@ -94,7 +95,7 @@ Task<> run_single_response(std::shared_ptr<CallCanceller> canceller, Task<R> cal
     response.fail(std::move(outcome).error());
     co_return;
   }
-  // The receiver may be gone, and then nobody misses the response.
+  // If the receiver was destroyed, the response is no longer needed.
   (void)co_await response.send(std::move(*outcome)).result();
   response.close();
 }
@@ -110,7 +111,7 @@ struct CancellingPipe {
   Sender<R> sender() { return Sender<R>(std::make_shared<PipeSender<R>>(state)); }
 };
 
-/// The response end that the called client gets: ending it is left to run_responses, which knows the outcome.
+/// The sender passed to the method. It ignores end(): run_responses ends the stream once it knows the result.
 template <class R>
 class UnendedSender final : public SenderEnd<R> {
  public:
@@ -124,7 +125,7 @@ class UnendedSender final : public SenderEnd<R> {
 
 }  // namespace internal
 
-/// Opens a bidirectional call. `service` is a client or an implementation, and must outlive the scope.
+/// Starts a bidirectional streaming call. `service` is a client or an implementation and must outlive the scope.
 template <class S, class Q, class R>
 Duplex<Q, R> open(Scope& scope, std::type_identity_t<S>& service, Task<> (S::*method)(Receiver<Q>, Sender<R>)) {
   internal::CancellingPipe<R> responses;
@@ -136,7 +137,7 @@ Duplex<Q, R> open(Scope& scope, std::type_identity_t<S>& service, Task<> (S::*me
   return ends;
 }
 
-/// Opens a call with a stream of responses.
+/// Starts a server-streaming call. `service` must outlive the scope.
 template <class S, class Q, class R>
 Receiver<R> open(Scope& scope, std::type_identity_t<S>& service, Task<> (S::*method)(Q, Sender<R>),
                  std::type_identity_t<Q> request) {
@@ -148,7 +149,7 @@ Receiver<R> open(Scope& scope, std::type_identity_t<S>& service, Task<> (S::*met
   return receiver;
 }
 
-/// Opens a call with a stream of requests. Close `requests` to get the response.
+/// Starts a client-streaming call. Close `requests` to get the response. `service` must outlive the scope.
 template <class S, class Q, class R>
 Upload<Q, R> open(Scope& scope, std::type_identity_t<S>& service, Task<R> (S::*method)(Receiver<Q>)) {
   internal::CancellingPipe<R> response;

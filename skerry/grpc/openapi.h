@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The OpenAPI 3 document (https://spec.openapis.org/oas/v3.0.3) of a server: what can be called with JSON. Its methods
-// stand there with the REST routes of their google.api.http annotations, or with "/pkg.Service/Method" where they have
-// none, the types of their messages and the comments of the .proto files; other routes with their paths.
+// Generates an OpenAPI 3 document (https://spec.openapis.org/oas/v3.0.3) for a server's JSON API. Each method appears
+// under the REST routes of its google.api.http annotation, or under "/pkg.Service/Method" if it has none, with its
+// message types and .proto comments. Other routes are listed by path.
 #pragma once
 
 #include <string>
@@ -12,8 +12,8 @@
 
 namespace skerry::grpc {
 
-/// Answers GET /openapi.json with the document: what stands in `routes` then, and the methods of the server. `title`
-/// names the service. A route of that path that is there already stays. Both must outlive the routes.
+/// Adds GET /openapi.json, unless that route already exists. The document describes the server's methods and the routes
+/// registered when it is generated. `title` names the service. `routes` and `server` must outlive the requests.
 void add_openapi(http::Routes& routes, Server& server, std::string title);
 
 }  // namespace skerry::grpc

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A stream within the process: what is sent into one end comes out of the other. For calling a streaming method with
-// ends of one's own, and for tests of services:
+// An in-process message stream with a Sender at one end and a Receiver at the other. Use it to call a streaming method
+// directly, for example in a test:
 //
-//   auto [sender, receiver] = make_pipe<Product>();
-//   scope.go([&, out = std::move(sender)]() mutable { return shop.List(request, std::move(out)); });
-//   while (auto product = co_await receiver.receive()) ...
+//   auto [sender, receiver] = grpc::make_pipe<Book>();
+//   scope.go([&, out = std::move(sender)]() mutable -> Task<> { co_await shelf.List(ListRequest(), std::move(out)); });
+//   while (auto book = co_await receiver.receive()) use(*book);
 #pragma once
 
 #include <functional>
@@ -16,7 +16,7 @@
 
 namespace skerry::grpc {
 
-/// How many messages a pipe holds before send() waits, unless said otherwise.
+/// The default number of messages that a pipe buffers before send() waits.
 inline constexpr std::size_t kPipeMessages = 8;
 
 template <class T>
@@ -27,8 +27,7 @@ struct Pipe {
 
 namespace internal {
 
-/// The state that both ends share. `ended` and `dropped` are channels that carry nothing and are closed to wake whoever
-/// waits on the other side.
+/// The state shared by both ends. `ended_` and `dropped_` carry no values; closing them wakes the other side.
 template <class T>
 class PipeState {
  public:
@@ -48,7 +47,7 @@ class PipeState {
     if (message) co_return message;
     std::optional<bool> nothing;
     const std::size_t chosen = co_await select(messages_.on_receive(message), ended_.on_receive(nothing));
-    // Both were ready perhaps: what was sent before the end comes out before it.
+    // Both cases may have been ready. Deliver buffered messages before the end of the stream.
     if (chosen == 1) message = messages_.try_receive();
     if (message) co_return message;
     std::optional<Error> error = end_error();
@@ -71,7 +70,7 @@ class PipeState {
     if (on_drop) on_drop();
   }
 
-  /// Called once when the receiver goes. Set before the pipe is shared.
+  /// Called once when the receiver is destroyed. Set it before sharing the pipe.
   std::function<void()> on_drop;
 
  private:
@@ -119,7 +118,7 @@ Pipe<T> make_pipe(std::size_t capacity, std::function<void()> on_drop) {
 
 }  // namespace internal
 
-/// Both ends of a stream that holds up to `capacity` messages; 0 hands each one over directly.
+/// Creates a pipe that buffers up to `capacity` messages. With 0, each send() waits for a receive().
 template <class T>
 Pipe<T> make_pipe(std::size_t capacity = kPipeMessages) {
   return internal::make_pipe<T>(capacity, nullptr);

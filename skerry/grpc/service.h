@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a generated X.skerry.h builds on. Light: it is included wherever a service is served or called.
+// The declarations that a generated X.skerry.h depends on. Kept small, because every client and server includes it.
 #pragma once
 
 #include <memory>
@@ -15,13 +15,14 @@ namespace skerry::grpc {
 class Channel;
 class ServiceDefinition;
 
-/// What is known of a generated service interface S; generated code specialises it:
+/// Describes a generated service interface S. Generated code specializes it with these members:
 ///
-///   using Client = ...;                                    the class that calls S over a channel
-///   static constexpr std::string_view kFullName;           "shop.v1.UserService"
-///   static constexpr Method kMethods[];                    in the order of the .proto file; absent without methods
-///   static std::unique_ptr<S> make_client(std::shared_ptr<Channel> channel);
-///   static ServiceDefinition definition(std::shared_ptr<S> implementation);
+///   using Traits = grpc::ServiceTraits<ShelfService>;
+///   Traits::Client client(channel);             // the class that calls S over a channel
+///   std::string_view name = Traits::kFullName;  // "guide.ShelfService"
+///   grpc::Method first = Traits::kMethods[0];   // in .proto order; absent if S has no methods
+///   std::unique_ptr<ShelfService> shelf = Traits::make_client(channel);
+///   grpc::ServiceDefinition definition = Traits::definition(std::make_shared<Shelf>());
 template <class S>
 struct ServiceTraits;
 

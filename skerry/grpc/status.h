@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The outcome of a call as it stands in trailers, and back: `grpc-status`, `grpc-message` and
-// `grpc-status-details-bin`. An Error's code and message travel as they are, its details as google.rpc.ErrorInfo inside
-// google.rpc.Status, so that clients in other languages can read them too. Its cause does not travel: it is for the
-// process that has it.
+// Converts between a call's result and the trailers `grpc-status`, `grpc-message` and `grpc-status-details-bin`. An
+// Error's code and message are sent unchanged. Its details are sent as google.rpc.ErrorInfo inside google.rpc.Status,
+// which clients in other languages can read. Its cause never leaves the process.
 #pragma once
 
 #include <cstdint>
@@ -15,41 +14,41 @@
 
 namespace skerry::grpc {
 
-/// The longest message that is sent, in bytes before encoding; a longer one is cut at a character. Keeps trailers
-/// within the 8 KiB that peers commonly accept.
+/// The maximum status message size in bytes, before encoding. Longer messages are truncated at a character boundary,
+/// which keeps trailers within the 8 KiB that peers commonly accept.
 inline constexpr std::size_t kStatusMessageBytesMax = 2048;
-/// Details that need more than this in google.rpc.Status are left out.
+/// Details are omitted if the encoded google.rpc.Status exceeds this size.
 inline constexpr std::size_t kStatusDetailsBytesMax = 4096;
 
-/// Percent-encodes all but printable ASCII other than '%' (PROTOCOL-HTTP2, "Status-Message").
+/// Percent-encodes '%' and every byte that is not printable ASCII (PROTOCOL-HTTP2, "Status-Message").
 std::string encode_status_message(std::string_view message);
-/// Never fails: an escape that is not one stays as it is.
+/// Reverses encode_status_message. Never fails: invalid escapes are left unchanged.
 std::string decode_status_message(std::string_view text);
 
-/// The bytes of google.rpc.Status for `grpc-status-details-bin` (before base64); empty when the error has no details or
-/// they are too large.
+/// Returns the serialized google.rpc.Status for `grpc-status-details-bin`, before base64 encoding. Empty if the error
+/// has no details or they are too large.
 std::string encode_status_details(const Error& error);
 
-/// The text of `grpc-status`: the code's number.
+/// Returns the `grpc-status` value: the code as a decimal number.
 std::string_view status_text(Code code);
 inline constexpr std::string_view kStatusTextOk = "0";
 
-/// The three trailers as received; absent ones are nullopt. `details_bin` is still base64.
+/// The three trailers as received, nullopt if absent. `details_bin` is still base64-encoded.
 struct StatusTrailers {
   std::optional<std::string_view> status;
   std::optional<std::string_view> message;
   std::optional<std::string_view> details_bin;
 };
 
-/// The outcome that the trailers state: success for "0", else the Error. A status that is not a number gives kUnknown.
-/// Without `status` the outcome follows from the HTTP status (code_for_http_status).
+/// Returns success for status "0", otherwise the Error. A non-numeric status becomes UNKNOWN. If `status` is absent,
+/// the code is derived from the HTTP status (code_for_http_status).
 Result<> status_from_trailers(const StatusTrailers& trailers, int http_status);
 
-/// The code for a response that has no grpc-status (http-grpc-status-mapping.md); 200 gives kUnknown. It differs from
-/// code_from_http_status: gRPC reads 404 as an unknown method and 400 as a fault of the two implementations.
+/// Returns the code for a response without grpc-status (http-grpc-status-mapping.md); 200 maps to UNKNOWN. Unlike
+/// code_from_http_status, it treats 404 as an unknown method and 400 as an internal protocol error.
 Code code_for_http_status(int status);
 
-/// The code for a stream that the peer ended with RST_STREAM and this HTTP/2 error code (PROTOCOL-HTTP2, "Errors").
+/// Returns the code for a stream that the peer reset (RST_STREAM) with this HTTP/2 error (PROTOCOL-HTTP2, "Errors").
 Code code_for_http2_error(std::uint32_t http2_error);
 
 }  // namespace skerry::grpc

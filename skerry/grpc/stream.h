@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Sender<T> and Receiver<T>: the typed ends of a stream of messages, the same in a service and in its clients. The one
-// thing to know: a stream ends well only by `close()`. A sender that goes without it, because its task failed or was
-// cancelled, makes the receiver fail with CANCELLED, so half an upload never looks like a whole one. (In a service's
-// method the responses end with the method: returning closes them, failing fails them.)
+// Sender<T> and Receiver<T> are the typed ends of a message stream, in both services and clients. Only close() ends a
+// stream successfully. If a sender is destroyed without it, because its task failed or was cancelled, the receiver
+// fails with CANCELLED, so a partial upload never looks complete. In a service method, the response stream ends with
+// the method: returning closes it, and failing fails it.
 //
-//   Task<> List(ListRequest request, Sender<Product> products) override {
-//     for (const Product& product : stock) co_await products.send(product);   // waits while the peer is slow
+//   Task<> Read(grpc::Receiver<FindRequest> requests, grpc::Sender<Book> responses) override {
+//     while (std::optional<FindRequest> request = co_await requests.receive()) {
+//       co_await responses.send(co_await Find(*request));  // waits if the peer is slow
+//     }
 //   }
-//   while (std::optional<Product> product = co_await products.receive()) use(*product);
 //
-// An end belongs to one task at a time; the two ends may be on different workers.
+// Only one task may use each end at a time. The two ends may be on different workers.
 #pragma once
 
 #include <memory>
@@ -24,12 +25,12 @@
 
 namespace skerry::grpc {
 
-/// What stands behind a Sender: a pipe within the process, or a call's way out to the network.
+/// The implementation of a Sender: an in-process pipe or the outgoing side of a network call.
 template <class T>
 class SenderEnd {
  public:
   virtual ~SenderEnd() = default;
-  /// Waits until there is room for the message. Fails when the stream is over.
+  /// Sends the message, waiting for buffer space. Fails if the stream has ended.
   virtual Task<> send(T message) = 0;
   /// See Sender::send_merged.
   virtual Task<> send_merged(T message, std::string_view encoded) {
@@ -37,21 +38,21 @@ class SenderEnd {
       SKERRY_CHECK(message.MergeFromString(std::string(encoded)), "what is merged into a message is no part of one");
     return send(std::move(message));
   }
-  /// Ends the stream, with an error where one is given. Idempotent: the first end stays.
+  /// Ends the stream, with an error if one is given. Only the first call has an effect.
   virtual void end(std::optional<Error> error) = 0;
 };
 
-/// What stands behind a Receiver.
+/// The implementation of a Receiver.
 template <class T>
 class ReceiverEnd {
  public:
   virtual ~ReceiverEnd() = default;
   virtual Task<std::optional<T>> receive() = 0;
-  /// Nobody will receive any more; what is sent from now on fails.
+  /// Signals that the receiver was destroyed. Later sends fail.
   virtual void drop() = 0;
 };
 
-/// The end that messages go into. Movable, not copyable. Destroying it without close() ends the stream with CANCELLED.
+/// The sending end of a stream. Move-only. Destroying it without close() ends the stream with CANCELLED.
 template <class T>
 class Sender {
  public:
@@ -66,22 +67,22 @@ class Sender {
   }
   ~Sender() { abandon(); }
 
-  /// Sends one message; waits while the receiver is slow (flow control). Fails with CANCELLED when the receiver has
-  /// gone, with the call's error when the call is over, and with FAILED_PRECONDITION after close(). Cancelled, the
-  /// message may or may not have been sent. The sender must stay until the task has ended.
+  /// Sends one message, waiting if the receiver is slow (flow control). Fails with CANCELLED if the receiver was
+  /// destroyed, with the call's error if the call has ended, and with FAILED_PRECONDITION after close(). On
+  /// cancellation, the message may or may not have been sent. The sender must outlive the task.
   Task<> send(T message) { return end_->send(std::move(message)); }
 
-  /// The same for a message of which a part is there encoded already, because many get it: the receiver gets both
-  /// merged, as protobuf does with encodings that follow each other. `encoded` is read before this returns.
+  /// Like send(), with part of the message already serialized because many receivers get it. The receiver sees both
+  /// parts merged, as protobuf merges concatenated encodings. `encoded` is read before this function returns.
   Task<> send_merged(T message, std::string_view encoded)
     requires requires { message.MergeFromString(std::string()); }
   {
     return end_->send_merged(std::move(message), encoded);
   }
 
-  /// No more messages: the receiver gets nullopt after those sent. Idempotent.
+  /// Ends the stream successfully: the receiver gets nullopt after the messages already sent. Idempotent.
   void close() { end_->end(std::nullopt); }
-  /// Ends the stream with an error, which the receiver gets after the messages sent. Nothing after close().
+  /// Ends the stream with an error, which the receiver gets after the messages already sent. No effect after close().
   void fail(Error error) { end_->end(std::move(error)); }
 
  private:
@@ -91,7 +92,7 @@ class Sender {
   std::shared_ptr<SenderEnd<T>> end_;
 };
 
-/// The end that messages come out of. Movable, not copyable. Destroying it tells the sender that nobody listens.
+/// The receiving end of a stream. Move-only. Destroying it tells the sender that no more messages will be read.
 template <class T>
 class Receiver {
  public:
@@ -108,8 +109,8 @@ class Receiver {
     if (end_) end_->drop();
   }
 
-  /// The next message, or nullopt at the end of the stream, then and ever after. Fails with the stream's error, then
-  /// and ever after. Cancelled, no message is lost. The receiver must stay until the task has ended.
+  /// Returns the next message, or nullopt at the end of the stream, or fails with the stream's error. After the end or
+  /// an error, later calls have the same result. Cancellation loses no message. The receiver must outlive the task.
   Task<std::optional<T>> receive() { return end_->receive(); }
 
  private:

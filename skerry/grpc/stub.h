@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a generated client does for each kind of call: it holds the messages and the stream's ends while the channel
-// makes the call. For generated code alone.
+// Client stubs for the four kinds of call, for use by generated code only. A stub holds the messages, senders and
+// receivers while the channel performs the call.
 #pragma once
 
 #include <memory>
@@ -17,7 +17,7 @@
 
 namespace skerry::grpc {
 
-/// The default body of a service's method.
+/// The default body of a service method: fails with UNIMPLEMENTED.
 template <class R = void>
 Task<R> unimplemented(Method method) {
   Error error = Error::unimplemented("{} does not implement {}", method.service(), method.name());
@@ -60,7 +60,7 @@ class SenderSink final : public ResponseSink {
   Sender<R>& sender_;
 };
 
-/// A sender for a method within the process: the stream ends when the call does and not with this end of it.
+/// The sender passed to an in-process method. The stream ends with the call, not with this sender.
 template <class R>
 class LentSender final : public SenderEnd<R> {
  public:
@@ -71,7 +71,7 @@ class LentSender final : public SenderEnd<R> {
     return sender_->send(std::move(message));
   }
   void end(std::optional<Error>) override { ended_ = true; }
-  /// The call is over and the lender goes.
+  /// Detaches from the borrowed sender when the call ends.
   void take_back() { sender_ = nullptr; }
 
  private:
@@ -79,7 +79,7 @@ class LentSender final : public SenderEnd<R> {
   bool ended_ = false;
 };
 
-/// Lends a sender for the life of the object, and ends its stream with the call's outcome.
+/// Lends a sender for the lifetime of this object and ends its stream with the call's result.
 template <class R>
 class Loan {
  public:
@@ -114,7 +114,7 @@ Task<R> panicked(std::exception_ptr panic) {
   co_return R();
 }
 
-/// A unary call by way of the channel.
+/// Makes a unary call through the channel.
 template <class Q, class R>
 Task<R> call_channel(Channel& channel, Method method, Q& request) {
   R response;
@@ -123,8 +123,8 @@ Task<R> call_channel(Channel& channel, Method method, Q& request) {
   co_return std::move(response);
 }
 
-/// Awaits the service's method itself where nothing has to stand around it, else a call by way of the channel, and ends
-/// as that does. A call within the process thus costs one frame, and its response is not moved.
+/// Awaits the service method directly if nothing needs to wrap it, and otherwise calls through the channel. An
+/// in-process call therefore costs one coroutine frame, and its response is not moved.
 template <auto kMethod>
 class [[nodiscard]] UnaryCall final : skerry::internal::Continuation {
   using Shape = MethodShape<decltype(kMethod)>;
@@ -165,7 +165,7 @@ class [[nodiscard]] UnaryCall final : skerry::internal::Continuation {
       return panicked<Response>(std::current_exception());
     }
   }
-  /// What the call fails with; throws the panic of a client's interceptor.
+  /// Returns the call's error, or rethrows a panic from a client interceptor.
   [[gnu::noinline]] Error failure() {
     if (end_.error) return untraced_.under_way() ? untraced_.fail(*end_.error) : std::move(*end_.error);
     const std::exception_ptr panic = end_.task.frame.promise().panic();
@@ -186,11 +186,11 @@ class [[nodiscard]] UnaryCall final : skerry::internal::Continuation {
 
 namespace stub {
 
-/// How a client's method makes a unary call:
+/// Makes a unary call from a generated client method:
 ///
-///   co_return co_await stub::unary<&UserService::GetUser>(*channel_, method, request);
+///   co_return co_await grpc::stub::unary<&ShelfService::Find>(channel, method, request);
 ///
-/// Moves the request away. All three must outlive the call.
+/// The request is moved from. All three arguments must outlive the call.
 template <auto kMethod, class Q>
 internal::UnaryCall<kMethod> unary(Channel& channel, const Method& method, Q& request) {
   return internal::UnaryCall<kMethod>(channel, method, request);

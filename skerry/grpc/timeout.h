@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The `grpc-timeout` header: at most eight digits and a unit (PROTOCOL-HTTP2, "Timeout").
+// Formats and parses the `grpc-timeout` header: at most eight digits and a unit (PROTOCOL-HTTP2, "Timeout").
 //
-//   format_timeout(std::chrono::milliseconds(200));   // "200m"
+//   std::string value = grpc::format_timeout(std::chrono::milliseconds(200));  // "200m"
 #pragma once
 
 #include <chrono>
@@ -12,12 +12,12 @@
 
 namespace skerry::grpc {
 
-/// The shortest text that expresses the timeout exactly, or, where eight digits do not suffice, rounded up in the
-/// finest unit that fits. Zero and negative durations give "0n", the largest durations the largest value.
+/// Returns the shortest exact representation. If eight digits are not enough, rounds up in the finest unit that fits.
+/// Zero and negative durations become "0n", and very large durations saturate.
 std::string format_timeout(std::chrono::nanoseconds timeout);
 
-/// The duration, or nullopt when the text is not 1 to 8 digits and one of H M S m u n. A value beyond what nanoseconds
-/// hold (292 years) becomes the largest duration.
+/// Returns nullopt unless the text is 1 to 8 digits followed by H, M, S, m, u or n. Values beyond the range of
+/// nanoseconds (292 years) saturate.
 std::optional<std::chrono::nanoseconds> parse_timeout(std::string_view text);
 
 }  // namespace skerry::grpc

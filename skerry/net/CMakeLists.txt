@@ -6,3 +6,4 @@ skerry_library(net
   TESTS address_test.cc dns_cache_test.cc happy_eyeballs_test.cc stream_test.cc tls_test.cc socket/unix_socket_test.cc
         tls/attack_test.cc
   TEST_DEPS skerry::disk skerry::testing_tls skerry::sim OpenSSL::SSL)
+skerry_header_samples(net SRC header_samples.cc)

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DnsCache: the addresses of names, asked for once for all who connect at the same time, and kept for a while. The one
-// thing to know: the system does not tell how long a record is valid, so `time_to_live` is for all names; who finds
-// that none of a name's addresses answers says so with `forget`.
+// Caches DNS results and merges concurrent lookups of the same name. The system resolver does not report record TTLs,
+// so one `time_to_live` applies to all names. Call forget() when none of a name's addresses is reachable.
 //
 //   net::DnsCache cache;
 //   std::vector<net::Address> addresses = co_await cache.resolve({"example.org", 443});
@@ -20,16 +19,17 @@
 namespace skerry::net {
 
 struct DnsCacheOptions {
+  /// How long a successful lookup is cached.
   std::chrono::milliseconds time_to_live{30'000};
-  /// For the failure of a look-up: short, since a name that is just being made should be found soon.
+  /// How long a failed lookup is cached. Short, so that a newly created name is found soon.
   std::chrono::milliseconds failure_time_to_live{1'000};
-  /// Further names take the places of those whose time ends first.
+  /// When the cache is full, new names evict the entries that expire first.
   std::size_t max_names = 1'000;
-  /// Looks a name up; called on any worker. Empty: net::resolve.
+  /// Resolves a name; may be called on any worker. If empty, net::resolve is used.
   std::function<Task<std::vector<Address>>(HostPort)> look_up = nullptr;
 };
 
-/// May be used on any worker.
+/// Thread-safe: may be used on any worker.
 class DnsCache {
  public:
   explicit DnsCache(DnsCacheOptions options = {});
@@ -37,10 +37,10 @@ class DnsCache {
   DnsCache(const DnsCache&) = delete;
   DnsCache& operator=(const DnsCache&) = delete;
 
-  /// As net::resolve. Literal addresses and paths are not kept. Cancelled, the caller leaves at once, whatever the
-  /// look-up does.
+  /// Like net::resolve. IP literals and socket paths are not cached. Cancellation ends the wait immediately, even if
+  /// the lookup is still running.
   Task<std::vector<Address>> resolve(HostPort target);
-  /// The next `resolve` looks the name up again.
+  /// Removes the cached result, so that the next resolve() looks the name up again.
   void forget(const HostPort& target);
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Happy eyeballs (RFC 8305): a host with several addresses is reached as fast as the first of them that answers, and an
-// IPv6 address that leads nowhere costs a quarter of a second and not a timeout. net::connect does this for a name.
+// Happy Eyeballs (RFC 8305): connects to whichever of a host's addresses responds first. An unreachable IPv6 address
+// costs 250 ms instead of a full timeout. net::connect does this automatically for host names.
 //
 //   std::unique_ptr<net::Stream> stream = co_await net::connect_any(co_await net::resolve({"example.org", 443}));
 #pragma once
@@ -14,16 +14,16 @@
 
 namespace skerry::net {
 
-/// How long an attempt is alone before the next one is begun beside it (RFC 8305 section 5).
+/// The delay before the next connection attempt starts in parallel (RFC 8305 section 5).
 inline constexpr std::chrono::milliseconds kConnectAttemptDelay{250};
 
-/// The addresses in the order in which they are tried: the families take turns, the first address's begins, and within
-/// a family the order stays (section 4).
+/// Returns the addresses in connection order (RFC 8305 section 4). Families alternate, starting with the family of the
+/// first address. The order within each family is preserved.
 std::vector<Address> interleave_families(const std::vector<Address>& addresses);
 
-/// Connects to one of the addresses. The next attempt begins when one has failed, or has lasted for
-/// kConnectAttemptDelay; the first to succeed wins, and the others are given up. UNAVAILABLE when there is no address,
-/// else the last failure. There is no time limit but the caller's.
+/// Connects to one of the addresses. The next attempt starts when one fails or after kConnectAttemptDelay. The first
+/// success cancels the other attempts. Fails with UNAVAILABLE if the list is empty, or with the last error if all
+/// attempts fail. There is no timeout other than the caller's deadline.
 Task<std::unique_ptr<Stream>> connect_any(std::vector<Address> addresses);
 
 }  // namespace skerry::net

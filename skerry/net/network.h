@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Network: what connect, Listener::open and resolve ask in place of the system when their runtime belongs to a
-// simulation (skerry/sim). Streams and listeners are interfaces anyway, so real ones pay nothing for it.
+// The interface that connect(), Listener::open() and resolve() use instead of the operating system when their runtime
+// belongs to a simulation (skerry/sim). Streams and listeners are already virtual, so real ones have no extra cost.
 #pragma once
 
 #include <memory>
@@ -19,14 +19,14 @@ class Network {
   Network(const Network&) = delete;
   Network& operator=(const Network&) = delete;
 
-  /// The network of the running task's runtime; null for the system's, and outside of tasks.
+  /// Returns the network of the current task's runtime; null for the real network and outside a task.
   static Network* current();
 
-  /// These do what the functions of their names in stream.h, listener.h and address.h promise.
+  /// These have the same contracts as their counterparts in stream.h, listener.h and address.h.
   virtual Task<std::unique_ptr<Stream>> connect(Address address) = 0;
   virtual Result<std::unique_ptr<Listener>> open_listener(const ListenAddress& bound) = 0;
   virtual Result<ListenAddress> bind_listen_address(const Address& address) = 0;
-  /// For names; literal addresses are not asked for.
+  /// Called only for host names, never for IP literals.
   virtual Result<std::vector<Address>> resolve(const HostPort& target) = 0;
 };
 

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Stream: a connection that bytes go over both ways, in order. A stream belongs to the worker it was made on and is
-// used there alone. Protocols use the non-blocking try_read and try_write with readable() and writable(), which
-// allocate nothing; everybody else the tasks read_some and write_all.
+// An ordered, bidirectional byte stream. A stream is not thread-safe: use it only on the worker that created it. Most
+// code uses read_some() and write_all(). Protocol implementations use the non-blocking try_read() and try_write()
+// together with readable() and writable(), which do not allocate.
 //
 //   std::unique_ptr<net::Stream> stream = co_await net::connect(address);
 //   co_await net::write_all(*stream, "ping");
 //   std::size_t size = co_await net::read_some(*stream, buffer);     // 0: the peer has closed
 //
-// One task may read while another writes; two tasks must not do the same at once. Cancellation ends a wait at once and
-// leaves nothing behind in the kernel or in the stream.
+// One task may read while another writes, but concurrent reads or concurrent writes are not allowed. Cancellation ends
+// a wait immediately and leaves no pending operation in the kernel or in the stream.
 #pragma once
 
 #include <sys/uio.h>
@@ -29,24 +29,24 @@
 
 namespace skerry::net {
 
-/// The wait for a descriptor to become ready; see Stream::readable.
+/// An awaitable that waits until a file descriptor is ready; see Stream::readable.
 using internal::ReadyWait;
 
-/// What one non-blocking attempt did.
+/// The result of one non-blocking read or write.
 struct IoResult {
   enum class State { kDone, kWouldBlock, kEnd, kFailed };
   State state = State::kDone;
-  /// Bytes moved; not 0 for kDone.
+  /// The number of bytes transferred; never 0 for kDone.
   std::size_t size = 0;
-  /// errno of kFailed.
+  /// The errno value for kFailed.
   int error = 0;
 };
 
-/// A part of a file, which is open as long as the slice lives.
+/// A byte range of a file. The slice keeps the file open.
 struct FileSlice {
   std::shared_ptr<const UniqueFd> file;
   std::uint64_t offset = 0;
-  /// Not 0.
+  /// In bytes; must not be 0.
   std::uint64_t size = 0;
 };
 
@@ -54,39 +54,39 @@ struct TlsInfo;
 
 class Stream {
  public:
-  /// `watch` tells when this stream may go on: its own, or that of the stream that it goes over.
+  /// `watch` reports readiness. It belongs to this stream or to the underlying stream.
   explicit Stream(internal::IoWatch& watch) : watch_(watch) {}
   virtual ~Stream() = default;
   Stream(const Stream&) = delete;
   Stream& operator=(const Stream&) = delete;
 
-  /// Reads what is there, up to the buffer's size. kEnd when the peer has closed its side. Precondition: not empty.
+  /// Reads the available bytes into the buffer, which must not be empty. Returns kEnd once the peer has closed its
+  /// side.
   virtual IoResult try_read(std::span<char> buffer) = 0;
-  /// Writes as much as fits, gathered from the parts. After kWouldBlock the next attempt begins with the same bytes,
-  /// for a stream that encrypts has them under way already. Precondition: not all empty.
+  /// Writes as much of the parts as fits; at least one must be non-empty. After kWouldBlock, the next call must start
+  /// with the same bytes, because a TLS stream has already encrypted them.
   virtual IoResult try_write(std::span<const iovec> parts) = 0;
-  /// The same for bytes that others follow at once: they may go out with those, as one segment.
+  /// Like try_write(), when more bytes follow immediately. Both writes may be sent in one segment.
   virtual IoResult try_write_first(std::span<const iovec> parts) { return try_write(parts); }
-  /// Whether the bytes of a file can go out without passing through the caller.
+  /// Whether the stream can send file contents without the caller reading them.
   virtual bool can_send_files() const { return false; }
-  /// Sends as much of the slice as fits. kFailed also where the file has become shorter. Precondition:
-  /// can_send_files().
+  /// Sends as much of the slice as fits. Also returns kFailed if the file was truncated. Requires can_send_files().
   virtual IoResult try_send_file(const FileSlice& slice) {
     (void)slice;
     return {IoResult::State::kFailed, 0, ENOTSUP};
   }
-  /// Says to the peer that no more will be written; reading goes on. To be called after all was written.
+  /// Half-closes the connection; reading is still possible. Call it after all writes have completed.
   virtual void shutdown_write() = 0;
   virtual Address local_address() const = 0;
   virtual Address peer_address() const = 0;
-  /// What was agreed on with the peer (skerry/net/tls.h); null without TLS, and before its handshake is complete.
+  /// The negotiated TLS parameters (skerry/net/tls.h); null without TLS and until the handshake completes.
   virtual std::shared_ptr<const TlsInfo> tls() const { return nullptr; }
-  /// The Error for an attempt that failed or met the end.
+  /// Converts a kFailed or kEnd result to an Error. `what` names the operation.
   virtual Error failure(const IoResult& result, std::string_view what) const;
 
-  /// `co_await stream.readable()` after kWouldBlock: until a read may succeed. May end without reason; try again then.
+  /// After kWouldBlock, `co_await stream.readable()` waits until a read may succeed. Retry after a spurious wakeup.
   ReadyWait readable() { return {watch_, ReadyWait::Direction::kRead}; }
-  /// The same for writing.
+  /// Like readable(), for writes.
   ReadyWait writable() { return {watch_, ReadyWait::Direction::kWrite}; }
 
  protected:
@@ -94,17 +94,18 @@ class Stream {
   internal::IoWatch& watch_;
 };
 
-/// Reads at least one byte, or gives 0 when the peer has closed. UNAVAILABLE when the connection broke.
+/// Reads at least one byte and returns the count, or 0 if the peer has closed. Fails with UNAVAILABLE if the connection
+/// breaks. The stream and buffer must outlive the task.
 Task<std::size_t> read_some(Stream& stream, std::span<char> buffer);
 
-/// Writes everything. The bytes must stay until the task has ended. UNAVAILABLE when the connection broke.
+/// Writes all bytes. Fails with UNAVAILABLE if the connection breaks. The stream and bytes must outlive the task.
 Task<> write_all(Stream& stream, std::string_view bytes);
 
-/// Connects over TCP, or to a Unix domain socket; the stream belongs to the calling worker. UNAVAILABLE when nobody
-/// listens there. There is no time limit but the caller's: use with_timeout.
+/// Connects over TCP or to a Unix domain socket. The stream belongs to the calling worker. Fails with UNAVAILABLE if
+/// the connection is refused. There is no built-in timeout: use with_timeout.
 Task<std::unique_ptr<Stream>> connect(Address address);
 
-/// Resolves the name and connects to the first of its addresses that answers.
+/// Resolves the name and connects to whichever address responds first (happy_eyeballs.h).
 Task<std::unique_ptr<Stream>> connect(HostPort target);
 
 }  // namespace skerry::net

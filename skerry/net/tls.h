@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TLS 1.2 and 1.3 over any stream. A TlsServer and a TlsClient hold what the connections of one side have in common:
-// certificates, authorities, protocols. The one thing to know: certificates are live. Files are looked at again when a
-// connection is made, so that a new certificate needs no restart and drops no connection.
+// TLS 1.2 and 1.3 over any stream. TlsServer and TlsClient hold the settings that their connections share:
+// certificates, certificate authorities (CAs) and protocols. Certificate files are checked for changes when a
+// connection is made, so rotating a certificate needs no restart and drops no connections.
 //
 //   std::shared_ptr<net::TlsServer> tls = co_await net::TlsServer::make(
 //       {.certificates = {{.chain = "/etc/user/tls.crt", .key = "/etc/user/tls.key"}}});
 //   std::unique_ptr<net::Stream> stream = tls->accept(co_await listener->accept());
 //
-// Wherever certificates and keys are given, the text is either a file's name or the PEM itself. Defaults are safe: no
-// version below 1.2, ciphers with forward secrecy and authentication alone, no compression, no renegotiation, no early
-// data; a client verifies the server's certificate and name.
+// Every certificate or key option accepts either a file path or PEM text. The defaults are secure: TLS 1.2 or newer,
+// only authenticated ciphers with forward secrecy, and no compression, renegotiation or early data. Clients verify the
+// server's certificate and host name.
 #pragma once
 
 #include <chrono>
@@ -26,18 +26,18 @@
 
 namespace skerry::net {
 
-/// How often files are looked at, at most: a change counts for connections made that much later.
+/// The minimum interval between checks for changed files. A change may take this long to reach new connections.
 inline constexpr std::chrono::milliseconds kTlsFileInterval{100};
-/// The keys of session tickets are made anew after this time, so that a stolen one tells little of the past.
+/// The rotation interval of session ticket keys. It limits how much past traffic a stolen key exposes.
 inline constexpr std::chrono::hours kTlsTicketKeyLife{12};
-/// The most bytes of a certificate and those of its issuers: more would not go out with the server's first words.
+/// The maximum size of a certificate chain. A larger chain would not fit in the server's first handshake flight.
 inline constexpr std::size_t kMaxTlsChainBytes = 32 * 1024;
-/// The most certificates of one server.
+/// The maximum number of certificates per server.
 inline constexpr std::size_t kMaxTlsCertificates = 1000;
-/// Servers that a client remembers sessions of.
+/// The maximum number of servers for which a client caches sessions.
 inline constexpr std::size_t kMaxTlsSessions = 1000;
 
-/// A certificate, followed by those of its issuers, and its key without a password.
+/// A certificate chain, leaf first, and the leaf's unencrypted private key.
 struct TlsCertificate {
   std::string chain = {};
   std::string key = {};
@@ -47,91 +47,92 @@ struct TlsCertificate {
 enum class TlsVersion : std::uint8_t { kTls12, kTls13 };
 
 struct TlsServerOptions {
-  /// A client that asks for a name gets the first that is for it; any other the first of all.
+  /// A client gets the first certificate that matches the requested name (SNI). The first entry is the default.
   std::vector<TlsCertificate> certificates;
-  /// The authorities whose clients may connect; empty: clients are not asked for a certificate.
+  /// The CAs that client certificates must come from (mutual TLS). If empty, no client certificate is requested.
   std::string client_ca = {};
-  /// With `client_ca`: lets clients in that show none. A handler sees by TlsInfo::peer who it is.
+  /// With `client_ca`, also accepts clients without a certificate. Handlers find the identity in TlsInfo::peer.
   bool client_certificate_optional = false;
-  /// What is offered by ALPN, the preferred first. A client that asks for others only is refused.
+  /// The ALPN protocols, in order of preference. A client that offers only other protocols is rejected.
   std::vector<std::string> protocols = {"h2", "http/1.1"};
   TlsVersion min_version = TlsVersion::kTls12;
 };
 
 struct TlsClientOptions {
-  /// The authorities that are trusted; empty: those of the system.
+  /// The trusted CAs. If empty, the system's CAs are used.
   std::string ca = {};
-  /// What the client shows to a server that asks for it.
+  /// The client certificate, presented if the server requests one.
   TlsCertificate certificate = {};
-  /// The name that the server's certificate must be for, where it is not the one that is connected to.
+  /// The name that the server's certificate must match, if it differs from the host being connected to.
   std::string server_name = {};
-  /// What is offered by ALPN, the preferred first.
+  /// The ALPN protocols, in order of preference.
   std::vector<std::string> protocols = {"h2", "http/1.1"};
   TlsVersion min_version = TlsVersion::kTls12;
-  /// Talks to anybody who says to be the server. For tests alone.
+  /// Disables verification of the server's certificate. Insecure: use it only in tests.
   bool accept_any_server = false;
 };
 
-/// Who showed a certificate that was verified.
+/// The identity in a verified peer certificate.
 struct TlsIdentity {
-  /// "CN=billing,O=Example".
+  /// For example, "CN=billing,O=Example".
   std::string subject;
   std::string common_name;
-  /// The subject's alternative names: host names, and URIs such as "spiffe://example/billing".
+  /// The subject alternative names: host names, and URIs such as "spiffe://example/billing".
   std::vector<std::string> dns_names;
   std::vector<std::string> uris;
 };
 
-/// What was agreed on for one connection.
+/// The negotiated parameters of one connection.
 struct TlsInfo {
-  /// "TLSv1.3".
+  /// For example, "TLSv1.3".
   std::string version;
-  /// "TLS_AES_256_GCM_SHA384".
+  /// For example, "TLS_AES_256_GCM_SHA384".
   std::string cipher;
-  /// By ALPN; empty when the client did not ask.
+  /// The ALPN protocol; empty if the client offered none.
   std::string protocol;
-  /// The name that the client asked for; may be empty.
+  /// The name that the client requested (SNI); may be empty.
   std::string server_name;
-  /// The handshake was shortened by a ticket of an earlier connection.
+  /// Whether the session was resumed with a ticket from an earlier connection.
   bool resumed = false;
-  /// Empty when the peer showed no certificate.
+  /// Empty if the peer presented no certificate.
   std::optional<TlsIdentity> peer;
 };
 
-/// Handshakes of a server so far. Those that neither succeeded nor failed are under way.
+/// A server's cumulative handshake counts. Handshakes that have neither succeeded nor failed are in progress.
 struct TlsCounters {
   std::uint64_t handshakes = 0;
   std::uint64_t succeeded = 0;
   std::uint64_t failed = 0;
 };
 
-/// May be used on any thread.
+/// The server side of TLS. Thread-safe.
 class TlsServer {
  public:
-  /// INVALID_ARGUMENT or NOT_FOUND that names what is wrong with which certificate.
+  /// Loads the certificates. Fails with INVALID_ARGUMENT or NOT_FOUND, naming the certificate and the problem.
   static Result<std::shared_ptr<TlsServer>> make(TlsServerOptions options);
   virtual ~TlsServer() = default;
 
-  /// The server's side of TLS over a connection that was accepted. The handshake is a part of the first reads: whoever
-  /// limits the time for a client's first words limits it too. Nothing can be written before.
+  /// Wraps an accepted connection in TLS. The handshake runs during the first reads, so a timeout on those reads also
+  /// covers it. Nothing can be written until the handshake completes.
   virtual std::unique_ptr<Stream> accept(std::unique_ptr<Stream> stream) = 0;
-  /// New options for the connections that are made from now on; on an error everything stays as it is. Not needed for
-  /// files that change: those are read again, and a pair that cannot be used is logged while the former one stays.
+  /// Replaces the options for new connections; changes nothing on error. Changed files do not need this call: they are
+  /// reloaded automatically. If reloading fails, the error is logged and the previous certificates remain in use.
   virtual Result<> update(TlsServerOptions options) = 0;
   virtual TlsCounters counters() const = 0;
 };
 
-/// May be used on any thread.
+/// The client side of TLS. Thread-safe.
 class TlsClient {
  public:
+  /// Loads the certificates. Fails like TlsServer::make.
   static Result<std::shared_ptr<TlsClient>> make(TlsClientOptions options);
-  /// One with default options. Costs nothing before it is used.
+  /// Returns a client with default options. It is initialized on first use.
   static std::shared_ptr<TlsClient> with_system_authorities();
   virtual ~TlsClient() = default;
 
-  /// Shakes hands as a client over a connection to `host`, a name or an IP address. `protocols` stands in for those of
-  /// the options where it is not empty. UNAUTHENTICATED that says which name did not match, what has expired, or which
-  /// authority is unknown; UNAVAILABLE when the connection broke.
+  /// Performs the client handshake over a connection to `host`, a name or IP address. A non-empty `protocols` overrides
+  /// the ALPN list in the options. Fails with UNAUTHENTICATED and the reason for a name mismatch, an expired
+  /// certificate or an unknown CA, and with UNAVAILABLE if the connection breaks.
   virtual Task<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, std::string host,
                                                 std::vector<std::string> protocols) = 0;
   Task<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, std::string host) {

@@ -23,7 +23,7 @@ std::shared_ptr<http::Client> make_http_client(ChannelOptions& options) {
   client_options.tls = options.tls;
   client_options.resolver = std::move(options.resolver);
   client_options.balancer = std::move(options.balancer);
-  // To gRPC a redirect is the failure of the call.
+  // gRPC treats a redirect as a failed call.
   client_options.redirects.max = 0;
   client_options.keepalive_interval = options.keepalive_interval;
   client_options.keepalive_timeout = options.keepalive_timeout;
@@ -31,10 +31,10 @@ std::shared_ptr<http::Client> make_http_client(ChannelOptions& options) {
   return std::make_shared<http::Client>(std::move(client_options));
 }
 
-/// The authority of calls to a Unix domain socket: a path is none.
+/// The :authority for calls to a Unix domain socket, because a path is not a valid authority.
 constexpr std::string_view kUnixAuthority = "localhost";
 
-/// The target as an authority, with a resolver where the resolver would not know it.
+/// Converts the target to an authority, and sets a resolver if the default one cannot resolve it.
 std::string authority_of(std::string target, ChannelOptions& options) {
   if (!target.starts_with(net::kUnixPrefix)) return target;
   auto resolver = std::make_shared<http::StaticResolver>();
@@ -43,7 +43,7 @@ std::string authority_of(std::string target, ChannelOptions& options) {
   return std::string(kUnixAuthority);
 }
 
-/// Refuses a request that is larger than the service config allows.
+/// Rejects a request that exceeds the limit in the service config.
 Result<> check_size(std::string_view frame, const CallAttempt& attempt) {
   if (attempt.rules == nullptr || !attempt.rules->request_message_bytes_max) return {};
   const std::size_t max = *attempt.rules->request_message_bytes_max;
@@ -51,7 +51,7 @@ Result<> check_size(std::string_view frame, const CallAttempt& attempt) {
   return fail(Error::resource_exhausted("the request is larger than maxRequestMessageBytes, {}", max));
 }
 
-/// Sends the requests as they come. The failure of a write is not reported: the exchange fails with the reason.
+/// Sends requests as they arrive. Write errors are ignored here, because the exchange fails with the cause.
 Task<> send_requests(RequestSource& source, CallAttempt& attempt, http::Exchange& exchange, Compression compression) {
   while (true) {
     std::optional<std::string> frame = co_await source.next_frame();
@@ -64,7 +64,7 @@ Task<> send_requests(RequestSource& source, CallAttempt& attempt, http::Exchange
   (void)co_await exchange.finish().result();
 }
 
-/// The response's body while the request is still being written.
+/// Reads the response body while the request is still being written.
 class ExchangeReader final : public http::BodyReader {
  public:
   explicit ExchangeReader(http::Exchange& exchange) : exchange_(exchange) {}
@@ -86,12 +86,12 @@ Task<> read_exchange(ClientCall& call, CallAttempt& attempt, http::Exchange& exc
   co_await read_response(call, attempt, &head, body, message_bytes_max);
 }
 
-/// The error without a note that the call may be repeated: requests of its stream have been taken.
+/// Removes the error's safe-to-retry marker, because streamed requests have already been consumed.
 Error not_repeatable(const Error& error) {
   return http::is_retry_safe(error) ? Error(error.code(), error.message()) : error;
 }
 
-/// A call that the server ended because its time was over may say so in other words.
+/// A server may report an expired deadline with a different error.
 Error local_view(Error error) {
   const auto left = time_left();
   if (error.code() == Code::kCancelled && left && left->count() <= 0) {
@@ -189,7 +189,7 @@ Task<> HttpChannel::attempt_until_final(ClientCall& call, CallAttempt& attempt,
     outcome = fail(local_view(std::move(outcome).error()));
     std::optional<std::chrono::nanoseconds> delay;
     if (wait_for_ready && http::is_retry_safe(outcome.error())) {
-      // No server has seen it: this is no attempt in the sense of the policy.
+      // No server received the call, so the retry policy does not count this attempt.
       delay = unready.next();
     } else if (!attempt.is_last) {
       delay = retry.next_delay(outcome.error().code(), attempt.pushback);
@@ -213,8 +213,8 @@ Task<> HttpChannel::call_with_request(ClientCall& call, CallAttempt& attempt, ht
 Task<> HttpChannel::call_with_stream(ClientCall& call, CallAttempt& attempt, http::RequestHead head) {
   http::Exchange exchange = co_await client_->open(std::move(head));
   std::optional<Result<>> outcome;
-  // The requests go out while the responses come in. When the response is complete the requests have no reader any
-  // more, whatever is left of them; when the requests fail, the call is given up.
+  // Send requests and receive responses concurrently. Once the response is complete, any remaining requests are
+  // discarded. If the request stream fails, the call is cancelled.
   Result<> both = co_await with_scope([&](Scope& scope) -> Task<> {
                     scope.go([&]() -> Task<> {
                       co_await send_requests(*call.requests, attempt, exchange, call.options.compression);

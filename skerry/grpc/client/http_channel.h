@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The channel over HTTP/2. Internal to this folder; Channel::create makes it.
+// The HTTP/2 channel that Channel::create returns.
 #pragma once
 
 #include <memory>
@@ -21,10 +21,10 @@ class HttpChannel final : public Channel {
  private:
   Task<> transmit(ClientCall& call) override;
   Task<> attempt(ClientCall& call, CallAttempt& attempt);
-  /// As many attempts as the rules and the deadline allow. `config` is where `attempt.rules` come from, or null.
+  /// Retries as long as the rules and the deadline allow. `config` owns `attempt.rules`, or is null.
   Task<> attempt_until_final(ClientCall& call, CallAttempt& attempt, std::shared_ptr<const ServiceConfig> config,
                              bool wait_for_ready);
-  /// Methods with one request: its bytes go with the head.
+  /// For methods with a single request, which is sent together with the headers.
   Task<> call_with_request(ClientCall& call, CallAttempt& attempt, http::RequestHead head);
   /// Methods with a stream of requests.
   Task<> call_with_stream(ClientCall& call, CallAttempt& attempt, http::RequestHead head);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The response of a call over HTTP/2, in both forms in which it can come: as a response with a body, or as an exchange
-// that is still being written. Internal to this folder.
+// Reads the response of an HTTP/2 call, either from a response body or from an exchange whose request is still being
+// written.
 #pragma once
 
 #include <memory>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What is recorded of a call on either side: a span by OpenTelemetry's conventions for RPC, and the counters that the
-// field has for gRPC: grpc_server_started_total, grpc_server_handled_total (by code) and grpc_server_handling_seconds,
-// and the same with grpc_client. Internal to this folder.
+// Call telemetry for clients and servers: a span that follows the OpenTelemetry RPC conventions, and the conventional
+// metrics grpc_server_started_total, grpc_server_handled_total (by code) and grpc_server_handling_seconds, with their
+// grpc_client counterparts.
 #pragma once
 
 #include <atomic>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// MessageStream: one call's messages over a connection, both ways, without their types: frames are cut, decompressed
-// and bounded here, bytes come from and go to the transport that derives from it. The typed ends of a streaming method
-// (stream.h) stand on it. Internal to this folder and to generated code.
+// MessageStream carries the untyped messages of one network call in both directions. It splits frames, decompresses
+// them and enforces the size limit; a derived transport class moves the bytes. The typed senders and receivers of
+// streaming methods (stream.h) are built on it.
 #pragma once
 
 #include <google/protobuf/message.h>

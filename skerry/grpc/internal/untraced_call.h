@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// UntracedCall: what stands around a unary call within the process whose trace is not sampled, where there are no
-// interceptors and no options: what grpc::call() gives, the count of calls, the boundary where a panic becomes
-// INTERNAL. A clock, a span or an allocation more would cost as much as the call, so what grpc::call() gives is made
-// when somebody asks for it. Internal to this folder and to generated code.
+// The fast path for an in-process unary call with an unsampled trace, no interceptors and no options. It supports
+// grpc::call(), counts the call and converts panics to INTERNAL. One more clock read, span or allocation would cost as
+// much as the call itself, so the ServerCall is created on demand.
 #pragma once
 
 #include <exception>

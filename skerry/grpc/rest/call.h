@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A call by one of the REST routes that a method's google.api.http annotation gives it: plain JSON, where the request
-// comes from the path, the query and the body together. Internal to this folder.
+// A call through a REST route from a google.api.http annotation. It is a plain JSON call whose request message is
+// assembled from the path, the query and the body.
 #pragma once
 
 #include <string>

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// google.api.http: the REST routes that a .proto file gives a method.
+// Parses google.api.http annotations, which assign REST routes to a method.
 //
 //   rpc GetUser(UserRequest) returns (UserResponse) {
 //     option (google.api.http) = {get: "/api/users/{user_id}"};
 //   }
 //
-// The annotation is read from the method's descriptor by its field numbers (google/api/annotations.proto and
-// http.proto), so that it does not matter whose copy of those files a program was built with. Pure. Internal to this
-// folder.
+// The annotation is read from the method descriptor by field number (google/api/annotations.proto and http.proto), so a
+// program may be built with any copy of those files. Does no I/O.
 #pragma once
 
 #include <google/protobuf/descriptor.h>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// JSON schemas of protobuf messages in the form that OpenAPI 3.0 has for them, after protobuf's JSON mapping. Internal
-// to this folder.
+// Generates OpenAPI 3.0 schemas for protobuf messages, following the protobuf JSON mapping.
 #pragma once
 
 #include <boost/json/value.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The routes of all google.api.http annotations, for http::Routes. Internal to this folder.
+// Builds the http::Routes entries for all google.api.http annotations.
 #pragma once
 
 #include <string>

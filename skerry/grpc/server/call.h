@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The server's side of a call over HTTP. Protocols differ in how messages and outcome stand in the two bodies, and in
-// nothing else: each has a class here that turns them into gRPC's frames of protobuf messages (framing.h) and back.
-// What serves the method, with its limits, deadline, cancellation, interceptors and telemetry, knows frames alone.
-// Internal to this folder.
+// The server side of a call over HTTP. The protocols differ only in how they encode messages and status in the request
+// and response bodies. Each has a class that converts to and from gRPC frames of protobuf messages (framing.h). The
+// code that runs the method, with its limits, deadline, cancellation, interceptors and telemetry, sees only frames.
 #pragma once
 
 #include <cstddef>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The Connect protocol (https://connectrpc.com/docs/protocol): a unary call is an ordinary POST of one message, or GET
-// for methods without side effects, and its failure an HTTP status with an error in JSON; streams have frames, the last
-// of which states the outcome, in JSON too. Internal to this folder.
+// The Connect protocol (https://connectrpc.com/docs/protocol). A unary call is an ordinary POST of one message, or a
+// GET for methods without side effects, and fails with an HTTP status and a JSON error. Streams use frames, and the
+// last frame carries the status as JSON.
 #pragma once
 
 #include <string>

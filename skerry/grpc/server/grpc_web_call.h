@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// gRPC-Web (PROTOCOL-WEB): gRPC for pages, which cannot read trailers. They are the last frame of the body, and the
-// whole body is base64 for clients that ask for text. Works with every version of HTTP. Internal to this folder.
+// gRPC-Web (PROTOCOL-WEB). Browsers cannot read HTTP trailers, so the trailers are sent as the last frame of the body.
+// In text mode, the whole body is base64-encoded. Works with every HTTP version.
 #pragma once
 
 #include <string>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A call by plain JSON: the bodies are the messages themselves, in protobuf's JSON mapping, and a stream of messages is
-// an array. The outcome is the HTTP status, with the one error form of http::error_response; a stream that fails after
-// its first message is cut off. Internal to this folder.
+// A plain JSON call. Bodies use the protobuf JSON mapping, and a stream is an array. Errors use the HTTP status and the
+// format of http::error_response. If a stream fails after its first message, the body is truncated.
 #pragma once
 
 #include <string>

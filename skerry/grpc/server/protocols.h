@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which class of HttpServerCall a request is for. Internal to this folder.
+// Selects the HttpServerCall subclass for a request's protocol.
 #pragma once
 
 #include <memory>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Serving the three kinds of streaming calls over HTTP: the method runs while the body of its response is made.
-// Internal to this folder.
+// Serves the three kinds of streaming call over HTTP. The method runs while the response body is being sent.
 #pragma once
 
 #include <memory>

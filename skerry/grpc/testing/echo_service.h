@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The implementation of the test service of echo.proto. It sends the metadata "x-echo" back as a header and
-// "x-echo-trailer-bin" as a trailer, and counts what runs, so that tests can see a call end on the other side.
+// Implements the test service in echo.proto. It echoes the metadata "x-echo" as a header and "x-echo-trailer-bin" as a
+// trailer. It counts running calls, so that tests can observe a call ending on the server.
 #pragma once
 
 #include <atomic>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the typed tests run on: the test service behind a client, within the process or over the network. A test takes a
-// Transport as its parameter and does not know which one it has.
+// The fixture for typed tests: the test service and a client, in-process or over the network. Tests are parameterized
+// by transport and do not depend on which one they get.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests of the server that speak HTTP themselves and leave gRPC's own client out.
+// The fixture for server tests that send raw HTTP requests instead of using the gRPC client.
 #pragma once
 
 #include <gtest/gtest.h>

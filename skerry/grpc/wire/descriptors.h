@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What only a method's descriptor tells. Internal to this folder.
+// Looks up method properties that are only available from protobuf descriptors.
 #pragma once
 
 #include <google/protobuf/descriptor.h>

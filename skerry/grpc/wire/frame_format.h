@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// FrameFormat: the frames of a call whose messages may be JSON, as frames of protobuf messages, and back. Internal to
-// this folder.
+// FrameFormat converts a call's frames, which may contain JSON, to and from frames of protobuf messages.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A call as it stands in HTTP, on both sides: what its request's head says, metadata, and the trailers of its response
-// (PROTOCOL-HTTP2). Pure. Internal to this folder.
+// Maps a call to HTTP, for clients and servers: request headers, metadata and response trailers (PROTOCOL-HTTP2). Does
+// no I/O.
 #pragma once
 
 #include <chrono>

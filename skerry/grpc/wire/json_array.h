@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Cuts a JSON array into its elements while it comes, so that each can be read as a message before the next is there.
-// Pure. Internal to this folder.
+// Incrementally splits a JSON array into elements, so that each message can be parsed before the next one arrives. Does
+// no I/O.
 #pragma once
 
 #include <cstddef>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// google.rpc.Status with google.rpc.ErrorInfo, BadRequest and RetryInfo inside google.protobuf.Any, written and read by
-// hand: the generated classes would clash with those of a program that brings its own copy of google/rpc/*.proto.
-// Internal to this folder; status.h is the interface.
+// Encodes and decodes google.rpc.Status, with ErrorInfo, BadRequest and RetryInfo inside google.protobuf.Any. It avoids
+// generated classes, which would clash with a program's own copy of google/rpc/*.proto. The public interface is
+// status.h.
 //
 //   google.rpc.Status    {int32 code = 1; string message = 2; repeated Any details = 3}
 //   google.protobuf.Any  {string type_url = 1; bytes value = 2}

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The name of a Unix domain socket in the file system. Internal to net/.
+// Manages the file system entry of a Unix domain socket.
 //
-// Invariant: only who holds the lock on PATH.lock removes or makes PATH. A process that ends in any way lets go of it,
-// so that the next one can tell what was left behind from what is in use.
+// Invariant: only the holder of the lock on PATH.lock creates or removes PATH. The lock is released however the process
+// exits, so the next process can tell a stale socket from one in use.
 #pragma once
 
 #include <memory>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The stream over a socket behind net::connect and net::Listener: TCP, or a Unix domain socket, which is used with the
-// same calls. Internal to net/.
+// The socket stream behind net::connect and net::Listener. TCP and Unix domain sockets use the same system calls.
 #pragma once
 
 #include <sys/socket.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Two ends of TLS over loopback on one worker, for tests.
+// Test helpers that connect a TLS client and server over loopback on one worker.
 #pragma once
 
 #include <gtest/gtest.h>

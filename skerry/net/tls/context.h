@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What OpenSSL calls a context: certificates and settings that connections share. Internal to net/. OpenSSL's own
-// headers stay in the sources: its types are only named here.
+// Builds OpenSSL contexts: the certificates and settings that connections share. OpenSSL types are only
+// forward-declared here, which keeps OpenSSL's headers in the source files.
 #pragma once
 
 #include <memory>

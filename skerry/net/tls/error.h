@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What OpenSSL says of a failure and of a connection, in our words. Internal to net/.
+// Converts OpenSSL errors and connection details to Skerry's types.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LiveContext: the context that new connections take. It is made anew when its files change, and now and then for fresh
-// keys of session tickets; connections that are open keep theirs. Internal to net/.
+// LiveContext holds the OpenSSL context for new connections. It is rebuilt when its files change, and periodically to
+// rotate session ticket keys. Open connections keep their original context.
 #pragma once
 
 #include <chrono>

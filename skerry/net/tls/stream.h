@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TlsStream: one end of TLS over another stream. Internal to net/.
+// TlsStream is one end of a TLS connection over another stream.
 //
-// OpenSSL never sees a socket. It reads from the stream below, and writes to memory from which everything that one
-// attempt made goes out in one call of the kernel, however many records it is. So it never waits to write, and reading
-// and writing do not get into each other's way.
+// OpenSSL never sees a socket. It reads from the underlying stream and writes to a memory buffer, and all records from
+// one operation are sent in one system call. OpenSSL therefore never blocks on a write, and reads and writes do not
+// interfere.
 //
-// Invariant: unsent_ is what the stream below did not take, and what may wait for the next write. While bytes of a
-// writer are among it (accepted_), no more of his are encrypted; they are reported as written when all of them are
-// below.
+// Invariant: unsent_ holds the bytes that the underlying stream has not accepted, and bytes that may wait for the next
+// write. While it contains application data (accepted_), no more is encrypted. That data is reported as written once
+// the underlying stream has accepted all of it.
 #pragma once
 
 #include <atomic>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The cases of gRPC's interoperability tests with our client, under the names that they have there.
+// The gRPC interoperability test cases for Skerry's client, under their upstream names.
 #pragma once
 
 #include <memory>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The service of gRPC's interoperability tests, as their description has it, for clients that others wrote.
+// The service specified by the gRPC interoperability tests, for third-party clients to call.
 #pragma once
 
 #include "interop.skerry.h"

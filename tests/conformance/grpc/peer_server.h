@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The test service on a server of grpc++, which does what the requests ask for as our own implementation does
-// (skerry/grpc/testing/echo_service.h).
+// The test service on a grpc++ server. It behaves like Skerry's implementation (skerry/grpc/testing/echo_service.h).
 #pragma once
 
 #include <grpcpp/grpcpp.h>
