@@ -107,7 +107,7 @@ class Comparison {
       if (const auto found = now.find(name); found != now.end()) {
         (this->*compare)(name, *old, *found->second);
       } else {
-        add("{} {} is gone", kind, name);
+        add("{} {} was removed", kind, name);
       }
     }
   }
@@ -121,14 +121,13 @@ class Comparison {
       if (found != nullptr) {
         compare_fields(fmt::format("{}.{}", name, field.name()), {before, field}, {now, *found});
       } else if (!is_reserved(now, field, [](const auto& range) { return range.end(); })) {
-        add("{0}.{1} is gone: write `reserved {2}; reserved \"{1}\";` in its place, so that nothing else gets its "
-            "number",
-            name, field.name(), field.number());
+        add("{0}.{1} was removed: add `reserved {2}; reserved \"{1}\";` to prevent reuse of its number", name,
+            field.name(), field.number());
       }
     }
     for (const FieldDescriptorProto& field : now.field()) {
       if (field.label() == FieldDescriptorProto::LABEL_REQUIRED && field_of(before, field.number()) == nullptr) {
-        add("{}.{} is new and required, and nobody sends it", name, field.name());
+        add("{}.{} is a new required field, which existing clients do not send", name, field.name());
       }
     }
   }
@@ -141,11 +140,11 @@ class Comparison {
     const std::string old_type = type_text(before.field);
     const std::string new_type = type_text(now.field);
     if (old_type != new_type) {
-      add("{} was {} and is {}: give the new field a number of its own", name, old_type, new_type);
+      add("{} changed from {} to {}: use a new field number", name, old_type, new_type);
     }
     if (before.field.json_name() != now.field.json_name()) {
-      add("{0} was \"{1}\" in JSON and is \"{2}\": keep it with [json_name = \"{1}\"]", name, before.field.json_name(),
-          now.field.json_name());
+      add("{0} changed its JSON name from \"{1}\" to \"{2}\": keep the old name with [json_name = \"{1}\"]", name,
+          before.field.json_name(), now.field.json_name());
     }
     if (oneof_name(before.message, before.field) != oneof_name(now.message, now.field)) {
       add("{} moved into a oneof, out of one, or from one to another", name);
@@ -159,13 +158,12 @@ class Comparison {
           find_in(now.value(), [&](const auto& other) { return other.number() == value.number(); });
       if (same_name != nullptr && same_name->number() == value.number()) continue;
       if (same_name != nullptr) {
-        add("{}.{} was {} and is {}", name, value.name(), value.number(), same_name->number());
+        add("{}.{} changed from {} to {}", name, value.name(), value.number(), same_name->number());
       } else if (same_number != nullptr) {
-        add("{}.{} is called {} now, and JSON has the names: keep the old one beside it (option allow_alias)", name,
-            value.name(), same_number->name());
+        add("{}.{} was renamed to {}, which breaks JSON clients: keep the old name as an alias (option allow_alias)",
+            name, value.name(), same_number->name());
       } else if (!is_reserved(now, value, [](const auto& range) { return range.end() + 1; })) {
-        add("{0}.{1} is gone: write `reserved {2}; reserved \"{1}\";` in its place", name, value.name(),
-            value.number());
+        add("{0}.{1} was removed: add `reserved {2}; reserved \"{1}\";`", name, value.name(), value.number());
       }
     }
   }
@@ -180,10 +178,10 @@ class Comparison {
     for (const MethodDescriptorProto& method : before.method()) {
       const auto* found = find_in(now.method(), [&](const auto& other) { return other.name() == method.name(); });
       if (found == nullptr) {
-        add("method {}.{} is gone", name, method.name());
+        add("method {}.{} was removed", name, method.name());
       } else if (signature_text(method) != signature_text(*found)) {
-        add("method {}.{} was {} and is {}: give the new one a name of its own", name, method.name(),
-            signature_text(method), signature_text(*found));
+        add("method {}.{} changed from {} to {}: use a new method name", name, method.name(), signature_text(method),
+            signature_text(*found));
       }
     }
   }

@@ -63,7 +63,7 @@ std::vector<std::string> broken_by(std::vector<std::pair<std::string, std::strin
 
 using Changes = std::vector<std::string>;
 
-TEST(ProtocContract, additions_and_what_only_looks_different_break_nobody) {
+TEST(ProtocContract, additions_and_equivalent_spellings_are_compatible) {
   EXPECT_EQ(broken_by({}), Changes());
   EXPECT_EQ(broken_by({{"string sku = 1;", "string sku = 1; string name = 20;"},
                        {"RED = 1;", "RED = 1; BLUE = 2;"},
@@ -75,56 +75,54 @@ TEST(ProtocContract, additions_and_what_only_looks_different_break_nobody) {
 
 TEST(ProtocContract, field_keeps_its_number_its_type_and_its_name_in_json) {
   EXPECT_EQ(broken_by({{"int32 unit_price = 2", "int64 unit_price = 2"}}),
-            (Changes{"shop.Item.unit_price was int32 and is int64: give the new field a number of its own"}));
+            (Changes{"shop.Item.unit_price changed from int32 to int64: use a new field number"}));
   EXPECT_EQ(broken_by({{"repeated string tags", "string tags"}}),
-            (Changes{"shop.Item.tags was repeated string and is string: give the new field a number of its own"}));
+            (Changes{"shop.Item.tags changed from repeated string to string: use a new field number"}));
   EXPECT_EQ(broken_by({{"Part part = 8", "Item part = 8"}}),
-            (Changes{"shop.Item.part was shop.Item.Part and is shop.Item: give the new field a number of its own"}));
+            (Changes{"shop.Item.part changed from shop.Item.Part to shop.Item: use a new field number"}));
   EXPECT_EQ(broken_by({{"unit_price", "price"}}),
-            (Changes{"shop.Item.unit_price was \"unitPrice\" in JSON and is \"price\": keep it with "
-                     "[json_name = \"unitPrice\"]"}));
+            (Changes{"shop.Item.unit_price changed its JSON name from \"unitPrice\" to \"price\": keep the old name "
+                     "with [json_name = \"unitPrice\"]"}));
   EXPECT_EQ(broken_by({{"int32 height = 5; }", "} int32 height = 5;"}}),
             (Changes{"shop.Item.height moved into a oneof, out of one, or from one to another"}));
   EXPECT_EQ(broken_by({{"map<string, int32>", "map<string, int64>"}}),
-            (Changes{"shop.Item.StockEntry.value was int32 and is int64: give the new field a number of its own"}));
+            (Changes{"shop.Item.StockEntry.value changed from int32 to int64: use a new field number"}));
 }
 
-TEST(ProtocContract, field_that_goes_leaves_its_number_and_name_behind) {
+TEST(ProtocContract, removed_field_must_reserve_its_number_and_name) {
   EXPECT_EQ(broken_by({{"string sku = 1;", ""}}),
-            (Changes{"shop.Item.sku is gone: write `reserved 1; reserved \"sku\";` in its place, so that nothing else "
-                     "gets its number"}));
+            (Changes{"shop.Item.sku was removed: add `reserved 1; reserved \"sku\";` to prevent reuse of its number"}));
   EXPECT_EQ(broken_by({{"string sku = 1;", "reserved 1;"}}).size(), 1U);
   EXPECT_EQ(broken_by({{"string sku = 1;", "reserved 1; reserved \"sku\";"}}), Changes());
   EXPECT_EQ(broken_by({{"string sku = 1;", "string code = 1;"}}).size(), 1U);
 }
 
 TEST(ProtocContract, value_of_an_enum_keeps_its_number_and_its_name) {
-  EXPECT_EQ(broken_by({{"RED = 1;", "RED = 2;"}}), (Changes{"shop.Colour.RED was 1 and is 2"}));
-  EXPECT_EQ(
-      broken_by({{"RED = 1;", "CRIMSON = 1;"}}),
-      (Changes{"shop.Colour.RED is called CRIMSON now, and JSON has the names: keep the old one beside it (option "
-               "allow_alias)"}));
+  EXPECT_EQ(broken_by({{"RED = 1;", "RED = 2;"}}), (Changes{"shop.Colour.RED changed from 1 to 2"}));
+  EXPECT_EQ(broken_by({{"RED = 1;", "CRIMSON = 1;"}}),
+            (Changes{"shop.Colour.RED was renamed to CRIMSON, which breaks JSON clients: keep the old name as an alias "
+                     "(option allow_alias)"}));
   EXPECT_EQ(broken_by({{"RED = 1;", "option allow_alias = true; CRIMSON = 1; RED = 1;"}}), Changes());
   EXPECT_EQ(broken_by({{"RED = 1;", ""}}),
-            (Changes{"shop.Colour.RED is gone: write `reserved 1; reserved \"RED\";` in its place"}));
+            (Changes{"shop.Colour.RED was removed: add `reserved 1; reserved \"RED\";`"}));
   EXPECT_EQ(broken_by({{"RED = 1;", "reserved 1; reserved \"RED\";"}}), Changes());
 }
 
 TEST(ProtocContract, services_methods_and_messages_stay) {
-  EXPECT_EQ(broken_by({{"rpc Get(Item) returns (Item);", ""}}), (Changes{"method shop.Items.Get is gone"}));
+  EXPECT_EQ(broken_by({{"rpc Get(Item) returns (Item);", ""}}), (Changes{"method shop.Items.Get was removed"}));
   EXPECT_EQ(broken_by({{"returns (stream Item)", "returns (Item)"}}),
-            (Changes{"method shop.Items.Watch was (shop.Item) returns (stream shop.Item) and is (shop.Item) returns "
-                     "(shop.Item): give the new one a name of its own"}));
-  EXPECT_EQ(broken_by({{"service Items", "service Goods"}}), (Changes{"service shop.Items is gone"}));
+            (Changes{"method shop.Items.Watch changed from (shop.Item) returns (stream shop.Item) to (shop.Item) "
+                     "returns (shop.Item): use a new method name"}));
+  EXPECT_EQ(broken_by({{"service Items", "service Goods"}}), (Changes{"service shop.Items was removed"}));
   EXPECT_EQ(broken_by({{"Colour colour = 7;", "reserved 7; reserved \"colour\";"}, {"enum Colour", "enum Color"}}),
-            (Changes{"enum shop.Colour is gone"}));
+            (Changes{"enum shop.Colour was removed"}));
 }
 
-TEST(ProtocContract, new_required_field_breaks_who_does_not_send_it) {
+TEST(ProtocContract, new_required_field_is_a_breaking_change) {
   const std::string before = "syntax = \"proto2\"; message M { optional int32 a = 1; }";
   const std::string now = "syntax = \"proto2\"; message M { optional int32 a = 1; required int32 b = 2; }";
   EXPECT_EQ(breaking_changes(described(before), described(now)),
-            (Changes{"M.b is new and required, and nobody sends it"}));
+            (Changes{"M.b is a new required field, which existing clients do not send"}));
 }
 
 }  // namespace

@@ -49,7 +49,7 @@ std::string contract_problem(const Contract& contract,
   google::protobuf::FileDescriptorSet baseline;
   std::ifstream input(contract.path, std::ios::binary);
   if (!input) {
-    return fmt::format("there is no contract {} yet: build the target {}, which writes it, and commit it",
+    return fmt::format("there is no contract {} yet: build the target {} to create it, then commit the file",
                        contract.path, contract.target);
   }
   if (!baseline.ParseFromIstream(&input)) return fmt::format("{} is not a descriptor set", contract.path);
@@ -62,8 +62,8 @@ std::string contract_problem(const Contract& contract,
   const std::vector<std::string> changes = breaking_changes(baseline, now);
   if (changes.empty()) return {};
   return fmt::format(
-      "callers that were built on {} break:\n  {}\nTake that back, or put the new beside the old. When no such caller "
-      "is left, build the target {}, which writes the contract anew, and commit it.",
+      "these changes break clients built against {}:\n  {}\nRevert them, or add new definitions alongside the old "
+      "ones. Once no such clients remain, build the target {} to update the contract, then commit the file.",
       contract.path, fmt::join(changes, "\n  "), contract.target);
 }
 

@@ -88,8 +88,10 @@ std::string name_conflict(const FileDescriptor& file) {
     const ServiceDescriptor& service = *file.service(i);
     for (const std::string& name : {client_name(service), fake_name(service)}) {
       if (!taken.contains(name)) continue;
-      return fmt::format("{}: a class for service {} would be called {}, which is the name of another type",
-                         file.name(), service.name(), name);
+      return fmt::format(
+          "{}: a class generated for service {} would be called {}, which conflicts with another type; rename one of "
+          "them",
+          file.name(), service.name(), name);
     }
   }
   return {};

@@ -102,7 +102,7 @@ std::string service_classes(const ServiceDescriptor& service) {
   values.emplace_back("client_methods", client_methods(service));
   values.emplace_back("fake_methods", fake_methods(service));
   return expand(R"($comment$///
-/// Both ends of the service: derive from it to serve, call it to use one. A method that is not overridden answers
+/// The service interface: servers implement it and clients call it. A method that is not overridden fails with
 /// UNIMPLEMENTED.
 class $name$ {
  public:
@@ -118,7 +118,7 @@ $client_methods$
   std::shared_ptr<::skerry::grpc::Channel> channel_;
 };
 
-/// Stands in for $full_name$ in tests: each method is a function that is set, and answers UNIMPLEMENTED until then.
+/// A fake $full_name$ for tests: each method calls its on_ function, or fails with UNIMPLEMENTED if that is unset.
 class $fake$ final : public $name$ {
  public:
 $fake_methods$};

@@ -53,7 +53,9 @@ const Metadata& ServerCall::metadata() const {
 }
 
 Result<> ServerCall::add_header(std::string_view key, std::string value) {
-  if (headers_sent_) return fail(Error::failed_precondition("the headers of the call have been sent"));
+  if (headers_sent_)
+    return fail(
+        Error::failed_precondition("the response headers were already sent; add headers before the first message"));
   Metadata added;
   added.add(key, std::move(value));
   if (auto checked = check_metadata(added); !checked) return checked;
@@ -76,7 +78,7 @@ ServerCall* find_call() {
 
 ServerCall& call() {
   ServerCall* found = find_call();
-  if (found == nullptr) panic("grpc::call() outside of a call");
+  if (found == nullptr) panic("grpc::call() used outside of a call; use grpc::find_call() if there may be none");
   return *found;
 }
 

@@ -79,11 +79,11 @@ bool accepts_compression(std::string_view accept_encoding, Compression compressi
 
 std::string compress(Compression compression, std::string_view message) {
   if (compression == Compression::kIdentity) return std::string(message);
-  SKERRY_CHECK(message.size() < std::numeric_limits<uInt>::max(), "a gRPC message is at most 4 GiB");
+  SKERRY_CHECK(message.size() < std::numeric_limits<uInt>::max(), "a gRPC message must not exceed 4 GiB");
   z_stream stream{};
   const int opened = deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, window_bits(compression), kMemoryLevel,
                                   Z_DEFAULT_STRATEGY);
-  SKERRY_CHECK(opened == Z_OK, "zlib has no memory");
+  SKERRY_CHECK(opened == Z_OK, "zlib is out of memory");
   Defer close([&] { deflateEnd(&stream); });
   std::string out(deflateBound(&stream, message.size()), '\0');
   stream.next_in = zlib_input(message);
@@ -91,7 +91,7 @@ std::string compress(Compression compression, std::string_view message) {
   stream.next_out = reinterpret_cast<Bytef*>(out.data());
   stream.avail_out = static_cast<uInt>(out.size());
   const int status = deflate(&stream, Z_FINISH);
-  SKERRY_CHECK(status == Z_STREAM_END, "deflateBound gave too little room");
+  SKERRY_CHECK(status == Z_STREAM_END, "the compressed message exceeds deflateBound()");
   out.resize(out.size() - stream.avail_out);
   return out;
 }
@@ -109,7 +109,7 @@ Result<std::string> decompress(Compression compression, std::string_view data, s
   if (data.size() > kInflateStepBytes && data.size() >= std::numeric_limits<uInt>::max()) return fail(too_large());
   z_stream stream{};
   if (inflateInit2(&stream, window_bits(compression)) != Z_OK) {
-    return fail(Error::resource_exhausted("no memory to decompress a gRPC message"));
+    return fail(Error::resource_exhausted("out of memory while decompressing a gRPC message"));
   }
   Defer close([&] { inflateEnd(&stream); });
   stream.next_in = zlib_input(data);

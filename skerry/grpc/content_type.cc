@@ -40,7 +40,7 @@ ContentType parse_content_type(std::string_view value) {
 
 std::string_view content_type_name(const ContentType& type) {
   const auto* const found = std::ranges::find(kContentTypes, type, &std::pair<std::string_view, ContentType>::second);
-  SKERRY_CHECK(found != kContentTypes.end(), "what is no call has no content type");
+  SKERRY_CHECK(found != kContentTypes.end(), "Protocol::kNone has no content type");
   return found->first;
 }
 

@@ -30,7 +30,7 @@ bool is_hop_detail(const Error::Detail& detail) {
   return visible;
 }
 
-[[gnu::noinline]] Error panic_error() { return Error::internal("the service failed on this call"); }
+[[gnu::noinline]] Error panic_error() { return Error::internal("internal error in the service method"); }
 
 Task<> ServerNext::operator()() {
   if (rest_.empty()) return std::move(*method_);
@@ -39,7 +39,7 @@ Task<> ServerNext::operator()() {
 
 void Dispatcher::add(ServiceDefinition definition) {
   auto service = std::make_unique<ServiceDefinition>(std::move(definition));
-  SKERRY_CHECK(!services_.contains(service->full_name()), "a service is added once");
+  SKERRY_CHECK(!services_.contains(service->full_name()), "duplicate gRPC service; add each service only once");
   for (const MethodDefinition& method : service->methods()) {
     metrics_.push_back(std::make_unique<MethodMetrics>(method.method, CallSide::kServer));
     methods_.emplace(method.method.path, Entry{&method, service->implementation(), metrics_.back().get()});

@@ -16,7 +16,7 @@ std::uint32_t prefix_length(std::string_view prefix) {
 // The payload's length. Precondition: `bytes` holds a whole prefix.
 Result<std::size_t> checked_length(std::string_view bytes, std::size_t message_bytes_max) {
   const auto flag = static_cast<unsigned char>(bytes[0]);
-  if (flag > 1) return fail(Error::internal("gRPC message with the unknown flag {}", flag));
+  if (flag > 1) return fail(Error::internal("gRPC message has invalid compression flag {}", flag));
   const std::size_t length = prefix_length(bytes);
   if (length > message_bytes_max) {
     return fail(Error::resource_exhausted("gRPC message of {} bytes is larger than the limit of {} bytes", length,
@@ -29,7 +29,7 @@ Result<std::size_t> checked_length(std::string_view bytes, std::size_t message_b
 }  // namespace
 
 std::array<char, kMessagePrefixBytes> message_prefix(bool compressed, std::size_t length) {
-  SKERRY_CHECK(length <= kMessageBytesLimit, "a gRPC message is at most 4 GiB");
+  SKERRY_CHECK(length <= kMessageBytesLimit, "a gRPC message must not exceed 4 GiB");
   return {static_cast<char>(compressed ? 1 : 0), static_cast<char>(length >> 24 & 0xff),
           static_cast<char>(length >> 16 & 0xff), static_cast<char>(length >> 8 & 0xff),
           static_cast<char>(length & 0xff)};
@@ -74,7 +74,7 @@ Result<> Deframer::finish() const {
 }
 
 Result<Frame> single_frame(std::string_view body, std::size_t message_bytes_max) {
-  if (body.empty()) return fail(Error::internal("a gRPC message was expected and the stream ended"));
+  if (body.empty()) return fail(Error::internal("the stream ended before the expected gRPC message"));
   if (body.size() < kMessagePrefixBytes) return fail(Error::internal("the stream ended inside a gRPC message"));
   auto length = checked_length(body, message_bytes_max);
   if (!length) return fail(std::move(length));

@@ -118,7 +118,7 @@ Result<std::string> message_to_json(const google::protobuf::Message& message) {
   std::string json;
   const auto status = google::protobuf::util::MessageToJsonString(message, &json, options);
   if (status.ok()) return json;
-  return fail(Error::internal("{} has no JSON form: {}", message.GetTypeName(), status.ToString()));
+  return fail(Error::internal("cannot convert {} to JSON: {}", message.GetTypeName(), status.ToString()));
 }
 
 Result<std::string> frame_from_json(std::string_view json, const google::protobuf::Message& type) {
@@ -133,7 +133,7 @@ Result<std::string> frame_from_json(std::string_view json, const google::protobu
 Result<std::string> frame_to_json(std::string_view frame, const google::protobuf::Message& type) {
   const std::unique_ptr<google::protobuf::Message> message(type.New());
   const bool parsed = parse_message(*message, frame.substr(kMessagePrefixBytes));
-  SKERRY_CHECK(parsed, "the frame was made from such a message");
+  SKERRY_CHECK(parsed, "the frame does not contain a message of the given type");
   return message_to_json(*message);
 }
 

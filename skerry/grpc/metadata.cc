@@ -73,7 +73,8 @@ Result<> check_metadata(const Metadata& metadata) {
     }
     if (is_reserved_key(key)) return fail(Error::invalid_argument("metadata key '{}' is reserved", key));
     if (!is_binary_key(key) && !std::ranges::all_of(value, is_printable)) {
-      return fail(Error::invalid_argument("metadata '{}' is not printable ASCII; such values need a key in -bin", key));
+      return fail(Error::invalid_argument(
+          "metadata '{}' is not printable ASCII; use a key that ends in -bin for binary values", key));
     }
   }
   return {};

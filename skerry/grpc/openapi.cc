@@ -112,7 +112,7 @@ class Document {
   }
 
   void add_route(const http::RouteName& route) {
-    object operation{{"responses", object{{"default", object{{"description", "What the route answers"}}}}}};
+    object operation{{"responses", object{{"default", object{{"description", "The route's response"}}}}}};
     const std::string path = openapi_path(route.pattern);
     array parameters = path_parameters(path, [](std::string_view) { return object{{"type", "string"}}; });
     if (!parameters.empty()) operation["parameters"] = std::move(parameters);

@@ -13,7 +13,7 @@
 namespace skerry::grpc {
 
 /// Adds GET /openapi.json, unless that route already exists. The document describes the server's methods and the routes
-/// registered when it is generated. `title` names the service. `routes` and `server` must outlive the requests.
+/// registered at the first request. `title` names the service. `routes` and `server` must outlive the requests.
 void add_openapi(http::Routes& routes, Server& server, std::string title);
 
 }  // namespace skerry::grpc

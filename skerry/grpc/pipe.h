@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // An in-process message stream with a Sender at one end and a Receiver at the other. Use it to call a streaming method
-// directly, for example in a test:
+// of a client, for example in a test:
 //
 //   auto [sender, receiver] = grpc::make_pipe<Book>();
 //   scope.go([&, out = std::move(sender)]() mutable -> Task<> { co_await shelf.List(ListRequest(), std::move(out)); });
@@ -34,12 +34,12 @@ class PipeState {
   explicit PipeState(std::size_t capacity) : messages_(capacity) {}
 
   Task<> send(T message) {
-    if (dropped_.is_closed()) co_await Error::cancelled("nobody receives the stream any more");
+    if (dropped_.is_closed()) co_await Error::cancelled("the stream's receiver was destroyed");
     if (ended_.is_closed()) co_await Error::failed_precondition("the stream is closed");
     if (messages_.try_send(message)) co_return;
     std::optional<bool> nothing;
     const std::size_t chosen = co_await select(messages_.on_send(std::move(message)), dropped_.on_receive(nothing));
-    if (chosen != 0) co_await Error::cancelled("nobody receives the stream any more");
+    if (chosen != 0) co_await Error::cancelled("the stream's receiver was destroyed");
   }
 
   Task<std::optional<T>> receive() {

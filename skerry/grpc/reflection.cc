@@ -59,7 +59,7 @@ class Reflector {
         }
         break;
       default:
-        refuse(Error::invalid_argument("a reflection request without a question"), response);
+        refuse(Error::invalid_argument("the reflection request has no supported message_request"), response);
     }
     return response;
   }
@@ -71,7 +71,7 @@ class Reflector {
   }
 
   void add_file(const FileDescriptor* file, const std::string& name, Response& response) {
-    if (file == nullptr) return refuse(Error::not_found("unknown: {}", name), response);
+    if (file == nullptr) return refuse(Error::not_found("unknown file, symbol or extension: {}", name), response);
     response.mutable_file_descriptor_response();
     add_with_imports(*file, /*asked_for=*/true, response);
   }
@@ -89,7 +89,7 @@ class Reflector {
 
   void add_extensions(const std::string& type, Response& response) {
     const auto* message = pool().FindMessageTypeByName(type);
-    if (message == nullptr) return refuse(Error::not_found("unknown: {}", type), response);
+    if (message == nullptr) return refuse(Error::not_found("unknown message type: {}", type), response);
     std::vector<const google::protobuf::FieldDescriptor*> extensions;
     pool().FindAllExtensions(message, &extensions);
     response.mutable_all_extension_numbers_response()->set_base_type_name(type);
@@ -110,7 +110,7 @@ class ReflectionService final : public Base {
   Task<> ServerReflectionInfo(Receiver<Request> requests, Sender<Response> responses) override {
     // Weak, because the dispatcher owns this service; it lives while it serves a call.
     const auto dispatcher = dispatcher_.lock();
-    if (!dispatcher) co_await Error::unavailable("the server is going away");
+    if (!dispatcher) co_await Error::unavailable("the server is shutting down");
     Reflector<Request, Response> reflector(*dispatcher);
     while (true) {
       std::optional<Request> request = co_await requests.receive();

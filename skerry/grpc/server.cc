@@ -148,7 +148,7 @@ Task<http::Response> Server::handle(http::Request&& request) {
   const ContentType type = content_type_of(request);
   if (type.protocol == Protocol::kNone) {
     return answer(http::error_response(
-        http::http_error(415, "the content-type is none of gRPC, gRPC-Web, Connect and application/json")));
+        http::http_error(415, "unsupported content-type; use gRPC, gRPC-Web, Connect or application/json")));
   }
   if (type.protocol == Protocol::kGrpc && request.version != http::Version::kHttp2) {
     return answer(http::error_response(http::http_error(505, "gRPC needs HTTP/2; gRPC-Web, Connect and JSON do not")));
@@ -157,7 +157,7 @@ Task<http::Response> Server::handle(http::Request&& request) {
   if (is_known && speaks_connect(type, request) &&
       (type.protocol == Protocol::kConnect) == (entry.definition->method.kind == MethodKind::kUnary)) {
     return answer(http::error_response(http::http_error(
-        415, "in Connect the content-type of a stream begins with application/connect+, that of a unary call not")));
+        415, "wrong Connect content-type: streaming calls must use application/connect+*, and unary calls must not")));
   }
   auto call = make_call(type, entry.definition, request, options_);
   if (!is_known) return answer(refuse(*call, dispatcher_->unknown_method(request.path())));

@@ -35,7 +35,8 @@ class SenderEnd {
   /// See Sender::send_merged.
   virtual Task<> send_merged(T message, std::string_view encoded) {
     if constexpr (requires { message.MergeFromString(std::string()); })
-      SKERRY_CHECK(message.MergeFromString(std::string(encoded)), "what is merged into a message is no part of one");
+      SKERRY_CHECK(message.MergeFromString(std::string(encoded)),
+                   "send_merged: the encoded bytes are not valid for this message type");
     return send(std::move(message));
   }
   /// Ends the stream, with an error if one is given. Only the first call has an effect.
@@ -87,7 +88,7 @@ class Sender {
 
  private:
   void abandon() {
-    if (end_) end_->end(Error::cancelled("the sender of the stream went without closing it"));
+    if (end_) end_->end(Error::cancelled("the stream's sender was destroyed without close()"));
   }
   std::shared_ptr<SenderEnd<T>> end_;
 };

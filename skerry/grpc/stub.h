@@ -66,7 +66,7 @@ class LentSender final : public SenderEnd<R> {
  public:
   explicit LentSender(Sender<R>& sender) : sender_(&sender) {}
   Task<> send(R message) override {
-    if (sender_ == nullptr) return failed_task(Error::cancelled("the call is over"));
+    if (sender_ == nullptr) return failed_task(Error::cancelled("the call has already ended"));
     if (ended_) return failed_task(Error::failed_precondition("the stream is closed"));
     return sender_->send(std::move(message));
   }

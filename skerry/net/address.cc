@@ -53,13 +53,13 @@ Result<HostPort> HostPort::parse(std::string_view text) {
     return HostPort{std::string(text), 0};
   }
   const std::size_t colon = text.rfind(':');
-  if (colon == std::string_view::npos) return skerry::fail(bad_host_port(text, "there is no port"));
+  if (colon == std::string_view::npos) return skerry::fail(bad_host_port(text, "the port is missing"));
   std::string_view host = text.substr(0, colon);
   const std::string_view digits = text.substr(colon + 1);
   if (host.starts_with('[') && host.ends_with(']')) {
     host = host.substr(1, host.size() - 2);
   } else if (host.find(':') != std::string_view::npos) {
-    return skerry::fail(bad_host_port(text, "an IPv6 address stands in brackets, as in [::1]:80"));
+    return skerry::fail(bad_host_port(text, "an IPv6 address must be in brackets, as in [::1]:80"));
   }
   if (host.empty()) return skerry::fail(bad_host_port(text, "the host is empty"));
   std::uint16_t port = 0;
@@ -77,7 +77,7 @@ std::string HostPort::to_string() const {
 }
 
 Address::Address(const sockaddr* address, socklen_t size) : size_(size) {
-  SKERRY_CHECK(size <= sizeof storage_, "a socket address is larger than the system's largest");
+  SKERRY_CHECK(size <= sizeof storage_, "the socket address exceeds the size of sockaddr_storage");
   std::memcpy(&storage_, address, size);
 }
 
@@ -99,12 +99,12 @@ Result<Address> Address::from_ip(const std::string& ip, std::uint16_t port) {
 
 Result<Address> Address::from_path(std::string_view path) {
   sockaddr_un unix_address{};
-  if (path.empty()) return fail(Error::invalid_argument("the path of the socket is empty"));
+  if (path.empty()) return fail(Error::invalid_argument("the socket path is empty"));
   // One byte ends the path.
   constexpr std::size_t kMaxPathBytes = sizeof unix_address.sun_path - 1;
   if (path.size() > kMaxPathBytes) {
-    return fail(
-        Error::invalid_argument("the path of a socket has at most {} bytes, this one {}", kMaxPathBytes, path.size()));
+    return fail(Error::invalid_argument("a socket path may have at most {} bytes, but this one has {}", kMaxPathBytes,
+                                        path.size()));
   }
   unix_address.sun_family = AF_UNIX;
   std::memcpy(unix_address.sun_path, path.data(), path.size());

@@ -15,7 +15,7 @@ TEST(HostPort, parses_names_and_addresses) {
 }
 
 TEST(HostPort, says_what_is_wrong_with_a_text) {
-  EXPECT_NE(HostPort::parse("localhost").error().message().find("there is no port"), std::string::npos);
+  EXPECT_NE(HostPort::parse("localhost").error().message().find("the port is missing"), std::string::npos);
   EXPECT_NE(HostPort::parse(":80").error().message().find("host is empty"), std::string::npos);
   EXPECT_NE(HostPort::parse("::1:80").error().message().find("brackets"), std::string::npos);
   for (const char* text : {"a:65536", "a:-1", "a:8o", "a:", "a: 80"}) {

@@ -24,7 +24,7 @@ std::vector<Address> interleave_families(const std::vector<Address>& addresses) 
 }
 
 Task<std::unique_ptr<Stream>> connect_any(std::vector<Address> addresses) {
-  if (addresses.empty()) co_return Error::unavailable("there is no address to connect to");
+  if (addresses.empty()) co_return Error::unavailable("cannot connect: the address list is empty");
   if (addresses.size() == 1) co_return co_await connect(addresses.front());
   std::unique_ptr<Stream> winner;
   std::optional<Error> last_failure;

@@ -26,7 +26,8 @@ Result<UniqueFd> bound_socket(const Address& address, Sharing sharing) {
   if (::bind(fd.get(), address.data(), address.size()) == 0) return fd;
   if (errno == EADDRINUSE) {
     return fail(Error::failed_precondition(
-        "cannot listen on {}: the port is in use; stop who listens there or choose another port", address.to_string()));
+        "cannot listen on {}: the port is in use; stop the process that uses it or choose another port",
+        address.to_string()));
   }
   return fail(system_error(errno, "cannot listen on " + address.to_string()));
 }

@@ -163,10 +163,9 @@ TEST_F(Tls, a_client_says_why_it_refuses_a_server) {
   EXPECT_TRUE(refusal({.valid_from = std::chrono::hours(2)})
                   .starts_with("UNAUTHENTICATED: the certificate of localhost is not valid before "));
   const CertificateAuthority stranger("Stranger");
-  EXPECT_EQ(
-      refusal({}, "localhost", &stranger),
-      "UNAUTHENTICATED: the certificate of localhost is from an unknown authority, \"CN=Stranger\": add that to the "
-      "trusted ones");
+  EXPECT_EQ(refusal({}, "localhost", &stranger),
+            "UNAUTHENTICATED: the certificate of localhost is from an unknown authority, \"CN=Stranger\"; add it to "
+            "the trusted CAs");
   EXPECT_EQ(refusal({}), "connected");
   EXPECT_EQ(refusal({}, "127.0.0.1"), "connected");
 }
@@ -279,7 +278,7 @@ TEST_F(Tls, options_that_cannot_be_used_say_what_is_wrong_and_change_nothing) {
   const auto server = make_server({.certificates = {one}});
   EXPECT_EQ(message(server->update({})), "a TLS server needs a certificate");
   EXPECT_EQ(message(server->update({.certificates = {{.chain = one.chain, .key = two.key}}})),
-            "the key in the PEM text is not that of the certificate in the PEM text");
+            "the key in the PEM text does not match the certificate in the PEM text");
   EXPECT_EQ(message(server->update({.certificates = {{.chain = one.key, .key = one.key}}})),
             "there is no certificate in the PEM text");
   EXPECT_NE(message(server->update({.certificates = {{.chain = "/none.crt", .key = "/none.key"}}})).find("/none.crt"),

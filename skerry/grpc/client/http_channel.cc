@@ -48,7 +48,7 @@ Result<> check_size(std::string_view frame, const CallAttempt& attempt) {
   if (attempt.rules == nullptr || !attempt.rules->request_message_bytes_max) return {};
   const std::size_t max = *attempt.rules->request_message_bytes_max;
   if (frame.size() - kMessagePrefixBytes <= max) return {};
-  return fail(Error::resource_exhausted("the request is larger than maxRequestMessageBytes, {}", max));
+  return fail(Error::resource_exhausted("the request exceeds maxRequestMessageBytes ({})", max));
 }
 
 /// Sends requests as they arrive. Write errors are ignored here, because the exchange fails with the cause.

@@ -11,7 +11,7 @@ namespace {
 
 constexpr int kHttpOk = 200;
 
-Error too_many_responses() { return Error::internal("more than one response to a call that has one"); }
+Error too_many_responses() { return Error::internal("the server sent more than one response message; expected one"); }
 
 /// The one message of a method without a stream of responses. A second message is an error of the server.
 Task<> read_single(ClientCall& call, ResponseStream& stream, bool& found) {
@@ -42,18 +42,21 @@ Task<> read_many(ClientCall& call, ResponseStream& stream) {
 
 }  // namespace
 
-Task<> ResponseStream::write_frame(std::string) { co_await Error::internal("a response is not written to"); }
+Task<> ResponseStream::write_frame(std::string) {
+  co_await Error::internal("a client cannot write to the response stream");
+}
 
 Result<Compression> check_response(const http::ResponseHead& head) {
   const std::string_view content_type = head.headers.get("content-type").value_or("");
   if (head.status != kHttpOk) {
-    return fail(Error::make(code_for_http_status(head.status), "the server answered with HTTP status {}", head.status));
+    return fail(
+        Error::make(code_for_http_status(head.status), "the server responded with HTTP status {}", head.status));
   }
   if (parse_content_type(content_type).protocol != Protocol::kGrpc) {
-    return fail(Error::unknown("the server answered with content type \"{}\"", content_type));
+    return fail(Error::unknown("the server responded with unexpected content type \"{}\"", content_type));
   }
   const auto encoding = compression_from_name(head.headers.get("grpc-encoding").value_or("identity"));
-  if (!encoding) return fail(Error::internal("the server answered in a grpc-encoding that was not offered"));
+  if (!encoding) return fail(Error::internal("the server responded with an unsupported grpc-encoding"));
   return *encoding;
 }
 
@@ -84,7 +87,8 @@ Task<> read_response(ClientCall& call, CallAttempt& attempt, const http::Respons
   }
   if (call.options.received != nullptr && !trailers_only) received.trailers = read_metadata(body.trailers());
   co_await read_outcome(head->status, head->headers, body.trailers());
-  if (call.responses == nullptr && !found) co_await Error::internal("a call ended well without its response");
+  if (call.responses == nullptr && !found)
+    co_await Error::internal("the server returned OK without a response message");
 }
 
 }  // namespace skerry::grpc

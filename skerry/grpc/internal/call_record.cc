@@ -75,13 +75,14 @@ const MethodMetrics::Handles& MethodMetrics::make(telemetry::Metrics& metrics) {
   auto made = std::make_unique<Handles>();
   made->owner = &metrics;
   made->started =
-      metrics.counters(prefix + "_started_total", "Calls that began", {"grpc_type", "grpc_service", "grpc_method"})
+      metrics
+          .counters(prefix + "_started_total", "Number of RPCs started", {"grpc_type", "grpc_service", "grpc_method"})
           .with({type, method_.service(), method_.name()});
   made->handling = metrics
-                       .histograms(prefix + "_handling_seconds", "Time from a call's begin to its end",
+                       .histograms(prefix + "_handling_seconds", "RPC duration in seconds",
                                    {"grpc_type", "grpc_service", "grpc_method"})
                        .with({type, method_.service(), method_.name()});
-  made->handled = metrics.counters(prefix + "_handled_total", "Calls that ended, by code",
+  made->handled = metrics.counters(prefix + "_handled_total", "Number of RPCs completed, by status code",
                                    {"grpc_type", "grpc_service", "grpc_method", "grpc_code"});
   made->handled_ok = made->handled.with({type, method_.service(), method_.name(), kCodeLabels[0]});
   last_.store(made.get(), std::memory_order_release);

@@ -51,10 +51,10 @@ bool parse_message(google::protobuf::Message& message, std::string_view bytes) {
 }
 
 Error unreadable_message(const google::protobuf::Message& type) {
-  return Error::internal("the bytes of the gRPC message are not a {}", type.GetTypeName());
+  return Error::internal("cannot parse the gRPC message as {}", type.GetTypeName());
 }
 
-Error missing_request() { return Error::internal("the call ended without its request"); }
+Error missing_request() { return Error::internal("the client ended the call without sending a request message"); }
 
 Result<> append_message_frame(std::string& out, const google::protobuf::Message& message, std::string_view encoded) {
   const std::size_t length = message.ByteSizeLong() + encoded.size();

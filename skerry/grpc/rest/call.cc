@@ -112,7 +112,7 @@ Result<> RestCall::read_body(std::string_view body, Message& message) const {
   }
   // The type is required: a page of another site can send others without being asked.
   if (!http::is_json(http::media_type_of(request_headers()))) {
-    return fail(http::http_error(415, "the content-type is not application/json"));
+    return fail(http::http_error(415, "unsupported content-type; use application/json"));
   }
   if (field == nullptr) return message_from_json(body, message);
   // Read by itself first, so that it cannot reach beyond its field.

@@ -84,7 +84,7 @@ std::vector<HttpRule> http_rules(const google::protobuf::MethodDescriptor& metho
 
 Result<PathTemplate> PathTemplate::parse(std::string_view text) {
   const auto malformed = [text] {
-    return Error::invalid_argument("google.api.http: '{}' is not a path template", text);
+    return Error::invalid_argument("google.api.http: '{}' is not a valid path template", text);
   };
   PathTemplate parsed;
   std::string_view rest = text;

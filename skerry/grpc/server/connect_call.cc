@@ -160,7 +160,7 @@ Result<> make_post(http::Request& request) {
   const std::optional<std::string_view> format = query->get("encoding");
   const std::optional<std::string_view> message = query->get("message");
   if (!format || !message) {
-    return fail(Error::invalid_argument("a call by GET needs the parameters encoding=json and message={{...}}"));
+    return fail(Error::invalid_argument("a GET call requires the query parameters encoding=json and message={{...}}"));
   }
   std::string bytes(*message);
   if (query->get("base64") == "1") {
@@ -168,7 +168,7 @@ Result<> make_post(http::Request& request) {
     std::ranges::replace(bytes, '-', '+');
     std::ranges::replace(bytes, '_', '/');
     const std::optional<std::string> decoded = base64_decode(bytes);
-    if (!decoded) return fail(Error::invalid_argument("the parameter message is not base64"));
+    if (!decoded) return fail(Error::invalid_argument("the query parameter 'message' is not valid base64"));
     bytes = *decoded;
   }
   Result<> set = request.headers.set("content-type", "application/" + std::string(*format));

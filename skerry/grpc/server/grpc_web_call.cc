@@ -10,7 +10,7 @@ constexpr std::size_t kQuad = 4;
 /// The flag of the frame that has the trailers.
 constexpr char kTrailersFlag = '\x80';
 
-Error not_base64() { return Error::internal("the body is not base64"); }
+Error not_base64() { return Error::internal("the request body is not valid base64"); }
 
 }  // namespace
 

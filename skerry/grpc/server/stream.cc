@@ -19,7 +19,7 @@ class ServerStream final : public MessageStream {
   }
 
   Task<> write_frame(std::string frame) override {
-    if (over_) return internal::failed_task(Error::cancelled("the call is over"));
+    if (over_) return internal::failed_task(Error::cancelled("the call has already ended"));
     Result<std::string> piece = call_->encode(std::move(frame), unsent_head());
     if (!piece) return internal::failed_task(std::move(piece).error());
     // The head goes out with the first message, so that the method can add to it until then.
@@ -38,7 +38,7 @@ class ServerStream final : public MessageStream {
 
  private:
   Task<std::optional<std::string>> read_chunk() override {
-    if (over_) co_await Error::cancelled("the call is over");
+    if (over_) co_await Error::cancelled("the call has already ended");
     // What is left of the last piece comes first.
     std::optional<std::string> piece(std::in_place);
     while (true) {

@@ -47,7 +47,7 @@ RequestInfo read_request_info(const http::Headers& headers, const CallFields& fi
       if (!info.timeout) info.problem = Error::make(fields.malformed_code, "malformed {}", name);
     } else if (name == fields.encoding) {
       const std::optional<Compression> encoding = compression_from_name(value);
-      if (!encoding) info.problem = Error::unimplemented("unsupported {}; there are {}", name, kAcceptEncoding);
+      if (!encoding) info.problem = Error::unimplemented("unsupported {}; use one of {}", name, kAcceptEncoding);
       info.encoding = encoding.value_or(Compression::kIdentity);
     } else if (name == fields.accept_encoding) {
       info.accept_encoding = value;

@@ -10,7 +10,7 @@ namespace {
 bool is_space(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
 
 Error not_an_array() {
-  return Error::invalid_argument("malformed JSON: the requests of a stream are one array, [{{...}}, {{...}}]");
+  return Error::invalid_argument("malformed JSON: a request stream must be one array, such as [{{...}}, {{...}}]");
 }
 
 }  // namespace

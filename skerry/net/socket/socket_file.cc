@@ -41,8 +41,9 @@ struct SocketFile {
 };
 
 Error in_use(const Address& address) {
-  return Error::failed_precondition("cannot listen on {}: somebody listens there; stop them or choose another path",
-                                    address.to_string());
+  return Error::failed_precondition(
+      "cannot listen on {}: the socket is in use; stop the process that uses it or choose another path",
+      address.to_string());
 }
 
 Result<UniqueFd> take_lock(const Address& address, const std::string& lock_path) {
@@ -67,7 +68,8 @@ Result<> remove_left_over(const Address& address, const std::string& path) {
   struct stat status{};
   if (::lstat(path.c_str(), &status) != 0) return {};
   if (!S_ISSOCK(status.st_mode)) {
-    return fail(Error::failed_precondition("cannot listen on {}: there is a file that is no socket", path));
+    return fail(Error::failed_precondition(
+        "cannot listen on {}: the file exists and is not a socket; remove it or choose another path", path));
   }
   Result<UniqueFd> probe = make_socket();
   if (!probe) return fail(std::move(probe));

@@ -140,8 +140,7 @@ Task<std::unique_ptr<Stream>> connect(Address address) {
   auto stream = std::make_unique<TcpStream>(std::move(fd));
   const bool pending = ::connect(raw, address.data(), address.size()) != 0;
   const int error = pending ? errno : 0;
-  if (error == EAGAIN)
-    co_return Error::unavailable("{}: too many connections wait to be accepted", address.to_string());
+  if (error == EAGAIN) co_return Error::unavailable("{}: the server's accept queue is full", address.to_string());
   if (error != 0 && error != EINPROGRESS) {
     co_return system_error(error, "connect").annotate(address.to_string());
   }

@@ -64,7 +64,7 @@ TEST(UnixAddress, is_written_with_its_path) {
 TEST(UnixAddress, refuses_a_path_that_no_socket_can_have) {
   const Result<HostPort> too_long = HostPort::parse("unix:/" + std::string(107, 'x'));
   ASSERT_FALSE(too_long);
-  EXPECT_NE(too_long.error().message().find("at most 107 bytes, this one 108"), std::string::npos);
+  EXPECT_NE(too_long.error().message().find("at most 107 bytes, but this one has 108"), std::string::npos);
   EXPECT_TRUE(HostPort::parse("unix:/" + std::string(106, 'x')));
   EXPECT_FALSE(HostPort::parse("unix:"));
 }
@@ -143,13 +143,13 @@ TEST_F(UnixSocket, never_takes_a_path_that_somebody_listens_on) {
   }
   const UniqueFd foreign = foreign_socket();
   ASSERT_EQ(::listen(foreign.get(), 1), 0);
-  EXPECT_NE(refusal().find("somebody listens there"), std::string::npos) << refusal();
+  EXPECT_NE(refusal().find("the socket is in use"), std::string::npos) << refusal();
   EXPECT_TRUE(std::filesystem::exists(path_));
 }
 
 TEST_F(UnixSocket, never_removes_a_file_that_is_no_socket) {
   std::ofstream(path_) << "precious";
-  EXPECT_NE(refusal().find("a file that is no socket"), std::string::npos) << refusal();
+  EXPECT_NE(refusal().find("the file exists and is not a socket"), std::string::npos) << refusal();
   EXPECT_EQ(std::filesystem::file_size(path_), 8U);
 }
 

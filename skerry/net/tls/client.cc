@@ -96,7 +96,7 @@ class LiveTlsClient final : public TlsClient {
     const std::string offered = co_await alpn_list(protocols.empty() ? options.protocols : protocols);
     peer->server = peer->host + " " + stream->peer_address().to_string();
     ConnectionPtr connection(SSL_new(peer->context->context.get()));
-    SKERRY_CHECK(connection, "OpenSSL cannot make a connection");
+    SKERRY_CHECK(connection, "OpenSSL failed to create a connection");
     SSL_set_connect_state(connection.get());
     SSL_set_app_data(connection.get(), peer.get());
     SSL_set_alpn_protos(connection.get(), reinterpret_cast<const unsigned char*>(offered.data()),

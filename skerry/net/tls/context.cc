@@ -109,7 +109,7 @@ Result<Key> read_key(const std::string& text) {
   ERR_clear_error();
   if (!key) {
     return fail(
-        Error::invalid_argument("there is no key without a password in {}{}", name_of(text), format_hint(*pem)));
+        Error::invalid_argument("there is no unencrypted private key in {}{}", name_of(text), format_hint(*pem)));
   }
   return key;
 }
@@ -121,16 +121,15 @@ Result<> use_certificate(SSL_CTX* context, const TlsCertificate& pair) {
   for (const Certificate& certificate : *chain)
     chain_bytes += static_cast<std::size_t>(i2d_X509(certificate.get(), nullptr));
   if (chain_bytes > kMaxTlsChainBytes) {
-    return fail(
-        Error::invalid_argument("the {} certificates in {} have more than {} bytes: leave out those that do not "
-                                "lead from the first to its authority",
-                                chain->size(), name_of(pair.chain), kMaxTlsChainBytes));
+    return fail(Error::invalid_argument(
+        "the {} certificates in {} exceed {} bytes; keep only the leaf certificate and its issuers", chain->size(),
+        name_of(pair.chain), kMaxTlsChainBytes));
   }
   const Result<Key> key = read_key(pair.key);
   if (!key) return fail(Error(key.error()));
   if (X509_check_private_key(chain->front().get(), key->get()) != 1) {
     ERR_clear_error();
-    return fail(Error::invalid_argument("the key in {} is not that of the certificate in {}", name_of(pair.key),
+    return fail(Error::invalid_argument("the key in {} does not match the certificate in {}", name_of(pair.key),
                                         name_of(pair.chain)));
   }
   if (SSL_CTX_use_certificate(context, chain->front().get()) != 1 || SSL_CTX_use_PrivateKey(context, key->get()) != 1) {
@@ -151,7 +150,7 @@ Result<> trust(SSL_CTX* context, const std::string& authorities) {
 
 Result<ContextPtr> new_context(const SSL_METHOD* method, TlsVersion min_version) {
   ContextPtr context(SSL_CTX_new(method));
-  SKERRY_CHECK(context, "OpenSSL cannot make a context");
+  SKERRY_CHECK(context, "OpenSSL failed to create a context");
   SSL_CTX_set_min_proto_version(context.get(), min_version == TlsVersion::kTls13 ? TLS1_3_VERSION : TLS1_2_VERSION);
   SSL_CTX_set_options(context.get(), SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE |
                                          SSL_OP_PRIORITIZE_CHACHA);
@@ -162,7 +161,7 @@ Result<ContextPtr> new_context(const SSL_METHOD* method, TlsVersion min_version)
   SSL_CTX_set_read_ahead(context.get(), 1);
   if (SSL_CTX_set_cipher_list(context.get(), kTls12Ciphers) != 1 ||
       SSL_CTX_set1_groups_list(context.get(), kGroups) != 1) {
-    return fail(take_tls_error(Code::kInternal, "this OpenSSL lacks the ciphers that are needed"));
+    return fail(take_tls_error(Code::kInternal, "this OpenSSL build does not support the required ciphers"));
   }
   return context;
 }
@@ -217,7 +216,7 @@ void add_files(std::vector<std::string>& files, std::initializer_list<const std:
 void count_tls_limit(std::string_view limit) {
   telemetry::current()
       .metrics()
-      .counters("tls_limits_total", "How often a limit of TLS has bitten", {"limit"})
+      .counters("tls_limits_total", "Number of times a TLS limit was exceeded", {"limit"})
       .with({limit})
       .increment();
 }
@@ -229,7 +228,7 @@ Result<std::string> alpn_list(const std::vector<std::string>& protocols) {
   std::string list;
   for (const std::string& protocol : protocols) {
     if (protocol.empty() || protocol.size() > kMaxProtocolBytes) {
-      return fail(Error::invalid_argument("\"{}\" is not the name of a protocol", protocol));
+      return fail(Error::invalid_argument("\"{}\" is not a valid ALPN protocol name", protocol));
     }
     list.push_back(static_cast<char>(protocol.size()));
     list.append(protocol);
@@ -240,7 +239,7 @@ Result<std::string> alpn_list(const std::vector<std::string>& protocols) {
 Result<std::shared_ptr<ServerContext>> make_context(const TlsServerOptions& options) {
   if (options.certificates.empty()) return fail(Error::invalid_argument("a TLS server needs a certificate"));
   if (options.certificates.size() > kMaxTlsCertificates) {
-    return fail(Error::invalid_argument("more than {} certificates", kMaxTlsCertificates));
+    return fail(Error::invalid_argument("a TLS server cannot have more than {} certificates", kMaxTlsCertificates));
   }
   Result<std::string> protocols = alpn_list(options.protocols);
   if (!protocols) return fail(std::move(protocols));

@@ -74,8 +74,8 @@ std::string refusal_of(X509_STORE_CTX* verification, const std::string& host) {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-      return fmt::format("the certificate of {} is from an unknown authority, \"{}\": add that to the trusted ones",
-                         host, text_of(X509_get_issuer_name(certificate)));
+      return fmt::format("the certificate of {} is from an unknown authority, \"{}\"; add it to the trusted CAs", host,
+                         text_of(X509_get_issuer_name(certificate)));
     default:
       return fmt::format("the certificate of {} was refused: {}", host, X509_verify_cert_error_string(reason));
   }

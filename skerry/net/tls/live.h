@@ -68,12 +68,11 @@ class LiveContext {
     made_at_ = now;
     Result<std::shared_ptr<Context>> made = make_(options_);
     if (!made) {
-      log::warning("the changed certificates cannot be used, the former ones stay",
-                   {{"error", made.error().message()}});
+      log::warning("failed to reload TLS certificates; keeping the previous ones", {{"error", made.error().message()}});
       return;
     }
     context_ = *std::move(made);
-    if (changed) log::info("certificates were read anew");
+    if (changed) log::info("reloaded TLS certificates");
   }
 
   const Make make_;

@@ -31,7 +31,7 @@ class LiveTlsServer final : public TlsServer {
   std::unique_ptr<Stream> accept(std::unique_ptr<Stream> stream) override {
     std::shared_ptr<ServerContext> context = context_.current();
     ConnectionPtr connection(SSL_new(context->by_certificate.front().get()));
-    SKERRY_CHECK(connection, "OpenSSL cannot make a connection");
+    SKERRY_CHECK(connection, "OpenSSL failed to create a connection");
     SSL_set_accept_state(connection.get());
     return std::make_unique<TlsStream>(std::move(stream), std::move(connection), std::move(context), counts_);
   }

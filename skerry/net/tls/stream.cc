@@ -74,7 +74,7 @@ TlsStream::TlsStream(std::unique_ptr<Stream> below, ConnectionPtr connection, st
       counts_(std::move(counts)) {
   if (counts_) counts_->begun.fetch_add(1, std::memory_order_relaxed);
   BIO* bio = BIO_new(method());
-  SKERRY_CHECK(bio != nullptr, "OpenSSL cannot make a BIO");
+  SKERRY_CHECK(bio != nullptr, "OpenSSL failed to create a BIO");
   BIO_set_data(bio, this);
   BIO_set_init(bio, 1);
   SSL_set_bio(connection_.get(), bio, bio);
@@ -151,7 +151,7 @@ void TlsStream::finish_handshake(bool succeeded) {
   const bool resumed = succeeded && SSL_session_reused(connection_.get()) == 1;
   telemetry::current()
       .metrics()
-      .counters("tls_handshakes_total", "TLS handshakes of this process's servers, by how they ended", {"outcome"})
+      .counters("tls_handshakes_total", "Server-side TLS handshakes, by outcome", {"outcome"})
       .with({resumed     ? "resumed"
              : succeeded ? "full"
                          : "failed"})
