@@ -20,7 +20,7 @@ Task<std::unique_ptr<Bus>> Bus::create(BusOptions options) {
 const std::string& Bus::source() const { return state_->options().source; }
 
 Outbox& Bus::outbox() {
-  SKERRY_CHECK(state_->outbox() != nullptr, "a bus with an outbox has BusOptions::database");
+  SKERRY_CHECK(state_->outbox() != nullptr, "Bus::outbox() requires BusOptions::database");
   return *state_->outbox();
 }
 

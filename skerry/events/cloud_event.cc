@@ -26,10 +26,10 @@ bool is_attribute_text(std::string_view text) {
 
 Result<> check_attribute(std::string_view name, std::string_view value) {
   if (value.size() > kMaxAttributeBytes) {
-    return fail(Error::invalid_argument("{} has {} bytes, more than {}", name, value.size(), kMaxAttributeBytes));
+    return fail(Error::invalid_argument("{} has {} bytes, which exceeds the limit of {}", name, value.size(), kMaxAttributeBytes));
   }
   if (!is_attribute_text(value)) {
-    return fail(Error::invalid_argument("{} is no UTF-8 text without control characters", name));
+    return fail(Error::invalid_argument("{} must be valid UTF-8 without control characters", name));
   }
   return {};
 }
@@ -69,23 +69,23 @@ Result<Found> find_attributes(const std::vector<kafka::Header>& headers) {
   for (const kafka::Header& header : headers) {
     std::optional<std::string_view>* slot = found.slot(header.name);
     if (slot == nullptr) continue;
-    if (slot->has_value()) return fail(Error::invalid_argument("the header {} is there twice", header.name));
+    if (slot->has_value()) return fail(Error::invalid_argument("duplicate header {}", header.name));
     *slot = header.value;
   }
   return found;
 }
 
 Result<> check_fixed(std::string_view name, std::optional<std::string_view> value, std::string_view expected) {
-  if (!value) return fail(Error::invalid_argument("no CloudEvent in binary mode: the header {} is missing", name));
+  if (!value) return fail(Error::invalid_argument("not a binary-mode CloudEvent: the header {} is missing", name));
   if (*value == expected) return {};
-  return fail(Error::invalid_argument("{} is not \"{}\"", name, expected));
+  return fail(Error::invalid_argument("{} must be \"{}\"", name, expected));
 }
 
 Result<std::int64_t> parse_sequence(std::string_view text) {
   std::int64_t number = 0;
   const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || stop != text.data() + text.size() || number < 1) {
-    return fail(Error::invalid_argument("ce_sequence is no positive number"));
+    return fail(Error::invalid_argument("ce_sequence must be a positive integer"));
   }
   return number;
 }
@@ -103,7 +103,7 @@ Result<> check(const CloudEvent& event) {
                                     {"ce_causationid", event.causation_id}}) {
     if (Result<> checked = check_attribute(name, value); !checked) return checked;
   }
-  if (event.sequence && *event.sequence < 1) return fail(Error::invalid_argument("ce_sequence is below 1"));
+  if (event.sequence && *event.sequence < 1) return fail(Error::invalid_argument("ce_sequence must be at least 1"));
   if (event.time && event.time->time_since_epoch().count() < 0) {
     return fail(Error::invalid_argument("ce_time is before 1970"));
   }
@@ -111,7 +111,7 @@ Result<> check(const CloudEvent& event) {
 }
 
 std::vector<kafka::Header> encode_headers(const CloudEvent& event) {
-  SKERRY_CHECK(check(event).has_value(), "an event is checked before it is encoded");
+  SKERRY_CHECK(check(event).has_value(), "encode_headers() requires an event that passes check()");
   std::vector<kafka::Header> headers;
   const auto add = [&](const char* name, std::string value) {
     if (!value.empty()) headers.push_back({.name = name, .value = std::move(value)});
@@ -151,7 +151,7 @@ Result<CloudEvent> decode_event(const std::vector<kafka::Header>& headers, std::
   event.causation_id = found->causation_id.value_or("");
   if (found->time) {
     event.time = parse_time(*found->time);
-    if (!event.time) return fail(Error::invalid_argument("ce_time is no RFC 3339 timestamp between 1970 and 2262"));
+    if (!event.time) return fail(Error::invalid_argument("ce_time must be an RFC 3339 timestamp between 1970 and 2262"));
   }
   if (found->sequence) {
     auto sequence = parse_sequence(*found->sequence);

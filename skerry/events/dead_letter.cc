@@ -64,7 +64,7 @@ class DeathHeaders {
   }
   Result<> check() const {
     if (broken_.empty()) return {};
-    return fail(Error::invalid_argument("{} is no dead letter: the header {} is missing or damaged",
+    return fail(Error::invalid_argument("{} is not a dead letter: the header {} is missing or malformed",
                                         position_of(record_).to_string(), broken_));
   }
 
@@ -211,7 +211,7 @@ Result<std::optional<Redrive>> redrive_of(const kafka::Record& record) {
   Redrive redrive{.action = {}, .group = headers.text("dlq_group"), .died = headers.position()};
   if (Result<> checked = headers.check(); !checked) return fail(std::move(checked));
   if (known == std::end(kRedriveActions)) {
-    return fail(Error::invalid_argument("dlq_redrive is neither \"handle\" nor \"discard\""));
+    return fail(Error::invalid_argument("dlq_redrive must be \"handle\" or \"discard\""));
   }
   redrive.action = static_cast<Redrive::Action>(known - std::begin(kRedriveActions));
   return redrive;

@@ -46,7 +46,7 @@ class PartitionReader {
     if (letter) {
       letters.emplace(offset, *std::move(letter));
     } else {
-      log::warning("a record in a dead letter topic is passed over", {{"error", letter.error().to_string()}});
+      log::warning("skipping an invalid record in a dead letter topic", {{"error", letter.error().to_string()}});
     }
   }
 
@@ -120,7 +120,7 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
   if (wanted != letters.end()) co_return std::vector<DeadLetter>{std::move(*wanted)};
   // Resolved, or never there: show() tells which.
   (void)co_await show(topic, group, selection.one->partition, selection.one->offset);
-  co_return Error::failed_precondition("the dead letter at {}[{}]@{} was redriven or discarded already",
+  co_return Error::failed_precondition("the dead letter at {}[{}]@{} was already redriven or discarded",
                                        dead_letter_topic(topic, group), selection.one->partition,
                                        selection.one->offset);
 }

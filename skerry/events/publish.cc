@@ -16,7 +16,7 @@ Result<> check_size(const OutgoingEvent& outgoing) {
   std::size_t bytes = outgoing.key.size() + outgoing.event.data.size();
   for (const kafka::Header& header : encode_headers(outgoing.event)) bytes += header.name.size() + header.value.size();
   if (bytes <= kMaxEventBytes) return {};
-  return fail(Error::resource_exhausted("the {} has {} bytes, more than the {} that Kafka takes: publish a reference",
+  return fail(Error::resource_exhausted("the {} has {} bytes, which exceeds Kafka's limit of {}: publish a reference to the data instead",
                                         outgoing.event.type, bytes, kMaxEventBytes));
 }
 
@@ -31,7 +31,7 @@ Result<> check_topic(std::string_view topic) {
   };
   const bool named = !topic.empty() && topic.size() <= kMaxTopicBytes && topic != "." && topic != "..";
   if (named && std::ranges::all_of(topic, allowed)) return {};
-  return fail(Error::invalid_argument("\"{}\" is no topic: Kafka takes 1 to {} of the characters a-z A-Z 0-9 . _ -",
+  return fail(Error::invalid_argument("invalid topic name \"{}\": use 1 to {} of the characters a-z A-Z 0-9 . _ -",
                                       topic, kMaxTopicBytes));
 }
 

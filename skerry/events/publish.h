@@ -75,7 +75,7 @@ template <EventMessage M>
 Result<OutgoingEvent> make_event(const M& message, std::string source, std::string key, PublishOptions options = {}) {
   std::string data;
   if (!message.SerializeToString(&data)) {
-    return fail(Error::invalid_argument("the {} lacks a required field", message.GetTypeName()));
+    return fail(Error::invalid_argument("cannot serialize {}: a required field is missing", message.GetTypeName()));
   }
   return internal::outgoing(message.GetTypeName(), std::move(data), std::move(source), std::move(key),
                             std::move(options));

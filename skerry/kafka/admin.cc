@@ -41,10 +41,10 @@ Result<NewTopicPtr> to_new_topic(const TopicSpec& spec) {
   std::array<char, 512> reason{};
   NewTopicPtr topic(
       rd_kafka_NewTopic_new(spec.name.c_str(), spec.partitions, spec.replication_factor, reason.data(), reason.size()));
-  if (!topic) return fail(Error::invalid_argument("topic {} cannot be made: {}", spec.name, reason.data()));
+  if (!topic) return fail(Error::invalid_argument("cannot create topic {}: {}", spec.name, reason.data()));
   for (const auto& [name, value] : spec.config) {
     const auto code = rd_kafka_NewTopic_set_config(topic.get(), name.c_str(), value.c_str());
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, fmt::format("setting {} of a topic", name)));
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, fmt::format("topic setting {}", name)));
   }
   return topic;
 }
@@ -99,7 +99,7 @@ TopicDescription to_description(const rd_kafka_metadata_topic& topic) {
 Result<std::vector<TopicDescription>> describe_topics(rd_kafka_t* client, int timeout_ms) {
   const rd_kafka_metadata_t* answer = nullptr;
   const auto code = rd_kafka_metadata(client, 1, nullptr, &answer, timeout_ms);
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "read the topics"));
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "read topic metadata"));
   const std::unique_ptr<const rd_kafka_metadata_t, MetadataDelete> metadata(answer);
   std::vector<TopicDescription> topics;
   for (int i = 0; i < metadata->topic_cnt; ++i) topics.push_back(to_description(metadata->topics[i]));
@@ -111,7 +111,7 @@ Result<std::vector<std::string>> list_groups(rd_kafka_t* client, int timeout_ms)
   const rd_kafka_group_list* answer = nullptr;
   const auto code = rd_kafka_list_groups(client, nullptr, &answer, timeout_ms);
   const std::unique_ptr<const rd_kafka_group_list, GroupListDelete> list(answer);
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "list the groups"));
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "list consumer groups"));
   std::vector<std::string> names;
   for (int i = 0; i < list->group_cnt; ++i) names.emplace_back(list->groups[i].group);
   std::ranges::sort(names);
@@ -172,7 +172,7 @@ Task<> Admin::close() { return AdminCore::close(core_); }
 ConnectionState Admin::connection() const { return core_->connection(); }
 
 Task<> Admin::create_topic(TopicSpec spec) {
-  const std::string what = fmt::format("make topic {}", spec.name);
+  const std::string what = fmt::format("create topic {}", spec.name);
   NewTopicPtr topic = co_await to_new_topic(spec);
   EventPtr event = co_await AdminCore::ask(
       core_, RD_KAFKA_ADMIN_OP_CREATETOPICS, what, [raw = topic.get()](const AdminCore::Request& request) mutable {
@@ -202,8 +202,8 @@ Task<> Admin::delete_topic(std::string name) {
 }
 
 Task<> Admin::add_partitions(std::string topic, std::int32_t total) {
-  const std::string what = fmt::format("make topic {} have {} partitions", topic, total);
-  if (total < 1) co_await Error::invalid_argument("{}: there must be at least one", what);
+  const std::string what = fmt::format("grow topic {} to {} partitions", topic, total);
+  if (total < 1) co_await Error::invalid_argument("{}: the partition count must be at least 1", what);
   EventPtr event = co_await AdminCore::ask(
       core_, RD_KAFKA_ADMIN_OP_CREATEPARTITIONS, what, [topic, total](const AdminCore::Request& request) {
         rd_kafka_NewPartitions_t* partitions =
@@ -221,7 +221,7 @@ Task<std::vector<TopicDescription>> Admin::topics() { return AdminCore::run_bloc
 Task<TopicDescription> Admin::topic(std::string name) {
   std::vector<TopicDescription> all = co_await topics();
   const auto found = std::ranges::find(all, name, &TopicDescription::name);
-  if (found == all.end()) co_return Error::not_found("there is no topic {}: create it first", name);
+  if (found == all.end()) co_return Error::not_found("topic {} does not exist: create it first", name);
   co_return std::move(*found);
 }
 
@@ -232,7 +232,7 @@ Task<Watermarks> Admin::watermarks(TopicPartition partition) {
                       const auto code = rd_kafka_query_watermark_offsets(
                           client, partition.topic.c_str(), partition.partition, &marks.first, &marks.end, timeout_ms);
                       if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-                        return fail(to_error(code, fmt::format("read the ends of {}", to_string(partition))));
+                        return fail(to_error(code, fmt::format("read the watermarks of {}", to_string(partition))));
                       }
                       return marks;
                     });
@@ -246,7 +246,7 @@ Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {
         auto code = rd_kafka_offsets_for_times(client, list.get(), timeout_ms);
         if (code == RD_KAFKA_RESP_ERR_NO_ERROR) code = list->elems[0].err;
         if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return list->elems[0].offset;
-        return fail(to_error(code, fmt::format("find a time in {}", to_string(partition))));
+        return fail(to_error(code, fmt::format("look up an offset by timestamp in {}", to_string(partition))));
       });
   if (found >= 0) co_return found;
   const Watermarks marks = co_await watermarks(std::move(partition));

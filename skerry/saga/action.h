@@ -165,7 +165,7 @@ Action make_action(F f) {
     action.call = [kept](CallInput input) { return run_call<T>(kept, std::move(input)); };
   } else {
     static_assert(std::invocable<F&, sql::Transaction&, Call<T>&>,
-                  "a step is a Task<>(saga::Call<T>&) or a Task<>(sql::Transaction&, saga::Call<T>&)");
+                  "a saga step must be Task<>(saga::Call<T>&) or Task<>(sql::Transaction&, saga::Call<T>&)");
     action.command = [kept](sql::Transaction& tx, CallInput input) {
       return run_command<T>(kept, tx, std::move(input));
     };

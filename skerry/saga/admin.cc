@@ -73,12 +73,12 @@ Task<SagaDetails> show_saga(Runner& runner, std::string id) {
 }
 
 Task<State> retry_saga(Runner& runner, std::string id) {
-  return change(runner, id, "nothing of it waits for another attempt",
+  return change(runner, id, "no step is stuck or waiting for a retry",
                 [&runner, id](sql::Transaction& tx) { return runner.retry(tx, id); });
 }
 
 Task<State> compensate_saga(Runner& runner, std::string id, std::string reason) {
-  return change(runner, id, "it is cancelled already",
+  return change(runner, id, "already cancelled",
                 [&runner, id, reason](sql::Transaction& tx) { return runner.cancel(tx, id, reason); });
 }
 

@@ -19,7 +19,7 @@ Result<std::int64_t> number(const http::Request& request, std::string_view name,
   const char* end = (*text)->data() + (*text)->size();
   const auto [stop, error] = std::from_chars((*text)->data(), end, value);
   if (error != std::errc() || stop != end || value < 0) {
-    return fail(Error::invalid_argument("{}: expected a number from 0, got \"{}\"", name, **text));
+    return fail(Error::invalid_argument("{}: expected a non-negative integer, got \"{}\"", name, **text));
   }
   return value;
 }

@@ -12,7 +12,7 @@ namespace {
 constexpr std::string_view kCompensate = "compensate";
 
 Error bad_key(std::string_view text, std::string_view why) {
-  return Error::invalid_argument("\"{}\" is no key of a saga's step: {}", text.substr(0, kMaxIdBytes), why);
+  return Error::invalid_argument("invalid saga step key \"{}\": {}", text.substr(0, kMaxIdBytes), why);
 }
 
 /// Cuts the last part off `text`; empty where there is no further one.
@@ -47,7 +47,7 @@ Result<Key> Key::parse(std::string_view text) {
   // A step's name begins with a letter, so a number at the end is a round.
   if (!last.empty() && last.front() >= '0' && last.front() <= '9') {
     key.round = parse_round(last);
-    if (key.round == 0) return fail(bad_key(text, "the number of its round is malformed"));
+    if (key.round == 0) return fail(bad_key(text, "the round number is malformed"));
     last = take_last(rest);
     if (last != kCompensate) return fail(bad_key(text, "only compensations have rounds"));
   }
@@ -55,8 +55,8 @@ Result<Key> Key::parse(std::string_view text) {
     key.round = std::max(key.round, 1);
     last = take_last(rest);
   }
-  if (!valid_step_name(last)) return fail(bad_key(text, "it does not end in a step"));
-  if (!valid_id(rest)) return fail(bad_key(text, "it does not begin with a saga's id"));
+  if (!valid_step_name(last)) return fail(bad_key(text, "it must end with a step name"));
+  if (!valid_id(rest)) return fail(bad_key(text, "it must start with a saga id"));
   key.saga = rest;
   key.step = last;
   return key;

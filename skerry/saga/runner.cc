@@ -38,12 +38,12 @@ Result<> Runner::add_erased(internal::AnyDefinition definition) { return state_-
 
 Task<> Runner::start_erased(sql::Transaction& tx, std::string definition, std::string id, std::string data,
                             internal::TypeId type) {
-  if (!valid_id(id)) co_await Error::invalid_argument("\"{}\" cannot be the id of a saga", id);
+  if (!valid_id(id)) co_await Error::invalid_argument("invalid saga id \"{}\"", id);
   const internal::AnyDefinition* found = state_->find_latest(definition);
   if (found == nullptr) co_await Error::not_found("there is no saga \"{}\"", definition);
-  if (found->type != type) co_await Error::internal("saga \"{}\" is started with data of another type", definition);
+  if (found->type != type) co_await Error::internal("cannot start saga \"{}\": the data type does not match its definition", definition);
   co_await internal::check_data(data);
-  if (co_await state(tx, id)) co_await Error::already_exists("there is a saga \"{}\" already", id);
+  if (co_await state(tx, id)) co_await Error::already_exists("saga \"{}\" already exists", id);
   // Its context becomes the saga's: whatever follows, at whatever time, is below this span.
   telemetry::Span span = telemetry::Span::start(fmt::format("saga {}", definition));
   span.set("saga.id", std::string_view(id));
@@ -102,7 +102,7 @@ Task<> Runner::run() {
   auto ended = co_await skerry::internal::at_boundary(loop.run());
   auto release = internal::release_leases(state_->database(), state_->owner());
   const Result<> released = co_await shielded(kReleaseLimit, std::move(release)).result();
-  if (!released) log::warning("leases of sagas could not be given back", {{"error", released.error().to_string()}});
+  if (!released) log::warning("cannot release saga leases", {{"error", released.error().to_string()}});
   co_await skerry::internal::EndIfCancelled();
   co_await std::move(ended.result);
 }

@@ -97,7 +97,7 @@ class Machine {
 };
 
 bool Machine::handle(const SagaEvent& event) {
-  SKERRY_CHECK(event.step < progress_.steps.size(), "an event names a step of the plan");
+  SKERRY_CHECK(event.step < progress_.steps.size(), "the event refers to a step that is not in the plan");
   const bool run = event.round == 0;
   switch (event.kind) {
     case EventKind::kStart:

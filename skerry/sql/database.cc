@@ -67,7 +67,7 @@ internal::TransactionKind Database::shared_kind() { return internal::Transaction
 internal::TransactionKind Database::exclusive_kind() { return internal::TransactionKind::kExclusive; }
 
 Task<std::unique_ptr<Database>> Database::open(DatabaseOptions options) {
-  SKERRY_CHECK(options.max_readers > 0, "a database without readers answers no query");
+  SKERRY_CHECK(options.max_readers > 0, "DatabaseOptions::max_readers must be at least 1");
   auto writer = co_await blocking(
       [wanted = internal::Pool::connection_options(options, false)] { return internal::Connection::open(wanted); });
   auto pool = std::make_unique<internal::Pool>(std::move(options), std::move(writer));

@@ -21,7 +21,7 @@ Error type_error(std::string_view expected, const Value& value) {
 Result<std::int64_t> value_as_integer(const Value& value, std::int64_t min, std::int64_t max) {
   const auto* number = std::get_if<std::int64_t>(&value);
   if (number == nullptr) return fail(type_error("an integer", value));
-  if (*number < min || *number > max) return fail(Error::internal("{} is not from {} to {}", *number, min, max));
+  if (*number < min || *number > max) return fail(Error::internal("{} is out of range ({} to {})", *number, min, max));
   return *number;
 }
 

@@ -72,7 +72,7 @@ Result<T> value_as(const Value& value) {
     return value_as_text(value);
   } else {
     static_assert(std::same_as<T, Blob>,
-                  "no column has this type; is the struct's BOOST_DESCRIBE_STRUCT line missing?");
+                  "unsupported SQL row or column type; a struct needs BOOST_DESCRIBE_STRUCT");
     return value_as_blob(value);
   }
 }
@@ -92,7 +92,7 @@ class Row {
   template <class T>
   Result<T> get(std::string_view column) const {
     const Value* value = find(column);
-    if (value == nullptr) return fail(Error::internal("the answer has no column \"{}\"", column));
+    if (value == nullptr) return fail(Error::internal("the result has no column \"{}\"", column));
     auto converted = internal::value_as<T>(*value);
     if (!converted) return fail(internal::in_column(column, std::move(converted).error()));
     return converted;
@@ -107,7 +107,7 @@ class Row {
     } else if constexpr (internal::RowStruct<T>) {
       return as_struct<T>();
     } else {
-      if (values_.size() != 1) return fail(Error::internal("{} columns where one is expected", values_.size()));
+      if (values_.size() != 1) return fail(Error::internal("expected one column, got {}; use a struct or sql::Row to read several", values_.size()));
       return get<T>(columns_->front());
     }
   }

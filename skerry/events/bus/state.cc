@@ -20,7 +20,7 @@ constexpr std::chrono::minutes kHoldCheckInterval{10};
 constexpr std::chrono::seconds kResendInterval{5};
 
 Result<> check_names(const std::string& topic, const std::string& group) {
-  if (group.empty()) return fail(Error::invalid_argument("the group needs a name"));
+  if (group.empty()) return fail(Error::invalid_argument("the group name is empty"));
   if (Result<> checked = check_topic(topic); !checked) return checked;
   Result<> checked = check_topic(dead_letter_topic(topic, group));
   if (!checked) return fail(std::move(checked).error().annotate("the name of the dead letter topic is too long"));
@@ -68,18 +68,18 @@ void BusState::add(std::string topic, std::string group, ErasedHandler handler, 
   }
   if (options_.database == nullptr && (handler.transactional || options.ordering != Ordering::kAsReceived)) {
     refuse(Error::failed_precondition(
-        "the subscription of \"{}\" to {} needs BusOptions::database: it has a transaction or an ordering", group,
+        "the subscription of \"{}\" to {} needs BusOptions::database because it uses a transactional handler or ordering", group,
         topic));
   }
   const auto [subscription, added] = groups_[group].try_emplace(topic);
   if (added) {
     subscription->second.options = std::move(options);
   } else if (subscription->second.options != options) {
-    refuse(Error::failed_precondition("the group \"{}\" subscribes to {} with two different options", group, topic));
+    refuse(Error::failed_precondition("the group \"{}\" subscribes to {} with conflicting options; pass the same SubscribeOptions each time", group, topic));
   }
   std::string type = handler.type;
   if (!subscription->second.handlers.emplace(std::move(type), std::move(handler)).second) {
-    refuse(Error::failed_precondition("the group \"{}\" has two handlers for one type in {}", group, topic));
+    refuse(Error::failed_precondition("the group \"{}\" has two handlers for the same event type in {}", group, topic));
   }
 }
 

@@ -84,7 +84,7 @@ Task<> DeadLetterStore::write(kafka::Record letter) {
   const auto guard = co_await sending_.lock();
   const std::int64_t unsent = co_await count_unsent(letter.topic);
   if (unsent >= kMaxUnsentDeadLetters) {
-    co_await Error::resource_exhausted("{} dead letters already wait in the database: make the topic {} writable",
+    co_await Error::resource_exhausted("{} dead letters are already queued in the database: make the topic {} writable",
                                        unsent, letter.topic);
   }
   if (unsent == 0) {
@@ -104,7 +104,7 @@ Task<std::int64_t> DeadLetterStore::send_unsent() {
   for (const std::string& queue : queues) {
     const Result<> sent = co_await send_unsent_of(queue).result();
     if (!sent) {
-      log::warning("dead letters still wait in the database", {{"topic", queue}, {"error", sent.error().to_string()}});
+      log::warning("dead letters are still queued in the database", {{"topic", queue}, {"error", sent.error().to_string()}});
     }
     left += co_await count_unsent(queue);
   }

@@ -29,7 +29,7 @@ template <class T>
 Result<T> parse(const CloudEvent& event) {
   T message;
   if (message.ParseFromString(event.data)) return message;
-  return fail(Error::invalid_argument("the {} bytes of data are no {}", event.data.size(), event.type)
+  return fail(Error::invalid_argument("cannot parse {} bytes of event data as {}", event.data.size(), event.type)
                   .with_detail(std::string(kUndecodableDetail), "yes"));
 }
 
@@ -50,7 +50,7 @@ Task<> call(std::shared_ptr<H> handler, EventContext context, sql::Transaction* 
 template <class T, class H>
 ErasedHandler erase(H handler) {
   static_assert(kTransactional<T, H> || std::is_invocable_r_v<Task<>, H&, T, EventContext>,
-                "a handler is Task<>(T, EventContext) or Task<>(T, EventContext, sql::Transaction&)");
+                "an event handler must be Task<>(T, EventContext) or Task<>(T, EventContext, sql::Transaction&)");
   return {.type = T().GetTypeName(),
           .transactional = kTransactional<T, H>,
           .handle = [shared = std::make_shared<H>(std::move(handler))](EventContext context, sql::Transaction* tx) {

@@ -24,7 +24,7 @@ std::string store_record(const kafka::Record& record) {
 Result<kafka::Record> load_record(std::string_view bytes) {
   storage::StoredRecord stored;
   if (!stored.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-    return fail(Error::data_loss("a stored record of {} bytes is damaged", bytes.size()));
+    return fail(Error::data_loss("a stored record of {} bytes is corrupt", bytes.size()));
   }
   kafka::Record record;
   record.topic = stored.topic();

@@ -38,7 +38,7 @@ Task<> OutboxRelay::run() {
     for (;;) {
       const Result<> done = co_await work(scope).result();
       if (done) continue;
-      log::warning("the outbox waits for its database", {{"error", done.error().to_string()}});
+      log::warning("the outbox relay cannot access its database; retrying", {{"error", done.error().to_string()}});
       co_await sleep(kDatabaseRetryPause);
     }
   });
@@ -129,7 +129,7 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
   for (OutboxRow& row : rows) {
     if (steady_now() >= lease_end_) {
       // This process stood still for so long that another may have gone on.
-      end.error = Error::aborted("the lease of the outbox has run out");
+      end.error = Error::aborted("the outbox lease has expired");
       break;
     }
     Result<> sent = co_await send_(std::move(row.record)).result();
@@ -171,7 +171,7 @@ void OutboxRelay::end_lane(LaneEnd end) {
     metrics_.outbox_failures.increment();
     const auto pause = backoff_delay({.first = options_.first_retry, .max = options_.max_retry}, state.failures);
     state.retry_at = steady_now() + pause;
-    log::warning("an event of the outbox could not be sent and is tried again",
+    log::warning("cannot send an outbox event; retrying",
                  {{"lane", end.lane}, {"failures", state.failures}, {"error", end.error->to_string()}});
     return;
   }

@@ -111,7 +111,7 @@ Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string ty
     GroupStore& store = *parts_.store;
     if (co_await store.held_keys.is_held(store.database, delivery.record.topic, *key)) {
       co_return refusing(type, stored, DeadReason::kHeld,
-                         Error::failed_precondition("an earlier event of the key is a dead letter"));
+                         Error::failed_precondition("an earlier event with the same key is a dead letter"));
     }
   }
   if (const auto found = topic.handlers.find(type); found != topic.handlers.end()) co_return found->second;
@@ -155,7 +155,7 @@ Task<std::optional<GroupHandler::Failure>> GroupHandler::run_handler(Handling& h
   const SubscribeOptions& options = handling.options();
   if (!co_await handling.begin()) co_return std::nullopt;
   if (handling.counted_attempt() > options.retry.max_attempts) {
-    co_return Failure{.error = Error::unknown("the process ended while the event was handled"), .at_once = true};
+    co_return Failure{.error = Error::unknown("the process exited while handling the event"), .at_once = true};
   }
   const auto started = steady_now();
   std::optional<Failure> failure;
@@ -195,7 +195,7 @@ Task<GroupHandler::Step> GroupHandler::wait_for_dependency(Delivery& delivery, E
     co_await parts_.store->attempts.uncount(parts_.store->database, position);
   }
   ++delivery.waits;
-  log::warning("an event waits for an unavailable dependency",
+  log::warning("an event is waiting for an unavailable dependency",
                {{"position", position.to_string()}, {"group", parts_.group}, {"error", error.to_string()}});
   parts_.metrics->retries.with({delivery.record.topic, parts_.group}).increment();
   const RetryPolicy& retry = options_for(delivery).retry;
@@ -213,7 +213,7 @@ Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delive
   const bool last = failure.at_once || delivery.attempts >= options.retry.max_attempts;
   const std::string position = position_of(delivery.record).to_string();
   const std::string error = failure.error.to_string();
-  log::warning(last ? "an event could not be handled" : "an event could not be handled and is tried again",
+  log::warning(last ? "an event could not be handled" : "an event could not be handled; retrying",
                {{"position", position}, {"group", parts_.group}, {"attempt", delivery.attempts}, {"error", error}});
   if (last) {
     delivery.condemned = Condemned{.reason = failure.reason, .error = error};
@@ -245,7 +245,7 @@ GroupHandler::Step GroupHandler::obstacle(Delivery& delivery, const Error& error
   delivery.suspect = false;  // its attempt is counted; waiting is none
   const std::string position = position_of(delivery.record).to_string();
   const std::string text = error.to_string();
-  log::warning("an event waits for the database or for Kafka",
+  log::warning("an event is waiting for the database or for Kafka",
                {{"position", position}, {"group", parts_.group}, {"error", text}});
   return {.pause = backoff_delay({.first = kFirstObstaclePause, .max = kMaxObstaclePause}, delivery.obstacles),
           .released = {}};

@@ -28,7 +28,7 @@ void KeyedDispatcher::revoke(const kafka::TopicPartition& partition) {
 void KeyedDispatcher::remove(const kafka::TopicPartition& partition) {
   const auto found = partitions_.find(partition);
   if (found == partitions_.end()) return;
-  SKERRY_CHECK(found->second.running == 0, "what runs ends before its partition is removed");
+  SKERRY_CHECK(found->second.running == 0, "cannot remove a partition while one of its deliveries is running");
   partitions_.erase(found);
 }
 
@@ -185,7 +185,7 @@ void KeyedDispatcher::make_ready(std::uint64_t id, Lane& lane) {
 }
 
 void KeyedDispatcher::count_end(const Lane& lane) {
-  SKERRY_CHECK(lane.state == LaneState::kRunning, "only what runs can end");
+  SKERRY_CHECK(lane.state == LaneState::kRunning, "cannot finish a delivery that is not running");
   --running_;
   --partitions_.at(lane.partition).running;
 }

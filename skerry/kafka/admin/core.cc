@@ -89,7 +89,7 @@ bool AdminCore::is_closing() const {
 
 Result<std::shared_ptr<Instance>> AdminCore::instance() const {
   std::lock_guard lock(mutex_);
-  if (closing_) return fail(Error::failed_precondition("the admin client is closed: make another one"));
+  if (closing_) return fail(Error::failed_precondition("the admin client is closed: create a new one"));
   return instance_;
 }
 
@@ -105,7 +105,7 @@ Task<EventPtr> AdminCore::ask(std::shared_ptr<AdminCore> self, int operation, st
 
 Result<> AdminCore::begin(int operation, const Ask& ask, const std::shared_ptr<Answer>& answer) {
   std::lock_guard lock(mutex_);
-  if (closing_) return fail(Error::failed_precondition("the admin client is closed: make another one"));
+  if (closing_) return fail(Error::failed_precondition("the admin client is closed: create a new one"));
   const std::unique_ptr<rd_kafka_AdminOptions_t, OptionsDelete> options(
       rd_kafka_AdminOptions_new(instance_->get(), static_cast<rd_kafka_admin_op_t>(operation)));
   const int timeout_ms = static_cast<int>(options_.timeout.count());

@@ -24,7 +24,7 @@ constexpr std::chrono::seconds kCommittedLimit{10};
 // What a receiver has to hear of; the rest is a matter of the connection and is tried again.
 bool concerns_receiver(Code code) { return code == Code::kDataLoss || code == Code::kPermissionDenied; }
 
-Error closed_error() { return Error::failed_precondition("the consumer is closed: make another one"); }
+Error closed_error() { return Error::failed_precondition("the consumer is closed: create a new one"); }
 
 }  // namespace
 
@@ -89,12 +89,12 @@ Result<> ConsumerCore::check_commit(const std::vector<PartitionOffset>& offsets)
   if (ended_) return fail(closed_error());
   for (const PartitionOffset& offset : offsets) {
     if (offset.offset < 0) {
-      return fail(Error::invalid_argument("offset {} of {} cannot be committed: it is the offset of the next record",
+      return fail(Error::invalid_argument("cannot commit the negative offset {} for {}: pass the offset of the next record to read",
                                           offset.offset, to_string(offset.partition)));
     }
     if (!partitions_.contains(offset.partition)) {
       return fail(
-          Error::aborted("{} is not assigned to this consumer (any more): its owner goes on from the last commit",
+          Error::aborted("{} is not assigned to this consumer: its current owner resumes from the last commit",
                          to_string(offset.partition)));
     }
   }

@@ -76,7 +76,7 @@ Task<> ConsumerCore::end(std::shared_ptr<ConsumerCore> self) {
     self->closing_ = true;
     self->ended_ = true;
     last = std::exchange(self->instance_, nullptr);
-    self->commits_.fail_all(Error::unavailable("the consumer was closed before the broker had answered the commit"));
+    self->commits_.fail_all(Error::unavailable("the consumer was closed before the broker acknowledged the commit"));
     last->set_close_deadline(self->close_deadline_);
     // close_limit is over: there is no time for another try.
     if (self->goodbye_said_ && rd_kafka_consumer_closed(last->get()) == 0) last->skip_goodbye();
@@ -186,7 +186,7 @@ Task<> ConsumerCore::finish_revocation(std::shared_ptr<ConsumerCore> self) {
     self->partitions_.clear(*instance);
   }
   Result<> unassigned = co_await answer([instance] { return unassign(instance->get()); }).result();
-  if (!unassigned) log::error("Kafka partitions could not be given back", {{"error", unassigned.error().to_string()}});
+  if (!unassigned) log::error("Kafka partitions could not be unassigned", {{"error", unassigned.error().to_string()}});
 }
 
 bool ConsumerCore::advance_close() {

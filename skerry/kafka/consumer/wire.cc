@@ -20,10 +20,10 @@ Result<> to_result(rd_kafka_resp_err_t code, std::string_view what) {
 }  // namespace
 
 Result<> check_options(const ConsumerOptions& options) {
-  if (options.group.empty()) return fail(Error::invalid_argument("a consumer needs the name of its group"));
+  if (options.group.empty()) return fail(Error::invalid_argument("a consumer needs a group name"));
   if (options.topics.empty()) return fail(Error::invalid_argument("a consumer needs at least one topic"));
   if (std::ranges::find(options.topics, "") != options.topics.end()) {
-    return fail(Error::invalid_argument("the name of a topic is empty"));
+    return fail(Error::invalid_argument("ConsumerOptions::topics contains an empty topic name"));
   }
   constexpr std::int64_t kDayMs = 86'400'000;
   const std::array checks{
@@ -73,7 +73,7 @@ Result<> assign(rd_kafka_s* client, const std::vector<TopicPartition>& partition
   return to_result(rd_kafka_assign(client, to_list(partitions).get()), "assign partitions");
 }
 
-Result<> unassign(rd_kafka_s* client) { return to_result(rd_kafka_assign(client, nullptr), "give partitions back"); }
+Result<> unassign(rd_kafka_s* client) { return to_result(rd_kafka_assign(client, nullptr), "unassign partitions"); }
 
 Result<std::vector<PartitionOffset>> committed(rd_kafka_s* client, const std::vector<TopicPartition>& partitions,
                                                std::chrono::milliseconds limit) {

@@ -9,7 +9,7 @@
 namespace skerry::kafka::internal {
 
 Doorbell::Doorbell() : fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  SKERRY_CHECK(fd_, "no descriptor left for a Kafka client");
+  SKERRY_CHECK(fd_, "cannot create an eventfd for a Kafka client; check the open file limit");
 }
 
 void Doorbell::ring() { [[maybe_unused]] const auto ignored = ::write(fd_.get(), &kPayload, sizeof kPayload); }

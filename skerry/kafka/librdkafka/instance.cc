@@ -182,7 +182,7 @@ void Instance::destroy_client() {
     return;
   }
   thread.detach();
-  log::warning("a Kafka client did not shut down in time and is left behind",
+  log::warning("a Kafka client did not shut down in time and was abandoned",
                {{"client", name}, {"librdkafka", rd_kafka_version_str()}});
 }
 

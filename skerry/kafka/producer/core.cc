@@ -87,13 +87,12 @@ Task<std::shared_ptr<Instance>> ProducerCore::open(std::shared_ptr<ProducerCore>
 Result<> ProducerCore::check(const Record& record) const {
   if (record.topic.empty()) return fail(Error::invalid_argument("a record needs a topic"));
   if (record.partition.value_or(0) < 0) {
-    return fail(Error::invalid_argument("partition {} of {} cannot be: leave it absent to let the key decide",
+    return fail(Error::invalid_argument("invalid partition {} for topic {}: leave it unset to partition by key",
                                         *record.partition, record.topic));
   }
   if (record.size_bytes() > options_.max_record_bytes) {
     return fail(
-        Error::resource_exhausted("a record to {} has {} bytes, the limit is {}: make it smaller, or raise "
-                                  "max_record_bytes and the broker's limit",
+        Error::resource_exhausted("a record for topic {} has {} bytes, which exceeds the limit of {}: make it smaller, or raise max_record_bytes and the broker's limit",
                                   record.topic, record.size_bytes(), options_.max_record_bytes));
   }
   return {};
@@ -158,7 +157,7 @@ Result<ProducerCore::HandOver> ProducerCore::hand_over(Record& record, Room& roo
   std::list<InFlight>::iterator entry;
   {
     std::lock_guard lock(mutex_);
-    if (closing_) return fail(Error::failed_precondition("the producer is closed: make another one"));
+    if (closing_) return fail(Error::failed_precondition("the producer is closed: create a new one"));
     if (!instance_) {
       if (Result<> requested = request_instance(); !requested) return fail(std::move(requested));
       return HandOver::kNoInstance;

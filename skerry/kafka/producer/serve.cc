@@ -32,7 +32,7 @@ Task<> ProducerCore::serve(std::shared_ptr<ProducerCore> self) {
   // Cleans up after every end of the loop, its cancellation too.
   co_await skerry::internal::at_boundary(serve_until_closed(self));
   self->begin_close();
-  const Error closed = Error::unavailable("the producer was closed before the broker had confirmed the record");
+  const Error closed = Error::unavailable("the producer was closed before the broker acknowledged the record");
   co_await shielded(kEndLimit, retire_instance(self, with_retry(closed, false)));
   self->closed_.set();
 }
@@ -134,7 +134,7 @@ void ProducerCore::fail_in_flight(const Error& error, std::list<InFlight>& keep)
 
 void ProducerCore::break_instance() {
   std::shared_lock lock(instance_mutex_);
-  rd_kafka_test_fatal_error(instance_->get(), RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER, "made by a test");
+  rd_kafka_test_fatal_error(instance_->get(), RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER, "injected by a test");
 }
 
 }  // namespace skerry::kafka::internal

@@ -62,7 +62,7 @@ Result<> check_options(const ProducerOptions& options) {
     if (!check) return check;
   }
   if (options.idempotent && options.acks != Acks::kAll) {
-    return fail(Error::invalid_argument("an idempotent producer needs acks of all in-sync replicas (Acks::kAll)"));
+    return fail(Error::invalid_argument("an idempotent producer requires acks from all in-sync replicas (Acks::kAll)"));
   }
   return {};
 }

@@ -44,7 +44,7 @@ Task<> RunnerLoop::look_for_due() {
         pause = std::min(pause, milliseconds(std::max<std::int64_t>(0, *next_ms - state_.now_ms())));
     } else {
       pause = pause_after(++failures);
-      log::error("sagas cannot be read; trying again", {{"error", next_ms.error().to_string()}});
+      log::error("cannot read sagas; retrying", {{"error", next_ms.error().to_string()}});
     }
     (void)co_await with_timeout(pause, [](RunnerState& state) -> Task<> { co_await state.woken(); }(state_)).result();
   }
@@ -115,7 +115,7 @@ void RunnerLoop::defer(const std::string& id, const Error& error) {
   Deferral& deferral = deferred_[id];
   const milliseconds pause = pause_after(++deferral.failures);
   deferral.until_ms = state_.now_ms() + pause.count();
-  log::warning("a saga cannot go on; trying again",
+  log::warning("cannot advance a saga; retrying",
                {{"id", id}, {"error", error.to_string()}, {"pause_ms", pause.count()}});
 }
 
@@ -162,7 +162,7 @@ Task<> RunnerLoop::conclude(PendingCall call, SagaEvent event, Change change) {
       co_return;
     }
     const milliseconds pause = pause_after(++failures);
-    log::warning("the outcome of a saga's step cannot be stored; trying again",
+    log::warning("cannot store the outcome of a saga step; retrying",
                  {{"key", call.input.key.text()}, {"error", calls.error().to_string()}, {"pause_ms", pause.count()}});
     co_await sleep(pause);
   }
@@ -190,14 +190,14 @@ Task<> RunnerLoop::renew() {
     if (calling_.empty()) continue;
     const std::int64_t until_ms = state_.now_ms() + state_.options().lease.count();
     const Result<> renewed = co_await renew_leases(state_.database(), state_.owner(), until_ms).result();
-    if (!renewed) log::warning("leases of sagas cannot be renewed", {{"error", renewed.error().to_string()}});
+    if (!renewed) log::warning("cannot renew saga leases", {{"error", renewed.error().to_string()}});
   }
 }
 
 Task<> RunnerLoop::keep_house() {
   for (;;) {
     const Result<> refreshed = co_await refresh_metrics().result();
-    if (!refreshed) log::warning("sagas cannot be counted", {{"error", refreshed.error().to_string()}});
+    if (!refreshed) log::warning("cannot count sagas", {{"error", refreshed.error().to_string()}});
     const std::int64_t kept_ms = milliseconds(state_.options().keep_ended).count();
     const auto purged = co_await purge_ended(state_.database(), state_.now_ms() - kept_ms).result();
     if (!purged) log::warning("cannot remove old sagas", {{"error", purged.error().to_string()}});
@@ -218,7 +218,7 @@ Task<> RunnerLoop::refresh_metrics() {
   }
   for (const auto& [definition, count] : unknown) {
     if (reported_unknown_.contains(definition)) continue;
-    log::warning("sagas of a definition that this process does not have are left alone",
+    log::warning("skipping sagas whose definition is not registered in this process",
                  {{"saga", definition.first}, {"version", std::int64_t{definition.second}}, {"count", count}});
   }
   reported_unknown_ = std::move(unknown);

@@ -8,12 +8,12 @@ namespace skerry::saga::internal {
 SagaMetrics::SagaMetrics(telemetry::Metrics& metrics)
     : open_(metrics.gauges("skerry_saga_open", "Sagas that have not ended", {"saga", "state"})),
       oldest_(metrics.gauges("skerry_saga_oldest_open_seconds", "Age of the oldest saga that has not ended", {"saga"})),
-      unknown_(metrics.gauge("skerry_saga_unknown", "Open sagas of definitions that this process does not have")),
+      unknown_(metrics.gauge("skerry_saga_unknown", "Open sagas whose definition is not registered in this process")),
       ended_(metrics.counters("skerry_saga_ended_total", "Sagas that ended", {"saga", "state"})),
       steps_(metrics.counters("skerry_saga_steps_total", "Steps that ended", {"saga", "step", "outcome"})),
       compensations_(metrics.counters("skerry_saga_compensations_total", "Steps compensated", {"saga", "step"})),
-      retries_(metrics.counters("skerry_saga_retries_total", "Attempts that are made again", {"saga", "step"})),
-      ignored_(metrics.counters("skerry_saga_replies_ignored_total", "Replies without use", {"reason"})) {}
+      retries_(metrics.counters("skerry_saga_retries_total", "Step and compensation attempts that are retried", {"saga", "step"})),
+      ignored_(metrics.counters("skerry_saga_replies_ignored_total", "Replies ignored as duplicate, late or unknown", {"reason"})) {}
 
 void SagaMetrics::count_changes(const std::string& saga, const Progress& before, const Progress& after) {
   for (std::size_t i = 0; i < after.steps.size(); ++i) {

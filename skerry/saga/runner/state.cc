@@ -29,7 +29,7 @@ Result<> RunnerState::add(AnyDefinition definition) {
   const auto [place, added] = definitions_.try_emplace(std::move(key), std::move(definition));
   if (added) return {};
   return fail(
-      Error::already_exists("there is a saga \"{}\" of version {} already", place->first.first, place->first.second));
+      Error::already_exists("saga \"{}\" version {} is already registered", place->first.first, place->first.second));
 }
 
 const AnyDefinition* RunnerState::find(const std::string& name, int version) const {

@@ -13,7 +13,7 @@ namespace {
 
 Error unknown_definition(const SagaRow& row) {
   return Error::unavailable(
-      "saga \"{}\" is of version {} of \"{}\", which this process does not have; another instance may", row.id,
+      "saga \"{}\" uses version {} of \"{}\", which is not registered in this process; another instance may have it", row.id,
       row.version, row.definition);
 }
 
@@ -28,9 +28,9 @@ std::string fit_for_row(std::string_view reason) {
 
 Result<> check_data(const std::string& data) {
   if (data.size() > kMaxDataBytes) {
-    return fail(Error::invalid_argument("a saga's data may have {} bytes, not {}", kMaxDataBytes, data.size()));
+    return fail(Error::invalid_argument("saga data exceeds the limit of {} bytes (got {})", kMaxDataBytes, data.size()));
   }
-  if (!is_utf8(data)) return fail(Error::invalid_argument("a saga's data has text that is no UTF-8"));
+  if (!is_utf8(data)) return fail(Error::invalid_argument("saga data contains invalid UTF-8"));
   return {};
 }
 
@@ -68,8 +68,7 @@ Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, s
   if (!progress) co_return Error::internal("saga \"{}\": {}", row->id, progress.error().message());
   if (!fits(definition->plan, *progress)) {
     co_return Error::unavailable(
-        "saga \"{}\" was started with other steps of version {} of \"{}\" than this process has; changed steps are a "
-        "new version",
+        "saga \"{}\" was started with different steps than version {} of \"{}\" has in this process; use a new version when steps change",
         row->id, row->version, row->definition);
   }
   co_return Turn(state, tx, *definition, *std::move(row), *std::move(progress));
@@ -213,7 +212,7 @@ void Turn::report() const {
       const bool stuck = step.state == StepState::kFailed || step.state == StepState::kCompensationFailed;
       if (stuck) error = fmt::format("{}: {}", step.name, step.error);
     }
-    log::error("saga is stuck and waits for an operator",
+    log::error("saga is stuck and needs an operator",
                {{"saga", row_.definition}, {"id", row_.id}, {"error", error}});
   } else if (progress_.state == State::kCancelled) {
     log::info("saga cancelled", {{"saga", row_.definition}, {"id", row_.id}, {"reason", progress_.reason}});

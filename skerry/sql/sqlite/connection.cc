@@ -83,7 +83,7 @@ Result<std::unique_ptr<Connection>> Connection::open(ConnectionOptions options) 
 
 Result<> Connection::open_file() {
   if (options_.path.empty() || options_.path.starts_with(":memory:")) {
-    return fail(Error::invalid_argument("a database is a file: the connections of a pool share it"));
+    return fail(Error::invalid_argument("DatabaseOptions::path must name a file: pooled connections cannot share an in-memory database"));
   }
   // Not SQLITE_OPEN_READONLY for readers: reading a WAL database writes to its shared memory.
   const int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE |
@@ -136,7 +136,7 @@ Result<> Connection::switch_to_wal() {
     if (mode) {
       const auto name = mode->rows.empty() ? Result<std::string>("none") : mode->rows.front().as<std::string>();
       if (name && *name == "wal") return {};
-      return fail(Error::failed_precondition("{} cannot be switched to a write-ahead log", options_.path));
+      return fail(Error::failed_precondition("cannot enable write-ahead logging (WAL) for {}", options_.path));
     }
     if (mode.error().code() != Code::kUnavailable || steady_now() >= end) return fail(std::move(mode));
     std::this_thread::sleep_for(kBusyPause);
@@ -182,7 +182,7 @@ Result<Connection::Statement*> Connection::prepare(std::string_view sql) {
   if (!compiled) return fail(std::move(compiled));
   if (*compiled == nullptr || !is_blank(sql.substr(used))) {
     sqlite3_finalize(*compiled);
-    return fail(Error::internal("one statement is expected: {}", sql));
+    return fail(Error::internal("expected exactly one SQL statement: {}", sql));
   }
   if (statements_.size() == kMaxCachedStatements) {
     sqlite3_finalize(statements_.back().handle);
@@ -198,7 +198,7 @@ Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parame
   const auto expected = static_cast<std::size_t>(sqlite3_bind_parameter_count(statement));
   if (expected != parameters.size()) {
     return fail(
-        Error::internal("{} arguments for {} parameters: {}", parameters.size(), expected, sqlite3_sql(statement)));
+        Error::internal("got {} arguments for {} SQL parameters: {}", parameters.size(), expected, sqlite3_sql(statement)));
   }
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     if (std::visit(Binder{statement, static_cast<int>(i) + 1}, parameters[i]) != SQLITE_OK) {
@@ -230,7 +230,7 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
       columns = std::make_shared<const std::vector<std::string>>(std::move(names));
     }
     if (answer.rows.size() == options_.max_rows) {
-      return fail(Error::resource_exhausted("an answer of more than {} rows", options_.max_rows));
+      return fail(Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", options_.max_rows));
     }
     answer.rows.push_back(read_row(statement, columns));
   }

@@ -24,7 +24,7 @@ Task<> insist(F f) {
 }
 
 Error lost_error() {
-  return Error::unavailable("the transaction was rolled back by the database after an error of a statement");
+  return Error::unavailable("SQLite rolled back the transaction after a statement failed; retry the transaction");
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ template <class F>
 auto Writer::Turn::on_connection(F use) {
   return blocking([this, use = std::move(use), deadline = Context::capture().deadline()]() mutable {
     using R = decltype(use(*writer_.connection_, deadline));
-    if (finished_) return R(fail(Error::failed_precondition("the transaction has ended")));
+    if (finished_) return R(fail(Error::failed_precondition("the transaction has already ended")));
     Result<> begun = writer_.begin(*this, deadline);
     if (!begun) return R(fail(std::move(begun)));
     return use(*writer_.connection_, deadline);
@@ -137,7 +137,7 @@ void Writer::end(Turn& turn, bool succeeded, bool commit_now) {
   if (!connection_->in_transaction()) return roll_back(fail(lost_error()));
   if (succeeded && connection_->has_open_foreign_keys()) {
     // Found by the commit, it would take the whole group with it.
-    turn.own_failure_ = Error::failed_precondition("the transaction leaves a foreign key without its row");
+    turn.own_failure_ = Error::failed_precondition("the transaction violates a deferred foreign key constraint");
     succeeded = false;
   }
   if (succeeded) {
