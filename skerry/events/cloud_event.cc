@@ -26,7 +26,8 @@ bool is_attribute_text(std::string_view text) {
 
 Result<> check_attribute(std::string_view name, std::string_view value) {
   if (value.size() > kMaxAttributeBytes) {
-    return fail(Error::invalid_argument("{} has {} bytes, which exceeds the limit of {}", name, value.size(), kMaxAttributeBytes));
+    return fail(Error::invalid_argument("{} has {} bytes, which exceeds the limit of {}", name, value.size(),
+                                        kMaxAttributeBytes));
   }
   if (!is_attribute_text(value)) {
     return fail(Error::invalid_argument("{} must be valid UTF-8 without control characters", name));
@@ -151,7 +152,8 @@ Result<CloudEvent> decode_event(const std::vector<kafka::Header>& headers, std::
   event.causation_id = found->causation_id.value_or("");
   if (found->time) {
     event.time = parse_time(*found->time);
-    if (!event.time) return fail(Error::invalid_argument("ce_time must be an RFC 3339 timestamp between 1970 and 2262"));
+    if (!event.time)
+      return fail(Error::invalid_argument("ce_time must be an RFC 3339 timestamp between 1970 and 2262"));
   }
   if (found->sequence) {
     auto sequence = parse_sequence(*found->sequence);

@@ -104,7 +104,7 @@ TEST(CloudEvent, is_refused_when_a_required_header_is_missing_and_says_which) {
 TEST(CloudEvent, is_refused_when_a_header_is_there_twice) {
   Headers headers = minimal_headers();
   headers.push_back({"ce_id", "e-2"});
-  EXPECT_EQ(error_of(headers), "the header ce_id is there twice");
+  EXPECT_EQ(error_of(headers), "duplicate header ce_id");
   headers = with("ce_sequence", "1");
   headers.push_back({"sequence", "1"});
   EXPECT_NE(error_of(headers), "");
@@ -118,7 +118,7 @@ TEST(CloudEvent, is_refused_in_another_version_or_content_type) {
 
 TEST(CloudEvent, is_refused_with_a_sequence_that_is_no_positive_number) {
   for (const char* sequence : {"", "0", "-1", "+1", " 1", "1 ", "1.0", "0x1", "9223372036854775808"}) {
-    EXPECT_EQ(error_of(with("ce_sequence", sequence)), "ce_sequence is no positive number") << sequence;
+    EXPECT_EQ(error_of(with("ce_sequence", sequence)), "ce_sequence must be a positive integer") << sequence;
   }
   EXPECT_EQ(error_of(with("ce_sequence", "9223372036854775807")), "");
 }

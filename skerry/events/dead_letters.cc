@@ -120,7 +120,7 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
   if (wanted != letters.end()) co_return std::vector<DeadLetter>{std::move(*wanted)};
   // Resolved, or never there: show() tells which.
   (void)co_await show(topic, group, selection.one->partition, selection.one->offset);
-  co_return Error::failed_precondition("the dead letter at {}[{}]@{} was already redriven or discarded",
+  co_return Error::failed_precondition("the dead letter at {}[{}]@{} was redriven or discarded already",
                                        dead_letter_topic(topic, group), selection.one->partition,
                                        selection.one->offset);
 }

@@ -16,8 +16,9 @@ Result<> check_size(const OutgoingEvent& outgoing) {
   std::size_t bytes = outgoing.key.size() + outgoing.event.data.size();
   for (const kafka::Header& header : encode_headers(outgoing.event)) bytes += header.name.size() + header.value.size();
   if (bytes <= kMaxEventBytes) return {};
-  return fail(Error::resource_exhausted("the {} has {} bytes, which exceeds Kafka's limit of {}: publish a reference to the data instead",
-                                        outgoing.event.type, bytes, kMaxEventBytes));
+  return fail(Error::resource_exhausted(
+      "the {} has {} bytes, which exceeds Kafka's limit of {}: publish a reference to the data instead",
+      outgoing.event.type, bytes, kMaxEventBytes));
 }
 
 }  // namespace

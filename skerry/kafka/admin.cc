@@ -221,7 +221,7 @@ Task<std::vector<TopicDescription>> Admin::topics() { return AdminCore::run_bloc
 Task<TopicDescription> Admin::topic(std::string name) {
   std::vector<TopicDescription> all = co_await topics();
   const auto found = std::ranges::find(all, name, &TopicDescription::name);
-  if (found == all.end()) co_return Error::not_found("topic {} does not exist: create it first", name);
+  if (found == all.end()) co_return Error::not_found("there is no topic {}: create it first", name);
   co_return std::move(*found);
 }
 

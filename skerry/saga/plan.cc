@@ -11,9 +11,8 @@ namespace {
 Result<> validate_step(const StepPlan& step) {
   using std::chrono::milliseconds;
   if (!valid_step_name(step.name)) {
-    return fail(
-        Error::invalid_argument("invalid step name \"{}\": use lower-case letters, digits, _ and -; \"compensate\" is reserved",
-                                step.name));
+    return fail(Error::invalid_argument(
+        "invalid step name \"{}\": use lower-case letters, digits, _ and -; \"compensate\" is reserved", step.name));
   }
   if (step.run == Mode::kNone) return fail(Error::invalid_argument("step \"{}\" has no run()", step.name));
   if (step.timeout <= milliseconds(0)) {
@@ -24,9 +23,8 @@ Result<> validate_step(const StepPlan& step) {
     return fail(Error::invalid_argument("step \"{}\": max_attempts must be between 1 and {}", step.name, kMaxAttempts));
   }
   if (retry.first_delay <= milliseconds(0) || retry.max_delay < retry.first_delay) {
-    return fail(
-        Error::invalid_argument("step \"{}\": retry delays must be positive, and the first delay must not exceed the maximum",
-                                step.name));
+    return fail(Error::invalid_argument(
+        "step \"{}\": retry delays must be positive, and the first delay must not exceed the maximum", step.name));
   }
   return {};
 }
@@ -40,7 +38,8 @@ Result<> Plan::validate() const {
   if (!valid_id(name) || name.contains('/')) return refuse(Error::invalid_argument("the name is empty or malformed"));
   if (version < 1) return refuse(Error::invalid_argument("the version must be at least 1"));
   if (steps.empty() || steps.size() > kMaxSteps) {
-    return refuse(Error::invalid_argument("the saga has {} steps; it must have between 1 and {}", steps.size(), kMaxSteps));
+    return refuse(
+        Error::invalid_argument("the saga has {} steps; it must have between 1 and {}", steps.size(), kMaxSteps));
   }
   std::size_t stage = 0;
   for (auto step = steps.begin(); step != steps.end(); ++step) {

@@ -41,7 +41,8 @@ Task<> Runner::start_erased(sql::Transaction& tx, std::string definition, std::s
   if (!valid_id(id)) co_await Error::invalid_argument("invalid saga id \"{}\"", id);
   const internal::AnyDefinition* found = state_->find_latest(definition);
   if (found == nullptr) co_await Error::not_found("there is no saga \"{}\"", definition);
-  if (found->type != type) co_await Error::internal("cannot start saga \"{}\": the data type does not match its definition", definition);
+  if (found->type != type)
+    co_await Error::internal("cannot start saga \"{}\": the data type does not match its definition", definition);
   co_await internal::check_data(data);
   if (co_await state(tx, id)) co_await Error::already_exists("saga \"{}\" already exists", id);
   // Its context becomes the saga's: whatever follows, at whatever time, is below this span.

@@ -86,12 +86,12 @@ TEST_F(DatabaseTest, a_column_of_another_type_is_an_internal_error_that_names_it
     EXPECT_EQ(row->get<int>("k").error(), Error::internal("k: expected an integer, found text"));
     EXPECT_EQ(row->get<std::string>("v").error(), Error::internal("v: expected text, found an integer"));
     EXPECT_EQ(row->get<int>("n").error(), Error::internal("n: expected an integer, found NULL"));
-    EXPECT_EQ(row->get<std::int8_t>("v").error(), Error::internal("v: 300 is not from -128 to 127"));
-    EXPECT_EQ(row->get<int>("w").error(), Error::internal("the answer has no column \"w\""));
+    EXPECT_EQ(row->get<std::int8_t>("v").error(), Error::internal("v: 300 is out of range (-128 to 127)"));
+    EXPECT_EQ(row->get<int>("w").error(), Error::internal("the result has no column \"w\""));
     const auto missing = co_await db.query<Item>("select k from t").result();
-    EXPECT_EQ(missing.error(), Error::internal("the answer has no column \"v\""));
+    EXPECT_EQ(missing.error(), Error::internal("the result has no column \"v\""));
     const auto wide = co_await db.one<int>("select v, v from t").result();
-    EXPECT_EQ(wide.error(), Error::internal("2 columns where one is expected"));
+    EXPECT_EQ(wide.error(), Error::internal("expected one column, got 2; use a struct or sql::Row to read several"));
   }));
 }
 
@@ -99,7 +99,7 @@ TEST_F(DatabaseTest, one_refuses_a_second_row) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.execute("insert into t values ('a', 1), ('b', 2)");
     const auto both = co_await db.one<Item>("select * from t").result();
-    EXPECT_EQ(both.error(), Error::internal("2 rows where one is expected"));
+    EXPECT_EQ(both.error(), Error::internal("expected at most one row, got 2; use query() to read several"));
   }));
 }
 

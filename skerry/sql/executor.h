@@ -72,7 +72,8 @@ class Executor {
   static Task<std::optional<T>> map_one(Task<std::vector<Row>> rows) {
     const std::vector<Row> found = co_await std::move(rows);
     if (found.empty()) co_return std::nullopt;
-    if (found.size() > 1) co_return Error::internal("expected at most one row, got {}; use query() to read several", found.size());
+    if (found.size() > 1)
+      co_return Error::internal("expected at most one row, got {}; use query() to read several", found.size());
     co_return co_await found.front().as<T>();
   }
 };

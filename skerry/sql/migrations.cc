@@ -19,7 +19,8 @@ BOOST_DESCRIBE_STRUCT(AppliedStep, (), (version, name, checksum))
 Result<> check_steps(const std::vector<Migration>& steps) {
   for (std::size_t i = 0; i < steps.size(); ++i) {
     if (steps[i].version <= 0) {
-      return fail(Error::invalid_argument("migration {} has the invalid version {}; versions start at 1", steps[i].name, steps[i].version));
+      return fail(Error::invalid_argument("migration {} has the invalid version {}; versions start at 1", steps[i].name,
+                                          steps[i].version));
     }
     if (i > 0 && steps[i].version == steps[i - 1].version) {
       return fail(Error::invalid_argument("duplicate migration version {}", steps[i].version));
@@ -34,8 +35,9 @@ Task<> apply_step(Transaction& tx, Migration step) {
       "select version, name, checksum from skerry_migrations where version = ?", step.version);
   if (applied && applied->checksum == checksum) co_return;
   if (applied) {
-    co_await Error::failed_precondition("migration {} ({}) was changed after it had been applied; restore it and add a new migration", step.version,
-                                        applied->name);
+    co_await Error::failed_precondition(
+        "migration {} ({}) was changed after it had been applied; restore it and add a new migration", step.version,
+        applied->name);
   }
   Result<> done = co_await tx.script(step.script).result();
   if (!done) co_await std::move(done).error().annotate(fmt::format("migration {} ({})", step.version, step.name));

@@ -60,7 +60,9 @@ TEST_F(MigrationsTest, a_step_that_was_changed_after_it_ran_is_refused) {
   EXPECT_EQ(migrated(steps()), "ok");
   auto changed = steps();
   changed[0].script += " ";
-  EXPECT_EQ(migrated(changed), "FAILED_PRECONDITION: migration 1 (users) was changed after it had been applied");
+  EXPECT_EQ(migrated(changed),
+            "FAILED_PRECONDITION: migration 1 (users) was changed after it had been applied; restore it and add a new "
+            "migration");
 }
 
 TEST_F(MigrationsTest, a_step_that_fails_undoes_all_of_them) {
@@ -72,8 +74,9 @@ TEST_F(MigrationsTest, a_step_that_fails_undoes_all_of_them) {
 }
 
 TEST_F(MigrationsTest, versions_are_positive_and_unique) {
-  EXPECT_EQ(migrated({{0, "zero", ""}}), "INVALID_ARGUMENT: migration zero has version 0");
-  EXPECT_EQ(migrated({{1, "a", ""}, {1, "b", ""}}), "INVALID_ARGUMENT: two migrations have version 1");
+  EXPECT_EQ(migrated({{0, "zero", ""}}),
+            "INVALID_ARGUMENT: migration zero has the invalid version 0; versions start at 1");
+  EXPECT_EQ(migrated({{1, "a", ""}, {1, "b", ""}}), "INVALID_ARGUMENT: duplicate migration version 1");
 }
 
 TEST_F(MigrationsTest, processes_that_start_together_apply_each_step_and_fill_once) {

@@ -71,8 +71,7 @@ Result<T> value_as(const Value& value) {
   } else if constexpr (std::same_as<T, std::string>) {
     return value_as_text(value);
   } else {
-    static_assert(std::same_as<T, Blob>,
-                  "unsupported SQL row or column type; a struct needs BOOST_DESCRIBE_STRUCT");
+    static_assert(std::same_as<T, Blob>, "unsupported SQL row or column type; a struct needs BOOST_DESCRIBE_STRUCT");
     return value_as_blob(value);
   }
 }
@@ -107,7 +106,9 @@ class Row {
     } else if constexpr (internal::RowStruct<T>) {
       return as_struct<T>();
     } else {
-      if (values_.size() != 1) return fail(Error::internal("expected one column, got {}; use a struct or sql::Row to read several", values_.size()));
+      if (values_.size() != 1)
+        return fail(
+            Error::internal("expected one column, got {}; use a struct or sql::Row to read several", values_.size()));
       return get<T>(columns_->front());
     }
   }

@@ -67,15 +67,18 @@ void BusState::add(std::string topic, std::string group, ErasedHandler handler, 
     refuse(std::move(named).error().annotate(fmt::format("the subscription of \"{}\" to {}", group, topic)));
   }
   if (options_.database == nullptr && (handler.transactional || options.ordering != Ordering::kAsReceived)) {
-    refuse(Error::failed_precondition(
-        "the subscription of \"{}\" to {} needs BusOptions::database because it uses a transactional handler or ordering", group,
-        topic));
+    refuse(
+        Error::failed_precondition("the subscription of \"{}\" to {} needs BusOptions::database because it uses a "
+                                   "transactional handler or ordering",
+                                   group, topic));
   }
   const auto [subscription, added] = groups_[group].try_emplace(topic);
   if (added) {
     subscription->second.options = std::move(options);
   } else if (subscription->second.options != options) {
-    refuse(Error::failed_precondition("the group \"{}\" subscribes to {} with conflicting options; pass the same SubscribeOptions each time", group, topic));
+    refuse(Error::failed_precondition(
+        "the group \"{}\" subscribes to {} with conflicting options; pass the same SubscribeOptions each time", group,
+        topic));
   }
   std::string type = handler.type;
   if (!subscription->second.handlers.emplace(std::move(type), std::move(handler)).second) {

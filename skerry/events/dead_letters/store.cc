@@ -104,7 +104,8 @@ Task<std::int64_t> DeadLetterStore::send_unsent() {
   for (const std::string& queue : queues) {
     const Result<> sent = co_await send_unsent_of(queue).result();
     if (!sent) {
-      log::warning("dead letters are still queued in the database", {{"topic", queue}, {"error", sent.error().to_string()}});
+      log::warning("dead letters are still queued in the database",
+                   {{"topic", queue}, {"error", sent.error().to_string()}});
     }
     left += co_await count_unsent(queue);
   }

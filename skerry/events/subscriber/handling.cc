@@ -80,7 +80,8 @@ Task<> Handling::leave_order(sql::Transaction& tx) const {
 }
 
 Task<bool> Handling::claim(sql::Transaction& tx) const {
-  if (parts_.store == nullptr) co_await Error::failed_precondition("EventContext::claim() requires BusOptions::database");
+  if (parts_.store == nullptr)
+    co_await Error::failed_precondition("EventContext::claim() requires BusOptions::database");
   if (co_await turn_away(tx)) co_return false;
   const bool first = co_await parts_.store->inbox.claim(tx, parts_.group, event_.source, event_.id);
   co_await leave_order(tx);

@@ -17,7 +17,8 @@ bool OffsetTracker::start(std::int64_t offset) {
 
 void OffsetTracker::finish(std::int64_t offset) {
   const auto entry = std::ranges::lower_bound(entries_, offset, {}, &Entry::offset);
-  SKERRY_CHECK(entry != entries_.end() && entry->offset == offset && !entry->done, "the record was never started or is already done");
+  SKERRY_CHECK(entry != entries_.end() && entry->offset == offset && !entry->done,
+               "the record was never started or is already done");
   entry->done = true;
   --unfinished_;
   while (!entries_.empty() && entries_.front().done) {

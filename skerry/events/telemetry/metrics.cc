@@ -4,8 +4,8 @@
 namespace skerry::events::internal {
 
 EventMetrics::EventMetrics(telemetry::Metrics& metrics)
-    : sent(metrics.counters("messaging_client_sent_messages_total", "Events published",
-                            {"messaging_destination_name"})),
+    : sent(
+          metrics.counters("messaging_client_sent_messages_total", "Events published", {"messaging_destination_name"})),
       consumed(metrics.counters("messaging_client_consumed_messages_total", "Records received from Kafka",
                                 {"messaging_destination_name", "messaging_consumer_group_name"})),
       process_duration(

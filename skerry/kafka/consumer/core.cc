@@ -89,13 +89,13 @@ Result<> ConsumerCore::check_commit(const std::vector<PartitionOffset>& offsets)
   if (ended_) return fail(closed_error());
   for (const PartitionOffset& offset : offsets) {
     if (offset.offset < 0) {
-      return fail(Error::invalid_argument("cannot commit the negative offset {} for {}: pass the offset of the next record to read",
-                                          offset.offset, to_string(offset.partition)));
+      return fail(Error::invalid_argument(
+          "cannot commit the negative offset {} for {}: pass the offset of the next record to read", offset.offset,
+          to_string(offset.partition)));
     }
     if (!partitions_.contains(offset.partition)) {
-      return fail(
-          Error::aborted("{} is not assigned to this consumer: its current owner resumes from the last commit",
-                         to_string(offset.partition)));
+      return fail(Error::aborted("{} is not assigned to this consumer: its current owner resumes from the last commit",
+                                 to_string(offset.partition)));
     }
   }
   return {};

@@ -55,8 +55,9 @@ Result<std::map<std::string, std::string>> Settings::merged() const {
     if (given.starts_with(kTopicPropertyPrefix) || given.starts_with(kDeadLetterPropertyPrefix)) continue;
     const std::string name = canonical_name(given);
     if (fixed_.contains(name) && value != values_.at(name)) {
-      const char* advice = name == "bootstrap.servers" ? "set the brokers with --kafka or the `brokers` option"
-                                                       : "remove the property, or use the corresponding option if there is one";
+      const char* advice = name == "bootstrap.servers"
+                               ? "set the brokers with --kafka or the `brokers` option"
+                               : "remove the property, or use the corresponding option if there is one";
       return fail(Error::invalid_argument("the Kafka property {} cannot be changed from \"{}\": {}", given,
                                           values_.at(name), advice));
     }

@@ -92,7 +92,8 @@ Result<> ProducerCore::check(const Record& record) const {
   }
   if (record.size_bytes() > options_.max_record_bytes) {
     return fail(
-        Error::resource_exhausted("a record for topic {} has {} bytes, which exceeds the limit of {}: make it smaller, or raise max_record_bytes and the broker's limit",
+        Error::resource_exhausted("a record for topic {} has {} bytes, which exceeds the limit of {}: make it smaller, "
+                                  "or raise max_record_bytes and the broker's limit",
                                   record.topic, record.size_bytes(), options_.max_record_bytes));
   }
   return {};

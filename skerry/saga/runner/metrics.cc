@@ -12,8 +12,10 @@ SagaMetrics::SagaMetrics(telemetry::Metrics& metrics)
       ended_(metrics.counters("skerry_saga_ended_total", "Sagas that ended", {"saga", "state"})),
       steps_(metrics.counters("skerry_saga_steps_total", "Steps that ended", {"saga", "step", "outcome"})),
       compensations_(metrics.counters("skerry_saga_compensations_total", "Steps compensated", {"saga", "step"})),
-      retries_(metrics.counters("skerry_saga_retries_total", "Step and compensation attempts that are retried", {"saga", "step"})),
-      ignored_(metrics.counters("skerry_saga_replies_ignored_total", "Replies ignored as duplicate, late or unknown", {"reason"})) {}
+      retries_(metrics.counters("skerry_saga_retries_total", "Step and compensation attempts that are retried",
+                                {"saga", "step"})),
+      ignored_(metrics.counters("skerry_saga_replies_ignored_total", "Replies ignored as duplicate, late or unknown",
+                                {"reason"})) {}
 
 void SagaMetrics::count_changes(const std::string& saga, const Progress& before, const Progress& after) {
   for (std::size_t i = 0; i < after.steps.size(); ++i) {

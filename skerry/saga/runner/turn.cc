@@ -13,8 +13,8 @@ namespace {
 
 Error unknown_definition(const SagaRow& row) {
   return Error::unavailable(
-      "saga \"{}\" uses version {} of \"{}\", which is not registered in this process; another instance may have it", row.id,
-      row.version, row.definition);
+      "saga \"{}\" uses version {} of \"{}\", which is not registered in this process; another instance may have it",
+      row.id, row.version, row.definition);
 }
 
 /// Reasons come from others; the row has to stay readable.
@@ -28,7 +28,8 @@ std::string fit_for_row(std::string_view reason) {
 
 Result<> check_data(const std::string& data) {
   if (data.size() > kMaxDataBytes) {
-    return fail(Error::invalid_argument("saga data exceeds the limit of {} bytes (got {})", kMaxDataBytes, data.size()));
+    return fail(
+        Error::invalid_argument("saga data exceeds the limit of {} bytes (got {})", kMaxDataBytes, data.size()));
   }
   if (!is_utf8(data)) return fail(Error::invalid_argument("saga data contains invalid UTF-8"));
   return {};
@@ -68,7 +69,8 @@ Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, s
   if (!progress) co_return Error::internal("saga \"{}\": {}", row->id, progress.error().message());
   if (!fits(definition->plan, *progress)) {
     co_return Error::unavailable(
-        "saga \"{}\" was started with different steps than version {} of \"{}\" has in this process; use a new version when steps change",
+        "saga \"{}\" was started with different steps than version {} of \"{}\" has in this process; use a new version "
+        "when steps change",
         row->id, row->version, row->definition);
   }
   co_return Turn(state, tx, *definition, *std::move(row), *std::move(progress));
@@ -212,8 +214,7 @@ void Turn::report() const {
       const bool stuck = step.state == StepState::kFailed || step.state == StepState::kCompensationFailed;
       if (stuck) error = fmt::format("{}: {}", step.name, step.error);
     }
-    log::error("saga is stuck and needs an operator",
-               {{"saga", row_.definition}, {"id", row_.id}, {"error", error}});
+    log::error("saga is stuck and needs an operator", {{"saga", row_.definition}, {"id", row_.id}, {"error", error}});
   } else if (progress_.state == State::kCancelled) {
     log::info("saga cancelled", {{"saga", row_.definition}, {"id", row_.id}, {"reason", progress_.reason}});
   }

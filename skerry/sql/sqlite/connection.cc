@@ -83,7 +83,8 @@ Result<std::unique_ptr<Connection>> Connection::open(ConnectionOptions options) 
 
 Result<> Connection::open_file() {
   if (options_.path.empty() || options_.path.starts_with(":memory:")) {
-    return fail(Error::invalid_argument("DatabaseOptions::path must name a file: pooled connections cannot share an in-memory database"));
+    return fail(Error::invalid_argument(
+        "DatabaseOptions::path must name a file: pooled connections cannot share an in-memory database"));
   }
   // Not SQLITE_OPEN_READONLY for readers: reading a WAL database writes to its shared memory.
   const int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE |
@@ -197,8 +198,8 @@ Result<Connection::Statement*> Connection::prepare(std::string_view sql) {
 Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parameters) {
   const auto expected = static_cast<std::size_t>(sqlite3_bind_parameter_count(statement));
   if (expected != parameters.size()) {
-    return fail(
-        Error::internal("got {} arguments for {} SQL parameters: {}", parameters.size(), expected, sqlite3_sql(statement)));
+    return fail(Error::internal("got {} arguments for {} SQL parameters: {}", parameters.size(), expected,
+                                sqlite3_sql(statement)));
   }
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     if (std::visit(Binder{statement, static_cast<int>(i) + 1}, parameters[i]) != SQLITE_OK) {
@@ -230,7 +231,8 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
       columns = std::make_shared<const std::vector<std::string>>(std::move(names));
     }
     if (answer.rows.size() == options_.max_rows) {
-      return fail(Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", options_.max_rows));
+      return fail(Error::resource_exhausted(
+          "the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", options_.max_rows));
     }
     answer.rows.push_back(read_row(statement, columns));
   }
