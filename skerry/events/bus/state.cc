@@ -48,9 +48,9 @@ Task<> BusState::connect() {
   // One partition keeps dead letters in order, and they stay until somebody has dealt with them.
   kafka::TopicSpec queue{.partitions = 1, .config = {{"retention.ms", "-1"}, {"retention.bytes", "-1"}}};
   queue = co_await kafka::configure_topic(queue, connection_.properties, kafka::kDeadLetterPropertyPrefix);
-  dead_letter_store_ = std::make_unique<DeadLetterStore>(*producer_, *admin_, options_.database, std::move(queue));
+  dead_letter_writer_ = std::make_unique<DeadLetterWriter>(*producer_, *admin_, options_.database, std::move(queue));
   if (options_.database == nullptr) co_return;
-  co_await dead_letter_store_->create_tables();
+  co_await dead_letter_writer_->create_tables();
   OutboxOptions outbox = options_.outbox;
   outbox.source = options_.source;
   outbox_ = co_await Outbox::create(*options_.database, std::move(outbox));
@@ -105,7 +105,7 @@ Task<> BusState::send_record(kafka::Record record) {
 
 Task<> BusState::resend_dead_letters() {
   for (;;) {
-    const Result<std::int64_t> left = co_await dead_letter_store_->send_unsent().result();
+    const Result<std::int64_t> left = co_await dead_letter_writer_->send_unsent().result();
     if (left) {
       metrics_.unsent_dead_letters.set(static_cast<double>(*left));
     } else {
@@ -117,7 +117,7 @@ Task<> BusState::resend_dead_letters() {
 
 Task<> BusState::check_holds(std::string topic, std::string group) {
   for (;;) {
-    const Result<> checked = co_await dead_letter_store_->release_orphaned_holds(topic, group).result();
+    const Result<> checked = co_await dead_letter_writer_->release_orphaned_holds(topic, group).result();
     if (!checked) {
       log::warning("cannot check whether the dead letters of held keys still exist",
                    {{"topic", topic}, {"group", group}, {"error", checked.error().to_string()}});
@@ -164,7 +164,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   GroupHandler handler({.group = std::move(group),
                         .topics = std::move(topics),
                         .store = store.get(),
-                        .bury = [this](kafka::Record record) { return dead_letter_store_->write(std::move(record)); },
+                        .bury = [this](kafka::Record record) { return dead_letter_writer_->write(std::move(record)); },
                         .metrics = &metrics_});
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
   Subscriber subscriber(source_of(std::move(consumer)), handler,

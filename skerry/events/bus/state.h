@@ -12,7 +12,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
 #include "skerry/events/bus.h"
-#include "skerry/events/dead_letters/store.h"
+#include "skerry/events/dead_letters/writer.h"
 #include "skerry/events/subscriber/group_handler.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/producer.h"
@@ -54,7 +54,7 @@ class BusState {
   std::shared_ptr<kafka::Admin> admin_;
   std::unique_ptr<Outbox> outbox_;  // null without a database
   std::unique_ptr<DeadLetters> dead_letters_;
-  std::unique_ptr<DeadLetterStore> dead_letter_store_;
+  std::unique_ptr<DeadLetterWriter> dead_letter_writer_;
   std::map<std::string, Topics> groups_;
   std::optional<Error> refusal_;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/events/dead_letters/store.h"
+#include "skerry/events/dead_letters/writer.h"
 
 #include <boost/describe/class.hpp>
 
@@ -33,7 +33,7 @@ bool is_outage(const Error& error) {
 
 }  // namespace
 
-Task<> DeadLetterStore::create_tables() {
+Task<> DeadLetterWriter::create_tables() {
   co_await database_->fill_once("skerry_unsent_dead_letters_1", [](sql::Transaction& tx) -> Task<> {
     co_await tx.script(
         "create table skerry_unsent_dead_letters (id integer primary key autoincrement, topic text not null, "
@@ -42,14 +42,14 @@ Task<> DeadLetterStore::create_tables() {
   });
 }
 
-kafka::TopicSpec DeadLetterStore::spec_for(std::string queue) const {
+kafka::TopicSpec DeadLetterWriter::spec_for(std::string queue) const {
   kafka::TopicSpec spec = spec_;
   spec.name = std::move(queue);
   return spec;
 }
 
 // Comes before the first write, which would make the broker create the topic with its default retention.
-Task<> DeadLetterStore::ensure_queue(std::string queue) {
+Task<> DeadLetterWriter::ensure_queue(std::string queue) {
   const Result<> created = co_await with_timeout(kCreateQueueTimeout, admin_.ensure_topic(spec_for(queue))).result();
   if (created) co_return;
   if (is_outage(created.error()) && !admin_.connection().connected) {
@@ -59,7 +59,7 @@ Task<> DeadLetterStore::ensure_queue(std::string queue) {
                {{"topic", queue}, {"error", created.error().to_string()}});
 }
 
-Task<> DeadLetterStore::send(kafka::Record letter) {
+Task<> DeadLetterWriter::send(kafka::Record letter) {
   const std::string queue = letter.topic;
   if (working_queues_.erase(queue) == 0) co_await ensure_queue(queue);
   co_await producer_.prepare(queue);
@@ -73,14 +73,14 @@ Task<> DeadLetterStore::send(kafka::Record letter) {
   working_queues_.insert(queue);
 }
 
-Task<std::int64_t> DeadLetterStore::count_unsent(std::string queue) {
+Task<std::int64_t> DeadLetterWriter::count_unsent(std::string queue) {
   if (database_ == nullptr) co_return 0;
   const auto count = co_await database_->one<std::int64_t>(
       "select count(*) from skerry_unsent_dead_letters where topic = ?", std::move(queue));
   co_return count.value_or(0);
 }
 
-Task<> DeadLetterStore::write(kafka::Record letter) {
+Task<> DeadLetterWriter::write(kafka::Record letter) {
   const auto guard = co_await sending_.lock();
   const std::int64_t unsent = co_await count_unsent(letter.topic);
   if (unsent >= kMaxUnsentDeadLetters) {
@@ -98,7 +98,7 @@ Task<> DeadLetterStore::write(kafka::Record letter) {
                               sql::Blob{store_record(letter)});
 }
 
-Task<std::int64_t> DeadLetterStore::send_unsent() {
+Task<std::int64_t> DeadLetterWriter::send_unsent() {
   const auto queues = co_await database_->query<std::string>("select distinct topic from skerry_unsent_dead_letters");
   std::int64_t left = 0;
   for (const std::string& queue : queues) {
@@ -113,7 +113,7 @@ Task<std::int64_t> DeadLetterStore::send_unsent() {
 }
 
 // Only the oldest letter can be leased, which keeps the order when several processes share the database.
-Task<> DeadLetterStore::send_unsent_of(std::string queue) {
+Task<> DeadLetterWriter::send_unsent_of(std::string queue) {
   for (;;) {
     const auto guard = co_await sending_.lock();
     const std::optional<UnsentRow> row = co_await database_->transaction([&queue](sql::Transaction& tx) {
@@ -134,7 +134,7 @@ Task<> DeadLetterStore::send_unsent_of(std::string queue) {
 }
 
 // A resolved letter counts as present: its redrive may still be on the way, and releases the hold in the right order.
-Task<std::set<HeldKeys::Hold>> DeadLetterStore::without_letter(std::string queue, std::set<HeldKeys::Hold> holds) {
+Task<std::set<HeldKeys::Hold>> DeadLetterWriter::without_letter(std::string queue, std::set<HeldKeys::Hold> holds) {
   auto found = co_await admin_.topic(queue).result();
   if (!found && found.error().code() == Code::kNotFound) {
     // Kafka also hides topics from users without permission. Only creating the topic proves that it was gone.
@@ -160,7 +160,7 @@ Task<std::set<HeldKeys::Hold>> DeadLetterStore::without_letter(std::string queue
 
 // A letter is stored before its hold, and moves only from the database to Kafka. Reading the holds, the database and
 // Kafka in this order therefore misses no letter.
-Task<> DeadLetterStore::release_orphaned_holds(std::string topic, std::string group) {
+Task<> DeadLetterWriter::release_orphaned_holds(std::string topic, std::string group) {
   const HeldKeys keys(group);
   const std::string queue = dead_letter_topic(topic, group);
   std::set<HeldKeys::Hold> holds = co_await keys.list(*database_, topic);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DeadLetterStore: writes a bus's dead letters so that a letter that Kafka refuses does not block its partition. A
+// DeadLetterWriter: writes a bus's dead letters so that a letter that Kafka refuses does not block its partition. A
 // letter that is too large is written without its value. After any other refusal (no permission, no topic) the letter
 // waits in the service's database, with all later letters of its topic behind it. Thread-safe. Internal to events/.
 #pragma once
@@ -22,11 +22,11 @@ namespace skerry::events::internal {
 /// Refused letters of one topic that the database keeps. Beyond this, events wait in their partition.
 inline constexpr std::int64_t kMaxUnsentDeadLetters = 100'000;
 
-class DeadLetterStore {
+class DeadLetterWriter {
  public:
-  /// The clients and the database outlive the store. Without a database only write() may be called. `spec` describes
+  /// The clients and the database outlive the writer. Without a database only write() may be called. `spec` describes
   /// new dead letter topics.
-  DeadLetterStore(kafka::Producer& producer, kafka::Admin& admin, sql::Database* database, kafka::TopicSpec spec)
+  DeadLetterWriter(kafka::Producer& producer, kafka::Admin& admin, sql::Database* database, kafka::TopicSpec spec)
       : producer_(producer), admin_(admin), database_(database), spec_(std::move(spec)) {}
 
   Task<> create_tables();
