@@ -5,9 +5,9 @@ skerry_library(kafka_properties
 
 skerry_library(kafka
   SRCS admin.cc consumer.cc producer.cc record.cc admin/core.cc admin/read_range.cc consumer/assigned_partitions.cc
-       consumer/commit_queue.cc consumer/core.cc consumer/serve.cc consumer/wire.cc librdkafka/doorbell.cc
+       consumer/commit_queue.cc consumer/core.cc consumer/wire.cc librdkafka/doorbell.cc
        librdkafka/errors.cc librdkafka/instance.cc librdkafka/library.cc librdkafka/settings.cc producer/core.cc
-       producer/serve.cc producer/wire.cc
+       producer/wire.cc
   DEPS skerry::async skerry::kafka_properties skerry::resilience skerry::telemetry
   PRIVATE_DEPS PkgConfig::rdkafka
   TESTS admin_test.cc consumer_test.cc producer_test.cc properties_test.cc consumer/commit_queue_test.cc

@@ -1,5 +1,5 @@
 skerry_library(saga
-  SRCS action.cc admin.cc admin_routes.cc barrier.cc key.cc plan.cc progress.cc runner.cc saga_state_machine.cc
+  SRCS action.cc admin.cc barrier.cc key.cc plan.cc progress.cc runner.cc saga_state_machine.cc
        runner/loop.cc runner/metrics.cc runner/state.cc runner/table.cc runner/turn.cc
   DEPS skerry::sql skerry::telemetry skerry::http
   TESTS admin_test.cc barrier_test.cc key_test.cc runner_test.cc saga_guide_test.cc saga_simulation_test.cc

@@ -1,5 +1,5 @@
 skerry_library(sql
-  SRCS database.cc migrations.cc row.cc sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/writer.cc
+  SRCS database.cc row.cc sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/writer.cc
   DEPS skerry::async
   PRIVATE_DEPS SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc transaction_test.cc
