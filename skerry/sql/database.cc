@@ -39,11 +39,6 @@ Task<std::unique_ptr<TransactionTurn>> TransactionTurn::take(Pool& pool, Transac
   co_return std::make_unique<WriterTurn>(pool.writer(), kind, std::move(guard));
 }
 
-Task<std::vector<Row>> rows_of(Task<Answer> answer) {
-  Answer whole = co_await std::move(answer);
-  co_return std::move(whole.rows);
-}
-
 Task<std::int64_t> changes_of(Task<Answer> answer) {
   const Answer whole = co_await std::move(answer);
   co_return whole.changes;
@@ -95,9 +90,12 @@ Task<std::int64_t> Transaction::execute_each(std::string_view sql, std::vector<s
   return turn_.run_each(std::string(sql), std::move(lists));
 }
 Task<> Transaction::script(std::string_view sql) { return turn_.run_script(std::string(sql)); }
-Task<internal::Answer> Transaction::read(std::string sql, std::vector<Value> arguments) {
-  return turn_.run(std::move(sql), std::move(arguments));
+// No check is needed: the caller maps the rows before the transaction commits.
+Task<std::vector<Row>> Transaction::fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck) {
+  internal::Answer answer = co_await turn_.run(std::move(sql), std::move(arguments));
+  co_return std::move(answer.rows);
 }
+
 Task<internal::Answer> Transaction::write(std::string sql, std::vector<Value> arguments) {
   return turn_.run(std::move(sql), std::move(arguments));
 }
@@ -122,8 +120,16 @@ DatabaseStats Database::stats() const {
           .at_once = pool_->at_once()};
 }
 
-Task<internal::Answer> Database::read(std::string sql, std::vector<Value> arguments) {
-  return pool_->read(std::move(sql), std::move(arguments));
+// Tries a reader first, so reads pay nothing extra and SQLite decides what counts as a write.
+Task<std::vector<Row>> Database::fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) {
+  internal::Answer answer = co_await pool_->read(sql, arguments);
+  if (answer.needs_writer) {
+    co_await transaction([&](Transaction& tx) -> Task<> {
+      answer = co_await tx.write(std::move(sql), std::move(arguments));
+      co_await check(answer.rows);
+    });
+  }
+  co_return std::move(answer.rows);
 }
 
 Task<internal::Answer> Database::write(std::string sql, std::vector<Value> arguments) {

@@ -120,7 +120,7 @@ class Database final : public Executor {
   DatabaseStats stats() const;
 
  protected:
-  Task<internal::Answer> read(std::string sql, std::vector<Value> arguments) override;
+  Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) override;
   Task<internal::Answer> write(std::string sql, std::vector<Value> arguments) override;
 
  private:

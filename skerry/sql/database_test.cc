@@ -3,6 +3,7 @@
 
 #include <boost/describe/class.hpp>
 
+#include <filesystem>
 #include <fstream>
 #include <limits>
 #include <string>
@@ -29,7 +30,7 @@ using database_test::Item;
 
 class DatabaseTest : public SqlTest {
  protected:
-  /// What a statement fails with, on a database with the table of with_table.
+  /// Returns the error of a statement that runs against the table of with_table.
   Error error_of(std::string sql) {
     std::optional<Error> found;
     const auto ran = with_table([&](Database& db) -> Task<> {
@@ -42,7 +43,7 @@ class DatabaseTest : public SqlTest {
   }
 };
 
-TEST_F(DatabaseTest, answers_with_structs_values_and_rows) {
+TEST_F(DatabaseTest, returns_structs_values_and_rows) {
   expect_ran(with_table([](Database& db) -> Task<> {
     const auto changed = co_await db.execute("insert into t values (?, ?), (?, ?)", "pear", 3, "fig", std::nullopt);
     EXPECT_EQ(changed, 2);
@@ -59,7 +60,7 @@ TEST_F(DatabaseTest, answers_with_structs_values_and_rows) {
   }));
 }
 
-TEST_F(DatabaseTest, every_kind_of_value_comes_back_as_it_was) {
+TEST_F(DatabaseTest, every_value_type_round_trips) {
   expect_ran(run([this]() -> Task<> {
     auto db = co_await Database::open({.path = path()});
     co_await db->execute("create table kinds (a, b, c, d, e, f, g, h)");
@@ -95,7 +96,7 @@ TEST_F(DatabaseTest, a_column_of_another_type_is_an_internal_error_that_names_it
   }));
 }
 
-TEST_F(DatabaseTest, one_refuses_a_second_row) {
+TEST_F(DatabaseTest, one_rejects_a_second_row) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.execute("insert into t values ('a', 1), ('b', 2)");
     const auto both = co_await db.one<Item>("select * from t").result();
@@ -130,26 +131,102 @@ TEST_F(DatabaseTest, a_duplicate_key_is_already_exists) {
 TEST_F(DatabaseTest, another_violated_constraint_is_a_failed_precondition) {
   EXPECT_EQ(error_of("update t set v = v - 2").code(), Code::kFailedPrecondition);
   EXPECT_EQ(error_of("update t set v = v - 2").detail("sqlite"), "SQLITE_CONSTRAINT_CHECK");
-  EXPECT_EQ(error_of("insert into t values ('x', 'text')").code(), Code::kFailedPrecondition);
 }
 
 TEST_F(DatabaseTest, wrong_sql_is_an_internal_error) {
-  for (const char* sql : {"insert into gone values (1)", "nonsense", "", "insert into t values (?, 1)",
-                          "delete from t; delete from t", "begin", "commit", "rollback", "savepoint s",
-                          "attach 'x' as y", "BEGIN IMMEDIATE", "begin immediate", "release member"}) {
+  for (const char* sql : {"insert into gone values (1)", "nonsense", "insert into t values ('x', 'text')", "",
+                          "insert into t values (?, 1)", "delete from t; delete from t", "begin", "commit", "rollback",
+                          "savepoint s", "attach 'x' as y", "BEGIN IMMEDIATE", "begin immediate", "release member"}) {
     EXPECT_EQ(error_of(sql).code(), Code::kInternal) << sql;
   }
 }
 
-TEST_F(DatabaseTest, a_query_outside_of_a_transaction_may_only_read) {
-  expect_ran(with_table([](Database& db) -> Task<> {
-    const auto written = co_await db.query("insert into t values ('a', 1) returning k").result();
-    EXPECT_EQ(written.error().code(), Code::kPermissionDenied);
-    co_await expect_equal(db.one<int>("select count(*) from t"), 0);
+TEST_F(DatabaseTest, returning_works_outside_a_transaction_and_commits_before_it_returns) {
+  expect_ran(with_table([this](Database& db) -> Task<> {
+    auto other = co_await Database::open({.path = path()});
+    const auto commits = db.stats().commits;
+    // Repeated, because a cached statement takes another path.
+    for (int i = 1; i <= 5; ++i) {
+      co_await expect_equal(db.one<int>("insert into t values (?, ?) returning rowid", std::to_string(i), i), i);
+      co_await expect_equal(other->one<int>("select count(*) from t"), i);
+    }
+    EXPECT_EQ(db.stats().commits, commits + 5);
+    co_await expect_equal(db.query<int>("update t set v = 9 where v > 3 returning v"), std::vector<int>{9, 9});
+    co_await expect_equal(db.one<Item>("/* select */ -- select\n delete from t where v = 1 returning *"), Item{"1", 1});
+    co_await expect_equal(db.one<int>("with n(i) as (select 7) insert into t select 'n', i from n returning v"), 7);
+    co_await expect_equal(db.one<int>("delete from t where v = 100 returning v"), std::nullopt);
+    co_await expect_equal(other->query<int>("select v from t order by v"), std::vector<int>{2, 3, 7, 9, 9});
   }));
 }
 
-TEST_F(DatabaseTest, an_answer_over_the_limit_of_rows_is_refused) {
+TEST_F(DatabaseTest, a_mistake_in_a_query_is_internal_and_rolls_back) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("insert into t values ('a', 1), ('b', 2)");
+    for (const char* sql : {"delete from t returning v", "delete from t where v = 1 returning k",
+                            "delete from t where v = 1 returning v, v", "delete from t where v = ? returning v",
+                            "delete from t returning missing", "insert into t values ('c') returning v",
+                            "select v from missing", "nonsense", "begin"}) {
+      const auto failed = co_await db.one<int>(sql).result();
+      EXPECT_TRUE(!failed && failed.error().code() == Code::kInternal) << sql;
+    }
+    const auto mixed = co_await db.query<int>("delete from t returning iif(v = 1, v, k)").result();
+    EXPECT_TRUE(!mixed && mixed.error().code() == Code::kInternal);
+    co_await expect_equal(db.one<int>("select count(*) from t"), 2);
+  }));
+}
+
+TEST_F(DatabaseTest, returning_keeps_the_codes_of_constraints_and_limits) {
+  expect_ran(with_table([this](Database& db) -> Task<> {
+    co_await db.execute("insert into t values ('a', 1), ('b', 2)");
+    const auto duplicate = co_await db.one<int>("insert into t values ('a', 1) returning v").result();
+    EXPECT_TRUE(!duplicate && duplicate.error().code() == Code::kAlreadyExists);
+    auto limited = co_await Database::open({.path = path(), .max_rows = 1});
+    const auto large = co_await limited->query<int>("delete from t returning v").result();
+    EXPECT_TRUE(!large && large.error().code() == Code::kResourceExhausted);
+    co_await expect_equal(db.one<int>("select count(*) from t"), 2);
+  }));
+}
+
+TEST_F(DatabaseTest, statements_that_only_look_like_writes_stay_off_the_writer) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    const auto transactions = db.stats().transactions;
+    for (const char* sql : {"/* insert */ select 'returning'", "explain delete from t", "pragma wal_checkpoint"}) {
+      co_await db.query(sql);
+      EXPECT_EQ(db.stats().transactions, transactions) << sql;
+    }
+  }));
+}
+
+TEST_F(DatabaseTest, a_write_to_a_read_only_database_is_internal) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    // Fails with SQLITE_READONLY like a read-only file, even when the test runs as root.
+    co_await db.execute("pragma query_only=on");
+    const auto failed = co_await db.one<int>("insert into t values ('a', 1) returning v").result();
+    EXPECT_TRUE(!failed && failed.error().code() == Code::kInternal && failed.error().message().contains("readonly"));
+  }));
+}
+
+TEST_F(DatabaseTest, an_inaccessible_file_is_internal) {
+  std::ofstream(path()).close();
+  std::filesystem::permissions(path(), std::filesystem::perms::none);
+  const int succeeded = run_in_processes(1, [this] {
+    constexpr uid_t kUnprivilegedUser = 65534;  // root ignores permissions
+    if (::geteuid() == 0 && ::setuid(kUnprivilegedUser) != 0) return false;
+    const auto opened = run([this]() -> Task<> { co_await Database::open({.path = path()}); });
+    return !opened && opened.error().code() == Code::kInternal;
+  });
+  EXPECT_EQ(succeeded, 1);
+}
+
+TEST_F(DatabaseTest, a_file_deleted_while_in_use_is_internal) {
+  expect_ran(with_table([this](Database& db) -> Task<> {
+    std::filesystem::remove(path());
+    const auto failed = co_await db.query("select * from t").result();
+    EXPECT_TRUE(!failed && failed.error().code() == Code::kInternal);
+  }));
+}
+
+TEST_F(DatabaseTest, rejects_a_result_that_exceeds_max_rows) {
   expect_ran(run([this]() -> Task<> {
     auto db = co_await Database::open({.path = path(), .max_rows = 10});
     const std::string sql =
@@ -164,7 +241,7 @@ TEST_F(DatabaseTest, an_answer_over_the_limit_of_rows_is_refused) {
 TEST_F(DatabaseTest, a_read_is_stopped_at_its_deadline) {
   expect_ran(run([this]() -> Task<> {
     auto db = co_await Database::open({.path = path()});
-    // Counts for hours, and answers one row.
+    // Counts for hours, and returns one row.
     const std::string endless =
         "with recursive n(i) as (select 1 union all select i + 1 from n) select max(i) from n where i < 0";
     const auto stopped = co_await with_timeout(std::chrono::milliseconds(30), db->one<Value>(endless)).result();

@@ -15,6 +15,7 @@
 // full disk or an answer of too many rows, INTERNAL for SQL that is wrong. A statement that failed changed nothing.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -29,7 +30,8 @@ namespace skerry::sql {
 
 namespace internal {
 struct Answer;
-Task<std::vector<Row>> rows_of(Task<Answer> answer);
+/// Checks that rows fit what the caller asked for, before the statement that returned them is committed.
+using RowCheck = Result<> (*)(const std::vector<Row>& rows);
 Task<std::int64_t> changes_of(Task<Answer> answer);
 }  // namespace internal
 
@@ -43,13 +45,13 @@ class Executor {
   /// All rows of one statement. Outside of a transaction the statement may only read.
   template <class T = Row, class... Args>
   Task<std::vector<T>> query(std::string_view sql, Args... arguments) {
-    return map_all<T>(internal::rows_of(read(std::string(sql), values(std::move(arguments)...))));
+    return map_all<T>(fetch(std::string(sql), values(std::move(arguments)...), &check_all<T>));
   }
 
   /// The row of a statement that has one or none; more are an INTERNAL error.
   template <class T = Row, class... Args>
   Task<std::optional<T>> one(std::string_view sql, Args... arguments) {
-    return map_one<T>(internal::rows_of(read(std::string(sql), values(std::move(arguments)...))));
+    return map_one<T>(fetch(std::string(sql), values(std::move(arguments)...), &check_one<T>));
   }
 
   /// Runs a statement that writes and gives the number of rows that it inserted, updated or deleted. On a Database this
@@ -60,10 +62,25 @@ class Executor {
   }
 
  protected:
-  virtual Task<internal::Answer> read(std::string sql, std::vector<Value> arguments) = 0;
+  virtual Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) = 0;
   virtual Task<internal::Answer> write(std::string sql, std::vector<Value> arguments) = 0;
 
  private:
+  static Error too_many_rows(std::size_t count) {
+    return Error::internal("expected at most one row, got {}; use query() to read several", count);
+  }
+  template <class T>
+  static Result<> check_all(const std::vector<Row>& rows) {
+    for (const Row& row : rows) {
+      if (auto mapped = row.as<T>(); !mapped) return fail(std::move(mapped));
+    }
+    return {};
+  }
+  template <class T>
+  static Result<> check_one(const std::vector<Row>& rows) {
+    if (rows.size() > 1) return fail(too_many_rows(rows.size()));
+    return check_all<T>(rows);
+  }
   template <class T>
   static Task<std::vector<T>> map_all(Task<std::vector<Row>> rows) {
     co_return co_await rows_as<T>(co_await std::move(rows));
@@ -72,8 +89,7 @@ class Executor {
   static Task<std::optional<T>> map_one(Task<std::vector<Row>> rows) {
     const std::vector<Row> found = co_await std::move(rows);
     if (found.empty()) co_return std::nullopt;
-    if (found.size() > 1)
-      co_return Error::internal("expected at most one row, got {}; use query() to read several", found.size());
+    if (found.size() > 1) co_return too_many_rows(found.size());
     co_return co_await found.front().as<T>();
   }
 };

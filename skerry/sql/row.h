@@ -15,11 +15,13 @@
 
 #include <concepts>
 #include <cstddef>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "skerry/base/result.h"
@@ -70,9 +72,11 @@ Result<T> value_as(const Value& value) {
     return value_as_real(value);
   } else if constexpr (std::same_as<T, std::string>) {
     return value_as_text(value);
-  } else {
-    static_assert(std::same_as<T, Blob>, "unsupported SQL row or column type; a struct needs BOOST_DESCRIBE_STRUCT");
+  } else if constexpr (std::same_as<T, Blob>) {
     return value_as_blob(value);
+  } else {
+    static_assert(sizeof(T) == 0, "unsupported SQL row or column type; a struct needs BOOST_DESCRIBE_STRUCT");
+    std::unreachable();
   }
 }
 

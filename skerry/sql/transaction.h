@@ -35,7 +35,7 @@ class Transaction final : public Executor {
   void on_commit(std::function<void()> call) { on_commit_.push_back(std::move(call)); }
 
  protected:
-  Task<internal::Answer> read(std::string sql, std::vector<Value> arguments) override;
+  Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) override;
   Task<internal::Answer> write(std::string sql, std::vector<Value> arguments) override;
 
  private:

@@ -50,9 +50,22 @@ inline Value to_value(std::nullptr_t) { return std::monostate(); }
 inline Value to_value(std::nullopt_t) { return std::monostate(); }
 inline Value to_value(Value value) { return value; }
 template <class T>
+Value to_value(std::optional<T> value);
+
+template <class T>
+Value to_parameter(T&& argument) {
+  if constexpr (requires { internal::to_value(std::forward<T>(argument)); }) {
+    return internal::to_value(std::forward<T>(argument));
+  } else {
+    static_assert(sizeof(T) == 0, "unsupported SQL parameter type; convert it to int64_t, double, a string or Blob");
+    std::unreachable();
+  }
+}
+
+template <class T>
 Value to_value(std::optional<T> value) {
   if (!value) return std::monostate();
-  return to_value(*std::move(value));
+  return internal::to_parameter(*std::move(value));
 }
 
 }  // namespace internal
@@ -62,7 +75,7 @@ template <class... Args>
 std::vector<Value> values(Args&&... arguments) {
   std::vector<Value> list;
   list.reserve(sizeof...(Args));
-  (list.push_back(internal::to_value(std::forward<Args>(arguments))), ...);
+  (list.push_back(internal::to_parameter(std::forward<Args>(arguments))), ...);
   return list;
 }
 

@@ -223,7 +223,12 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
   for (;;) {
     const int code = sqlite3_step(statement);
     if (code == SQLITE_DONE) break;
-    if (code != SQLITE_ROW) return fail(last_error("execute"));
+    if (code != SQLITE_ROW) {
+      // query_only rejects a write before it takes the write lock. sqlite3_stmt_readonly() would also reject pragmas
+      // that work on a reader but not inside a transaction, such as wal_checkpoint.
+      if (code == SQLITE_READONLY && options_.read_only) return Answer{.rows = {}, .needs_writer = true};
+      return fail(last_error("execute"));
+    }
     if (columns == nullptr) {
       std::vector<std::string> names;
       const int count = sqlite3_column_count(statement);

@@ -47,6 +47,8 @@ struct Answer {
   std::vector<Row> rows;
   /// Rows that an insert, update or delete touched.
   std::int64_t changes = 0;
+  /// The statement writes and the connection is read-only, so nothing was executed.
+  bool needs_writer = false;
 };
 
 class Connection {

@@ -14,9 +14,20 @@ Code code_of_constraint(int extended) {
     case SQLITE_CONSTRAINT_PRIMARYKEY:
     case SQLITE_CONSTRAINT_ROWID:
       return Code::kAlreadyExists;
+    case SQLITE_CONSTRAINT_DATATYPE:
+      return Code::kInternal;
     default:
       return Code::kFailedPrecondition;
   }
+}
+
+// A file error is never the fault of the service's client, so codes that would blame the client become INTERNAL.
+Code code_of_file_error(int system_errno) {
+  if (system_errno == 0) return Code::kInternal;
+  const Code code = system_error(system_errno, "").code();
+  const bool keep = code == Code::kResourceExhausted || code == Code::kUnavailable || code == Code::kDeadlineExceeded ||
+                    code == Code::kDataLoss;
+  return keep ? code : Code::kInternal;
 }
 
 Code code_of(sqlite3* connection, int extended) {
@@ -33,15 +44,13 @@ Code code_of(sqlite3* connection, int extended) {
       return Code::kResourceExhausted;
     case SQLITE_INTERRUPT:
       return Code::kDeadlineExceeded;
-    case SQLITE_READONLY:
-    case SQLITE_PERM:
-      return Code::kPermissionDenied;
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:
       return Code::kDataLoss;
     case SQLITE_CANTOPEN:
+      return system_errno == ENOENT ? Code::kNotFound : code_of_file_error(system_errno);
     case SQLITE_IOERR:
-      return system_errno != 0 ? system_error(system_errno, "").code() : Code::kInternal;
+      return code_of_file_error(system_errno);
     default:
       return Code::kInternal;
   }

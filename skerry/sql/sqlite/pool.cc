@@ -28,7 +28,7 @@ void Pool::give_back(std::unique_ptr<Connection> reader) {
   idle_.push_back(std::move(reader));
 }
 
-Task<Answer> Pool::read(std::string sql, std::vector<Value> arguments) {
+Task<Answer> Pool::read(std::string_view sql, std::span<const Value> arguments) {
   co_await readers_.acquire();
   Defer release([this] { readers_.release(); });
   co_await skerry::internal::EndIfCancelled();
@@ -36,13 +36,16 @@ Task<Answer> Pool::read(std::string sql, std::vector<Value> arguments) {
   Defer back([this, &reader] { give_back(std::move(reader)); });
   if (reader != nullptr) {
     if (auto answer = reader->run_at_once(sql, arguments)) {
-      at_once_.fetch_add(1, std::memory_order_relaxed);
+      if (!*answer || !(*answer)->needs_writer) at_once_.fetch_add(1, std::memory_order_relaxed);
       co_return co_await *std::move(answer);
     }
   }
   co_return co_await blocking([&, deadline = Context::capture().deadline()]() -> Result<Answer> {
     if (reader == nullptr) {
       auto opened = Connection::open(connection_options(options_, true));
+      if (!opened && opened.error().code() == Code::kNotFound) {
+        return fail(Error::internal("the database file {} was moved or deleted while in use", options_.path));
+      }
       if (!opened) return fail(std::move(opened));
       reader = *std::move(opened);
     }

@@ -7,7 +7,8 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
-#include <string>
+#include <span>
+#include <string_view>
 #include <vector>
 
 #include "skerry/async/sync.h"
@@ -27,7 +28,7 @@ class Pool {
 
   Writer& writer() { return writer_; }
   /// Runs a statement that reads on a connection of its own. Waits while max_readers are in use.
-  Task<Answer> read(std::string sql, std::vector<Value> arguments);
+  Task<Answer> read(std::string_view sql, std::span<const Value> arguments);
   /// Statements that ran on workers.
   std::uint64_t at_once() const { return at_once_.load(std::memory_order_relaxed) + writer_.at_once(); }
 

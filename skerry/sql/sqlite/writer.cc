@@ -39,7 +39,7 @@ template <class F>
 auto Writer::Turn::on_connection(F use) {
   return blocking([this, use = std::move(use), deadline = Context::capture().deadline()]() mutable {
     using R = decltype(use(*writer_.connection_, deadline));
-    if (finished_) return R(fail(Error::failed_precondition("the transaction has already ended")));
+    if (finished_) return R(fail(Error::internal("the transaction has already ended")));
     Result<> begun = writer_.begin(*this, deadline);
     if (!begun) return R(fail(std::move(begun)));
     return use(*writer_.connection_, deadline);
