@@ -9,7 +9,7 @@ if(SKERRY_BUILD_TESTS)
 endif()
 
 skerry_library(events
-  SRCS bus.cc cloud_event.cc dead_letter.cc dead_letters.cc inbox.cc outbox.cc publish.cc bus/state.cc
+  SRCS bus.cc cloud_event.cc dead_letter.cc dead_letters.cc inbox.cc outbox.cc publish.cc subscribe.cc bus/state.cc
        dead_letters/writer.cc outbox/record_storage.cc outbox/relay.cc outbox/store.cc subscriber/attempts.cc
        subscriber/group_handler.cc subscriber/handling.cc subscriber/keyed_dispatcher.cc subscriber/offset_tracker.cc
        subscriber/ordering.cc subscriber/ordering_guard.cc subscriber/record_source.cc subscriber/subscriber.cc

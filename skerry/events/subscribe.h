@@ -31,6 +31,7 @@
 #include "skerry/async/task.h"
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/dead_letter.h"
+#include "skerry/resilience/retry_state.h"
 #include "skerry/sql/transaction.h"
 
 namespace skerry::events {
@@ -47,6 +48,14 @@ struct RetryPolicy {
   /// max_attempts, so that the outage of a dependency makes no dead letters. Zero counts them like other errors. The
   /// time starts again after a restart or a rebalance.
   std::chrono::milliseconds unavailable_timeout = std::chrono::hours(1);
+  /// The growth and the random share of the delay; see BackoffPolicy.
+  double factor = 2;
+  double jitter = 0.5;
+
+  /// Returns the attempts and the backoff as the general policy.
+  skerry::RetryPolicy to_policy() const;
+  /// Copies the attempts and the backoff, rounding delays up to milliseconds. Other fields keep their defaults.
+  static RetryPolicy from_policy(const skerry::RetryPolicy& policy);
 
   friend bool operator==(const RetryPolicy&, const RetryPolicy&) = default;
 };

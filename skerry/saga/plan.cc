@@ -2,6 +2,7 @@
 #include "skerry/saga/plan.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "skerry/saga/key.h"
 
@@ -22,6 +23,9 @@ Result<> validate_step(const StepPlan& step) {
   if (retry.max_attempts < 1 || retry.max_attempts > kMaxAttempts) {
     return fail(Error::invalid_argument("step \"{}\": max_attempts must be between 1 and {}", step.name, kMaxAttempts));
   }
+  if (std::isnan(retry.factor) || retry.factor < 1) {
+    return fail(Error::invalid_argument("step \"{}\": the retry factor must be at least 1", step.name));
+  }
   if (retry.first_delay <= milliseconds(0) || retry.max_delay < retry.first_delay) {
     return fail(Error::invalid_argument(
         "step \"{}\": retry delays must be positive, and the first delay must not exceed the maximum", step.name));
@@ -30,6 +34,23 @@ Result<> validate_step(const StepPlan& step) {
 }
 
 }  // namespace
+
+skerry::RetryPolicy Retry::to_policy() const {
+  // Keeps an unbounded delay from overflowing in nanoseconds.
+  constexpr std::chrono::milliseconds kLongestDelay = std::chrono::years(100);
+  return {.attempts = max_attempts,
+          .backoff = {.first = std::min(first_delay, kLongestDelay),
+                      .max = std::min(max_delay, kLongestDelay),
+                      .factor = factor,
+                      .jitter = 0}};
+}
+
+Retry Retry::from_policy(const skerry::RetryPolicy& policy) {
+  return {.max_attempts = policy.attempts,
+          .first_delay = std::chrono::ceil<std::chrono::milliseconds>(policy.backoff.first),
+          .max_delay = std::chrono::ceil<std::chrono::milliseconds>(policy.backoff.max),
+          .factor = policy.backoff.factor};
+}
 
 Result<> Plan::validate() const {
   const auto refuse = [this](Error error) {

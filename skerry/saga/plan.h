@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "skerry/base/result.h"
+#include "skerry/resilience/retry_state.h"
 
 namespace skerry::saga {
 
@@ -31,6 +32,13 @@ struct Retry {
   int max_attempts = 5;
   std::chrono::milliseconds first_delay{200};
   std::chrono::milliseconds max_delay{30'000};
+  /// At least 1.
+  double factor = 2;
+
+  /// Returns the attempts and the backoff, without jitter, as the general policy. Delays are capped at 100 years.
+  skerry::RetryPolicy to_policy() const;
+  /// Copies the attempts and the backoff, rounding delays up to milliseconds. Ignores `backoff.jitter`.
+  static Retry from_policy(const skerry::RetryPolicy& policy);
 };
 
 /// What happens when the last attempt of a step has failed.

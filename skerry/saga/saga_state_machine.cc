@@ -21,9 +21,8 @@ std::uint64_t mixed(std::uint64_t value) {
 
 /// The delay after `attempts` attempts, a fifth more or less.
 std::int64_t delay_ms(const Retry& retry, int attempts, std::uint64_t seed) {
-  std::int64_t delay = retry.first_delay.count();
-  const std::int64_t longest = retry.max_delay.count();
-  for (int i = 1; i < attempts && delay < longest; ++i) delay = delay > longest / 2 ? longest : delay * 2;
+  const auto base = retry.to_policy().delay_after(static_cast<std::uint32_t>(std::max(attempts, 1)), 0);
+  const std::int64_t delay = std::chrono::round<std::chrono::milliseconds>(base).count();
   const auto spread = static_cast<std::uint64_t>(delay) * 2 / 5 + 1;
   return delay - delay / 5 + static_cast<std::int64_t>(mixed(seed + static_cast<std::uint64_t>(attempts)) % spread);
 }
@@ -161,7 +160,7 @@ bool Machine::failed(std::size_t step, const std::string& reason) {
   at(step).uncertain = true;
   at(step).error = reason;
   const StepPlan& plan = plan_.steps[step];
-  if (!progress_.cancelling && at(step).attempts < plan.retry.max_attempts) {
+  if (!progress_.cancelling && plan.retry.to_policy().has_attempts_left(at(step).attempts)) {
     set(step, StepState::kRetrying, next_attempt_ms(step));
     return true;
   }

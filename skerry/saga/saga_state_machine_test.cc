@@ -93,6 +93,27 @@ TEST(SagaRetry, a_step_that_used_up_its_attempts_is_compensated_for_it_may_have_
   EXPECT_EQ(saga.done("reserve", 1), Effects{"ended cancelled"});
 }
 
+TEST(SagaRetry, follows_the_general_retry_policy) {
+  using std::chrono::milliseconds;
+  Plan plan = shop_plan();
+  plan.steps[0].retry =
+      RetryPolicy{.attempts = 4, .backoff = {.first = milliseconds(10), .max = milliseconds(500), .factor = 10}};
+  Driven saga(plan);
+  saga.start();
+  for (const int delay : {10, 100, 500}) {
+    ASSERT_EQ(saga.failed("reserve"), Effects{});
+    EXPECT_GE(*next_due(saga.progress()) - saga.now(), milliseconds(delay * 4 / 5));
+    EXPECT_LE(*next_due(saga.progress()) - saga.now(), milliseconds(delay * 6 / 5));
+    ASSERT_EQ(saga.next_timer(), Effects{"run reserve"});
+  }
+  EXPECT_EQ(saga.failed("reserve"), Effects{"compensate reserve 1"});
+}
+
+TEST(SagaRetry, an_unbounded_max_delay_does_not_overflow) {
+  const Retry retry{.max_delay = std::chrono::milliseconds::max()};
+  EXPECT_EQ(retry.to_policy().delay_after(2), std::chrono::milliseconds(400));
+}
+
 TEST(SagaRetry, delays_stay_below_their_maximum_however_many_attempts) {
   Plan plan = shop_plan();
   plan.steps[0].retry.max_attempts = kMaxAttempts;
@@ -337,6 +358,7 @@ TEST(SagaPlan, says_what_is_wrong) {
   EXPECT_TRUE(broken([](Plan& p) { p.steps[0].run = Mode::kNone; }));
   EXPECT_TRUE(broken([](Plan& p) { p.steps[0].timeout = {}; }));
   EXPECT_TRUE(broken([](Plan& p) { p.steps[0].retry.max_attempts = 0; }));
+  EXPECT_TRUE(broken([](Plan& p) { p.steps[0].retry.factor = 0.5; }));
   EXPECT_TRUE(broken([](Plan& p) { p.steps[0].retry.max_delay = {}; }));
 }
 

@@ -52,6 +52,26 @@ TEST_F(SubscriberDeadLetterTest, buries_an_event_that_its_handler_always_fails_o
   });
 }
 
+TEST_F(SubscriberDeadLetterTest, takes_its_attempts_from_the_general_retry_policy) {
+  run([](Bench& bench) -> Task<> {
+    bench.options.retry = skerry::RetryPolicy{.attempts = 5, .backoff = {.max = std::chrono::milliseconds(1)}};
+    bench.on<StringValue>(see_good);
+    bench.publish("bad", "a");
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_EQ(letter(bench).death.attempts, 5u);
+  });
+}
+
+TEST(EventRetryPolicy, keeps_the_whole_backoff_of_the_general_policy) {
+  using std::chrono::milliseconds;
+  const skerry::RetryPolicy policy{
+      .backoff = {.first = milliseconds(40), .max = milliseconds(200), .factor = 3, .jitter = 0.25}};
+  const SubscribeOptions options{.retry = policy};
+  EXPECT_EQ(options.retry.to_policy().delay_after(2, 0.5), milliseconds(105));
+  EXPECT_EQ(options.retry.to_policy().delay_after(3, 0), milliseconds(200));
+  EXPECT_TRUE(RetryPolicy{.max_attempts = UINT32_MAX}.to_policy().has_attempts_left(1'000'000));
+}
+
 TEST_F(SubscriberDeadLetterTest, buries_what_is_no_event_without_holding_up_its_partition) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see_good);

@@ -199,18 +199,18 @@ Task<GroupHandler::Step> GroupHandler::wait_for_dependency(Delivery& delivery, E
                {{"position", position.to_string()}, {"group", parts_.group}, {"error", error.to_string()}});
   parts_.metrics->retries.with({delivery.record.topic, parts_.group}).increment();
   const RetryPolicy& retry = options_for(delivery).retry;
-  co_return Step{.pause = backoff_delay({.first = retry.first, .max = retry.max}, delivery.waits), .released = {}};
+  co_return Step{.pause = retry.to_policy().delay_after(delivery.waits), .released = {}};
 }
 
 // Counts the failure and gives the pause before the next attempt; nullopt when the delivery is condemned.
 Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delivery& delivery, Failure failure) {
-  const SubscribeOptions& options = options_for(delivery);
+  const skerry::RetryPolicy retry = options_for(delivery).retry.to_policy();
   const bool to_count = parts_.store != nullptr && !delivery.suspect && !failure.at_once;
   if (to_count) {
     auto counted = co_await parts_.store->attempts.count(parts_.store->database, position_of(delivery.record)).result();
     if (counted) delivery.attempts = std::max(delivery.attempts, *counted);
   }
-  const bool last = failure.at_once || delivery.attempts >= options.retry.max_attempts;
+  const bool last = failure.at_once || !retry.has_attempts_left(delivery.attempts);
   const std::string position = position_of(delivery.record).to_string();
   const std::string error = failure.error.to_string();
   log::warning(last ? "an event could not be handled" : "an event could not be handled; retrying",
@@ -220,7 +220,7 @@ Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delive
     co_return std::nullopt;
   }
   parts_.metrics->retries.with({delivery.record.topic, parts_.group}).increment();
-  co_return backoff_delay({.first = options.retry.first, .max = options.retry.max}, delivery.attempts);
+  co_return retry.delay_after(delivery.attempts);
 }
 
 Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {
