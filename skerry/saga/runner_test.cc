@@ -123,18 +123,25 @@ TEST_F(RunnerCalls, change_the_sagas_data_also_side_by_side) {
   });
 }
 
-TEST_F(RunnerCalls, a_change_that_makes_data_that_cannot_be_kept_is_a_failure) {
+TEST_F(RunnerCalls, an_update_that_cannot_be_stored_fails_the_attempt) {
+  std::atomic<int> last_attempt = 0;
   Definition<Order> definition("order", 1);
   definition.step("spoil")
-      .run([](Call<Order>& call) -> Task<> {
-        if (call.attempt < 3) call.update([](Order& order) { order.tracking = "\xff"; });
+      .run([&](Call<Order>& call) -> Task<> {
+        last_attempt = call.attempt;
+        EXPECT_EQ(call.data.tracking, "");
+        call.update([valid = call.attempt == 3](Order& order) { order.tracking = valid ? "T3" : "\xff"; });
         co_return;
       })
       .retry(kFastRetry);
+  std::optional<std::string> stored;
   run_with(definition, [&](sql::Database& db, Runner& runner) -> Task<> {
     co_await start(db, runner, "o1");
     co_await until(db, runner, "o1", State::kCompleted);
+    stored = co_await db.one<std::string>("select json_extract(data, '$.tracking') from skerry_saga");
   });
+  EXPECT_EQ(last_attempt, 3);
+  EXPECT_EQ(stored, "T3");
 }
 
 TEST_F(RunnerCalls, hundreds_of_sagas_run_at_the_same_time_up_to_the_limit) {

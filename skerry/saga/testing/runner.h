@@ -127,7 +127,8 @@ class RunnerTest : public ::testing::Test {
       co_await runner.add(definition);
       co_await with_scope([&](Scope& scope) -> Task<> {
         scope.go([&]() { return runner.run(); });
-        co_await body(*db, runner);
+        const Result<> ended = co_await body(*db, runner).result();
+        EXPECT_TRUE(ended.has_value()) << ended.error().to_string();
         scope.cancel();
       }).result();
     });
