@@ -14,6 +14,7 @@
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/kafka/testing/cluster.h"
 #include "skerry/telemetry/telemetry.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events {
 namespace {
@@ -21,16 +22,13 @@ namespace {
 using google::protobuf::Int64Value;
 using google::protobuf::StringValue;
 using kafka::testing::Cluster;
+using skerry::testing::eventually;
 using Texts = std::vector<std::string>;
 
 StringValue text(const std::string& value) {
   StringValue message;
   message.set_value(value);
   return message;
-}
-
-Task<> until(std::function<bool()> condition) {
-  while (!condition()) co_await sleep(std::chrono::milliseconds(1));
 }
 
 /// What handlers, which run on every worker, leave for the test.
@@ -104,7 +102,7 @@ TEST_F(BusTest, brings_an_event_from_the_outbox_of_one_service_to_the_handler_of
       co_await database_->transaction([&](sql::Transaction& tx) -> Task<> {
         co_await bus->outbox().publish(tx, text("hello"), "o-1", {.topic = topic, .sequence = 1});
       });
-      co_await until([&] { return handled.size() > 0; });
+      co_await eventually([&] { return handled.size() > 0; });
     });
     EXPECT_EQ(handled.all().front().source, "order");
     EXPECT_EQ(handled.all().front().subject, "o-1");
@@ -137,7 +135,7 @@ TEST_F(BusTest, handles_every_event_of_every_key_in_order) {
           }
         });
       }
-      co_await until([&] {
+      co_await eventually([&] {
         std::lock_guard lock(mutex);
         return count == kKeys * kEach;
       });
@@ -162,7 +160,7 @@ TEST_F(BusTest, goes_on_after_a_stop_where_it_was) {
       co_await running(*bus, [&]() -> Task<> {
         const std::size_t before = handled.size();
         co_await bus->publish(text(value), "k", {.topic = topic});
-        co_await until([&] { return handled.size() > before; });
+        co_await eventually([&] { return handled.size() > before; });
       });
     }
     EXPECT_EQ(handled.all(), (Texts{"1", "2"}));
@@ -193,7 +191,7 @@ TEST_F(BusTest, shows_one_trace_over_the_hops_with_links_and_causes) {
       trace = request.context().trace_id;
       co_await bus->publish(text("x"), "o-1", {.topic = first_topic});
       request.end();
-      co_await until([&] { return effects.size() > 0; });
+      co_await eventually([&] { return effects.size() > 0; });
     });
     const CloudEvent cause = causes.all().front();
     const CloudEvent effect = effects.all().front();
@@ -220,7 +218,7 @@ TEST_F(BusTest, buries_lists_and_redrives_a_dead_letter) {
     co_await running(*bus, [&]() -> Task<> {
       co_await bus->publish(text("bad"), "k", {.topic = topic, .id = "e-bad"});
       co_await bus->publish(text("good"), "k", {.topic = topic});
-      co_await until([&] { return handled == 1; });
+      co_await eventually([&] { return handled == 1; });
       const auto letters = co_await bus->dead_letters().list(topic, group);
       EXPECT_EQ(letters.size(), 1u);
       if (letters.size() != 1) co_return;
@@ -233,7 +231,7 @@ TEST_F(BusTest, buries_lists_and_redrives_a_dead_letter) {
       healed = true;
       const auto count = co_await bus->dead_letters().redrive(topic, group, {});
       EXPECT_EQ(count, 1u);
-      co_await until([&] { return handled == 2; });
+      co_await eventually([&] { return handled == 2; });
       const auto left = co_await bus->dead_letters().list(topic, group);
       EXPECT_TRUE(left.empty());
       const auto again = co_await bus->dead_letters()
@@ -296,7 +294,7 @@ TEST_F(BusTest, accepts_events_while_the_broker_is_down_and_sends_them_when_it_i
       const OutboxBacklog backlog = co_await bus->outbox().backlog();
       EXPECT_EQ(backlog.events, 5);
       cluster_.bring_up();
-      co_await until([&] { return handled == 5; });
+      co_await eventually([&] { return handled == 5; });
     });
   });
 }

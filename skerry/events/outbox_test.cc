@@ -4,10 +4,13 @@
 #include <gtest/gtest.h>
 
 #include "skerry/events/testing/outbox_bench.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events {
 namespace {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using testing::OutboxUser;
 using testing::RecordingKafka;
 using testing::StringValue;
@@ -38,7 +41,8 @@ TEST_F(OutboxTest, relays_at_once_what_was_committed_and_deletes_it) {
       for (int i = 0; i < 5; ++i) {
         co_await user.publish(std::to_string(i), "k");
         // The sweep comes once an hour: only the commit can have woken the relay.
-        co_await until([&] { return kafka.records.size() == static_cast<std::size_t>(i + 1); });
+        co_await eventually([&] { return kafka.records.size() == static_cast<std::size_t>(i + 1); },
+                            {.poll_interval = 0ms});
       }
       co_await until_empty(user);
     });
@@ -139,7 +143,7 @@ TEST_F(OutboxTest, holds_back_the_later_events_of_a_refused_key_and_no_others) {
       co_await user.publish("1", "bad");
       co_await user.publish("2", "bad");
       for (int i = 0; i < 10; ++i) co_await user.publish("fine", "good" + std::to_string(i));
-      co_await until([&] { return kafka.records.size() == 10; });
+      co_await eventually([&] { return kafka.records.size() == 10; }, {.poll_interval = 0ms});
       const auto rows = co_await user.rows();
       EXPECT_GE(rows, 2);
       kafka.refused_keys.clear();
@@ -158,17 +162,18 @@ TEST_F(OutboxTest, goes_on_with_other_keys_while_kafka_keeps_silent_about_one) {
     const auto send = [&](kafka::Record record) {
       return record.key == "stuck" ? stuck.send()(std::move(record)) : kafka.send()(std::move(record));
     };
-    const Result<> cancelled = co_await with_scope([&](Scope& scope) -> Task<> {
-                                 scope.go([&] { return user.outbox->relay(send); });
-                                 co_await user.publish("1", "stuck");
-                                 co_await until([&] { return stuck.under_way.size() == 1; });
-                                 co_await user.publish("2", "stuck");
-                                 for (int i = 0; i < 5; ++i) co_await user.publish("fine", "good");
-                                 co_await until([&] { return kafka.records.size() == 5; });
-                                 stuck.silent = false;
-                                 co_await until_empty(user);
-                                 scope.cancel();
-                               }).result();
+    const Result<> cancelled =
+        co_await with_scope([&](Scope& scope) -> Task<> {
+          scope.go([&] { return user.outbox->relay(send); });
+          co_await user.publish("1", "stuck");
+          co_await eventually([&] { return stuck.under_way.size() == 1; }, {.poll_interval = 0ms});
+          co_await user.publish("2", "stuck");
+          for (int i = 0; i < 5; ++i) co_await user.publish("fine", "good");
+          co_await eventually([&] { return kafka.records.size() == 5; }, {.poll_interval = 0ms});
+          stuck.silent = false;
+          co_await until_empty(user);
+          scope.cancel();
+        }).result();
     EXPECT_EQ(stuck.texts("stuck"), (Texts{"1", "2"}));
   });
 }

@@ -3,6 +3,7 @@
 
 #include "skerry/async/timeout.h"
 #include "skerry/kafka/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::kafka {
 namespace {
@@ -89,7 +90,7 @@ TEST(Consumer, shares_the_turns_between_partitions) {
     auto consumer = co_await Consumer::create(member_of(cluster, testing::Cluster::unique("group"), topic));
     co_await next_event<Assigned>(consumer);
     consumer->pause({{topic, 0}, {topic, 1}});
-    co_await until([&] {
+    co_await eventually([&] {
       const auto lags = consumer->lag();
       return lags.at(0).read_ahead >= 500 && lags.at(1).read_ahead >= 500;
     });

@@ -6,6 +6,7 @@
 #include "skerry/async/go.h"
 #include "skerry/async/timeout.h"
 #include "skerry/kafka/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::kafka {
 namespace {
@@ -14,7 +15,7 @@ using namespace std::chrono_literals;
 
 // Lets the sends run until the producer has taken that many records, of which some may be delivered already.
 Task<> until_taken(std::shared_ptr<Producer> producer, std::size_t records) {
-  co_await until([&] {
+  co_await eventually([&] {
     const ProducerStats stats = producer->stats();
     return stats.queued_records + stats.delivered == records;
   });

@@ -11,10 +11,13 @@
 #include <fstream>
 
 #include "skerry/events/testing/outbox_bench.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events {
 namespace {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using std::chrono::milliseconds;
 using testing::OutboxUser;
 using testing::RecordingKafka;
@@ -103,7 +106,7 @@ TEST_F(OutboxRelayTest, keeps_the_lease_as_long_as_it_works) {
     slow.silent = true;
     co_await holder.publish("x", "k");
     co_await relaying(holder, slow, [&]() -> Task<> {
-      co_await until([&] { return slow.under_way.size() == 1; });
+      co_await eventually([&] { return slow.under_way.size() == 1; }, {.poll_interval = 0ms});
       std::set<std::int64_t> ends;
       while (ends.size() < 4) {
         const auto end = co_await holder.database->one<std::int64_t>(

@@ -4,16 +4,18 @@
 #include <gtest/gtest.h>
 
 #include "skerry/events/testing/bench.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events {
 namespace {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using testing::all_seen;
 using testing::Bench;
 using testing::Int64Value;
 using testing::see;
 using testing::StringValue;
-using testing::until;
 using Texts = std::vector<std::string>;
 
 /// Handles all but the text "bad".
@@ -148,7 +150,8 @@ TEST_F(SubscriberDeadLetterTest, counts_attempts_over_deaths_of_the_process) {
     });
     bench.publish("poison", "a");
     for (int death = 1; death <= 3; ++death) {
-      co_await bench.with_dying_member([&] { return until([&] { return calls == death; }); });
+      co_await bench.with_dying_member(
+          [&] { return eventually([&] { return calls == death; }, {.poll_interval = 0ms}); });
     }
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     EXPECT_EQ(calls, 3);
@@ -264,7 +267,8 @@ TEST_F(SubscriberDeadLetterTest, keeps_the_order_of_versions_behind_a_held_key) 
     });
     // 4 is parked although its key is held, and dies in its turn; the second 2 is no second dead letter.
     for (const std::int64_t version : {1, 2, 4, 2, 3}) publish_version(bench, version);
-    co_await bench.with_member([&] { return until([&] { return bench.buried.size() == 4; }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return bench.buried.size() == 4; }, {.poll_interval = 0ms}); });
     EXPECT_EQ(bench.count("parked"), 1);
     EXPECT_EQ(bench.count("stale"), 1);
     for (std::size_t at = 0; at < 4; ++at) {
@@ -298,7 +302,8 @@ TEST_F(SubscriberDeadLetterTest, holds_a_key_also_when_the_version_of_its_aggreg
     EXPECT_EQ(forgotten, 1);
     healed = true;
     publish_version(bench, 2);
-    co_await bench.with_member([&] { return until([&] { return bench.buried.size() == 2; }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return bench.buried.size() == 2; }, {.poll_interval = 0ms}); });
     EXPECT_EQ(letter(bench, 1).death.reason, DeadReason::kHeld);
     for (std::size_t at = 0; at < 2; ++at) bench.kafka.append(redriven(letter(bench, at)));
     publish_version(bench, 3);
@@ -341,7 +346,8 @@ TEST_F(SubscriberDeadLetterTest, unavailable_errors_use_no_attempts_even_across_
       if (!available) co_await Error::unavailable("the bank is restarting");
     });
     bench.publish("x", "a");
-    co_await bench.with_member([&] { return until([&] { return calls >= 10 || !bench.buried.empty(); }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return calls >= 10 || !bench.buried.empty(); }, {.poll_interval = 0ms}); });
     available = true;
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     EXPECT_TRUE(bench.buried.empty());

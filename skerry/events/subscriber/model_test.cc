@@ -11,13 +11,15 @@
 
 #include "skerry/async/panic.h"
 #include "skerry/events/testing/bench.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events {
 namespace {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using testing::Bench;
 using testing::Int64Value;
-using testing::until;
 
 constexpr int kAggregates = 6;
 constexpr int kVersions = 12;
@@ -85,7 +87,8 @@ class SubscriberModelTest : public testing::EventsTest {
   static Task<> live(Bench& bench, Random& random) {
     const double wanted = bench.count("handled") + static_cast<double>(random() % 25);
     const std::function<Task<>()> one = [&bench, wanted] {
-      return until([&bench, wanted] { return bench.count("handled") >= wanted || bench.kafka.all_committed(); });
+      return eventually([&bench, wanted] { return bench.count("handled") >= wanted || bench.kafka.all_committed(); },
+                        {.poll_interval = 0ms});
     };
     const std::function<Task<>()> two = [&bench, &random, &one] { return with_some_member(bench, random, one); };
     co_await with_some_member(bench, random, random() % 2 == 0 ? one : two);
@@ -116,7 +119,8 @@ class SubscriberModelTest : public testing::EventsTest {
       co_await live(bench, random);
     }
     bench.kafka.fail_commits(0, Code::kUnavailable, false);
-    co_await bench.with_member([&] { return testing::until_task([&bench] { return all_is_done(bench); }); });
+    co_await bench.with_member(
+        [&] { return eventually([&bench] { return all_is_done(bench); }, {.poll_interval = 0ms}); });
     co_await verify(bench, seed);
   }
 

@@ -4,15 +4,17 @@
 #include <gtest/gtest.h>
 
 #include "skerry/events/testing/bench.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events {
 namespace {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using testing::all_seen;
 using testing::Bench;
 using testing::see;
 using testing::StringValue;
-using testing::until;
 using Texts = std::vector<std::string>;
 
 class SubscriberOrderingTest : public testing::EventsTest {
@@ -42,7 +44,7 @@ TEST_F(SubscriberOrderingTest, parks_early_events_until_the_gap_is_filled) {
       EXPECT_EQ(nothing, Texts());
       EXPECT_EQ(bench.count("parked"), 3);
       publish_versions(bench, {1});
-      co_await until([&] { return bench.count("handled") == 4; });
+      co_await eventually([&] { return bench.count("handled") == 4; }, {.poll_interval = 0ms});
     });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "2", "3", "4"}));
@@ -55,9 +57,11 @@ TEST_F(SubscriberOrderingTest, keeps_parked_events_over_a_death_and_releases_the
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     publish_versions(bench, {2, 3});
-    co_await bench.with_dying_member([&] { return until([&] { return bench.count("parked") == 2; }); });
+    co_await bench.with_dying_member(
+        [&] { return eventually([&] { return bench.count("parked") == 2; }, {.poll_interval = 0ms}); });
     publish_versions(bench, {1});
-    co_await bench.with_member([&] { return until([&] { return bench.count("handled") == 3; }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return bench.count("handled") == 3; }, {.poll_interval = 0ms}); });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "2", "3"}));
   });
@@ -71,7 +75,8 @@ TEST_F(SubscriberOrderingTest, releases_what_became_due_while_nobody_was_there) 
     // As if the process had died between the commit of version 1 and the release of version 2.
     co_await bench.database.execute(
         "insert into skerry_ordering values ('payment', 'orders', 'order', 'o-1', 1, 0, 0)");
-    co_await bench.with_member([&] { return until([&] { return bench.count("handled") == 1; }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return bench.count("handled") == 1; }, {.poll_interval = 0ms}); });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"2"}));
   });
@@ -132,12 +137,13 @@ TEST_F(SubscriberOrderingTest, gives_a_gap_up_when_its_time_is_over_and_reports_
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     publish_versions(bench, {1, 4, 3});
-    co_await bench.with_member([&] { return until([&] { return bench.count("parked") == 2; }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return bench.count("parked") == 2; }, {.poll_interval = 0ms}); });
     bench.options.park_limit = std::chrono::milliseconds(0);
     co_await bench.with_member([&]() -> Task<> {
-      co_await until([&] { return bench.count("handled") == 3; });
+      co_await eventually([&] { return bench.count("handled") == 3; }, {.poll_interval = 0ms});
       publish_versions(bench, {2, 5});
-      co_await until([&] { return bench.count("handled") == 4; });
+      co_await eventually([&] { return bench.count("handled") == 4; }, {.poll_interval = 0ms});
     });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "3", "4", "5"}));
@@ -151,7 +157,8 @@ TEST_F(SubscriberOrderingTest, gives_a_gap_up_when_too_many_are_parked_behind_it
     by_sequence(bench);
     bench.options.max_parked = 3;
     publish_versions(bench, {2, 3, 4, 5});
-    co_await bench.with_member([&] { return until([&] { return bench.count("handled") == 4; }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return bench.count("handled") == 4; }, {.poll_interval = 0ms}); });
     EXPECT_EQ(bench.metrics.gaps.with({"orders", "payment"}).value(), 1);
   });
 }
@@ -168,8 +175,10 @@ TEST_F(SubscriberOrderingTest, goes_on_behind_events_of_ignored_types_and_dead_o
     testing::Int64Value number;
     bench.kafka.append(bench.record(number, "o-1", {.sequence = 2}));
     publish_versions(bench, {1});
-    co_await bench.with_member(
-        [&]() -> Task<> { co_await until([&] { return bench.count("handled") == 3 && bench.count("dead") == 1; }); });
+    co_await bench.with_member([&]() -> Task<> {
+      co_await eventually([&] { return bench.count("handled") == 3 && bench.count("dead") == 1; },
+                          {.poll_interval = 0ms});
+    });
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"1", "4"}));
     EXPECT_EQ(bench.buried.size(), 1u);
@@ -185,8 +194,9 @@ TEST_F(SubscriberOrderingTest, turns_an_early_event_away_before_a_handler_withou
       co_return;
     });
     publish_versions(bench, {2, 1, 1});
-    co_await bench.with_member(
-        [&] { return until([&] { return called.size() == 2 && bench.kafka.all_committed(); }); });
+    co_await bench.with_member([&] {
+      return eventually([&] { return called.size() == 2 && bench.kafka.all_committed(); }, {.poll_interval = 0ms});
+    });
     EXPECT_EQ(called, (Texts{"1", "2"}));
   });
 }

@@ -8,14 +8,16 @@
 #include <algorithm>
 
 #include "skerry/events/testing/bench.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events {
 namespace {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using testing::Bench;
 using testing::see;
 using testing::StringValue;
-using testing::until;
 using Fates = std::vector<std::string>;
 
 class SubscriberSpanTest : public testing::EventsTest {
@@ -51,7 +53,8 @@ TEST_F(SubscriberSpanTest, says_handled_duplicate_parked_and_stale) {
     };
     publish("v2", 2);
     publish("v1", 1);
-    co_await bench.with_member([&] { return until([&] { return bench.count("handled") == 2; }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return bench.count("handled") == 2; }, {.poll_interval = 0ms}); });
     publish("v2", 2);
     publish("late", 1);
     co_await bench.with_member([&] { return bench.until_all_committed(); });
@@ -95,7 +98,8 @@ TEST_F(SubscriberSpanTest, says_dead_of_an_event_that_the_process_has_died_of_to
     });
     bench.publish("poison", "a", {.id = "e-1"});
     for (int death = 1; death <= 3; ++death) {
-      co_await bench.with_dying_member([&] { return until([&] { return calls == death; }); });
+      co_await bench.with_dying_member(
+          [&] { return eventually([&] { return calls == death; }, {.poll_interval = 0ms}); });
     }
     bench.telemetry.spans().open();
     co_await bench.with_member([&] { return bench.until_all_committed(); });

@@ -9,15 +9,17 @@
 #include "skerry/async/panic.h"
 #include "skerry/events/telemetry/flow.h"
 #include "skerry/events/testing/bench.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events {
 namespace {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using testing::all_seen;
 using testing::Bench;
 using testing::see;
 using testing::StringValue;
-using testing::until;
 using Texts = std::vector<std::string>;
 
 class SubscriberTest : public testing::EventsTest {};
@@ -90,7 +92,7 @@ TEST_F(SubscriberTest, handles_different_keys_side_by_side_and_one_key_in_order)
       for (const char* key : {"a", "b", "c"}) bench.publish(text, key);
     }
     co_await bench.with_member([&]() -> Task<> {
-      co_await until([&] { return running.size() == 3; });
+      co_await eventually([&] { return running.size() == 3; }, {.poll_interval = 0ms});
       go_on.set();
       co_await bench.until_all_committed();
     });
@@ -106,10 +108,10 @@ TEST_F(SubscriberTest, pauses_partitions_that_are_ahead_of_their_handlers) {
     bench.on<StringValue>([&](StringValue, EventContext) -> Task<> { co_await go_on.wait(); });
     for (int i = 0; i < 40; ++i) bench.publish("x", "k");
     co_await bench.with_member([&]() -> Task<> {
-      co_await until([&] { return bench.kafka.paused().size() == 1; });
+      co_await eventually([&] { return bench.kafka.paused().size() == 1; }, {.poll_interval = 0ms});
       go_on.set();
       co_await bench.until_all_committed();
-      co_await until([&] { return bench.kafka.paused().empty(); });
+      co_await eventually([&] { return bench.kafka.paused().empty(); }, {.poll_interval = 0ms});
     });
     EXPECT_EQ(bench.count("handled"), 40);
   });
@@ -144,7 +146,8 @@ TEST_F(SubscriberTest, lets_other_keys_pass_while_one_waits_for_its_next_attempt
     });
     bench.publish("never", "stuck");
     for (int i = 0; i < 20; ++i) bench.publish("fine", "k" + std::to_string(i));
-    co_await bench.with_member([&] { return until([&] { return bench.count("handled") == 20; }); });
+    co_await bench.with_member(
+        [&] { return eventually([&] { return bench.count("handled") == 20; }, {.poll_interval = 0ms}); });
   });
 }
 
@@ -217,7 +220,7 @@ TEST_F(SubscriberTest, finishes_what_runs_before_it_gives_a_partition_away) {
       bench.kafka.append(record);
     }
     co_await bench.with_member([&]() -> Task<> {
-      co_await until([&] { return running == 2; });
+      co_await eventually([&] { return running == 2; }, {.poll_interval = 0ms});
       // The second member is to get one of the two partitions, and waits for its handler.
       co_await bench.with_member([&]() -> Task<> {
         go_on.set();
@@ -244,7 +247,8 @@ TEST_F(SubscriberTest, handles_again_what_a_dead_member_did_not_commit_but_once_
     bench.on<StringValue>(see);
     bench.kafka.fail_commits(1'000'000, Code::kUnavailable, false);
     for (int i = 0; i < 10; ++i) bench.publish(std::to_string(i), "k");
-    co_await bench.with_dying_member([&] { return until([&] { return bench.count("handled") == 10; }); });
+    co_await bench.with_dying_member(
+        [&] { return eventually([&] { return bench.count("handled") == 10; }, {.poll_interval = 0ms}); });
     bench.kafka.fail_commits(0, Code::kUnavailable, false);
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     const Texts seen = co_await all_seen(bench.database);
@@ -263,7 +267,7 @@ TEST_F(SubscriberTest, gives_up_handlers_that_outlast_the_stop) {
       co_await never.wait();
     });
     bench.publish("x", "a");
-    co_await bench.with_member([&] { return until([&] { return started; }); });
+    co_await bench.with_member([&] { return eventually([&] { return started; }, {.poll_interval = 0ms}); });
     EXPECT_FALSE(bench.kafka.all_committed());
   });
 }

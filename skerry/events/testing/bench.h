@@ -20,24 +20,14 @@
 #include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/testing/simulated_kafka.h"
 #include "skerry/telemetry/telemetry.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events::testing {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using google::protobuf::Int64Value;
 using google::protobuf::StringValue;
-
-inline Task<> until(std::function<bool()> condition) {
-  while (!condition()) co_await yield();
-}
-
-/// Waits for a condition that asks the database.
-inline Task<> until_task(std::function<Task<bool>()> condition) {
-  for (;;) {
-    const bool holds = co_await condition();
-    if (holds) co_return;
-    co_await yield();
-  }
-}
 
 class Bench {
  public:
@@ -103,7 +93,7 @@ class Bench {
   }
 
   Task<> until_all_committed() {
-    return until([this] { return kafka.all_committed(); });
+    return eventually([this] { return kafka.all_committed(); }, {.poll_interval = 0ms});
   }
   double count(std::string_view fate) { return metrics.handled.with({"orders", "payment", fate}).value(); }
 

@@ -20,9 +20,12 @@
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/events/outbox.h"
 #include "skerry/telemetry/telemetry.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::events::testing {
 
+using skerry::testing::eventually;
+using namespace std::chrono_literals;
 using google::protobuf::StringValue;
 
 inline std::string text_of(const kafka::Record& record) {
@@ -122,15 +125,8 @@ class OutboxBench : public ::testing::Test {
                                }).result();
     EXPECT_FALSE(cancelled.has_value());
   }
-  static Task<> until(std::function<bool()> condition) {
-    while (!condition()) co_await yield();
-  }
   static Task<> until_empty(OutboxUser& user) {
-    for (;;) {
-      const auto rows = co_await user.rows();
-      if (rows == 0) co_return;
-      co_await yield();
-    }
+    co_await eventually([&]() -> Task<bool> { co_return co_await user.rows() == 0; }, {.poll_interval = 0ms});
   }
 
   disk::TemporaryDirectory folder_;

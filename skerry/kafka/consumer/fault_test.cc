@@ -2,6 +2,7 @@
 //
 // A consumer whose brokers are down, forget it or refuse.
 #include "skerry/kafka/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::kafka {
 namespace {
@@ -23,7 +24,7 @@ TEST_F(ConsumerFault, waits_for_a_broker_that_is_down_at_the_start) {
   cluster_.take_down();
   run([&]() -> Task<> {
     auto consumer = co_await Consumer::create(options());
-    co_await until([&] { return consumer->connection().last_error.has_value(); });
+    co_await eventually([&] { return consumer->connection().last_error.has_value(); });
     EXPECT_FALSE(consumer->connection().connected);
     EXPECT_EQ(consumer->connection().last_error->code(), Code::kUnavailable);
     cluster_.bring_up();
@@ -39,7 +40,7 @@ TEST_F(ConsumerFault, closes_while_the_broker_is_down) {
   cluster_.take_down();
   run([&]() -> Task<> {
     auto consumer = co_await Consumer::create(options());
-    co_await until([&] { return consumer->connection().last_error.has_value(); });
+    co_await eventually([&] { return consumer->connection().last_error.has_value(); });
     co_await consumer->close();
     const std::optional<Incoming> end = co_await consumer->receive();
     EXPECT_EQ(end, std::nullopt);
@@ -53,7 +54,7 @@ TEST_F(ConsumerFault, goes_on_where_it_was_when_the_broker_was_down_for_a_while)
     auto consumer = co_await Consumer::create(options());
     std::vector<std::string> values = co_await next_values(consumer, 10);
     cluster_.take_down();
-    co_await until([&] { return !consumer->connection().connected; });
+    co_await eventually([&] { return !consumer->connection().connected; });
     cluster_.bring_up();
     co_await send_numbers(producer, {topic_, 0}, 10, 20);
     values = co_await next_values(consumer, 10);

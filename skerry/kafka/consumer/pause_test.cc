@@ -5,6 +5,7 @@
 #include <random>
 
 #include "skerry/kafka/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::kafka {
 namespace {
@@ -44,7 +45,7 @@ TEST(ConsumerPause, wakes_a_receiver_that_waits_when_it_is_resumed) {
     co_await next_event<Assigned>(consumer);
     consumer->pause({{topic, 0}});
     co_await send_numbers(producer, {topic, 0}, 0, 1);
-    co_await until([&] { return consumer->lag().at(0).end == 1; });
+    co_await eventually([&] { return consumer->lag().at(0).end == 1; });
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> {
         const Record record = co_await next_record(consumer);

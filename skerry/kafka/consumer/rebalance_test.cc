@@ -6,6 +6,7 @@
 
 #include "skerry/async/timeout.h"
 #include "skerry/kafka/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::kafka {
 namespace {
@@ -59,13 +60,13 @@ TEST_F(Rebalance, divides_the_partitions_and_gives_them_back) {
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { return confirm_all(first); });
       scope.go([&]() -> Task<> { return confirm_all(second); });
-      co_await until([&] { return first->assignment().size() == 2 && second->assignment().size() == 2; });
+      co_await eventually([&] { return first->assignment().size() == 2 && second->assignment().size() == 2; });
       std::set<TopicPartition> both;
       for (const TopicPartition& mine : first->assignment()) both.insert(mine);
       for (const TopicPartition& yours : second->assignment()) both.insert(yours);
       EXPECT_EQ(both.size(), 4u);
       co_await second->close();
-      co_await until([&] { return first->assignment().size() == 4; });
+      co_await eventually([&] { return first->assignment().size() == 4; });
       EXPECT_GE(first->stats().assignments, 2u);
       EXPECT_EQ(first->stats().unconfirmed_revocations, 0u);
       co_await first->close();
@@ -113,7 +114,7 @@ TEST_F(Rebalance, goes_on_without_an_answer_after_the_limit) {
     const Revoked revoked = co_await next_event<Revoked>(first);
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { return confirm_all(second); });
-      co_await until([&] { return second->assignment().size() == 2; });
+      co_await eventually([&] { return second->assignment().size() == 2; });
       scope.cancel();
     }).result();
     // More than one where the members needed several rounds to come together.
@@ -136,9 +137,9 @@ TEST_F(Rebalance, loses_no_record_that_was_paused_or_read_ahead) {
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { return handle_all(first, handled); });
       scope.go([&]() -> Task<> { return handle_all(second, handled); });
-      co_await until([&] { return second->stats().assignments > 0; });
+      co_await eventually([&] { return second->stats().assignments > 0; });
       co_await second->close();
-      co_await until([&] { return count(handled) == 4u * kRecords; });
+      co_await eventually([&] { return count(handled) == 4u * kRecords; });
       co_await first->close();
     });
   });

@@ -5,6 +5,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/kafka/producer/core.h"
 #include "skerry/kafka/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::kafka {
 namespace {
@@ -25,7 +26,7 @@ TEST_F(ProducerFault, waits_for_a_broker_that_is_down_and_tells_so) {
     auto producer = co_await make_producer(cluster_);
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { co_await send_numbers(producer, {topic_, 0}, 0, 10); });
-      co_await until([&] { return producer->connection().last_error.has_value(); });
+      co_await eventually([&] { return producer->connection().last_error.has_value(); });
       EXPECT_FALSE(producer->connection().connected);
       EXPECT_EQ(producer->connection().last_error->code(), Code::kUnavailable);
       cluster_.bring_up();
@@ -41,7 +42,7 @@ TEST_F(ProducerFault, makes_sends_wait_when_its_queue_is_full_and_forgets_those_
     auto producer = co_await Producer::create({.connection = cluster_.connection(), .max_queued_records = 2});
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { co_await send_numbers(producer, {topic_, 0}, 0, 2); });
-      co_await until([&] { return producer->stats().queued_records == 2; });
+      co_await eventually([&] { return producer->stats().queued_records == 2; });
       const Code code = co_await code_of(with_timeout(20ms, producer->send({.topic = topic_, .value = "cancelled"})));
       EXPECT_EQ(code, Code::kDeadlineExceeded);
       EXPECT_EQ(producer->stats().queued_records, 2u);
@@ -135,9 +136,9 @@ TEST_F(ProducerFault, takes_a_new_identity_after_a_fatal_error_and_goes_on) {
         const Code code = co_await code_of(internal::ProducerCore::send(core, {.topic = topic_, .value = "under way"}));
         EXPECT_EQ(code, Code::kAborted);
       });
-      co_await until([&] { return core->stats().queued_records == 1; });
+      co_await eventually([&] { return core->stats().queued_records == 1; });
       core->break_instance();
-      co_await until([&] { return core->stats().failed == 1; });
+      co_await eventually([&] { return core->stats().failed == 1; });
       cluster_.bring_up();
     });
     co_await internal::ProducerCore::send(core, {.topic = topic_, .value = "after"});
@@ -172,7 +173,7 @@ TEST_F(ProducerFault, close_ends_within_its_limit_when_the_broker_is_down) {
         EXPECT_EQ(sent.error().code(), Code::kUnavailable);
         EXPECT_EQ(sent.error().detail("stored"), "unknown");
       });
-      co_await until([&] { return producer->stats().queued_records == 1; });
+      co_await eventually([&] { return producer->stats().queued_records == 1; });
       co_await producer->close();
       EXPECT_EQ(producer->stats().failed, 1u);
     });

@@ -18,6 +18,7 @@
 #include "skerry/kafka/consumer.h"
 #include "skerry/kafka/producer.h"
 #include "skerry/kafka/testing/cluster.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::kafka {
 
@@ -37,11 +38,7 @@ Task<Code> code_of(Task<T> task) {
   co_return result ? Code::kUnknown : result.error().code();
 }
 
-/// Lets the other tasks run until the condition holds.
-template <class Condition>
-Task<> until(Condition condition) {
-  while (!condition()) co_await sleep(std::chrono::milliseconds(1));
-}
+using skerry::testing::eventually;
 
 inline Task<std::shared_ptr<Producer>> make_producer(testing::Cluster& cluster) {
   return Producer::create({.connection = cluster.connection()});

@@ -6,6 +6,7 @@
 
 #include "skerry/saga/admin.h"
 #include "skerry/saga/testing/runner.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::saga {
 namespace {
@@ -26,7 +27,7 @@ class RunnerRecovery : public RunnerTest {
     return definition;
   }
   static Task<> until_called(Shop& shop, std::string key, std::ptrdiff_t times = 1) {
-    while (shop.count(key) < times) co_await sleep(milliseconds(1));
+    co_await skerry::testing::eventually([&] { return shop.count(key) >= times; });
   }
   static Task<std::int64_t> lease_end(sql::Database& db) {
     const auto lease = co_await db.one<std::int64_t>("select lease_until_ms from skerry_saga where owner is not null");

@@ -22,6 +22,7 @@
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/saga/runner.h"
 #include "skerry/sql/database.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::saga {
 
@@ -147,19 +148,16 @@ class RunnerTest : public ::testing::Test {
 
   /// Waits until the saga is in the state.
   static Task<> until(sql::Database& db, Runner& runner, std::string id, State wanted) {
-    for (;;) {
-      const auto state = co_await runner.state(db, id);
-      if (state == wanted) co_return;
-      co_await sleep(std::chrono::milliseconds(1));
-    }
+    co_await skerry::testing::eventually([&]() -> Task<bool> { co_return co_await runner.state(db, id) == wanted; });
   }
-  /// Waits until so many commands were sent, and gives their keys.
+  /// Waits until `count` commands were sent and returns their keys.
   static Task<std::vector<std::string>> sent(sql::Database& db, std::size_t count) {
-    for (;;) {
-      auto keys = co_await db.query<std::string>("select key from sent order by position");
-      if (keys.size() >= count) co_return keys;
-      co_await sleep(std::chrono::milliseconds(1));
-    }
+    std::vector<std::string> keys;
+    co_await skerry::testing::eventually([&]() -> Task<bool> {
+      keys = co_await db.query<std::string>("select key from sent order by position");
+      co_return keys.size() >= count;
+    });
+    co_return keys;
   }
   static Task<std::vector<std::string>> ends(sql::Database& db) {
     return db.query<std::string>("select id || ' ' || state || ' ' || reason from ends order by rowid");
