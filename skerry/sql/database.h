@@ -24,6 +24,7 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/async/finally.h"
 #include "skerry/async/timeout.h"
 #include "skerry/sql/transaction.h"
 
@@ -132,30 +133,18 @@ class Database final : public Executor {
   template <class F>
   auto run_transaction(internal::TransactionKind kind, F body)
       -> Task<typename std::invoke_result_t<F&, Transaction&>::value_type> {
-    using T = typename std::invoke_result_t<F&, Transaction&>::value_type;
     auto turn = co_await internal::TransactionTurn::take(*pool_, kind);
     Transaction tx(*turn);
-    std::optional<skerry::internal::Outcome<T>> outcome;
-    std::exception_ptr panic;
-    try {
-      // Seen here also when it ends by cancellation, which has to roll back.
-      auto ended = co_await skerry::internal::at_boundary(body(tx));
-      outcome.emplace(std::move(ended));
-    } catch (...) {
-      panic = std::current_exception();
-    }
-    const bool succeeded = outcome && outcome->result;
-    Result<> finished = co_await shielded(internal::kFinishLimit, turn->finish(succeeded)).result();
-    turn.reset();
-    if (succeeded && finished) tx.committed();
-    co_await skerry::internal::EndIfCancelled();
-    if (panic) std::rethrow_exception(panic);
-    if (succeeded) co_await std::move(finished);
-    if constexpr (std::is_void_v<T>) {
-      co_await std::move(outcome->result);
-    } else {
-      co_return co_await std::move(outcome->result);
-    }
+    co_return co_await skerry::finally(
+        [&] { return body(tx); },
+        [&](bool succeeded) -> Task<> {
+          // Has its own timeout so that the writer is released even if it expires.
+          Result<> finished = co_await shielded(internal::kFinishLimit, turn->finish(succeeded)).result();
+          turn.reset();
+          if (succeeded && finished) tx.committed();
+          co_await std::move(finished);
+        },
+        {.timeout = internal::kFinishLimit, .prefer_cancellation = true});
   }
 
   std::unique_ptr<internal::Pool> pool_;
