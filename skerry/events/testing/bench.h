@@ -73,7 +73,8 @@ class Bench {
     internal::Subscriber subscriber(kafka.join(), handler, subscriber_options);
     const Result<> died = co_await with_scope([&](Scope& scope) -> Task<> {
                             scope.go([&] { return subscriber.run(Channel<bool>(1)); });
-                            co_await body();
+                            const Result<> ended = co_await body().result();
+                            EXPECT_TRUE(ended.has_value()) << ended.error().to_string();
                             scope.cancel();
                           }).result();
     EXPECT_FALSE(died.has_value());

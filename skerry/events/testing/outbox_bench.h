@@ -120,7 +120,8 @@ class OutboxBench : public ::testing::Test {
   static Task<> relaying(OutboxUser& user, RecordingKafka& kafka, std::function<Task<>()> body) {
     const Result<> cancelled = co_await with_scope([&](Scope& scope) -> Task<> {
                                  scope.go([&] { return user.outbox->relay(kafka.send()); });
-                                 co_await body();
+                                 const Result<> ended = co_await body().result();
+                                 EXPECT_TRUE(ended.has_value()) << ended.error().to_string();
                                  scope.cancel();
                                }).result();
     EXPECT_FALSE(cancelled.has_value());
