@@ -27,3 +27,4 @@ skerry_fuzzer(cloud_event
   SRC cloud_event_fuzzer.cc
   DEPS skerry::events
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/cloud_event)
+skerry_header_samples(events SRC header_samples.cc)

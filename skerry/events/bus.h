@@ -1,23 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Bus: how a service publishes events and is told of those of others. One object per process; it holds the connection
-// to Kafka and, over the service's database, the outbox and the inbox.
+// Bus publishes a service's events and subscribes to those of other services. Create one per process. It owns the Kafka
+// clients, and keeps the outbox and the inbox in the service's database. See docs/events.md.
 //
 //   auto bus = co_await events::Bus::create({.brokers = "127.0.0.1:9092", .source = "order", .database = db.get()});
-//   bus->subscribe<shop::Charged>("shop.payments", "order", [&](shop::Charged charged, events::EventContext
-//   context,
-//                                                              sql::Transaction& tx) -> Task<> {
-//     co_await orders.set_paid(tx, charged.order_id());
-//     co_await bus->outbox().publish(tx, ship_request(charged), charged.order_id());
-//   });
+//   bus->subscribe<shop::Charged>(
+//       "shop.payments", "order", [&](shop::Charged charged, events::EventContext, sql::Transaction& tx) -> Task<> {
+//         co_await orders.set_paid(tx, charged.order_id());
+//         co_await bus->outbox().publish(tx, ship_request(charged), charged.order_id());
+//       });
 //   app.background("events", [&] { return bus->run(); });
 //
-// Order: events of one key are handled one after the other, in the order of their partition; different keys side by
-// side, up to BusOptions::max_parallel for each group. An offset is committed when everything before it was handled or
-// became a dead letter.
+// Events with the same key are handled one at a time, in partition order. Different keys are handled concurrently, up
+// to BusOptions::max_parallel per group. An offset is committed once every earlier record is handled or dead-lettered.
 //
-// All instances of a group share one database: there the inbox, the attempts and the parked events of a partition are
-// found by whoever is assigned to it next.
+// All instances of a group must share one database, so that a partition's next owner finds its inbox, attempt counts
+// and parked events.
 #pragma once
 
 #include <chrono>
@@ -40,26 +38,26 @@
 namespace skerry::events {
 
 struct BusOptions {
-  /// host:port, several separated by commas. Brokers that cannot be reached are no error: they are tried again.
+  /// Comma-separated brokers, each as host:port. Unreachable brokers are retried and cause no error.
   std::string brokers;
-  /// CloudEvents' `source` of what is published: the service's name.
+  /// The service's name, used as the CloudEvents `source` of published events.
   std::string source;
-  /// For outbox, inbox, attempts and parked events. Without one only publish() and handlers without a transaction
-  /// work: at least once, with attempts that a restart forgets. Outlives the bus.
+  /// Stores the outbox, inbox, attempt counts and parked events. Must outlive the bus. Without a database, only
+  /// publish() and non-transactional handlers work: delivery is at least once, and a restart resets attempt counts.
   sql::Database* database = nullptr;
-  /// Handlers of one group that run at the same time.
+  /// The maximum number of concurrent handlers per group.
   std::size_t max_parallel = 64;
-  /// Records of one group that wait in memory before the partitions are paused.
+  /// How many records a group may queue in memory before its partitions are paused.
   std::size_t max_queued = 1'000;
-  /// How long ids are remembered in the inbox: a second delivery of an event later than that is handled again, so
-  /// it is to be longer than Kafka keeps the topics, or than whoever publishes again.
+  /// How long the inbox remembers event ids. A duplicate that arrives later is handled again, so this should exceed
+  /// both the topics' retention and the time in which a publisher may resend.
   std::chrono::hours inbox_retention{24 * 14};
-  /// How long the last version of an aggregate is remembered behind its last event. An event that comes later than that
-  /// is taken for one behind a gap, and waits SubscribeOptions::park_limit.
+  /// How long an aggregate's version is remembered after its last event. A later event appears to follow a gap and
+  /// waits for SubscribeOptions::park_limit.
   std::chrono::hours ordering_retention{24 * 90};
-  /// How long running handlers may take at the stop before they are cancelled (and are handled again later).
+  /// How long running handlers may take at shutdown. They are then cancelled, and their events are redelivered later.
   std::chrono::milliseconds stop_limit{10'000};
-  /// Of the outbox's relay; the source is the bus's.
+  /// Options of the outbox relay. Its `source` is taken from the bus.
   OutboxOptions outbox = {};
   /// Kafka client properties, such as those for TLS and SASL; a service passes app.kafka_properties(). They override
   /// those of SKERRY_KAFKA_CONFIG and SKERRY_KAFKA_PROPERTIES, which the bus reads by itself.
@@ -72,19 +70,19 @@ class BusState;
 
 }  // namespace internal
 
-/// publish() and outbox() may be used from every worker. It outlives the tasks that use it.
+/// publish() and outbox() are thread-safe. The bus must outlive the tasks that use it.
 class Bus {
  public:
-  /// Makes the tables in the database where they are missing. INVALID_ARGUMENT for brokers that are no addresses.
+  /// Creates the bus and any missing tables. Errors: INVALID_ARGUMENT for malformed broker addresses.
   static Task<std::unique_ptr<Bus>> create(BusOptions options);
   /// Precondition: run() has ended.
   ~Bus();
   Bus(const Bus&) = delete;
   Bus& operator=(const Bus&) = delete;
 
-  /// Publishes now and ends when Kafka has acknowledged it. For events that belong to no change in a database; others
-  /// go through the outbox. Errors: those of make_event; UNAVAILABLE when Kafka did not answer in time: the event may
-  /// be published all the same.
+  /// Publishes immediately and waits for Kafka's acknowledgement. If the event belongs to a database change, use the
+  /// outbox instead. Errors: those of make_event; UNAVAILABLE if Kafka does not respond in time, in which case the
+  /// event may still be published.
   template <EventMessage M>
   Task<> publish(const M& message, std::string key, PublishOptions options = {}) {
     return send(make_event(message, source(), std::move(key), std::move(options)));
@@ -94,19 +92,20 @@ class Bus {
   const std::string& source() const;
   /// Precondition: the bus has a database.
   Outbox& outbox();
-  /// The dead letters on the bus's brokers.
+  /// Manages the dead letters on this bus's brokers.
   DeadLetters& dead_letters();
 
-  /// Has the handler called for the events of type T in the topic, once for all instances of the group together. Before
-  /// run(), which reports what is wrong: two handlers for one type, different options for one topic and group, a
-  /// transactional handler or an ordering other than kAsReceived without a database, an invalid name.
+  /// Registers a handler for the topic's events of type T. Each event goes to one instance of the group. Call this
+  /// before run(), which reports invalid subscriptions: two handlers for one type, conflicting options for one topic
+  /// and group, an invalid name, or a missing database for a transactional handler or an ordering other than
+  /// kAsReceived.
   template <EventMessage T, class H>
   void subscribe(std::string topic, std::string group, H handler, SubscribeOptions options = {}) {
     add(std::move(topic), std::move(group), internal::erase<T>(std::move(handler)), std::move(options));
   }
 
-  /// Relays the outbox and handles events until it is cancelled. Then no more records are taken, what runs is finished
-  /// (BusOptions::stop_limit), offsets are committed and the groups are left. Once.
+  /// Relays the outbox and handles events until cancelled. Then it stops receiving, waits for running handlers
+  /// (BusOptions::stop_limit), commits offsets and leaves the groups. Call it only once.
   Task<> run();
 
  private:

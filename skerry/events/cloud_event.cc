@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view kSpecVersion = "1.0";
 
-// CloudEvents 1.0, "Type System": a String is of Unicode characters without the controls (C0, DEL and C1).
+// CloudEvents 1.0, "Type System": a String consists of Unicode characters other than controls (C0, DEL and C1).
 bool is_attribute_text(std::string_view text) {
   while (!text.empty()) {
     const std::size_t bytes = utf8_sequence_bytes(text);
@@ -99,12 +99,12 @@ using std::chrono::minutes;
 using std::chrono::nanoseconds;
 using std::chrono::seconds;
 
-// The last whole year that nanoseconds in 64 bits reach.
+// The whole years that 64-bit nanoseconds since the epoch can represent.
 constexpr int kFirstYear = 1970;
 constexpr int kLastYear = 2261;
 constexpr std::size_t kMaxFractionDigits = 9;
 
-/// Takes the text from its front; once something did not fit, everything else fails as well.
+/// Consumes text from the front. After the first mismatch, all further reads fail.
 class Reader {
  public:
   explicit Reader(std::string_view text) : text_(text) {}
@@ -132,7 +132,7 @@ class Reader {
     nanoseconds unit = seconds(1);
     std::size_t digits = 0;
     for (; !text_.empty() && is_digit(text_.front()); text_.remove_prefix(1), ++digits) {
-      unit /= 10;  // digits beyond nanoseconds count nothing
+      unit /= 10;  // digits beyond nanoseconds are ignored
       value += unit * (text_.front() - '0');
     }
     require(digits > 0);

@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CloudEvent: an immutable fact as it travels: an encoded protobuf message with the attributes of CloudEvents 1.0, the
-// ids that say which event caused it, the version of the aggregate it tells of and the span that published it. In a
-// Kafka record they are headers (the CloudEvents Kafka binding's binary mode), so any client can read and write them:
+// CloudEvent is an event in transit: a serialized protobuf message with CloudEvents 1.0 attributes, causation ids, the
+// aggregate's version and the publishing span. The attributes travel as Kafka headers (the binary mode of the
+// CloudEvents Kafka binding), so any client can read and write them:
 //
-//   ce_specversion 1.0     ce_id, ce_source   together name the event: whoever handles events drops a second one
-//   ce_type                the protobuf message's full name            content-type   application/protobuf
-//   ce_time                RFC 3339, in UTC                            ce_subject     the aggregate's id
-//   ce_sequence            the aggregate's version, from 1             traceparent, tracestate
-//   ce_correlationid       of the whole flow                           ce_causationid id of the event that caused it
+//   ce_specversion           1.0
+//   ce_id, ce_source         together identify the event, and are used to drop duplicates
+//   ce_type                  the protobuf message's full name
+//   ce_time                  RFC 3339, in UTC
+//   ce_subject               the aggregate's id
+//   ce_sequence              the aggregate's version, starting at 1
+//   ce_correlationid         identifies the whole flow
+//   ce_causationid           the id of the event that caused this one
+//   content-type             application/protobuf
+//   traceparent, tracestate  the publishing span
 //
-// The three extensions are read without the prefix as well. Pure: no I/O.
+// The three extensions (sequence, correlationid, causationid) are also accepted without the prefix. Does no I/O.
 // https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/bindings/kafka-protocol-binding.md
 #pragma once
 
@@ -28,29 +33,28 @@
 
 namespace skerry::events {
 
-/// A moment of the calendar, as CloudEvents' `time` and Kafka's timestamps have it.
+/// Wall-clock time, as in the CloudEvents `time` attribute and Kafka timestamps.
 using Time = std::chrono::sys_time<std::chrono::nanoseconds>;
 
-/// Bytes of one attribute; a longer one is refused, when written as when read.
+/// The maximum size of one attribute, enforced when writing and when reading.
 inline constexpr std::size_t kMaxAttributeBytes = 1024;
 
 struct CloudEvent {
   std::string id;
-  /// Who published it: the service's name. Unique together with the id.
+  /// The name of the publishing service. The pair of source and id is unique.
   std::string source;
   /// The full name of the protobuf message in `data`.
   std::string type;
   std::optional<Time> time;
-  /// What the event is about: the aggregate's id. May be empty.
+  /// The id of the aggregate that the event is about. May be empty.
   std::string subject;
-  /// The version that the event made of its aggregate: 1 for the first event of a subject from a source, then one more
-  /// each time.
+  /// The aggregate's version after this event. Starts at 1 for each source and subject, and increases by 1.
   std::optional<std::int64_t> sequence;
-  /// The id of the first event of the flow this one belongs to. May be empty.
+  /// The id of the first event in this event's flow. May be empty.
   std::string correlation_id;
-  /// The id of the event whose handling published this one. Empty for the first of a flow.
+  /// The id of the event whose handler published this one. Empty for the first event of a flow.
   std::string causation_id;
-  /// The span that published it; invalid where there was none.
+  /// The publishing span. Invalid if there was none.
   telemetry::SpanContext trace;
   std::string data;
 
@@ -60,22 +64,23 @@ struct CloudEvent {
 /// The value of `content-type`.
 inline constexpr std::string_view kProtobufContentType = "application/protobuf";
 
-/// INVALID_ARGUMENT, naming the attribute, for an event that could not be read again: without id, source or type, with
-/// an attribute that is too long or no UTF-8 text without control characters, or with a sequence below 1.
+/// Checks that the event can be encoded and decoded. Fails with INVALID_ARGUMENT, naming the attribute, if the id,
+/// source or type is empty, if an attribute is too long, is invalid UTF-8 or has control characters, or if the sequence
+/// is less than 1.
 Result<> check(const CloudEvent& event);
 
-/// The headers that carry the event's attributes. Precondition: check(event).
+/// Returns the headers that carry the event's attributes. Precondition: check(event) succeeds.
 std::vector<kafka::Header> encode_headers(const CloudEvent& event);
 
-/// Reads an event from a record's headers and value. Errors, all INVALID_ARGUMENT and naming the header: a missing or
-/// repeated one, one that check() would refuse, another specversion than 1.0, a content type that is not protobuf, a
-/// time that is no RFC 3339 timestamp, a sequence that is no positive number. Headers that are not known are left
-/// alone, and a broken traceparent is no error, as W3C Trace Context has it.
+/// Decodes an event from a record's headers and value. Fails with INVALID_ARGUMENT, naming the header, for a missing or
+/// duplicate header, a value that check() rejects, a specversion other than 1.0, a content type other than protobuf, an
+/// invalid RFC 3339 time, or a non-positive sequence. Ignores unknown headers and, as W3C Trace Context requires, a
+/// malformed traceparent.
 Result<CloudEvent> decode_event(const std::vector<kafka::Header>& headers, std::string data);
 
-/// "2026-01-02T03:04:05.678901234Z", with as many digits behind the point as are needed.
+/// Formats a time as "2026-01-02T03:04:05.678901234Z", with only as many fractional digits as needed.
 std::string format_time(Time time);
-/// Reads RFC 3339 with any offset from UTC, between 1970 and 2262. nullopt where it breaks the grammar.
+/// Parses an RFC 3339 timestamp between 1970 and 2262 with any UTC offset. Returns nullopt if it is invalid.
 std::optional<Time> parse_time(std::string_view text);
 
 }  // namespace skerry::events

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DeadLetter: a record that a group gave up on, as it stands in the topic `{topic}.{group}.dlq`: key, value and headers
-// as they were, and headers that begin with `dlq_` and say why, after how many attempts and where it came from. Pure:
-// no I/O; skerry/events/dead_letters.h finds them and sends them back.
+// The record format of dead letters. A dead letter is a record that a group could not handle. It is stored in the topic
+// `{topic}.{group}.dlq` with its original key, value and headers, plus these headers:
 //
-//   dlq_reason, dlq_error, dlq_attempts     dlq_topic, dlq_partition, dlq_offset, dlq_timestamp     of the original
-//   dlq_group, dlq_died_at                  dlq_key_held                                            the key waits for
-//   it
+//   dlq_reason, dlq_error, dlq_attempts                  why handling failed, and after how many attempts
+//   dlq_topic, dlq_partition, dlq_offset, dlq_timestamp  the original record
+//   dlq_group, dlq_died_at                               which group gave up, and when
+//   dlq_key_held                                         whether later events with the same key are held
+//
+// This file does no I/O. The bus writes dead letters in skerry/events/dead_letters/writer.cc. To list, redrive or
+// discard them, use skerry/events/dead_letters.h.
 #pragma once
 
 #include <cstddef>
@@ -23,65 +26,65 @@
 
 namespace skerry::events {
 
-/// Where a record is in Kafka.
+/// The position of a record in Kafka.
 struct RecordPosition {
   std::string topic;
   std::int32_t partition = 0;
   std::int64_t offset = 0;
 
-  /// "orders[3]@1042".
+  /// Formats the position as "orders[3]@1042".
   std::string to_string() const;
   friend auto operator<=>(const RecordPosition&, const RecordPosition&) = default;
 };
 
 RecordPosition position_of(const kafka::Record& record);
 
-/// Why an event was given up.
+/// Why an event became a dead letter.
 enum class DeadReason : std::uint8_t {
-  kNotAnEvent,   ///< The record is no CloudEvent, or its data no message of its type.
-  kUnknownType,  ///< No handler of the group takes it.
+  kNotAnEvent,   ///< The record is not a CloudEvent, or its data cannot be parsed as its type.
+  kUnknownType,  ///< The group has no handler for the type.
   kFailed,       ///< Every attempt failed.
-  kPermanent,    ///< The handler failed with an error that no repetition heals.
-  kHeld,         ///< An earlier event of its key is dead (AfterDeadLetter::kHoldKey).
+  kPermanent,    ///< The handler failed with a non-retryable error.
+  kHeld,         ///< An earlier event with the same key is a dead letter (AfterDeadLetter::kHoldKey).
 };
 
-/// "not-an-event", "unknown-type", "failed", "permanent", "held".
+/// Returns "not-an-event", "unknown-type", "failed", "permanent" or "held".
 std::string_view dead_reason_name(DeadReason reason);
 std::optional<DeadReason> parse_dead_reason(std::string_view name);
 
-/// "{topic}.{group}.dlq". A byte of the group that topic names do not allow becomes "-" and two hex digits.
+/// Returns "{topic}.{group}.dlq". A byte of the group that topic names do not allow becomes "-" and two hex digits.
 std::string dead_letter_topic(std::string_view topic, std::string_view group);
 
-/// How a dead letter came to be.
+/// The failure details stored with a dead letter.
 struct DeathCertificate {
   DeadReason reason = DeadReason::kFailed;
   /// The last attempt's error, as text.
   std::string error;
   std::uint32_t attempts = 0;
   RecordPosition position;
-  /// The original record's.
+  /// The timestamp of the original record.
   kafka::Timestamp timestamp;
   std::string group;
-  /// When it was given up.
+  /// When the record became a dead letter.
   Time died_at;
-  /// The later events of its key become dead letters until it is redriven or discarded.
+  /// Later events with the same key become dead letters until this one is redriven or discarded.
   bool key_held = false;
 
   friend bool operator==(const DeathCertificate&, const DeathCertificate&) = default;
 };
 
 struct DeadLetter {
-  /// Where it is in the dead letter topic: what show, redrive and discard name it by.
+  /// The position in the dead letter topic, which identifies the letter for show, redrive and discard.
   std::int32_t partition = 0;
   std::int64_t offset = 0;
   DeathCertificate death;
-  /// The record as it was.
+  /// The original record.
   kafka::Record record;
   /// The record was too large for the dead letter topic: `record` lacks the value, and possibly headers and the key.
   bool truncated = false;
 };
 
-/// Bytes that are kept of an error's text.
+/// Error text is truncated to this size.
 inline constexpr std::size_t kMaxDeathErrorBytes = 4096;
 
 /// ProducerOptions::max_record_bytes for writing and redriving dead letters. Other producers' records can be larger
@@ -90,42 +93,43 @@ inline constexpr std::size_t kMaxDeadLetterBytes = std::size_t{32} << 20;
 /// Bytes of the original key and headers that a truncated dead letter keeps.
 inline constexpr std::size_t kMaxTruncatedBytes = 4096;
 
-/// The record of a dead letter, to send to dead_letter_topic().
+/// Encodes a dead letter as a record for dead_letter_topic().
 kafka::Record bury(kafka::Record record, const DeathCertificate& death);
-/// The reverse. INVALID_ARGUMENT for a record that is no dead letter.
+/// Decodes a result of bury(). Errors: INVALID_ARGUMENT if the record is not a dead letter.
 Result<DeadLetter> exhume(kafka::Record record);
 /// Shrinks a result of bury() that the broker refused as too large, and marks it with the header `dlq_truncated`.
 kafka::Record truncate_letter(kafka::Record letter);
 
-/// What a redriven record and its likes tell the subscribers.
+/// The instruction to subscribers that a redrive, discard or key release record carries.
 struct Redrive {
   enum class Action : std::uint8_t {
-    kHandle,   ///< Handle it once more.
-    kDiscard,  ///< It was discarded: nothing waits for it any more.
+    kHandle,   ///< Handle the event again.
+    kDiscard,  ///< The letter was discarded and no longer holds its key.
   };
   Action action = Action::kHandle;
-  /// Other groups pass the record over.
+  /// The target group. Other groups skip the record.
   std::string group;
-  /// Where the event that died stood; of one that died several times, at the last time.
+  /// The position at which the event most recently failed.
   RecordPosition died;
 
   friend bool operator==(const Redrive&, const Redrive&) = default;
 };
 
-/// The letter's record as it goes back to its original topic and partition.
+/// Returns the record that sends the letter back to its original topic and partition.
 kafka::Record redriven(const DeadLetter& letter);
-/// What tells the subscribers that hold the letter's key that it was discarded.
+/// Returns the record that tells subscribers holding the letter's key that the letter was discarded.
 kafka::Record discarded(const DeadLetter& letter);
-/// As the offset in Redrive::died of a discard: all dead letters of the record's key.
+/// The offset in Redrive::died that makes a discard apply to all dead letters with the record's key.
 inline constexpr std::int64_t kAllLettersOfKey = std::numeric_limits<std::int64_t>::max();
-/// The record that tells a group to stop holding a key.
+/// Returns the record that tells a group to stop holding a key.
 kafka::Record key_release(std::string topic, std::string group, std::string key);
-/// nullopt for an ordinary record. INVALID_ARGUMENT for one whose `dlq_redrive` headers are damaged.
+/// Returns the record's instruction, or nullopt for an ordinary record. Errors: INVALID_ARGUMENT for malformed
+/// `dlq_redrive` headers.
 Result<std::optional<Redrive>> redrive_of(const kafka::Record& record);
 
-/// The record that says, in the dead letter topic, that the one at `offset` of its partition is settled.
+/// Returns the record that marks the letter as resolved in its partition of the dead letter topic.
 kafka::Record resolution(const DeadLetter& letter, std::string_view how);
-/// The offset that a resolution settles; nullopt for a record that is none.
+/// Returns the offset of the letter that `record` resolves, or nullopt if it is not a resolution.
 std::optional<std::int64_t> resolved_offset(const kafka::Record& record);
 
 }  // namespace skerry::events

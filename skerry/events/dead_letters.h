@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Dead letters: what a group gave up on and what becomes of it, which people decide (skerry/events/dead_letter.h says
-// what one looks like):
+// DeadLetters lets operators list, redrive and discard the events that a group could not handle. The record format is
+// in skerry/events/dead_letter.h, and the bus writes the letters in skerry/events/dead_letters/writer.cc.
 //
 //   DeadLetters dead(producer, admin);
 //   for (const DeadLetter& letter : co_await dead.list("shop.orders", "payment")) print(letter);
-//   co_await dead.redrive("shop.orders", "payment", {});            // all of them, in their order
+//   co_await dead.redrive("shop.orders", "payment", {});            // all letters, in order
 //
-// A redriven record goes back to the end of its partition in the original topic, with the header `dlq_redrive` that
-// names the group: subscribers of other groups pass it over. It is handled also when later versions of its aggregate
-// were handled before, and with attempts that begin anew.
+// A redriven record is appended to its original partition with a `dlq_redrive` header that names the group, so other
+// groups skip it. Its attempt count starts over, and it is handled even if later versions of its aggregate already
+// were.
 //
-// Kafka deletes no single records, so what was decided is written behind the dead letters into the same topic: a record
-// with the header `dlq_resolved`. So it works on every broker and with several people at once. Retention is the
-// topic's.
+// Kafka cannot delete individual records, so each decision is appended to the dead letter topic as a record with the
+// header `dlq_resolved`. This works on any broker and with concurrent operators. The topic's retention applies.
 #pragma once
 
 #include <chrono>
@@ -39,11 +38,11 @@ namespace skerry::events {
 struct DeadLetterQueue {
   std::string topic;
   std::string group;
-  /// Neither redriven nor discarded.
+  /// The number of letters that are neither redriven nor discarded.
   std::int64_t letters = 0;
 };
 
-/// Which dead letters: all that are unresolved, or one.
+/// Selects one dead letter or, by default, all unresolved ones.
 struct DeadLetterSelection {
   struct One {
     std::int32_t partition = 0;
@@ -52,31 +51,31 @@ struct DeadLetterSelection {
   std::optional<One> one = {};
 };
 
-/// Dead letters that one list() gives.
+/// The default limit of list().
 inline constexpr std::size_t kMaxListedDeadLetters = 1'000;
 
-/// The producer and the admin outlive it. Any worker.
+/// Thread-safe. The producer and the admin client must outlive this object.
 class DeadLetters {
  public:
   DeadLetters(kafka::Producer& producer, kafka::Admin& admin) : producer_(producer), admin_(admin) {}
   DeadLetters(const DeadLetters&) = delete;
   DeadLetters& operator=(const DeadLetters&) = delete;
 
-  /// The queues that exist.
+  /// Returns the existing dead letter queues.
   Task<std::vector<DeadLetterQueue>> queues();
-  /// The unresolved dead letters of a topic and group, by partition and offset, the first `limit` of them. Empty where
-  /// there never was one.
+  /// Returns the first `limit` unresolved dead letters of a topic and group, sorted by partition and offset. Empty if
+  /// there has never been one.
   Task<std::vector<DeadLetter>> list(std::string topic, std::string group, std::size_t limit = kMaxListedDeadLetters);
-  /// One dead letter, resolved or not. NOT_FOUND without it.
+  /// Returns one dead letter, resolved or not. Errors: NOT_FOUND.
   Task<DeadLetter> show(std::string topic, std::string group, std::int32_t partition, std::int64_t offset);
 
-  /// Sends the selected ones back, those of one partition in their order, and gives how many they were. NOT_FOUND for
-  /// one that is not there, FAILED_PRECONDITION for one that is resolved. When it ends early, what was sent back
-  /// may be sent again by the next call: under the same id, which inboxes drop.
-  /// A truncated letter is read again from its original topic; FAILED_PRECONDITION if the original is gone.
+  /// Sends the selected letters back, in order within each partition, and returns their number. If the call is
+  /// interrupted, the next call may resend some; they keep their ids, so inboxes drop the duplicates. A truncated
+  /// letter is reread from its original topic. Errors: NOT_FOUND; FAILED_PRECONDITION if the letter is already
+  /// resolved, or is truncated and the original is gone.
   Task<std::size_t> redrive(std::string topic, std::string group, DeadLetterSelection selection);
-  /// Marks the selected ones as resolved and gives how many they were. Subscribers that hold the key are told through
-  /// the original topic. Errors: as redrive.
+  /// Marks the selected letters as resolved and returns their number. Subscribers that hold the key are notified
+  /// through the original topic. Errors: see redrive().
   Task<std::size_t> discard(std::string topic, std::string group, DeadLetterSelection selection);
   /// Tells the group, through the original topic, to stop holding the key (AfterDeadLetter::kHoldKey). The key's dead
   /// letters stay unresolved, so later events overtake them. NOT_FOUND for an unknown topic.

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Inbox: which events a group has handled, by source and id, in the service's own database. Written in the same
-// transaction as what the handling changed, it makes at-least-once delivery exactly once in effect:
+// Inbox records, by source and id, which events a group has handled. It lives in the service's database and is written
+// in the same transaction as the handler's changes, so an event that is delivered at least once takes effect exactly
+// once.
 //
 //   co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
-//     if (!co_await inbox.claim(tx, "payment", event.source, event.id)) co_return;     // handled before
+//     if (!co_await inbox.claim(tx, "payment", event.source, event.id)) co_return;     // already handled
 //     co_await charge(tx, event);
 //   });
 //
-// Subscriptions do this by themselves (skerry/events/subscribe.h); the class is for what receives events by other ways.
-//
-// Ids are forgotten some time after they were recorded (BusOptions::inbox_retention): the window in which a second
-// delivery is known as one.
+// Subscriptions do this automatically (skerry/events/subscribe.h). Use the class directly for events that arrive some
+// other way. Duplicates are detected only until their id is pruned (BusOptions::inbox_retention).
 #pragma once
 
 #include <chrono>
@@ -24,10 +23,10 @@
 
 namespace skerry::events {
 
-/// Ids that one prune() removes at most, so that it does not keep the writers waiting.
+/// The maximum number of ids that one prune() removes, so that it does not hold up other writers.
 inline constexpr std::int64_t kMaxPrunedIds = 5'000;
 
-/// Any worker. The database outlives it.
+/// Thread-safe. The database must outlive the inbox.
 class Inbox {
  public:
   /// Call create_tables() before the first use.
@@ -37,12 +36,13 @@ class Inbox {
 
   Task<> create_tables();
 
-  /// Records the event as handled by the group when `tx` commits. True for the first to do so. `tx` outlives the task.
+  /// Marks the event as handled by the group when `tx` commits. Returns false if it is already marked. `tx` must
+  /// outlive the task.
   Task<bool> claim(sql::Transaction& tx, std::string group, std::string source, std::string id);
-  /// True if a committed transaction has claimed it. Works in a transaction and outside.
+  /// Returns true if a committed transaction has claimed the event. Works inside and outside a transaction.
   static Task<bool> was_handled(sql::Executor& executor, std::string group, std::string source, std::string id);
 
-  /// Forgets up to kMaxPrunedIds ids that were recorded before `horizon`, the oldest first, and gives how many.
+  /// Removes up to kMaxPrunedIds ids recorded before `horizon`, oldest first, and returns their number.
   Task<std::int64_t> prune(Time horizon);
 
  private:

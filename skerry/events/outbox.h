@@ -1,27 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Outbox: events that are published by the same SQL transaction that changes the business data. Either both happen or
-// none does, whatever crashes: publish() only writes a row, and the relay sends the committed rows to Kafka and deletes
-// what Kafka has acknowledged.
+// Outbox publishes events in the SQL transaction that changes the business data, so either both happen or neither does,
+// even after a crash. publish() only writes a row. The relay sends committed rows to Kafka and deletes them once they
+// are acknowledged.
 //
 //   co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
 //     co_await store.insert(tx, order);
 //     co_await outbox.publish(tx, accepted, order.id);
 //   });
 //
-// The one thing to know: events are delivered at least once, and those of one key in the order of their commits. A
-// crash between Kafka's acknowledgement and the deletion sends an event again, under the same id; subscribers with an
-// inbox drop it.
+// Delivery is at least once, and events with the same key are sent in commit order. After a crash between the
+// acknowledgement and the deletion, the event is sent again with the same id, and subscribers with an inbox drop it.
 //
-// Several processes may share the database. One of them relays at a time, under a lease in the database that passes on
-// when its holder dies or stands still (OutboxOptions::lease). A commit wakes the relay at once; the sweep is there for
-// rows that another process left behind.
+// Several processes may share the database. One relays at a time, under a lease in the database that another takes over
+// if the holder dies or stalls (OutboxOptions::lease). A commit wakes the relay immediately. A periodic sweep finds
+// rows left by other processes.
 //
 // Invariants:
-//  1. SQLite runs one writing transaction at a time, so the order of `position` is the order of the commits.
-//  2. Of one topic and key at most one row is on its way to Kafka, the one with the lowest position; the next is sent
-//     when that one is acknowledged.
-//  3. A row is deleted only after Kafka has acknowledged it, by whoever holds the lease.
+//  1. SQLite runs one write transaction at a time, so `position` order is commit order.
+//  2. For each topic and key, only the row with the lowest position is in flight. The next row is sent after that one
+//     is acknowledged.
+//  3. Only the lease holder deletes a row, and only after Kafka has acknowledged it.
 #pragma once
 
 #include <chrono>
@@ -40,24 +39,24 @@
 namespace skerry::events {
 
 struct OutboxOptions {
-  /// What the events' `source` is: the service's name.
+  /// The service's name, used as the events' `source`.
   std::string source;
-  /// Rows that the relay holds in memory and sends together.
+  /// The maximum number of rows that the relay holds in memory and sends together.
   std::size_t max_batch = 500;
-  /// How often rows are looked for that no commit of this process announced.
+  /// How often the relay checks for rows that no commit in this process announced.
   std::chrono::milliseconds sweep_interval{2'000};
-  /// How long a relay that stands still keeps the others from taking over. Its holder prolongs it while it works.
+  /// How long until another process takes over from a stalled relay. A working relay renews its lease.
   std::chrono::milliseconds lease{5'000};
-  /// A row that Kafka refuses is tried again after this, doubled each time up to the maximum. The later rows of its
-  /// key wait with it; other keys go on.
+  /// The delay before retrying a row that Kafka rejected. It doubles each time, up to max_retry. Later rows with the
+  /// same key wait, while other keys continue.
   std::chrono::milliseconds first_retry{200};
   std::chrono::milliseconds max_retry{30'000};
 };
 
-/// What waits in the table. For metrics and tools.
+/// The unsent events in the outbox, for metrics and tools.
 struct OutboxBacklog {
   std::int64_t events = 0;
-  /// Of the oldest one.
+  /// The age of the oldest unsent event.
   std::optional<std::chrono::milliseconds> oldest_age;
 };
 
@@ -66,29 +65,28 @@ class OutboxStore;
 struct EventMetrics;
 }  // namespace internal
 
-/// May be used from every worker. The database outlives it.
+/// Thread-safe. The database must outlive the outbox.
 class Outbox {
  public:
-  /// How the relay sends: ends when Kafka has acknowledged the record. Called for several records at once.
+  /// Sends a record and returns once Kafka has acknowledged it. The relay makes concurrent calls.
   using Send = std::function<Task<>(kafka::Record)>;
 
-  /// Makes the tables where they are missing. Metrics go to the running task's Telemetry, which outlives the outbox.
+  /// Creates the outbox and any missing tables. Metrics go to the current task's Telemetry, which must outlive it.
   static Task<std::unique_ptr<Outbox>> create(sql::Database& database, OutboxOptions options);
   ~Outbox();
   Outbox(const Outbox&) = delete;
   Outbox& operator=(const Outbox&) = delete;
 
-  /// Publishes the message when `tx`, a transaction of this outbox's database, commits. The span of the publishing is
-  /// kept in the row, and is the parent of the handlers' spans. Errors: those of make_event, and the database's.
+  /// Publishes the message when `tx` commits. `tx` must belong to this outbox's database. The publishing span is stored
+  /// in the row and becomes the parent of the handlers' spans. Errors: those of make_event and of the database.
   template <EventMessage M>
   Task<> publish(sql::Transaction& tx, const M& message, std::string key, PublishOptions options = {}) {
     return store(tx, make_event(message, source(), std::move(key), std::move(options)));
   }
-  /// The same for an event that was made before; its span is replaced by that of the publishing. `tx` outlives the
-  /// task.
+  /// Publishes an existing event, replacing its span with the publishing span. `tx` must outlive the task.
   Task<> publish(sql::Transaction& tx, OutgoingEvent event) { return store(tx, std::move(event)); }
 
-  /// Relays until it is cancelled. Runs once per process; Bus::run() does it for the services.
+  /// Relays until cancelled. Run it once per process; Bus::run() already does.
   Task<> relay(Send send);
 
   const std::string& source() const { return options_.source; }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What is said about an event when it is published, and how a protobuf message becomes one. Services say it to
-// Outbox::publish and Bus::publish:
+// The options of Outbox::publish and Bus::publish, and the conversion of a protobuf message to an event.
 //
 //   co_await outbox.publish(tx, order_accepted, order_id, {.topic = "shop.orders", .sequence = version});
 //
-// What is left out is filled in: a new id, the time, the running span, and while an event is handled the correlation
-// and causation ids that make the new event its effect.
+// Anything omitted is filled in: a new id, the current time and span, and, inside an event handler, the correlation and
+// causation ids that link the new event to the one being handled.
 #pragma once
 
 #include <concepts>
@@ -28,31 +27,31 @@ concept EventMessage = std::default_initializable<T> && requires(T message, std:
   { message.GetTypeName() } -> std::convertible_to<std::string>;
 };
 
-/// Bytes of key, headers and value together: what Kafka takes by default (message.max.bytes, 1 MB), less what the
-/// batch around it needs. A larger event is refused where it is published.
+/// The maximum combined size of key, headers and value: Kafka's default limit (message.max.bytes, 1 MB) minus batch
+/// overhead. Publishing a larger event fails.
 inline constexpr std::size_t kMaxEventBytes = 1'000'000 - 16 * 1024;
 
 struct PublishOptions {
-  /// Where it goes; empty: the message's full name, such as "shop.OrderAccepted".
+  /// Defaults to the message's full name, such as "shop.OrderAccepted".
   std::string topic = {};
-  /// Empty: a new one. Give one where the same fact may be published again, so that it counts once.
+  /// Defaults to a new id. Set it if the same fact may be published twice, so that subscribers can deduplicate.
   std::string id = {};
-  /// The aggregate's id; empty: the key.
+  /// The aggregate's id. Defaults to the key.
   std::string subject = {};
-  /// The version that the event made of the aggregate, from 1 and without gaps for each subject: what subscribers with
-  /// Ordering::kBySequence go by.
+  /// The aggregate's version after this event, starting at 1 for each subject and without gaps. Used by subscribers
+  /// with Ordering::kBySequence.
   std::optional<std::int64_t> sequence = {};
-  /// Now, unless given.
+  /// Defaults to now.
   std::optional<Time> time = {};
-  /// Empty: those of the event that is being handled; without one, correlation_id is the event's own id.
+  /// By default, derived from the event being handled. Outside a handler, correlation_id is the new event's own id.
   std::string correlation_id = {};
   std::string causation_id = {};
 };
 
-/// An event with its way: what the outbox stores and the producer sends.
+/// An event and its destination, as the outbox stores it and the producer sends it.
 struct OutgoingEvent {
   std::string topic;
-  /// Events of one key stay in order. Also Kafka's record key.
+  /// The Kafka record key. Events with the same key stay in order.
   std::string key;
   CloudEvent event;
 
@@ -60,17 +59,17 @@ struct OutgoingEvent {
 };
 
 namespace internal {
-/// INVALID_ARGUMENT for a name that Kafka does not accept for a topic.
+/// Fails with INVALID_ARGUMENT for an invalid Kafka topic name.
 Result<> check_topic(std::string_view topic);
-/// Fills in what the options leave out. INVALID_ARGUMENT as check() has it, and for a topic that Kafka does not take;
-/// RESOURCE_EXHAUSTED past kMaxEventBytes, with the size.
+/// Builds an event and fills in the defaults. Errors: see make_event.
 Result<OutgoingEvent> outgoing(std::string type, std::string data, std::string source, std::string key,
                                PublishOptions options);
-/// The record that carries the event. Precondition: the event was checked.
+/// Returns the record that carries the event. Precondition: the event passed check().
 kafka::Record to_record(OutgoingEvent outgoing);
 }  // namespace internal
 
-/// The message as an event of `source`. Errors: as internal::outgoing.
+/// Converts the message to an event from `source`. Errors: INVALID_ARGUMENT for a missing required field, an invalid
+/// topic name or an event that check() rejects; RESOURCE_EXHAUSTED, with the size, if it exceeds kMaxEventBytes.
 template <EventMessage M>
 Result<OutgoingEvent> make_event(const M& message, std::string source, std::string key, PublishOptions options = {}) {
   std::string data;

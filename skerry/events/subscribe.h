@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How events are handled: the options of a subscription and what a handler is told. A handler is one of
+// Subscription options and the context passed to event handlers. A handler has one of two signatures:
 //
-//   Task<>(OrderAccepted, EventContext, sql::Transaction&)     everything it does is in that transaction
-//   Task<>(OrderAccepted, EventContext)                        it calls others, waits, or needs no database
+//   Task<>(OrderAccepted, EventContext, sql::Transaction&)     does all its work in that transaction
+//   Task<>(OrderAccepted, EventContext)                        calls other services, waits, or needs no database
 //
-// With the transaction the event is handled exactly once in effect: the row in the inbox, the position in the order of
-// the aggregate and what the handler wrote are committed together. Without it the event is handled at least once; what
-// has to be done once goes into a transaction of the handler's own that begins with `claim`:
+// With a transaction, the event takes effect exactly once: the inbox row, the aggregate's position and the handler's
+// writes commit together. Without one, the handler runs at least once. Put work that must happen only once in your own
+// transaction, and start it with claim():
 //
 //   Task<> charge(ChargeRequested request, events::EventContext context) {
 //     const Receipt receipt = co_await cards.charge(context.event().id, request.amount_cents());   // idempotent
@@ -17,9 +17,9 @@
 //     });
 //   }
 //
-// A failed attempt (an error, a panic, or HandlerOptions::limit passed) is made again after a pause; after the last
-// one, or at once for a permanent error, the event becomes a dead letter (skerry/events/dead_letters.h). Later events
-// of the same key then go on, unless the subscription asks to hold the key.
+// A failed attempt (an error, a panic, or exceeding SubscribeOptions::handler_limit) is retried after a delay. After
+// the last attempt, or immediately after a permanent error, the event becomes a dead letter
+// (skerry/events/dead_letters.h). Later events with the same key then continue, unless the subscription holds the key.
 #pragma once
 
 #include <chrono>
@@ -36,13 +36,13 @@
 
 namespace skerry::events {
 
-/// When a failed attempt is made again: after a random time between half of a bound and the bound, which starts at
-/// `first` and doubles.
+/// The retry options of a subscription. By default, each delay is random between 50% and 100% of a bound that starts at
+/// `first` and doubles up to `max`. A skerry::RetryPolicy converts to this type implicitly.
 struct RetryPolicy {
   std::uint32_t max_attempts = 8;
   std::chrono::milliseconds first{100};
   std::chrono::milliseconds max{30'000};
-  /// Errors that no repetition heals: the event becomes a dead letter at once.
+  /// Non-retryable errors: the event becomes a dead letter immediately.
   std::vector<Code> permanent = {Code::kInvalidArgument, Code::kUnimplemented};
   /// For this long after an event first fails with UNAVAILABLE, such failures are retried without using up
   /// max_attempts, so that the outage of a dependency makes no dead letters. Zero counts them like other errors. The
@@ -60,39 +60,39 @@ struct RetryPolicy {
   friend bool operator==(const RetryPolicy&, const RetryPolicy&) = default;
 };
 
-/// What the order of one aggregate (a source and a subject) goes by, beyond Kafka's own order within a partition.
+/// How the events of one aggregate (a source and a subject) are ordered, on top of Kafka's order within a partition.
 enum class Ordering : std::uint8_t {
-  /// As the records come: of one key one after the other.
+  /// In arrival order, one at a time per key.
   kAsReceived,
-  /// By CloudEvent::sequence: what is not after the last version is stale and dropped, what is early is parked until
-  /// the gap before it is filled. Events without a sequence are handled as they come.
+  /// By CloudEvent::sequence. An event at or below the last version is dropped as stale. An early event is parked until
+  /// the gap before it is filled. Events without a sequence are handled in arrival order.
   kBySequence,
-  /// By CloudEvent::time, for events that carry a whole state: what is older than the last one is stale and dropped.
+  /// By CloudEvent::time, for events that carry the full state. An event older than the last one is dropped as stale.
   kByTime,
 };
 
-/// What becomes of the later events of a key after one of them became a dead letter.
+/// What happens to later events with the same key as a dead letter.
 enum class AfterDeadLetter : std::uint8_t {
-  /// They are handled.
+  /// They are handled normally.
   kGoOn,
-  /// They become dead letters as well, unhandled, until all dead letters of the key were redriven or discarded; so
-  /// they are handled in their order then.
+  /// They also become dead letters, without being handled, until all the key's dead letters are redriven or discarded.
+  /// This preserves their order.
   kHoldKey,
 };
 
-/// What becomes of an event whose type no handler of the topic and group takes.
+/// What happens to an event whose type has no handler for the topic and group.
 enum class UnknownType : std::uint8_t { kDeadLetter, kIgnore };
 
-/// Of one topic and group; every subscribe() for the two gives the same.
+/// The options for one topic and group. Every subscribe() call for that pair must pass equal options.
 struct SubscribeOptions {
   RetryPolicy retry = {};
   Ordering ordering = Ordering::kAsReceived;
   AfterDeadLetter after_dead_letter = AfterDeadLetter::kGoOn;
   UnknownType unknown_type = UnknownType::kDeadLetter;
-  /// How long one attempt may take before it is cancelled and has failed.
+  /// The timeout of one attempt. When it expires, the handler is cancelled and the attempt fails.
   std::chrono::milliseconds handler_limit{30'000};
-  /// Early events kept per aggregate, and how long the oldest of them waits. Past either the gap before it is given up
-  /// and reported: the parked events are handled in their order, and what belonged into the gap is stale when it comes.
+  /// How many early events are parked per aggregate, and how long the oldest may wait. Beyond either limit, the gap is
+  /// skipped and reported: the parked events are handled in order, and missing events that arrive later are stale.
   std::size_t max_parked = 100;
   std::chrono::milliseconds park_limit{60'000};
 
@@ -101,7 +101,7 @@ struct SubscribeOptions {
 
 namespace internal {
 
-/// What is behind an EventContext.
+/// The implementation of an EventContext.
 class HandledEvent {
  public:
   HandledEvent() = default;
@@ -119,23 +119,23 @@ class HandledEvent {
 
 }  // namespace internal
 
-/// What a handler is told. A handle, to be copied at will; valid until the handler's task ends.
+/// Information about the event being handled. A copyable handle that is valid until the handler's task ends.
 class EventContext {
  public:
-  /// The event outlives the context.
+  /// `handled` must outlive the context.
   explicit EventContext(const internal::HandledEvent& handled) : handled_(&handled) {}
 
   const CloudEvent& event() const { return handled_->event(); }
-  /// The record's key; empty where it has none.
+  /// The record's key, or an empty string if it has none.
   const std::string& key() const { return handled_->key(); }
   const RecordPosition& position() const { return handled_->position(); }
   const std::string& group() const { return handled_->group(); }
-  /// 1 for the first attempt. Goes on counting over a restart.
+  /// The attempt number, starting at 1. The count survives restarts.
   std::uint32_t attempt() const { return handled_->attempt(); }
 
-  /// Makes `tx`, a transaction of the bus's database, the one that handles the event: true if the handler is to go on
-  /// and have its effect in it, false if the event was handled before. A handler that was given a transaction need not
-  /// call it. FAILED_PRECONDITION on a bus without a database. `tx` outlives the task.
+  /// Marks the event as handled when `tx` commits. Returns true if the handler should make its changes in `tx`, and
+  /// false if the event was already handled. `tx` must belong to the bus's database and outlive the task. Transactional
+  /// handlers need not call this. Errors: FAILED_PRECONDITION if the bus has no database.
   Task<bool> claim(sql::Transaction& tx) const { return handled_->claim(tx); }
 
  private:

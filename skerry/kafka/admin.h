@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Admin: topics, positions and groups of a cluster, and a look at records without joining a group: what tools and tests
-// need. Every call asks the brokers and waits for their answer, suspending the task alone.
+// Admin manages the topics, offsets and consumer groups of a cluster, and reads records without joining a group. It is
+// meant for tools and tests. Every call sends a request to the brokers and suspends only the calling task.
 //
 //   std::shared_ptr<kafka::Admin> admin = co_await kafka::Admin::create({.connection = {.brokers = url}});
 //   co_await admin->ensure_topic({.name = "orders", .partitions = 8});
 //   for (const kafka::Record& record : co_await admin->read_range({"orders.dead", 0}, 0, 100)) show(record);
 //
-// Errors of all calls: UNAVAILABLE or DEADLINE_EXCEEDED when no broker answers within `timeout`; PERMISSION_DENIED and
-// UNAUTHENTICATED; UNIMPLEMENTED from a broker without the call. A call that changes something and failed with
-// UNAVAILABLE or DEADLINE_EXCEEDED, or was cancelled, may have been carried out.
+// Errors of all calls: UNAVAILABLE or DEADLINE_EXCEEDED if no broker responds within `timeout`; PERMISSION_DENIED;
+// UNAUTHENTICATED; UNIMPLEMENTED if the broker does not support the request. A change may still have been applied if
+// the call failed with UNAVAILABLE or DEADLINE_EXCEEDED, or was cancelled.
 #pragma once
 
 #include <chrono>
@@ -30,18 +30,18 @@ namespace skerry::kafka {
 
 struct AdminOptions {
   ConnectionOptions connection = {};
-  /// For each call.
+  /// The timeout of each call.
   std::chrono::milliseconds timeout{10'000};
 };
 
-/// As a number of partitions or replicas: the broker's num.partitions or default.replication.factor (Kafka 2.4+).
+/// A partition or replica count that selects the broker's num.partitions or default.replication.factor (Kafka 2.4+).
 inline constexpr std::int16_t kBrokerDefault = -1;
 
 struct TopicSpec {
   std::string name;
   std::int32_t partitions = 1;
   std::int16_t replication_factor = kBrokerDefault;
-  /// Settings of the topic, such as {"retention.ms", "60000"}; the broker's own for the rest.
+  /// Topic settings, such as {"retention.ms", "60000"}. All others use the broker's defaults.
   std::map<std::string, std::string> config = {};
 };
 
@@ -56,7 +56,7 @@ Result<TopicSpec> configure_topic(TopicSpec spec, const Properties& properties,
 
 struct PartitionDescription {
   std::int32_t partition = 0;
-  /// The broker's id; -1 while there is none.
+  /// The leader's broker id, or -1 while there is no leader.
   std::int32_t leader = -1;
   std::vector<std::int32_t> replicas;
   std::vector<std::int32_t> in_sync_replicas;
@@ -69,14 +69,14 @@ struct TopicDescription {
   friend bool operator==(const TopicDescription&, const TopicDescription&) = default;
 };
 
-/// The records of a partition: [first, end). `end` is where the next record will be.
+/// The offset range [first, end) of a partition. `end` is the offset of the next record to be written.
 struct Watermarks {
   std::int64_t first = 0;
   std::int64_t end = 0;
   friend bool operator==(const Watermarks&, const Watermarks&) = default;
 };
 
-/// What read_range gives at most.
+/// Limits on the result of one read_range() call.
 struct ReadLimits {
   std::size_t max_records = 10'000;
   std::size_t max_bytes = std::size_t{64} << 20;
@@ -86,51 +86,52 @@ namespace internal {
 class AdminCore;
 }
 
-/// May be used by tasks of all workers at once.
+/// Thread-safe.
 class Admin {
  public:
-  /// Does not wait for a broker. INVALID_ARGUMENT for an option that makes no sense.
+  /// Creates a client without waiting for a broker. Errors: INVALID_ARGUMENT for an invalid option.
   static Task<std::shared_ptr<Admin>> create(AdminOptions options);
-  /// Without close() before: frees the connections in the background.
+  /// Closes the connections in the background if close() was not called.
   ~Admin();
   Admin(const Admin&) = delete;
   Admin& operator=(const Admin&) = delete;
 
-  /// Makes a topic, and waits until the broker that answered knows it. ALREADY_EXISTS, INVALID_ARGUMENT.
+  /// Creates a topic and waits until the responding broker knows it. Errors: ALREADY_EXISTS, INVALID_ARGUMENT.
   Task<> create_topic(TopicSpec spec);
-  /// create_topic, unless there is one of that name, whatever its partitions and settings.
+  /// Creates the topic unless it exists. Does not check the partitions or settings of an existing topic.
   Task<> ensure_topic(TopicSpec spec);
-  /// NOT_FOUND.
+  /// Deletes a topic. Errors: NOT_FOUND.
   Task<> delete_topic(std::string name);
-  /// Makes the topic have `total` partitions. INVALID_ARGUMENT when that is not more than it has; NOT_FOUND.
+  /// Grows the topic to `total` partitions. Errors: NOT_FOUND; INVALID_ARGUMENT unless `total` exceeds the current
+  /// count.
   Task<> add_partitions(std::string topic, std::int32_t total);
 
-  /// All topics, by name.
+  /// Returns all topics, sorted by name.
   Task<std::vector<TopicDescription>> topics();
-  /// NOT_FOUND for an unknown topic; it is not created by asking.
+  /// Describes a topic without auto-creating it. Errors: NOT_FOUND.
   Task<TopicDescription> topic(std::string name);
-  /// NOT_FOUND for an unknown topic, INVALID_ARGUMENT for an unknown partition.
+  /// Returns the partition's offset range. Errors: NOT_FOUND for an unknown topic, INVALID_ARGUMENT for an unknown
+  /// partition.
   Task<Watermarks> watermarks(TopicPartition partition);
-  /// The offset of the first record whose timestamp is `when` or later; the end of the partition if there is none.
+  /// Returns the offset of the first record with a timestamp at or after `when`, or the end offset if there is none.
   Task<std::int64_t> offset_at(TopicPartition partition, Timestamp when);
 
-  /// The names of all groups that the brokers know.
+  /// Returns the names of all consumer groups.
   Task<std::vector<std::string>> groups();
-  /// What a group has committed, for all partitions with a commit, in their order. Empty for an unknown group.
+  /// Returns all of a group's committed offsets, sorted by partition. Empty for an unknown group.
   Task<std::vector<PartitionOffset>> committed(std::string group);
   /// Sets the committed offsets of a group without members. FAILED_PRECONDITION while it has members.
   Task<> set_committed(std::string group, std::vector<PartitionOffset> offsets);
-  /// Forgets a group and its offsets. NOT_FOUND; FAILED_PRECONDITION while it has members. Not for brokers that do not
-  /// know the call (Kafka before 1.1): librdkafka 2.0 aborts the process when they say so.
+  /// Deletes a group and its offsets. Errors: NOT_FOUND; FAILED_PRECONDITION while it has members. Do not use it with
+  /// Kafka before 1.1: librdkafka 2.0 aborts the process if the broker does not support the request.
   Task<> delete_group(std::string group);
 
-  /// The records with offsets in [from, to) that are there, in order, until a limit is reached (at least one record).
-  /// Ends at the end of the partition as it is then; does not wait for records to come. The next range begins after the
-  /// last record given.
+  /// Returns the existing records with offsets in [from, to), in order, up to `limits` (which always allow one record).
+  /// Stops at the current end of the partition instead of waiting. To continue, start after the last record returned.
   Task<std::vector<Record>> read_range(TopicPartition partition, std::int64_t from, std::int64_t to,
                                        ReadLimits limits = {});
 
-  /// Frees the connections. Calls that are under way fail with UNAVAILABLE, later ones with FAILED_PRECONDITION.
+  /// Closes the connections. Calls in flight fail with UNAVAILABLE, later calls with FAILED_PRECONDITION.
   Task<> close();
 
   ConnectionState connection() const;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Consumer: reads topics as a member of a consumer group. It gives records and, in order with them, which partitions
-// come and go. The one thing to know: nothing is committed by itself. A record is done when its offset was committed,
-// and comes again (here or at another member) if it was not.
+// Consumer reads topics as a member of a consumer group. It delivers records, assignments and revocations as one
+// ordered stream. There is no auto-commit: a record whose offset is not committed is delivered again, to this member or
+// to another.
 //
 //   std::shared_ptr<kafka::Consumer> consumer =
 //       co_await kafka::Consumer::create({.connection = {.brokers = url}, .group = "mailer", .topics = {"orders"}});
@@ -15,20 +15,20 @@
 //     }
 //   }
 //
-// For each partition the order is: Assigned, its records by ascending offset, Revoked, perhaps Assigned again. After
-// Revoked was given out no record of it follows until it is assigned again, and then from the committed offset.
-// Offsets go backwards within an assignment when the topic is re-created or its log is truncated.
+// Each partition yields Assigned, then its records by ascending offset, then Revoked. No record follows Revoked until
+// the partition is assigned again, when reading resumes from the committed offset. Offsets go backwards within an
+// assignment if the topic is re-created or its log is truncated.
 //
-// Rebalances. When the members or partitions of a group change, all partitions of all members are revoked and given out
-// anew, which is what librdkafka 2.0 does reliably (its incremental rebalances lose assignments and may crash when a
-// consumer is closed). A revocation waits for confirm(), for revoke_limit at most; meanwhile commits still count. All
-// members of a group must use the same assignment. A member that was cut off for longer than session_timeout has lost
-// its partitions: `Revoked::lost` is true, others have them already, nothing waits for confirm().
+// Rebalances are eager: when a group's members or partitions change, all partitions are revoked and reassigned. (The
+// incremental rebalances of librdkafka 2.0 lose assignments and may crash when a consumer is closed.) A revocation
+// waits up to revoke_limit for confirm(), and commits are still accepted meanwhile. All members of a group must use the
+// same assignment strategy. A member that is disconnected for longer than session_timeout loses its partitions:
+// `Revoked::lost` is true, other members already own them, and confirm() is not needed.
 //
-// Brokers that are down, at start or later, are tried again for ever, with growing pauses; receive() waits meanwhile
-// and connection() tells what is wrong. Nothing polls: an idle consumer uses no processor beyond its heartbeats.
+// Unreachable brokers are retried forever with backoff, also at startup. Meanwhile receive() waits and connection()
+// reports the problem. There is no polling: an idle consumer uses no CPU beyond its heartbeats.
 //
-// A record larger than a fetch is fetched alone. Threads and fork: as for Producer (skerry/kafka/producer.h).
+// A record larger than the fetch size is fetched on its own. For threads and fork(), see skerry/kafka/producer.h.
 #pragma once
 
 #include <chrono>
@@ -45,38 +45,37 @@
 
 namespace skerry::kafka {
 
-/// Where a group starts to read a partition that it never committed, or whose committed offset is gone.
+/// Where to start in a partition whose committed offset is missing or out of range.
 enum class OffsetReset : std::uint8_t { kEarliest, kLatest };
 
-/// How the group's leader gives out partitions (partition.assignment.strategy).
+/// How the group leader distributes partitions (partition.assignment.strategy).
 enum class Assignment : std::uint8_t {
-  /// Topic by topic; partitions with the same number of several topics come to the same member.
+  /// Topic by topic. Partitions with the same number in different topics go to the same member.
   kRange,
-  /// Over all topics, in turn: more even where a group reads many topics.
+  /// Across all topics. More even when a group reads many topics.
   kRoundRobin,
 };
 
 struct ConsumerOptions {
   ConnectionOptions connection = {};
   std::string group;
-  /// Topics by name. One that does not exist yet is waited for.
+  /// Topic names. The consumer waits for topics that do not exist yet.
   std::vector<std::string> topics;
   OffsetReset offset_reset = OffsetReset::kEarliest;
   Assignment assignment = Assignment::kRange;
-  /// After how long without a heartbeat the group gives the partitions to others. Brokers allow 6 s and more by
-  /// default.
+  /// The group reassigns the partitions after this long without a heartbeat. By default, brokers require at least 6 s.
   std::chrono::milliseconds session_timeout{6'000};
   std::chrono::milliseconds heartbeat_interval{2'000};
   /// How long a revocation waits for confirm().
   std::chrono::milliseconds revoke_limit{10'000};
-  /// After how long without life of the worker that serves this consumer (a handler that blocks it) the group gives the
-  /// partitions to others (max.poll.interval.ms). Slow tasks do not count: only a worker that stands still.
+  /// The group reassigns the partitions if this consumer's worker thread is blocked for this long, for example by a
+  /// handler (max.poll.interval.ms). Slow tasks that suspend do not count.
   std::chrono::milliseconds stall_limit{300'000};
-  /// How long a broker may hold a fetch for which it has no records.
+  /// How long a broker may delay a fetch response while it has no records.
   std::chrono::milliseconds fetch_wait{500};
-  /// Bytes that are read ahead for each partition.
+  /// The prefetch limit for each partition.
   std::size_t max_prefetch_bytes = std::size_t{4} << 20;
-  /// How long close() may take, with the revocation of what is assigned.
+  /// The timeout of close(), including the final revocation.
   std::chrono::milliseconds close_limit{15'000};
   /// Detects a topic that was deleted, re-created and refilled past the consumer's position between two fetches. Kafka
   /// deletes committed offsets with their topic, so commit() first checks that the previous commit still exists (one
@@ -87,50 +86,50 @@ struct ConsumerOptions {
   std::chrono::milliseconds authentication_timeout{20'000};
 };
 
-/// These partitions are read from now on.
+/// The consumer now reads these partitions.
 struct Assigned {
   std::vector<TopicPartition> partitions;
   friend bool operator==(const Assigned&, const Assigned&) = default;
 };
 
-/// These partitions are not read any more. Answer with Consumer::confirm.
+/// The consumer no longer reads these partitions. Acknowledge with Consumer::confirm.
 struct Revoked {
   std::vector<TopicPartition> partitions;
-  /// Others own them already: finish nothing, commit nothing. Needs no answer.
+  /// Other members already own the partitions: do not finish or commit pending work. No confirmation is needed.
   bool lost = false;
-  /// Which revocation this is, for confirm.
+  /// Identifies the revocation for confirm().
   std::uint64_t id = 0;
   friend bool operator==(const Revoked&, const Revoked&) = default;
 };
 
 using Incoming = std::variant<Record, Assigned, Revoked>;
 
-/// How far the reading of one partition is.
+/// The consumer's progress in one partition.
 struct PartitionLag {
   TopicPartition partition;
-  /// The offset of the next record that receive() gives; -1 until the first.
+  /// The offset of the next record that receive() returns, or -1 before the first record.
   std::int64_t position = -1;
-  /// What this consumer committed last; -1 if nothing.
+  /// The last offset that this consumer committed, or -1.
   std::int64_t committed = -1;
   /// One past the last record of the partition, as of the last fetch; -1 if not known yet.
   std::int64_t end = -1;
-  /// end - committed, or end - position where nothing was committed by this consumer; 0 as long as neither is known.
+  /// end - committed, or end - position if this consumer has not committed. 0 while neither is known.
   std::int64_t lag = 0;
-  /// Records that were read ahead and wait for receive(); one or two more, as the library counts its own notes too.
+  /// Prefetched records waiting for receive(). May be one or two too high, as librdkafka also counts internal events.
   std::size_t read_ahead = 0;
   bool paused = false;
 };
 
-/// Since the consumer was made.
+/// Counters since the consumer was created.
 struct ConsumerStats {
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;
-  /// Commits that the broker confirmed (several calls may share one), and that it refused.
+  /// Commit requests that the broker accepted and rejected. Several commit() calls may share one request.
   std::uint64_t commits = 0;
   std::uint64_t failed_commits = 0;
   std::uint64_t assignments = 0;
   std::uint64_t revocations = 0;
-  /// Revocations that nobody confirmed within revoke_limit.
+  /// Revocations that were not confirmed within revoke_limit.
   std::uint64_t unconfirmed_revocations = 0;
   std::uint64_t lost_assignments = 0;
 };
@@ -139,50 +138,53 @@ namespace internal {
 class ConsumerCore;
 }
 
-/// May be used by tasks of all workers at once; several tasks may receive, each gets a part.
+/// Thread-safe. If several tasks call receive(), each item goes to one of them.
 class Consumer {
  public:
-  /// Makes a consumer and joins the group; the worker that runs this serves it from then on. Does not wait for a
-  /// broker. Errors: INVALID_ARGUMENT for an option that makes no sense, named in the message.
+  /// Creates a consumer and joins the group without waiting for a broker. Its background task runs on the calling
+  /// worker. Errors: INVALID_ARGUMENT, naming the invalid option.
   static Task<std::shared_ptr<Consumer>> create(ConsumerOptions options);
-  /// Without close() before: leaves the group in the background, without waiting for confirmations.
+  /// If close() was not called, leaves the group in the background without waiting for confirm().
   ~Consumer();
   Consumer(const Consumer&) = delete;
   Consumer& operator=(const Consumer&) = delete;
 
-  /// The next record or partition event; nullopt when the consumer is closed and everything was given out. Partitions
-  /// take turns; assignments and revocations come before records that are read ahead. Cancelled, it has taken nothing.
-  /// Errors: PERMISSION_DENIED or UNAUTHENTICATED, when the brokers refuse this member; DATA_LOSS, when a record cannot
-  /// be read (it names the position, and the next call goes on after it). Connections are not errors, see connection().
+  /// Returns the next record or partition event, or nullopt once the consumer is closed and drained. Partitions are
+  /// read round-robin, and assignments and revocations come before prefetched records. A cancelled call consumes
+  /// nothing.
+  ///
+  /// Errors: PERMISSION_DENIED or UNAUTHENTICATED if the brokers reject this member; DATA_LOSS for an unreadable record
+  /// (the error names its position, and the next call continues after it). For connection failures, see connection().
   Task<std::optional<Incoming>> receive();
 
-  /// The user is done with the partitions of this revocation. At once; harmless when it is over already.
+  /// Signals that work on the revoked partitions is finished. Does not block. No effect if the revocation has ended.
   void confirm(const Revoked& revoked);
 
-  /// receive() gives no more records of these partitions until resume(). Takes effect at once, loses and repeats
-  /// nothing: what is read ahead stays where it is. Ends with the revocation: a partition that is assigned again is not
-  /// paused, and is read from the committed offset. Partitions that are not assigned are left alone.
+  /// Stops receive() from returning records of these partitions until resume(). Takes effect immediately and keeps
+  /// prefetched records, so none is lost or repeated. A revocation ends the pause: a reassigned partition is read from
+  /// its committed offset. Unassigned partitions are ignored.
   void pause(const std::vector<TopicPartition>& partitions);
   void resume(const std::vector<TopicPartition>& partitions);
 
-  /// Commits the offsets (of the next records to read) and waits for the broker's answer. Calls that come while a
-  /// commit is under way share the next one, which takes the last offset given for each partition.
-  /// Errors: ABORTED, when a partition is not (or not any more) assigned to this consumer: its new owner goes on from
-  /// the last commit; nothing of this call is committed then unless the answer came late. UNAVAILABLE and
-  /// DEADLINE_EXCEEDED: the outcome is unknown, commit again. Cancelled, the outcome is unknown.
+  /// Commits the offsets of the next records to read and waits for the broker's response. Calls made while a commit is
+  /// in flight are merged into the next request, which uses the last offset passed for each partition.
+  ///
+  /// Fails with ABORTED if a partition is not assigned to this consumer. Its new owner resumes from the last commit,
+  /// and the call has committed nothing unless the response arrived late. After UNAVAILABLE, DEADLINE_EXCEEDED or
+  /// cancellation, the outcome is unknown: commit again.
   Task<> commit(std::vector<PartitionOffset> offsets);
 
-  /// What the group has committed, from the broker; -1 for a partition without. The partitions need not be assigned.
+  /// Fetches the group's committed offsets from the broker, with -1 for none. The partitions need not be assigned.
   Task<std::vector<PartitionOffset>> committed(std::vector<TopicPartition> partitions);
 
-  /// The partitions that are assigned now, those under revocation included.
+  /// Returns the assigned partitions, including those being revoked.
   std::vector<TopicPartition> assignment() const;
-  /// Positions and lag of the assigned partitions, without asking anybody. `end` of a paused partition may be old.
+  /// Returns the positions and lag of the assigned partitions from local state. `end` may be stale while paused.
   std::vector<PartitionLag> lag() const;
 
-  /// Revokes what is assigned (receive() gives the event, confirm() is waited for), leaves the group, so that others
-  /// take over at once, and frees the connections, within close_limit. Closing twice waits for the first. Not ended by
-  /// the caller's cancellation.
+  /// Revokes the assignment (receive() returns the event, and close() waits for confirm()), leaves the group so that
+  /// other members take over immediately, and closes the connections, all within close_limit. A second call waits for
+  /// the first. Cancellation does not interrupt it.
   Task<> close();
 
   ConnectionState connection() const;

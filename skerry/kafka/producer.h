@@ -1,34 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Producer: sends records to Kafka and tells when each is stored. One is enough for a process: it is shared by all
-// workers and batches what they send. The one thing to know: a `send` that has ended well is stored by the broker as
-// durably as `acks` says; by default, by all in-sync replicas, once, and per partition in the order of the sends.
+// Producer sends records to Kafka and reports when each is stored. One per process is enough: all workers share it, and
+// it batches their records. After a successful send(), the record is as durable as `acks` specifies. By default it is
+// stored exactly once, on all in-sync replicas.
 //
 //   std::shared_ptr<kafka::Producer> producer = co_await kafka::Producer::create({.connection = {.brokers = url}});
 //   kafka::Delivery stored = co_await producer->send({.topic = "orders", .key = "o-17", .value = payload});
 //   co_await producer->close();
 //
-// Order: records of one partition are stored in the order in which their sends were started on one worker. A record
-// that fails does not stop the later ones; who needs "nothing after a gap" awaits each send before the next.
+// Ordering: records that one worker sends to one partition are stored in the order in which the sends started. A failed
+// record does not stop later ones. To rule out gaps, await each send before starting the next.
 //
-// Errors of send, what is behind them and what to do. The detail "retry" is "yes" where the same record may succeed
-// later as it is; the detail "stored" is "no" where it is certain that it is not stored, else "unknown":
-//   NOT_FOUND            the topic does not exist and the broker does not create it: create it (Admin::create_topic).
-//   INVALID_ARGUMENT     the broker refuses the record as malformed, or the partition does not exist.
-//   RESOURCE_EXHAUSTED   the record is larger than max_record_bytes, or than the broker or topic allows.
-//   PERMISSION_DENIED, UNAUTHENTICATED   access rights or credentials.
-//   DEADLINE_EXCEEDED    not stored within delivery_timeout (brokers down or overloaded). It may be stored after all if
-//                        it was on its way; sending it again may then store it twice.
-//   UNAVAILABLE          not enough in-sync replicas, or the producer was closed before the broker had answered.
-//   ABORTED              the idempotent producer met an error that it cannot recover from; its identity is given up and
-//                        the next send takes a new one. The record may be stored. Order does not hold across this.
-//   FAILED_PRECONDITION  the producer is closed.
+// Errors of send() have two details. "retry" is "yes" if the same record may succeed later. "stored" is "no" if the
+// record is certainly not stored, and "unknown" otherwise.
 //
-// Cancellation: a cancelled send ends at once. Before there is room in the queue the record is not sent; after that it
+//   NOT_FOUND            The topic does not exist and is not auto-created. Use Admin::create_topic.
+//   INVALID_ARGUMENT     The broker rejected the record as malformed, or the partition does not exist.
+//   RESOURCE_EXHAUSTED   The record exceeds max_record_bytes or the limit of the broker or topic.
+//   PERMISSION_DENIED    An access right is missing.
+//   UNAUTHENTICATED      The credentials were rejected.
+//   DEADLINE_EXCEEDED    delivery_timeout expired (brokers down or overloaded). A record in flight may still be
+//                        stored, so sending it again can create a duplicate.
+//   UNAVAILABLE          Too few in-sync replicas, or the producer was closed before the broker responded.
+//   ABORTED              The idempotent producer hit a fatal error, and the next send gets a new producer id. The
+//                        record may be stored. Ordering is not guaranteed across this error.
+//   FAILED_PRECONDITION  The producer is closed.
+//
+// Cancellation ends a send immediately. A record that was still waiting for queue space is not sent. Any other record
 // may or may not be stored.
 //
-// Threads and fork: librdkafka runs threads of its own. After fork() the child must not touch a Producer, not even
-// destroy it; make clients after the fork. A child that calls exec or _exit is safe: all descriptors are close-on-exec.
+// Threads and fork(): librdkafka runs its own threads. A forked child must not use or destroy an inherited Producer, so
+// create clients after the fork. A child that calls exec or _exit is safe: all descriptors are close-on-exec.
 #pragma once
 
 #include <chrono>
@@ -46,29 +48,29 @@ enum class Compression : std::uint8_t { kNone, kGzip, kSnappy, kLz4, kZstd };
 
 /// When a record counts as stored.
 enum class Acks : std::uint8_t {
-  /// By all in-sync replicas. Needed for `idempotent`.
+  /// All in-sync replicas have it. Required for `idempotent`.
   kAll,
-  /// By the leader of the partition.
+  /// The partition leader has it.
   kLeader,
 };
 
 struct ProducerOptions {
   ConnectionOptions connection = {};
   Acks acks = Acks::kAll;
-  /// The broker drops the second copy of a record that was sent again after a lost answer, and keeps the order.
+  /// Lets the broker deduplicate records that are resent after a lost response, and keep their order.
   bool idempotent = true;
-  /// How long a record waits for others of its partition, so that they share a request: the least latency of a send
-  /// while the load is low. 0 sends each at once.
+  /// How long a record waits to be batched with others for its partition. This is the minimum latency of a send at low
+  /// load. 0 sends immediately.
   std::chrono::milliseconds linger{1};
   Compression compression = Compression::kNone;
-  /// How long a record may take from the queue to the broker's answer, with all attempts.
+  /// The timeout from enqueueing a record to the broker's response, including retries.
   std::chrono::milliseconds delivery_timeout{30'000};
-  /// Records and bytes that are queued or under way. A send beyond them waits, first come, first served.
+  /// Limits on records that are queued or in flight. Further sends wait in FIFO order.
   std::size_t max_queued_records = 10'000;
   std::size_t max_queued_bytes = std::size_t{64} << 20;
-  /// The largest record, with key and headers. The broker has a limit of its own (message.max.bytes).
+  /// The maximum record size, including key and headers. The broker has its own limit (message.max.bytes).
   std::size_t max_record_bytes = 1'000'000;
-  /// How long the destructor's clean-up, or close(), waits for what is still under way.
+  /// How long close(), or the clean-up after the destructor, waits for records in flight.
   std::chrono::milliseconds close_limit{10'000};
   /// Connects at the first send() or prepare() instead of in create(), and reports invalid property values there. For
   /// programs that may never write: an idempotent producer needs the Write permission as soon as it connects.
@@ -78,18 +80,18 @@ struct ProducerOptions {
 /// Where a record was stored.
 struct Delivery {
   TopicPartition partition;
-  /// -1 if the broker did not tell, which happens when an earlier attempt had stored it already.
+  ///  1 if the broker did not report it, which happens when an earlier attempt already stored the record.
   std::int64_t offset = -1;
   friend bool operator==(const Delivery&, const Delivery&) = default;
 };
 
-/// Since the producer was made, and now.
+/// Counters since the producer was created, and the current queue size.
 struct ProducerStats {
   std::uint64_t delivered = 0;
   std::uint64_t failed = 0;
-  /// Sends that had to wait for room.
+  /// Sends that had to wait for queue space.
   std::uint64_t waited = 0;
-  /// How often a fatal error of the idempotent producer made it take a new identity.
+  /// How often a fatal error forced the idempotent producer to get a new producer id.
   std::uint64_t recreated = 0;
   std::size_t queued_records = 0;
   std::size_t queued_bytes = 0;
@@ -99,31 +101,31 @@ namespace internal {
 class ProducerCore;
 }
 
-/// May be used by tasks of all workers at once. Outlives the tasks that use it (they hold the shared pointer).
+/// Thread-safe. Must outlive the tasks that use it, so they should hold the shared pointer.
 class Producer {
  public:
-  /// Makes a producer; the worker that runs this serves it from then on. Does not wait for a broker: one that is down
-  /// is tried again for ever. Errors: INVALID_ARGUMENT for an option that makes no sense, named in the message.
+  /// Creates a producer without waiting for a broker; unreachable brokers are retried forever. Its background task runs
+  /// on the calling worker. Errors: INVALID_ARGUMENT, naming the invalid option.
   static Task<std::shared_ptr<Producer>> create(ProducerOptions options);
-  /// Without close() before: what is still under way is given close_limit in the background.
+  /// If close() was not called, records in flight get close_limit to complete in the background.
   ~Producer();
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
 
-  /// Sends the record and waits for the broker's answer. See the head of this file. The record is moved; its value is
-  /// not copied on the way to the batch that goes over the network.
+  /// Sends the record and waits for the broker's response. See the top of this file for errors and cancellation. The
+  /// value is not copied until it is written to the outgoing batch.
   Task<Delivery> send(Record record);
 
-  /// Learns where the topic's partitions are, once for each topic; ends also when no broker says so within a second. A
-  /// record to a topic that is not known waits until the library asks for it, which it does once a second.
+  /// Fetches the topic's metadata, once per topic, and gives up without an error after one second. Without it, a record
+  /// for an unknown topic waits for librdkafka's next metadata request, which happens once a second.
   Task<> prepare(std::string topic);
 
-  /// Waits until all records that are queued or under way now have been delivered or have failed. Sends that still wait
-  /// for room are not waited for.
+  /// Waits until every record that is now queued or in flight is delivered or has failed. Does not include sends that
+  /// are still waiting for queue space.
   Task<> flush();
 
-  /// Refuses new sends (those that wait for room too), waits up to close_limit for what is under way, fails the rest,
-  /// and frees the connections. Closing twice waits for the first. Not ended by the caller's cancellation.
+  /// Rejects new sends and those waiting for queue space, waits up to close_limit for records in flight, fails the
+  /// rest, and closes the connections. A second call waits for the first. Cancellation does not interrupt it.
   Task<> close();
 
   ConnectionState connection() const;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The values of Kafka: a record, where it stands, and how a client finds its brokers. All are plain, copyable and
-// comparable; nothing here talks to anybody.
+// Value types of the Kafka clients: records, their positions, and connection options. They are plain, copyable data and
+// do no I/O.
 //
 //   Record record{.topic = "orders", .key = "o-17", .value = payload, .headers = {{"ce_type", "order.placed"}}};
 #pragma once
@@ -19,18 +19,17 @@
 
 namespace skerry::kafka {
 
-/// A partition by name, as it is keyed everywhere.
+/// Identifies a partition.
 struct TopicPartition {
   std::string topic;
   std::int32_t partition = 0;
   friend auto operator<=>(const TopicPartition&, const TopicPartition&) = default;
 };
 
-/// "orders[3]", for messages.
+/// Formats a partition for messages: "orders[3]".
 std::string to_string(const TopicPartition& partition);
 
-/// A position in a partition. As a committed offset it is the offset of the next record to read: one more than that of
-/// the last record that is done.
+/// A position in a partition. A committed offset names the next record to read: the last processed offset plus one.
 struct PartitionOffset {
   TopicPartition partition;
   std::int64_t offset = 0;
@@ -47,50 +46,50 @@ struct Header {
 /// Milliseconds since 1970, UTC: the resolution of Kafka's timestamps.
 using Timestamp = std::chrono::sys_time<std::chrono::milliseconds>;
 
-/// One record, to send or received.
+/// A record to send, or one that was received.
 struct Record {
   std::string topic;
-  /// To send: the partition; absent lets the key decide (murmur2, as Java's clients do), and without a key a random one
-  /// that changes with each batch. Received: always set.
+  /// Always set in a received record. If unset when sending, the key selects the partition (murmur2, like the Java
+  /// client). Without a key, each batch goes to a random partition.
   std::optional<std::int32_t> partition = {};
-  /// Received: its place in the partition. Ignored when it is sent.
+  /// The position of a received record in its partition. Ignored when sending.
   std::int64_t offset = -1;
-  /// Absent and empty are different things in Kafka: an absent value deletes the key from a compacted topic.
+  /// Kafka distinguishes absent from empty: an absent value deletes the key from a compacted topic.
   std::optional<std::string> key = {};
   std::optional<std::string> value = {};
   std::vector<Header> headers = {};
-  /// To send: when it happened, the epoch means now. Received: that, or when the broker stored it, as the topic is
-  /// configured.
+  /// When sending, the event time; the default (the epoch) means now. When received, either that time or the broker's
+  /// append time, depending on the topic's configuration.
   Timestamp timestamp = {};
 
-  /// Where a received record stands.
+  /// Returns the partition of a received record.
   TopicPartition where() const { return {topic, partition.value_or(0)}; }
-  /// The value of the last header with this name, or null. Valid as long as the record.
+  /// Returns the value of the last header with this name, or null. The pointer is valid for the record's lifetime.
   const std::string* header(std::string_view name) const;
-  /// The bytes that count for limits: key, value and headers.
+  /// Returns the size that limits apply to: key, value and headers.
   std::size_t size_bytes() const;
 
   friend bool operator==(const Record&, const Record&) = default;
 };
 
-/// Which brokers, and as whom.
+/// How a client reaches the brokers and identifies itself.
 struct ConnectionOptions {
-  /// host:port, several separated by commas: some of the brokers; the others are learned from them.
+  /// Comma-separated bootstrap brokers, each as host:port. The others are discovered through them.
   std::string brokers = "127.0.0.1:9092";
-  /// The name in the brokers' logs and metrics.
+  /// The client's name in broker logs and metrics.
   std::string client_id = "skerry";
-  /// Any further property of librdkafka by its own name, such as security.protocol or sasl.password. They win over what
-  /// this library sets, but for those that its guarantees rest on, which are refused with INVALID_ARGUMENT.
+  /// Additional librdkafka properties, such as security.protocol or sasl.password. They override Skerry's defaults.
+  /// Changing a property that Skerry's guarantees depend on fails with INVALID_ARGUMENT.
   std::map<std::string, std::string> properties = {};
 
   friend bool operator==(const ConnectionOptions&, const ConnectionOptions&) = default;
 };
 
-/// How a client and its brokers get on.
+/// The health of a client's broker connections.
 struct ConnectionState {
   /// A connection to at least one broker is open and usable.
   bool connected = false;
-  /// What went wrong last with a connection, also when it works again.
+  /// The most recent connection error. It stays set after the connection recovers.
   std::optional<Error> last_error = {};
 };
 

@@ -8,3 +8,4 @@ skerry_library(saga
   TEST_DEPS skerry::disk)
 
 skerry_fuzzer(saga SRC saga_fuzzer.cc DEPS skerry::saga CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/saga)
+skerry_header_samples(saga SRC header_samples.cc)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the code of a step is given, and how it is kept without its types. Services see Call and Ended; the rest joins
-// Definition to Runner.
+// The arguments of saga callbacks: Call for steps and compensations, and Ended for on_end. The internal part is the
+// type erasure between Definition and Runner.
 #pragma once
 
 #include <concepts>
@@ -21,26 +21,26 @@
 
 namespace skerry::saga {
 
-/// What a step or a compensation knows of its saga. Lives as long as the task it is given to.
+/// The context of one attempt of a step or compensation. Valid until the task that receives it ends.
 template <class T>
 class Call {
  public:
-  /// The saga's data as it was when the attempt began. Changes of this copy are lost: see update.
+  /// A copy of the saga's data at the start of the attempt. Changes to it are not stored; use update().
   T data;
-  /// The identity of this piece of work, the same in all attempts: the idempotency key. "o17/charge", and
-  /// "o17/charge/compensate" for its compensation (skerry/saga/key.h).
+  /// The idempotency key, which is the same for all attempts: "o17/charge" for a step and "o17/charge/compensate" for
+  /// its compensation (skerry/saga/key.h).
   std::string key;
-  /// The key of the step's run: what a compensation undoes. In the run it is the same as `key`.
+  /// The key of the step that a compensation undoes. In the step itself, it equals `key`.
   std::string step_key;
   /// The saga's id.
   std::string saga;
-  /// Counted from 1.
+  /// The attempt number, starting at 1.
   int attempt = 1;
-  /// Of a compensation: why the saga is cancelled.
+  /// In a compensation, the reason why the saga was cancelled.
   std::string reason;
 
-  /// Changes the saga's data together with the success of this attempt: `change` is called with the data as it is then,
-  /// which steps that ran side by side may have changed too. The last change given counts.
+  /// Updates the saga's data atomically with this attempt's success. `change` receives the data as of that moment,
+  /// including updates from parallel steps. Only the last call to update() takes effect.
   void update(std::function<void(T&)> change) { change_ = std::move(change); }
   const std::function<void(T&)>& change() const { return change_; }
 
@@ -54,18 +54,18 @@ struct Ended {
   std::string saga;
   /// kCompleted or kCancelled.
   State state;
-  /// Why it was cancelled.
+  /// The cancellation reason.
   std::string reason;
   T data;
 };
 
-/// The codes that say no for good: INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, PERMISSION_DENIED, FAILED_PRECONDITION
-/// and OUT_OF_RANGE.
+/// Returns true for codes that mean a permanent refusal: INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+/// PERMISSION_DENIED, FAILED_PRECONDITION and OUT_OF_RANGE.
 bool is_refusal(const Error& error);
 
 namespace internal {
 
-/// A Call without its type.
+/// A type-erased Call.
 struct CallInput {
   std::string data;
   Key key;
@@ -73,10 +73,10 @@ struct CallInput {
   std::string reason;
 };
 
-/// Makes new data of the present data, both as JSON. Null when nothing changes.
+/// Maps the current data to the new data, both as JSON. Null if nothing changes.
 using Change = std::function<Result<std::string>(const std::string& data)>;
 
-/// The code of a step's run or compensation: one of the two is set, or neither.
+/// The callback of a step or compensation. At most one member is set.
 struct Action {
   std::function<Task<Change>(CallInput)> call;
   std::function<Task<Change>(sql::Transaction&, CallInput)> command;
@@ -95,7 +95,7 @@ struct StepActions {
 
 using OnEnd = std::function<Task<>(sql::Transaction&, Ended<std::string>)>;
 
-/// Tells types apart without RTTI names.
+/// Identifies a type without RTTI.
 using TypeId = const void*;
 template <class T>
 TypeId type_of() {
@@ -103,10 +103,10 @@ TypeId type_of() {
   return &kTag;
 }
 
-/// A Definition without its type.
+/// A type-erased Definition.
 struct AnyDefinition {
   Plan plan;
-  std::vector<StepActions> steps;  // as plan.steps
+  std::vector<StepActions> steps;  // in the order of plan.steps
   OnEnd on_end;
   TypeId type;
 };

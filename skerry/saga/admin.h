@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What an operator sees of a service's sagas and can do to them, as functions and as the routes behind `skerry ctl saga
-// list|show|retry|compensate`, for the service's admin listener:
+// Lets operators inspect, retry and compensate a service's sagas, through functions or through the admin routes that
+// `skerry ctl saga list|show|retry|compensate` uses:
 //
 //   co_await saga::add_admin_routes(app.admin_routes(), sagas);
 //
@@ -10,8 +10,8 @@
 //   POST /debug/sagas/{id}/retry                                   {"id":"o17","state":"running"}
 //   POST /debug/sagas/{id}/compensate?reason=TEXT                  {"id":"o17","state":"compensating"}
 //
-// 404 for an unknown id, 409 where there is nothing to retry or to compensate, 503 for a saga of a definition that the
-// process does not have, 400 for a query that makes no sense.
+// The routes return 400 for an invalid query, 404 for an unknown id, 409 if there is nothing to retry or compensate,
+// and 503 if the saga's definition is not registered in this process.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -36,24 +36,24 @@ struct SagaSummary {
   /// The definition's name and version.
   std::string saga;
   int version = 0;
-  /// state_name().
+  /// See state_name().
   std::string state;
-  /// Why it is cancelled; of a stuck one, the step and its error.
+  /// The cancellation reason or, for a stuck saga, the step and its error.
   std::string reason;
   /// Milliseconds since 1970.
   std::int64_t created_ms = 0;
   std::int64_t changed_ms = 0;
-  /// When it goes on by itself.
+  /// When the saga next continues automatically.
   std::optional<std::int64_t> due_ms;
-  /// False: this process does not have its definition, and leaves it alone.
+  /// False if the definition is not registered in this process, which then does not run the saga.
   bool known = false;
 };
 BOOST_DESCRIBE_STRUCT(SagaSummary, (), (id, saga, version, state, reason, created_ms, changed_ms, due_ms, known))
 
 struct SagaDetails : SagaSummary {
-  /// Of the trace that shows the whole flow; empty without one.
+  /// The id of the trace that shows the whole saga. Empty if there is none.
   std::string trace_id;
-  /// The runner whose calls run for it, until when.
+  /// The runner that holds the saga's lease, and when the lease expires.
   std::optional<std::string> owner;
   std::optional<std::int64_t> lease_until_ms;
   boost::json::value data;
@@ -69,16 +69,17 @@ struct ListOptions {
   std::int64_t offset = 0;
 };
 
-/// The newest first.
+/// Returns the matching sagas, newest first.
 Task<std::vector<SagaSummary>> list_sagas(Runner& runner, ListOptions options);
-/// Errors: NOT_FOUND.
+/// Returns one saga with its data and steps. Errors: NOT_FOUND.
 Task<SagaDetails> show_saga(Runner& runner, std::string id);
-/// Runner::retry and Runner::cancel in a transaction of their own. They give the state after it. Errors: as those, and
-/// FAILED_PRECONDITION where there is nothing to do.
+/// These run Runner::retry and Runner::cancel in their own transaction and return the new state. Errors: those of the
+/// Runner functions, and FAILED_PRECONDITION if there is nothing to do.
 Task<State> retry_saga(Runner& runner, std::string id);
 Task<State> compensate_saga(Runner& runner, std::string id, std::string reason);
 
-/// Adds the routes above. For the admin port alone. The runner outlives them. ALREADY_EXISTS if a path is taken.
+/// Adds the routes listed above. Expose them only on the admin port. The runner must outlive the routes. Errors:
+/// ALREADY_EXISTS if a path is taken.
 Result<> add_admin_routes(http::Routes& routes, Runner& runner);
 
 }  // namespace skerry::saga

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Barrier: makes a step's work exactly once in effect, for the service that does it. It remembers keys in the service's
-// own database, in the transaction of the work:
+// Barrier makes a saga step take effect exactly once in the participant, the service that does the work. It records
+// idempotency keys in the participant's database, in the same transaction as the work:
 //
 //   // handles a command, which may come twice, late, or after its own compensation
 //   const saga::Reply reply = co_await barrier.once(tx, command.key(), [&]() -> Task<saga::Reply> {
@@ -11,15 +11,15 @@
 //   });
 //   co_await outbox.publish(tx, reserved(command.key(), reply), command.order_id());
 //
-// The one thing to know: the same call serves runs and compensations; the key says which it is.
+// Use the same call for runs and compensations. The key tells them apart:
 //
-//   the key is          and before there was     then
-//   a run               nothing                  the work is done, its reply remembered
-//                       the same run             its reply is given again
-//                       its compensation         refused: a run that comes too late would never be undone
-//   a compensation      nothing, a refused run   done: there is nothing to undo, and no later run will be let in
-//                       a run that was done      the work is done, which is to undo the run
-//                       a compensation           done
+//   key             seen before                result
+//   run             nothing                    does the work and stores the reply
+//                   the same run               returns the stored reply
+//                   its compensation           refused, because a late run would never be undone
+//   compensation    nothing, or a refused run  done: there is nothing to undo, and later runs are refused
+//                   a successful run           does the work, which undoes the run
+//                   a compensation             done
 #pragma once
 
 #include <chrono>
@@ -34,23 +34,23 @@
 
 namespace skerry::saga {
 
-/// Keys that one prune() removes at most, so that it does not keep the writers waiting.
+/// The maximum number of keys that one prune() removes, so that it does not hold up other writers.
 inline constexpr std::int64_t kMaxPrunedKeys = 5'000;
 
-/// Any worker. The database outlives it.
+/// Thread-safe. The database must outlive the barrier.
 class Barrier {
  public:
   explicit Barrier(sql::Database& database) : database_(database) {}
   Barrier(const Barrier&) = delete;
   Barrier& operator=(const Barrier&) = delete;
 
-  /// Makes the table where it is missing. Before everything else.
+  /// Creates the table if it is missing. Call this first.
   Task<> create_tables();
 
-  /// Gives the reply for the key: see the table above. `work` is a `Task<Reply>()` in the transaction `tx`. It decides
-  /// before it writes: what it wrote stays when it refuses. An Error of it, or a reply of kFailed, is not remembered;
-  /// after an Error let the transaction fail. Errors: INVALID_ARGUMENT for a text that is no key, and those of `work`.
-  /// `tx` outlives the task.
+  /// Returns the reply for the key, following the table above. `work` is a `Task<Reply>()` that uses `tx`. It must
+  /// decide before it writes, because a refusal does not roll back. Errors and kFailed replies are not stored; after an
+  /// error, let the transaction fail. `tx` must outlive the task. Errors: INVALID_ARGUMENT for a malformed key, and
+  /// those of `work`.
   template <class F>
   Task<Reply> once(sql::Transaction& tx, std::string key, F work) {
     const Key of = co_await Key::parse(key);
@@ -61,12 +61,12 @@ class Barrier {
     co_return reply;
   }
 
-  /// Forgets up to kMaxPrunedKeys keys that were last used before `horizon`, and gives how many. A horizon that is
-  /// later than the sagas' RunnerOptions::keep_ended ago forgets keys that may be used again.
+  /// Removes up to kMaxPrunedKeys keys last used before `horizon` and returns their number. Keep `horizon` at least
+  /// RunnerOptions::keep_ended in the past, because newer keys may be used again.
   Task<std::int64_t> prune(std::chrono::system_clock::time_point horizon);
 
  private:
-  /// The reply, where no work is to be done; a compensation that comes first is remembered by the way.
+  /// Returns the reply if no work is needed. Also records a compensation that arrives before its run.
   Task<std::optional<Reply>> recall(sql::Transaction& tx, Key key);
   Task<> remember(sql::Transaction& tx, Key key, Reply reply);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Definition<T>: what a saga does, step by step, and how each step is undone. T is the saga's data, a described struct
-// that is kept as JSON in the saga's row.
+// Definition<T> describes a saga's steps and how to undo each one. T is the saga's data: a described struct that is
+// stored as JSON in the saga's row. See docs/sagas.md.
 //
 //   saga::Definition<Order> order_saga(Stock& stock, events::Outbox& outbox) {
 //     saga::Definition<Order> order("order", 1);
@@ -13,20 +13,20 @@
 //         .run([&](sql::Transaction& tx, saga::Call<Order>& call) -> Task<> {
 //           co_await outbox.publish(tx, charge_command(call.key, call.data), call.saga);
 //         });
-//     order.step("points").run(...).compensate(...);
-//     order.beside("logistics").run(...).compensate(...);                    // runs side by side with "points"
+//     order.step("points").run(add_points).compensate(remove_points);
+//     order.beside("logistics").run(ship).compensate(cancel_shipment);       // runs in parallel with "points"
 //     order.on_end([](sql::Transaction& tx, saga::Ended<Order> ended) -> Task<> {
 //       co_await tx.execute("update orders set status = ? where id = ?", saga::state_name(ended.state), ended.saga);
 //     });
 //     return order;
 //   }
 //
-// The one thing to know: a step may run more than once, and with the same key each time. Whoever does its work takes
-// the key for the work's identity (skerry/saga/barrier.h does that in a service's own database).
+// A step may run more than once, always with the same key. The service that does the work must use it as an idempotency
+// key; skerry/saga/barrier.h implements that.
 //
-// A step succeeds, is refused (the business says no: what was done is compensated) or fails (nobody knows whether it
-// took effect: it is tried again, then compensated or left to an operator). A compensation is called for a step that
-// may have taken effect, so it has to succeed where there is nothing to undo.
+// A step succeeds, is refused, or fails. A refusal is a business decision, and the completed steps are compensated.
+// After a failure it is unknown whether the step took effect, so it is retried and finally compensated or left to an
+// operator. A compensation must therefore succeed even if there is nothing to undo.
 #pragma once
 
 #include <deque>
@@ -40,34 +40,34 @@
 
 namespace skerry::saga {
 
-/// One step of a Definition; its setters give itself, to be chained.
+/// One step of a Definition. The setters can be chained.
 template <class T>
 class Step {
  public:
-  /// What the step does, one of two ways, told by the parameters of f:
+  /// Sets the step's action. The signature of f selects the kind:
   ///
-  /// `Task<>(Call<T>&)`: a call. It runs in this process and outside of any transaction, at least once; its end is the
-  /// step's outcome: a value is success, an Error a refusal or a failure (see refused_by), a panic a failure.
+  /// `Task<>(Call<T>&)` is a call. It runs at least once, in this process and outside any transaction. Returning
+  /// normally is a success, an Error is a refusal or a failure (see refused_by), and a panic is a failure.
   ///
-  /// `Task<>(sql::Transaction&, Call<T>&)`: a command. It publishes a message in the transaction that begins the step,
-  /// and Runner::reply tells the outcome. When it fails the transaction does, and is tried again later.
+  /// `Task<>(sql::Transaction&, Call<T>&)` is a command. It publishes a message in the transaction that starts the
+  /// step, and Runner::reply reports the outcome. If f fails, the transaction fails and is retried later.
   ///
-  /// f is kept as long as the definition, called on any worker, and several times at once.
+  /// f lives as long as the definition. It must be thread-safe, because it is called concurrently on any worker.
   template <class F>
   Step& run(F f) {
     run_ = internal::make_action<T>(std::move(f));
     return *this;
   }
-  /// What undoes the step, in either way. Without it nothing has to be undone. A failed compensation is tried again
-  /// until it succeeds; a refused one needs an operator.
+  /// Sets the call or command that undoes the step. Omit it if there is nothing to undo. A failed compensation is
+  /// retried until it succeeds; a refused one needs an operator.
   template <class F>
   Step& compensate(F f) {
     compensate_ = internal::make_action<T>(std::move(f));
     return *this;
   }
 
-  /// How long one attempt may take, of the step and of its compensation: until a call is cancelled, until a reply is no
-  /// longer waited for. 10 s unless set.
+  /// Sets the timeout of each attempt of the step and of its compensation (default 10 s). When it expires, a call is
+  /// cancelled and a command stops waiting for its reply.
   Step& timeout(std::chrono::milliseconds limit) {
     plan_.timeout = limit;
     return *this;
@@ -80,7 +80,7 @@ class Step {
     plan_.when_exhausted = then;
     return *this;
   }
-  /// Which errors of a call are refusals. Unless set, is_refusal.
+  /// Sets which errors of a call count as refusals. The default is is_refusal.
   Step& refused_by(std::function<bool(const Error&)> refuses) {
     refuses_ = std::move(refuses);
     return *this;
@@ -99,31 +99,31 @@ class Step {
 template <class T>
 class Definition {
  public:
-  /// `name` is what sagas are started by. `version` is part of every saga's row: sagas of a version that a process does
-  /// not have are left alone there. A change of the steps is a new version; keep the former one until its last saga has
-  /// ended.
+  /// `name` is the name passed to Runner::start. Each saga stores its `version`, and a process ignores sagas whose
+  /// version it has not registered. Use a new version when the steps change, and keep the old one until its last saga
+  /// has ended.
   Definition(std::string name, int version) : name_(std::move(name)), version_(version) {}
 
-  /// Adds a step that begins when all steps before it are done. Names are unique, see valid_step_name.
+  /// Adds a step that starts when all earlier steps are done. The name must be unique and pass valid_step_name.
   Step<T>& step(std::string name) {
     const std::size_t stage = steps_.empty() ? 0 : steps_.back().plan_.stage + 1;
     return add(std::move(name), stage);
   }
-  /// Adds a step that runs side by side with the one added before.
+  /// Adds a step that runs in parallel with the previously added one.
   Step<T>& beside(std::string name) {
     const std::size_t stage = steps_.empty() ? 0 : steps_.back().plan_.stage;
     return add(std::move(name), stage);
   }
 
-  /// f is a `Task<>(sql::Transaction&, Ended<T>)`, called in the transaction in which a saga ends: completed, or
-  /// cancelled with everything compensated. Once, unless a completed saga is cancelled, which is another end.
+  /// Sets a `Task<>(sql::Transaction&, Ended<T>)` that runs in the transaction in which a saga completes, or is
+  /// cancelled and fully compensated. It runs once, and a second time if a completed saga is cancelled later.
   template <class F>
   Definition& on_end(F f) {
     on_end_ = internal::make_end<T>(std::move(f));
     return *this;
   }
 
-  /// For Runner::add.
+  /// Used by Runner::add.
   internal::AnyDefinition erase() const {
     internal::AnyDefinition any{{name_, version_, {}}, {}, on_end_, internal::type_of<T>()};
     for (const Step<T>& step : steps_) {
@@ -146,7 +146,7 @@ class Definition {
 
   std::string name_;
   int version_;
-  std::deque<Step<T>> steps_;  // a deque, since references to its elements are given away
+  std::deque<Step<T>> steps_;  // a deque keeps the returned references valid
   internal::OnEnd on_end_;
 };
 

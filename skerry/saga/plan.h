@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Plan: a saga's definition without its code: what the state machine (skerry/saga/saga_state_machine.h) decides by.
-// Services write a Definition (skerry/saga/definition.h), which has a plan.
+// Plan is a saga definition without its callbacks, as used by the state machine (skerry/saga/saga_state_machine.h).
+// Services write a Definition (skerry/saga/definition.h), which builds the plan.
 #pragma once
 
 #include <chrono>
@@ -18,17 +18,18 @@ namespace skerry::saga {
 inline constexpr std::size_t kMaxSteps = 64;
 inline constexpr int kMaxAttempts = 1'000'000;
 
-/// How a step or its compensation is done.
+/// How a step or its compensation is executed.
 enum class Mode : std::uint8_t {
-  kNone,     ///< There is nothing to do: a step that needs no compensation.
-  kCall,     ///< A task of this process; its end is the outcome.
+  kNone,     ///< No action, for a step that needs no compensation.
+  kCall,     ///< A task in this process; its result is the outcome.
   kCommand,  ///< A message published in the transaction; a reply is the outcome.
 };
 
-/// When a failed attempt is followed by another: after first_delay, each further delay twice the one before, at most
-/// max_delay, each up to a fifth longer or shorter so that sagas do not come back all at once.
+/// The retry options of a step. The delay starts at first_delay and grows by `factor` up to max_delay. Each delay
+/// varies by up to 20% either way, so that sagas do not all retry at once. A skerry::RetryPolicy converts to this type
+/// implicitly.
 struct Retry {
-  /// Of a step's run. Compensations are tried until they succeed.
+  /// Applies to the step's run. Compensations are retried until they succeed.
   int max_attempts = 5;
   std::chrono::milliseconds first_delay{200};
   std::chrono::milliseconds max_delay{30'000};
@@ -43,17 +44,17 @@ struct Retry {
 
 /// What happens when the last attempt of a step has failed.
 enum class WhenExhausted : std::uint8_t {
-  kCompensate,  ///< What was done is compensated, this step too: nobody knows whether it took effect.
-  kStick,       ///< The saga waits for an operator, who lets it retry or compensate.
+  kCompensate,  ///< Compensate the completed steps and this one, which may have taken effect.
+  kStick,       ///< The saga is stuck until an operator retries or compensates it.
 };
 
 struct StepPlan {
   std::string name;
-  /// Steps of one stage run side by side; stages run one after the other, and are compensated in the reverse order.
+  /// Steps in one stage run in parallel. Stages run in sequence and are compensated in reverse order.
   std::size_t stage = 0;
   Mode run = Mode::kNone;
   Mode compensate = Mode::kNone;
-  /// Of each attempt.
+  /// The timeout of each attempt.
   std::chrono::milliseconds timeout{10'000};
   Retry retry;
   WhenExhausted when_exhausted = WhenExhausted::kCompensate;
@@ -62,10 +63,10 @@ struct StepPlan {
 struct Plan {
   std::string name;
   int version = 1;
-  /// In the order of their stages, which are counted from 0 without gaps.
+  /// Sorted by stage. Stages are numbered from 0 without gaps.
   std::vector<StepPlan> steps;
 
-  /// Errors: INVALID_ARGUMENT, naming what is wrong.
+  /// Fails with INVALID_ARGUMENT and a description of the problem if the plan is invalid.
   Result<> validate() const;
 };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Progress: how far a saga is. A value, kept as JSON in the saga's row and changed by the state machine alone
-// (skerry/saga/saga_state_machine.h).
+// Progress is the execution state of a saga. It is stored as JSON in the saga's row, and only the state machine
+// (skerry/saga/saga_state_machine.h) changes it.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -16,7 +16,7 @@
 
 namespace skerry::saga {
 
-/// Milliseconds since 1970: due times outlive the process, so they are wall time.
+/// Milliseconds since 1970. Due times use the wall clock because they outlive the process.
 using Time = std::chrono::sys_time<std::chrono::milliseconds>;
 
 enum class State : std::uint8_t {
@@ -28,21 +28,21 @@ enum class State : std::uint8_t {
 };
 BOOST_DESCRIBE_ENUM(State, kRunning, kCompensating, kStuck, kCompleted, kCancelled)
 
-/// "running", "compensating", "stuck", "completed", "cancelled".
+/// Returns "running", "compensating", "stuck", "completed" or "cancelled".
 std::string_view state_name(State state);
 std::optional<State> parse_state(std::string_view name);
 inline bool has_ended(State state) { return state == State::kCompleted || state == State::kCancelled; }
 
 enum class StepState : std::uint8_t {
-  kIdle,                  ///< Not begun.
-  kRunning,               ///< An attempt is under way.
+  kIdle,                  ///< Not started.
+  kRunning,               ///< An attempt is in progress.
   kRetrying,              ///< The next attempt is due at due_ms.
   kDone,                  ///< Took effect.
-  kRefused,               ///< The business said no.
-  kFailed,                ///< Given up; nobody knows whether it took effect.
-  kCompensating,          ///< An attempt to undo it is under way.
-  kCompensationRetrying,  ///< The next attempt to undo it is due at due_ms.
-  kCompensationFailed,    ///< Its compensation was refused: for an operator.
+  kRefused,               ///< Refused for a business reason.
+  kFailed,                ///< No longer retried; it may or may not have taken effect.
+  kCompensating,          ///< A compensation attempt is in progress.
+  kCompensationRetrying,  ///< The next compensation attempt is due at due_ms.
+  kCompensationFailed,    ///< The compensation was refused and needs an operator.
   kCompensated,
 };
 BOOST_DESCRIBE_ENUM(StepState, kIdle, kRunning, kRetrying, kDone, kRefused, kFailed, kCompensating,
@@ -52,17 +52,17 @@ std::string_view step_state_name(StepState state);
 struct StepProgress {
   std::string name;
   StepState state = StepState::kIdle;
-  /// Of the run, or of the present compensation.
+  /// The number of attempts of the run or of the current compensation.
   int attempts = 0;
-  /// Compensations begun.
+  /// The number of compensations started.
   int round = 0;
-  /// The attempt under way was handed out: the call was started, the command published.
+  /// The current attempt's call was started or its command was published.
   bool dispatched = false;
-  /// An attempt ended without an answer, so the step may have taken effect although no success was seen.
+  /// An attempt ended without a reply, so the step may have taken effect although no success was reported.
   bool uncertain = false;
-  /// A success was seen.
+  /// A success was reported.
   bool done_seen = false;
-  /// When the attempt under way is given up (commands alone), or when the next one begins.
+  /// When the current attempt times out (commands only), or when the next attempt starts.
   std::optional<std::int64_t> due_ms;
   /// Why the last attempt did not succeed.
   std::string error;
@@ -76,11 +76,11 @@ BOOST_DESCRIBE_STRUCT(StepProgress, (),
 
 struct Progress {
   State state = State::kRunning;
-  /// The saga goes backwards: what was done is compensated.
+  /// The saga is being undone by compensating its steps.
   bool cancelling = false;
-  /// Why it is cancelled.
+  /// The cancellation reason.
   std::string reason;
-  /// The end that was told last.
+  /// The final state most recently reported to on_end.
   std::optional<State> told;
   std::vector<StepProgress> steps;
 

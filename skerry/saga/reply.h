@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reply: what became of a step's run or compensation, told by whoever did the work.
+// Reply is the outcome of a step or compensation, as reported by the service that did the work.
 //
 //   co_await sagas.reply(tx, event.key(), event.paid() ? Reply::done() : Reply::refused(event.reason()));
 #pragma once
@@ -19,14 +19,14 @@ struct Reply {
   Outcome outcome = Outcome::kDone;
   std::string reason = {};
 
-  /// It took effect, or had before.
+  /// The work took effect, now or earlier.
   static Reply done() { return {}; }
-  /// The business says no, for good, and nothing took effect.
+  /// The work was permanently refused for a business reason and had no effect.
   static Reply refused(std::string reason) { return {Outcome::kRefused, std::move(reason)}; }
-  /// It did not work now, and nothing took effect: to be tried again.
+  /// The work failed without effect and should be retried.
   static Reply failed(std::string reason) { return {Outcome::kFailed, std::move(reason)}; }
 
-  /// For who answers a call: a refusal as FAILED_PRECONDITION, a failure as UNAVAILABLE.
+  /// Converts the reply for an RPC handler: a refusal becomes FAILED_PRECONDITION and a failure UNAVAILABLE.
   Result<> result() const {
     if (outcome == Outcome::kDone) return {};
     return fail(Error(outcome == Outcome::kRefused ? Code::kFailedPrecondition : Code::kUnavailable, reason));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runner: runs a service's sagas. Their state is a row in the service's own database, changed in the same transaction
-// as the business data, the outbox and the inbox, so after a crash each goes on where it was.
+// Runner executes a service's sagas. Each saga is a row in the service's database that changes in the same transaction
+// as the business data, the outbox and the inbox, so it resumes where it left off after a crash.
 //
 //   auto db = co_await sql::Database::open({.path = "order.db"});
 //   saga::Runner sagas(*db);
@@ -9,17 +9,17 @@
 //   co_await sagas.add(order_saga(stock, outbox));                     // skerry/saga/definition.h
 //   app.background("sagas", [&] { return sagas.run(); });
 //
-//   co_await db->transaction([&](sql::Transaction& tx) -> Task<> {     // begins with the order, or not at all
+//   co_await db->transaction([&](sql::Transaction& tx) -> Task<> {     // starts atomically with the order
 //     co_await tx.execute("insert into orders values (?, 'accepted')", id);
 //     co_await sagas.start(tx, "order", id, order);
 //   });
 //
-//   // In the handler of a reply, in the transaction of its inbox:
+//   // In the reply's event handler, using the handler's transaction:
 //   co_await sagas.reply(tx, paid.key(), saga::Reply::done());
 //
-// The one thing to know: calls run in run() alone. The instances of a service that share a database share the sagas as
-// well: each saga whose calls run is leased to one instance, and is taken over when the lease ends because that
-// instance has died or hangs. Commands and replies need no lease, since each is one transaction.
+// Call steps execute only inside run(). Instances that share a database also share its sagas. A saga with running calls
+// is leased to one instance, and another takes over if that instance dies or hangs and the lease expires. Commands and
+// replies are single transactions and need no lease.
 #pragma once
 
 #include <chrono>
@@ -39,30 +39,30 @@
 namespace skerry::saga {
 
 struct RunnerOptions {
-  /// How long a saga whose calls run stays with its instance after the last sign of life. Renewed at a third of it.
+  /// How long a saga with running calls stays with an unresponsive instance. Renewed after a third of this time.
   std::chrono::milliseconds lease{10'000};
-  /// The longest time between two looks at the table, whatever is due: finds what a changed clock, another instance or
-  /// a lost wake-up left behind.
+  /// The maximum interval between table scans. Scans find work missed because of a clock change, another instance or a
+  /// lost wake-up.
   std::chrono::milliseconds sweep{30'000};
-  /// Sagas whose calls run at the same time in this process.
+  /// The maximum number of sagas with running calls in this process.
   std::size_t max_active = 256;
-  /// How long sagas that have ended are kept. A reply that comes later is unknown.
+  /// How long ended sagas are kept. A later reply returns ReplyResult::kUnknown.
   std::chrono::hours keep_ended{24 * 7};
-  /// Wall time. For tests.
+  /// Overrides the wall clock in tests.
   std::function<Time()> now = nullptr;
 };
 
 enum class ReplyResult : std::uint8_t {
   kApplied,
-  kIgnored,  ///< A duplicate, or of a step that does not wait for it (any more).
-  kUnknown,  ///< There is no such saga, or not any more.
+  kIgnored,  ///< The reply is a duplicate, or its step is not waiting for one.
+  kUnknown,  ///< The saga does not exist or has been removed.
 };
 
 namespace internal {
 class RunnerState;
 }
 
-/// May be used on every worker. Outlives the tasks that use it; the database outlives it.
+/// Thread-safe. The runner must outlive the tasks that use it, and the database must outlive the runner.
 class Runner {
  public:
   explicit Runner(sql::Database& database, RunnerOptions options = {});
@@ -70,54 +70,57 @@ class Runner {
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
-  /// Makes the tables where they are missing. Before everything else.
+  /// Creates any missing tables. Call this first.
   Task<> create_tables();
 
-  /// Makes a definition known; several versions of one name may be. Before start, reply and run. Errors:
-  /// INVALID_ARGUMENT for a definition that makes no sense, ALREADY_EXISTS for the same name and version.
+  /// Registers a definition. A name may have several versions. Call this before start(), reply() and run(). Errors:
+  /// INVALID_ARGUMENT for an invalid definition, ALREADY_EXISTS for a duplicate name and version.
   template <class T>
   Result<> add(const Definition<T>& definition) {
     return add_erased(definition.erase());
   }
 
-  /// Starts a saga of the highest version of `definition` with the transaction: its first commands are published in it,
-  /// its first calls begin soon after it. The running task's trace becomes the saga's. Errors: ALREADY_EXISTS if the id
-  /// is taken, INVALID_ARGUMENT for an id that is not a valid_id or data above 1 MiB or not in UTF-8, NOT_FOUND for an
-  /// unknown definition, INTERNAL if T is not its type; what the first commands fail with.
+  /// Starts a saga in `tx`, using the highest version of `definition`. Its first commands are published in `tx`, and
+  /// its first calls start soon after the commit. The saga joins the current task's trace.
+  ///
+  /// Errors: ALREADY_EXISTS for a duplicate id; INVALID_ARGUMENT if the id fails valid_id, or the data exceeds 1 MiB or
+  /// is invalid UTF-8; NOT_FOUND for an unknown definition; INTERNAL if T is not the definition's type; any error of
+  /// the first commands.
   template <class T>
   Task<> start(sql::Transaction& tx, std::string definition, std::string id, const T& data) {
     return start_erased(tx, std::move(definition), std::move(id), to_json(data), internal::type_of<T>());
   }
 
-  /// Tells a reply to a command, known by the key that the command carried. May come twice, late and in any order: what
-  /// cannot be used is ignored, and a success that is told after its step was given up is compensated. Errors:
-  /// INVALID_ARGUMENT for a text that is no key, UNAVAILABLE for a saga whose definition this process does not have
-  /// (another instance may), what the next commands fail with.
+  /// Reports the reply to the command that carried `key`. Replies may be duplicated, late or out of order. Those that
+  /// do not apply are ignored, and a success reported after its step was abandoned is compensated.
+  ///
+  /// Errors: INVALID_ARGUMENT for a malformed key; UNAVAILABLE if the saga's definition is not registered in this
+  /// process (another instance may have it); any error of the next commands.
   Task<ReplyResult> reply(sql::Transaction& tx, std::string key, Reply reply);
-  /// The same, changing the saga's data if the reply is a success that is applied: `update` is called within. T is the
-  /// type of the saga's data.
+  /// Like reply() above, but if a successful reply is applied, also calls `update` on the saga's data before returning.
+  /// T must be the saga's data type.
   template <class T>
   Task<ReplyResult> reply(sql::Transaction& tx, std::string key, Reply reply, std::function<void(T&)> update) {
     return reply_erased(tx, std::move(key), std::move(reply), internal::make_change<T>(std::move(update)));
   }
 
-  /// Cancels a saga: steps under way are waited for, then everything that may have taken effect is compensated. A
-  /// completed saga too: who does not want that looks at state() first, in the same transaction. False if it is being
-  /// cancelled already. Errors: NOT_FOUND; UNAVAILABLE as reply.
+  /// Cancels a saga: once its running steps finish, every step that may have taken effect is compensated. This also
+  /// undoes a completed saga; to prevent that, check state() first in the same transaction. Returns false if the saga
+  /// is already being cancelled. Errors: NOT_FOUND; UNAVAILABLE as for reply().
   Task<bool> cancel(sql::Transaction& tx, std::string id, std::string reason);
 
-  /// Lets what waits or is stuck be tried again at once, with all its attempts. False if there is nothing of the kind.
-  /// Errors: as cancel.
+  /// Immediately retries waiting or stuck steps and resets their attempts. Returns false if there are none. Errors: see
+  /// cancel().
   Task<bool> retry(sql::Transaction& tx, std::string id);
 
-  /// The state of a saga; nullopt if there is none.
+  /// Returns the saga's state, or nullopt if it does not exist.
   Task<std::optional<State>> state(sql::Executor& executor, std::string id);
 
-  /// Begins calls, and does what is due, until it is cancelled; then the calls under way are cancelled as well and the
-  /// sagas are free for other instances at once. One at a time.
+  /// Runs calls and timers until cancelled. Then it cancels running calls and releases their sagas, so that other
+  /// instances can take over immediately. Only one run() may be active at a time.
   Task<> run();
 
-  /// For skerry/saga/admin.h.
+  /// Used by skerry/saga/admin.h.
   internal::RunnerState& shared() { return *state_; }
 
  private:

@@ -19,7 +19,7 @@ std::uint64_t mixed(std::uint64_t value) {
   return value ^ (value >> 31);
 }
 
-/// The delay after `attempts` attempts, a fifth more or less.
+/// Returns the delay after `attempts` attempts, with 20% jitter either way.
 std::int64_t delay_ms(const Retry& retry, int attempts, std::uint64_t seed) {
   const auto base = retry.to_policy().delay_after(static_cast<std::uint32_t>(std::max(attempts, 1)), 0);
   const std::int64_t delay = std::chrono::round<std::chrono::milliseconds>(base).count();
@@ -43,19 +43,19 @@ class Machine {
 
  private:
   bool handle(const SagaEvent& event);
-  // Replies and ends of calls.
+  // Outcomes of commands and calls.
   bool done(std::size_t step);
   bool refused(std::size_t step, const std::string& reason);
   bool failed(std::size_t step, const std::string& reason);
   bool compensated(std::size_t step, int round);
   bool compensation_refused(std::size_t step, int round, const std::string& reason);
   bool compensation_failed(std::size_t step, int round, const std::string& reason);
-  // What happens to the saga as a whole.
+  // Events that affect the whole saga.
   bool fire_timers();
   bool lose_calls();
   bool turn_round(const std::string& reason);
   bool retry();
-  // What follows.
+  // Follow-up transitions.
   void advance();
   void advance_forwards();
   void advance_backwards();
@@ -78,7 +78,7 @@ class Machine {
     const std::uint64_t seed = conditions_.jitter_seed + (static_cast<std::uint64_t>(step) << 32);
     return to_ms(conditions_.now) + delay_ms(plan_.steps[step].retry, progress_.steps[step].attempts, seed);
   }
-  /// A command is given up at its timeout; a call ends by itself.
+  /// A command needs a due time for its timeout; a call times out by itself.
   std::optional<std::int64_t> give_up_ms(std::size_t step) const {
     if (mode(step) != Mode::kCommand) return std::nullopt;
     return to_ms(conditions_.now) + plan_.steps[step].timeout.count();

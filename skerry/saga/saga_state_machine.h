@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The saga's state machine: events in, effects out. No clock, no database, no task; all that it knows is in Progress,
-// so whoever stores the progress with the effects' messages in one transaction may be killed at any moment.
+// The saga state machine turns events into effects. It uses no clock, database or task. All its state is in Progress,
+// so a caller that stores the progress and the effects' messages in one transaction can safely crash at any time.
 //
 //   const Applied applied = apply(plan, progress, {EventKind::kDone, step}, {.now = now, .may_call = true});
-//   for (const Effect& effect : applied.effects) ...
+//   for (const Effect& effect : applied.effects) perform(effect);
 //
 // Rules:
-//  1. Stages go forwards one after the other while the saga is not cancelled. A refused step, a step that used up its
-//     attempts (unless it is to stick) and kCancel turn it round, for ever.
-//  2. Going backwards, a stage waits for its attempts under way, then compensates all its steps side by side; then the
-//     stage before. Compensated is every step that may have taken effect: done, or ended without an answer.
-//  3. A success that comes after its step was compensated, and was not seen before, is compensated by another round.
-//  4. Attempts are handed out as effects in the transaction that begins them (commands), or in the next one whose owner
-//     may call (calls). A claim hands the calls out again that the former owner may have begun.
-//  5. An event that fits no step that waits for it changes nothing.
+//  1. Stages run in order until the saga is cancelled. A refused step, a step that exhausts its attempts (except with
+//     WhenExhausted::kStick) or kCancel cancels the saga irreversibly.
+//  2. Stages are undone in reverse order. Each waits for its running attempts, then compensates in parallel all steps
+//     that may have taken effect: those that succeeded or ended without a reply.
+//  3. A success that is first reported after its step was compensated triggers another round of compensation.
+//  4. A command is emitted as an effect in the transaction that starts its attempt. A call is emitted in the next
+//     transaction whose owner may run calls. A claim re-emits the calls that the previous owner may have started.
+//  5. An event that no step is waiting for changes nothing.
 #pragma once
 
 #include <cstddef>
@@ -30,21 +30,21 @@
 namespace skerry::saga {
 
 enum class EventKind : std::uint8_t {
-  kStart,    ///< Once, before all others.
+  kStart,    ///< Applied once, before all other events.
   kDone,     ///< The step's run (round 0) or its compensation (its round) succeeded.
-  kRefused,  ///< ... was refused.
-  kFailed,   ///< ... failed, or ended without an answer.
+  kRefused,  ///< The run or compensation was refused.
+  kFailed,   ///< The run or compensation failed or ended without a reply.
   kTimer,    ///< Time has passed: see next_due.
-  kClaim,    ///< Another owner has taken the saga over: no call is under way.
+  kClaim,    ///< A new owner has taken over the saga, so no call is running.
   kCancel,
-  kRetry,  ///< By an operator: what waits or is stuck begins again.
+  kRetry,  ///< An operator restarts the waiting or stuck steps.
 };
 
 struct SagaEvent {
   EventKind kind;
   std::size_t step = 0;
   int round = 0;
-  /// Of kRefused, kFailed and kCancel.
+  /// Used by kRefused, kFailed and kCancel.
   std::string reason = {};
 };
 
@@ -52,7 +52,7 @@ struct Effect {
   enum class Kind : std::uint8_t {
     kRun,         ///< Begin an attempt of the step.
     kCompensate,  ///< Begin an attempt of the step's compensation `round`.
-    kEnded,       ///< Tell that the saga has ended in `Progress::state`.
+    kEnded,       ///< Report that the saga has ended in `Progress::state`.
   };
   Kind kind;
   std::size_t step = 0;
@@ -63,32 +63,32 @@ struct Effect {
 
 struct Conditions {
   Time now;
-  /// The transaction's owner holds the lease and will run the calls that are effects.
+  /// The transaction's owner holds the lease and will run the calls among the effects.
   bool may_call = false;
-  /// Varies the delays of retries; the same for all events of one saga.
+  /// Seeds the jitter of retry delays. Use the same value for all events of one saga.
   std::uint64_t jitter_seed = 0;
 };
 
 struct Applied {
-  /// False: the event meant nothing here (rule 5).
+  /// False if the event was ignored (rule 5).
   bool changed = false;
   std::vector<Effect> effects = {};
 };
 
-/// The progress of a saga before kStart.
+/// Returns the progress of a saga before kStart.
 Progress new_progress(const Plan& plan);
 
-/// True if the progress has the plan's steps; another has to be left alone.
+/// Returns true if the progress has the same steps as the plan. If not, the saga must not be run with this plan.
 bool fits(const Plan& plan, const Progress& progress);
 
 /// Applies one event. Precondition: fits(plan, progress).
 Applied apply(const Plan& plan, Progress& progress, const SagaEvent& event, const Conditions& conditions);
 
-/// When the saga has to be looked at next: the earliest due time, or at once (the epoch) when there are calls to hand
-/// out; nullopt when only replies and ends of calls are waited for.
+/// Returns when the saga next needs attention: the earliest due time, or the epoch (immediately) if calls are ready to
+/// start. Returns nullopt if it only waits for replies and running calls.
 std::optional<Time> next_due(const Progress& progress);
 
-/// Calls that were handed out and have not ended.
+/// Returns true if a dispatched call has not ended.
 bool has_calls_under_way(const Plan& plan, const Progress& progress);
 
 }  // namespace skerry::saga

@@ -14,7 +14,7 @@ namespace skerry::sql {
 namespace internal {
 namespace {
 
-// A Turn behind the interface that database.h can name.
+// Adapts Writer::Turn to the interface declared in database.h.
 class WriterTurn final : public TransactionTurn {
  public:
   WriterTurn(Writer& writer, TransactionKind kind, Mutex::Guard guard) : turn_(writer, kind, std::move(guard)) {}

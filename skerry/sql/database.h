@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Database: an SQLite database for coroutines. Calls suspend only the task: they run on the blocking pool, except for
-// statements that took no longer than to go there and back when they ran last (DatabaseStats::at_once). Reads run side
-// by side, writes one after the other, and what is acknowledged is on disk (WAL, synchronous=FULL). Several processes
-// may share the file.
+// Database is an SQLite database for coroutines. Reads run concurrently, writes run one at a time, and a write is on
+// disk when it returns (WAL, synchronous=FULL). Several processes may share the file. See docs/sql.md.
 //
 //   auto db = co_await sql::Database::open({.path = "shop.db"});
-//   co_await db->migrate({{1, "stock", "create table stock (sku text primary key, amount int check (amount >= 0))
-//   strict"}}); auto amount = co_await db->transaction([&](sql::Transaction& tx) -> Task<std::optional<int>> {
+//   co_await db->migrate({{1, "stock", "create table stock (sku text primary key, amount int) strict"}});
+//   auto amount = co_await db->transaction([&](sql::Transaction& tx) -> Task<std::optional<int>> {
 //     co_await tx.execute("update stock set amount = amount - ? where sku = ?", 2, sku);
 //     co_return co_await tx.one<int>("select amount from stock where sku = ?", sku);
 //   });
 //
-// A Database outlives the tasks that use it, and may be used from every worker.
+// Calls suspend only the calling task. Statements run on the blocking pool, unless their previous run was faster than a
+// round trip to that pool (DatabaseStats::at_once). A Database is thread-safe and must outlive the tasks that use it.
 #pragma once
 
 #include <chrono>
@@ -31,28 +30,28 @@
 namespace skerry::sql {
 
 struct DatabaseOptions {
-  /// The file; made if it is missing. Its folder has to be there.
+  /// The database file, which is created if it is missing. Its directory must exist.
   std::string path;
-  /// Connections that read at the same time; opened when they are needed.
+  /// The maximum number of read connections. They are opened on demand.
   std::size_t max_readers = 4;
   /// How long a call waits for a lock that another process holds, before it fails with UNAVAILABLE.
   std::chrono::milliseconds busy_limit{5'000};
-  /// Rows that one answer may have; more are RESOURCE_EXHAUSTED.
+  /// The maximum number of rows in one result. A larger result fails with RESOURCE_EXHAUSTED.
   std::size_t max_rows = 100'000;
 };
 
-/// One step of a schema. Steps are never changed once they were applied somewhere; a new step is added instead.
+/// One schema change. Never edit a migration that has been applied anywhere; add a new one instead.
 struct Migration {
-  int version;  ///< Positive; steps run in the order of their versions.
+  int version;  ///< Positive. Migrations run in ascending order.
   std::string name;
   std::string script;
 };
 
-/// Since the database was opened. `transactions / commits` is how many transactions one fdatasync served.
+/// Counters since open(). `transactions / commits` is the average number of transactions per fdatasync.
 struct DatabaseStats {
   std::uint64_t transactions = 0;
   std::uint64_t commits = 0;
-  /// Statements that ran on a worker, because they were quick when they ran last.
+  /// Statements that ran directly on a worker because their previous run was fast.
   std::uint64_t at_once = 0;
 };
 
@@ -61,10 +60,10 @@ namespace internal {
 class Pool;
 enum class TransactionKind : std::uint8_t;
 
-/// One transaction between its begin and its end; hides the connection from this header.
+/// An open transaction. Keeps the connection type out of this header.
 class TransactionTurn {
  public:
-  /// Waits for the writing connection.
+  /// Waits for the write connection.
   static Task<std::unique_ptr<TransactionTurn>> take(Pool& pool, TransactionKind kind);
   virtual ~TransactionTurn() = default;
   virtual Task<Answer> run(std::string sql, std::vector<Value> arguments) = 0;
@@ -73,40 +72,37 @@ class TransactionTurn {
   virtual Task<> finish(bool succeeded) = 0;
 };
 
-/// How long the end of a transaction may take when its task is cancelled: as long as a disk may hang.
+/// The timeout for a commit or rollback, which ignores cancellation. Long enough for a stalled disk.
 inline constexpr std::chrono::hours kFinishLimit{1};
 
 }  // namespace internal
 
 class Database final : public Executor {
  public:
-  /// Opens the file and checks that it is a database. Errors: NOT_FOUND or PERMISSION_DENIED for a path that cannot be
-  /// opened, DATA_LOSS for a file that is no database.
+  /// Opens the file and checks that it is a database. Errors: INVALID_ARGUMENT for an empty or in-memory path,
+  /// NOT_FOUND for a missing directory, INTERNAL for an inaccessible file, DATA_LOSS if the file is not a database.
   static Task<std::unique_ptr<Database>> open(DatabaseOptions options);
   /// Closes the connections. Precondition: no task uses the database.
   ~Database() override;
 
-  /// Runs body(tx), which returns a Task<T>, in a write transaction, and gives its value once the transaction is on
-  /// disk. Every other way out of the body rolls back: an error, a panic, cancellation. The error of a commit that
-  /// failed is the error here; nothing of the transaction remains then.
+  /// Runs body(tx), which returns a Task<T>, in a write transaction and returns its value once the commit is on disk.
+  /// An error, a panic or cancellation in the body rolls back. A failed commit also rolls back, and its error is
+  /// returned. If the task is cancelled after the body has succeeded, the transaction commits before the task ends.
   ///
-  /// The body holds the only connection that writes, and transactions that wait share its commit: let it do nothing
-  /// but database work. Cancelled in the body, the transaction is rolled back; cancelled after the body has succeeded,
-  /// it is committed and the task ends then.
+  /// The body holds the only write connection, and queued transactions share its commit, so do only database work in
+  /// it. Write through `tx`: a write through the Database would wait for this transaction and deadlock.
   template <class F>
   auto transaction(F body) -> Task<typename std::invoke_result_t<F&, Transaction&>::value_type> {
     return run_transaction(shared_kind(), std::move(body));
   }
 
-  /// Applies the steps that were not applied yet, in one exclusive transaction; several processes may do so at once.
-  /// Steps that the database has and this list does not belong to a newer program, and are left alone.
-  /// Errors: FAILED_PRECONDITION if a step was changed after it had been applied, INVALID_ARGUMENT for versions that
-  /// are not positive or not unique.
+  /// Applies all pending migrations in one exclusive transaction. Several processes may call this concurrently. Applied
+  /// migrations that are not in `steps` belong to a newer program and are ignored. Errors: FAILED_PRECONDITION if an
+  /// applied migration has changed, INVALID_ARGUMENT for a duplicate or non-positive version.
   Task<> migrate(std::vector<Migration> steps);
 
-  /// Runs body(tx), which returns a Task<>, in an exclusive transaction, unless a transaction of this name was
-  /// committed before, by whatever process. True if it ran. For the first filling of a database that several instances
-  /// share.
+  /// Runs body(tx), which returns a Task<>, in an exclusive transaction, unless any process has already committed one
+  /// with this name. Returns true if the body ran. Use it to seed a database that several instances share.
   template <class F>
   Task<bool> fill_once(std::string name, F body) {
     return run_transaction(exclusive_kind(),
@@ -117,7 +113,7 @@ class Database final : public Executor {
                            });
   }
 
-  /// Any thread.
+  /// Thread-safe.
   DatabaseStats stats() const;
 
  protected:

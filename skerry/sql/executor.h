@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Executor: what can run SQL: a Database, where every call is on its own, or a Transaction. Code that should work
-// inside and outside of a transaction takes a `sql::Executor&`.
+// Executor is the interface for running SQL. It is implemented by Database, where each call is independent, and by
+// Transaction. Take a `sql::Executor&` in code that should work both inside and outside a transaction.
 //
 //   auto user = co_await db.one<User>("select name, age from users where id = ?", id);
 //   auto skus = co_await db.query<std::string>("select sku from products order by sku limit ?", 20);
 //   auto changed = co_await db.execute("update products set stock = stock - ? where sku = ?", 2, sku);
 //
-// A T is a described struct, a single value or Row (skerry/sql/row.h). Arguments are integers (not unsigned 64-bit
-// ones), reals, bool, text, Blob, nullptr, or std::optional of these; they never become part of the SQL.
+// The row type T is a described struct, a single value, or Row (skerry/sql/row.h). Arguments are integers (except
+// unsigned 64-bit), floating-point numbers, bool, strings, Blob, nullptr, or a std::optional of these. They are bound
+// as parameters and never become part of the SQL text.
 //
-// Errors of all calls: ALREADY_EXISTS for a violated UNIQUE or primary key, FAILED_PRECONDITION for another constraint,
-// UNAVAILABLE when another connection kept a lock for longer than DatabaseOptions::busy_limit, RESOURCE_EXHAUSTED for a
-// full disk or an answer of too many rows, INTERNAL for SQL that is wrong. A statement that failed changed nothing.
+// Errors of all calls: ALREADY_EXISTS for a UNIQUE or primary key violation; FAILED_PRECONDITION for other constraints;
+// UNAVAILABLE if another connection holds a lock for longer than DatabaseOptions::busy_limit; RESOURCE_EXHAUSTED for a
+// full disk or too many rows; INTERNAL for invalid SQL, mismatched types, or a read-only or inaccessible file.
+//
+// A statement that SQLite rejects changes nothing. In a Transaction, a write whose returned rows do not fit the call
+// has already run: let the error propagate to roll it back.
 #pragma once
 
 #include <cstddef>
@@ -42,20 +46,22 @@ class Executor {
   Executor& operator=(const Executor&) = delete;
   virtual ~Executor() = default;
 
-  /// All rows of one statement. Outside of a transaction the statement may only read.
+  /// Returns all rows of one statement. On a Database, a statement that writes (INSERT ... RETURNING, for example) runs
+  /// in its own transaction: it is on disk when the call returns, and is rolled back if a row does not convert to T.
   template <class T = Row, class... Args>
   Task<std::vector<T>> query(std::string_view sql, Args... arguments) {
     return map_all<T>(fetch(std::string(sql), values(std::move(arguments)...), &check_all<T>));
   }
 
-  /// The row of a statement that has one or none; more are an INTERNAL error.
+  /// Like query(), but returns the only row, or nullopt if there is none. More than one row fails with INTERNAL, which
+  /// on a Database also rolls back a write.
   template <class T = Row, class... Args>
   Task<std::optional<T>> one(std::string_view sql, Args... arguments) {
     return map_one<T>(fetch(std::string(sql), values(std::move(arguments)...), &check_one<T>));
   }
 
-  /// Runs a statement that writes and gives the number of rows that it inserted, updated or deleted. On a Database this
-  /// is a transaction of its own: when it returns, the change is on disk.
+  /// Runs a write statement and returns the number of rows inserted, updated or deleted. On a Database, the statement
+  /// runs in its own transaction and is on disk when the call returns.
   template <class... Args>
   Task<std::int64_t> execute(std::string_view sql, Args... arguments) {
     return internal::changes_of(write(std::string(sql), values(std::move(arguments)...)));

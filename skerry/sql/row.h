@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Row: one line of an answer, and its mapping to C++ types. Asking for a struct is the usual way: its fields are found
-// by the names of the columns.
+// Row is one row of a query result, with conversions to C++ types. Most code asks for a struct, whose fields are
+// matched to columns by name.
 //
 //   struct User { std::string name; int age = 0; };
 //   BOOST_DESCRIBE_STRUCT(User, (), (name, age))
-//   auto user = co_await db.one<User>("select name, age from users where id = ?", id);     // std::optional<User>
+//
+// Then, in a coroutine:
+//
+//   auto user = co_await db.one<User>("select name, age from users where id = ?", id);  // std::optional<User>
 //   auto count = co_await db.one<std::int64_t>("select count(*) from users");
 #pragma once
 
@@ -35,8 +38,7 @@ namespace internal {
 
 using Columns = std::shared_ptr<const std::vector<std::string>>;
 
-// The conversions fail with INTERNAL: that a column does not have the type that the program expects is a fault of the
-// program or of its data, and not of whoever called it.
+// Conversions fail with INTERNAL, because a type mismatch is the fault of the program or its data, not of its client.
 Result<std::int64_t> value_as_integer(const Value& value, std::int64_t min, std::int64_t max);
 Result<double> value_as_real(const Value& value);
 Result<std::string> value_as_text(const Value& value);
@@ -90,8 +92,8 @@ class Row {
   const std::vector<std::string>& columns() const { return *columns_; }
   const std::vector<Value>& values() const { return values_; }
 
-  /// The column of this name as a T: a signed integer or one below 64 bits, bool, double, std::string, Blob, Value, or
-  /// std::optional of these for a column that may be NULL. Errors: INTERNAL for an unknown column or another type.
+  /// Returns the named column as a T: an integer (except unsigned 64-bit), bool, double, std::string, Blob, Value, or a
+  /// std::optional of these for a nullable column. Errors: INTERNAL for an unknown column or a type mismatch.
   template <class T>
   Result<T> get(std::string_view column) const {
     const Value* value = find(column);
@@ -101,8 +103,8 @@ class Row {
     return converted;
   }
 
-  /// The whole row as a T: a described struct, each field by the column of its name (columns that the struct does not
-  /// have are ignored), or a single value from a row of one column. Errors: as get.
+  /// Converts the whole row to a described struct (fields match columns by name; extra columns are ignored), or a
+  /// one-column row to a single value. Errors: see get().
   template <class T>
   Result<T> as() const {
     if constexpr (std::same_as<T, Row>) {
@@ -142,7 +144,7 @@ class Row {
   std::vector<Value> values_;
 };
 
-/// Each row as a T; the first that does not fit fails them all.
+/// Converts every row to a T. Fails with the first conversion error.
 template <class T>
 Result<std::vector<T>> rows_as(std::vector<Row>&& rows) {
   if constexpr (std::same_as<T, Row>) {

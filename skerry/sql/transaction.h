@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Transaction: what the body of Database::transaction works with. Its statements see what the earlier ones changed.
+// Transaction is the handle passed to the body of Database::transaction. Each statement sees the changes of earlier
+// statements in the transaction.
 #pragma once
 
 #include <functional>
@@ -18,20 +19,20 @@ namespace internal {
 class TransactionTurn;
 }
 
-/// Valid only during the body. Its calls may be made from children of a scope in the body; they take their turns.
+/// Valid only while the body runs. Child tasks of a scope in the body may share it; their calls are serialized.
 class Transaction final : public Executor {
  public:
   explicit Transaction(internal::TransactionTurn& turn) : turn_(turn) {}
 
-  /// Runs a statement once for each list of arguments, all in one go on the database's thread: for filling tables.
-  /// Gives the number of rows changed.
+  /// Runs a statement once per argument list, as one job on the blocking pool. Use it for bulk inserts. Returns the
+  /// total number of rows changed.
   Task<std::int64_t> execute_each(std::string_view sql, std::vector<std::vector<Value>> lists);
 
-  /// Runs several statements that are separated by semicolons and have no arguments.
+  /// Runs several semicolon-separated statements without parameters.
   Task<> script(std::string_view sql);
 
-  /// Has `call` called once the transaction is on disk, before Database::transaction gives its value; never if it is
-  /// rolled back. For waking whoever waits for what was committed: it must be fast and must not fail.
+  /// Registers `call` to run after the commit is on disk and before Database::transaction returns. It does not run
+  /// after a rollback. Use it to wake tasks that wait for the data; it must be fast and must not fail.
   void on_commit(std::function<void()> call) { on_commit_.push_back(std::move(call)); }
 
  protected:

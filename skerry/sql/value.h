@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Value: what a column holds and what a `?` is bound to. Callers rarely name it: the calls of Database and Transaction
-// take plain arguments and turn them into values.
+// Value is the content of a column or of a `?` parameter. You rarely need to name it, because Database and Transaction
+// convert plain C++ arguments.
 //
 //   co_await db.execute("insert into files values (?, ?, ?)", name, 12, Blob{bytes});
 #pragma once
@@ -18,7 +18,7 @@
 
 namespace skerry::sql {
 
-/// Bytes, as opposed to text.
+/// Binary data, as opposed to text.
 struct Blob {
   std::string bytes;
   friend bool operator==(const Blob&, const Blob&) = default;
@@ -30,7 +30,7 @@ using Value = std::variant<std::monostate, std::int64_t, double, std::string, Bl
 
 namespace internal {
 
-/// Every value of such a type fits SQLite's integers; an unsigned type of 64 bits does not, and is refused.
+/// An integer type whose whole range fits SQLite's signed 64-bit integers.
 template <class T>
 concept BindableInteger = std::integral<T> && (std::signed_integral<T> || sizeof(T) < sizeof(std::int64_t));
 
@@ -70,7 +70,7 @@ Value to_value(std::optional<T> value) {
 
 }  // namespace internal
 
-/// The arguments as values, for calls that take a list of them.
+/// Converts the arguments to a list of values, for calls such as Transaction::execute_each.
 template <class... Args>
 std::vector<Value> values(Args&&... arguments) {
   std::vector<Value> list;

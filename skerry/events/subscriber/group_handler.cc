@@ -21,8 +21,7 @@ constexpr std::chrono::milliseconds kFirstObstaclePause{100};
 constexpr std::chrono::milliseconds kMaxObstaclePause{5'000};
 constexpr std::string_view kReasonDetail = "dead_reason";
 
-// Handlers that stand in where there is none. An ignored type is handled too, so that the order of its aggregate goes
-// on.
+// Fallbacks for events without a handler. An ignored type counts as handled, so that its aggregate's order advances.
 ErasedHandler ignoring(std::string type, bool transactional) {
   return {.type = std::move(type),
           .transactional = transactional,
@@ -37,7 +36,7 @@ ErasedHandler refusing(std::string type, bool transactional, DeadReason reason, 
           .handle = [refuse, error](EventContext, sql::Transaction*) { return refuse(error); }};
 }
 
-// What is over when the database or a broker is back.
+// Transient errors, which end when the database or the broker recovers.
 bool is_passing(const Error& error) {
   return error.code() == Code::kUnavailable || error.code() == Code::kResourceExhausted ||
          error.code() == Code::kDeadlineExceeded || error.code() == Code::kAborted;
@@ -67,7 +66,7 @@ Task<GroupHandler::Step> GroupHandler::process(Delivery& delivery) {
   auto event = decode_event(delivery.record.headers, delivery.record.value.value_or(""));
   if (redrive && event) co_return co_await process_event(delivery, *std::move(event), *std::move(redrive));
 
-  // It has no place in any order: it is buried where it stands.
+  // No ordering applies to this record, so it becomes a dead letter immediately.
   const std::string error = redrive ? event.error().message() : redrive.error().message();
   delivery.condemned = Condemned{.reason = DeadReason::kNotAnEvent, .error = error};
   co_await write_dead_letter(delivery, nullptr);
@@ -98,7 +97,7 @@ Task<GroupHandler::Step> GroupHandler::process_event(Delivery& delivery, CloudEv
     auto step = co_await attempt(delivery, handling);
     if (step) co_return *std::move(step);
   }
-  // If this fails, it alone is tried again, and not the handler.
+  // If this write fails, only the write is retried, not the handler.
   co_await write_dead_letter(delivery, &handling);
   co_return done(delivery, Fate::kDead, handling.take_released());
 }
@@ -120,7 +119,7 @@ Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string ty
                      Error::unimplemented("the group \"{}\" has no handler for {}", parts_.group, type));
 }
 
-// One attempt under its span: how it left the delivery; nullopt when that is condemned by it.
+// Runs one attempt in its own span. Returns the next step, or nullopt if the delivery must become a dead letter.
 Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery, Handling& handling) {
   telemetry::Span span =
       telemetry::Span::start(process_span_name(handling.position()), process_span_options(handling.event()));
@@ -150,7 +149,7 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
   co_return std::nullopt;
 }
 
-// The attempt's own failure; fails itself where the event has to wait for the database or for Kafka.
+// Returns the attempt's failure, if any. The task itself fails if the event must wait for the database or for Kafka.
 Task<std::optional<GroupHandler::Failure>> GroupHandler::run_handler(Handling& handling, telemetry::Span& span) {
   const SubscribeOptions& options = handling.options();
   if (!co_await handling.begin()) co_return std::nullopt;
@@ -175,7 +174,7 @@ Task<std::optional<GroupHandler::Failure>> GroupHandler::run_handler(Handling& h
   co_return classified(*std::move(failure), options);
 }
 
-// Whether a further attempt could end otherwise.
+// Decides whether the failure is worth a retry.
 GroupHandler::Failure GroupHandler::classified(Failure failure, const SubscribeOptions& options) const {
   if (const auto reason = parse_dead_reason(failure.error.detail(kReasonDetail))) {
     failure.reason = *reason;
@@ -202,7 +201,7 @@ Task<GroupHandler::Step> GroupHandler::wait_for_dependency(Delivery& delivery, E
   co_return Step{.pause = retry.to_policy().delay_after(delivery.waits), .released = {}};
 }
 
-// Counts the failure and gives the pause before the next attempt; nullopt when the delivery is condemned.
+// Counts the failure. Returns the delay before the next attempt, or nullopt if the delivery must become a dead letter.
 Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delivery& delivery, Failure failure) {
   const skerry::RetryPolicy retry = options_for(delivery).retry.to_policy();
   const bool to_count = parts_.store != nullptr && !delivery.suspect && !failure.at_once;
@@ -242,7 +241,7 @@ Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {
 
 GroupHandler::Step GroupHandler::obstacle(Delivery& delivery, const Error& error) {
   ++delivery.obstacles;
-  delivery.suspect = false;  // its attempt is counted; waiting is none
+  delivery.suspect = false;  // the attempt is already counted, and waiting does not add one
   const std::string position = position_of(delivery.record).to_string();
   const std::string text = error.to_string();
   log::warning("an event is waiting for the database or for Kafka",

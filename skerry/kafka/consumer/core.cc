@@ -22,17 +22,17 @@ namespace {
 constexpr std::chrono::hours kCloseShield{1};
 constexpr std::chrono::seconds kCommittedLimit{10};
 
-// What a receiver has to hear of; the rest is a matter of the connection and is tried again.
+// Errors that receive() reports. All others are connection problems and are retried.
 bool concerns_receiver(Code code) { return code == Code::kDataLoss || code == Code::kPermissionDenied; }
 
 Error closed_error() { return Error::failed_precondition("the consumer is closed: create a new one"); }
 
-// A consumer that does not look at its queue for stall_limit leaves the group, so it looks this often in that time.
+// A consumer that does not poll its queue for stall_limit leaves the group, so poll this many times per stall_limit.
 constexpr int kLooksPerStallLimit = 3;
-// Less than a runtime waits for its tasks.
+// Shorter than the time a stopping runtime waits for its tasks.
 constexpr std::chrono::seconds kHastyCloseLimit{5};
 
-// Answers the library. Also when the task is cancelled: it would wait for the answer for ever.
+// Responds to librdkafka even if the task is cancelled, because librdkafka would otherwise wait forever.
 template <class F>
 Task<> answer(F call) {
   return shielded(kEndLimit, blocking(std::move(call)));
@@ -179,7 +179,7 @@ Task<std::vector<PartitionOffset>> ConsumerCore::fetch_committed(std::shared_ptr
   }
   if (!instance) co_return closed_error();
   co_return co_await blocking([instance = std::move(instance), partitions = std::move(partitions), timeout]() mutable {
-    // Let go of here and not on the worker: this may be the last reference.
+    // Release it here and not on the worker: this may be the last reference.
     const std::shared_ptr<Instance> used = std::move(instance);
     return internal::committed(used->get(), partitions, timeout);
   });
@@ -237,7 +237,7 @@ Task<> ConsumerCore::start(std::shared_ptr<ConsumerCore> self) {
 
 Task<> ConsumerCore::serve(std::shared_ptr<ConsumerCore> self) {
   const auto ended = co_await skerry::internal::at_boundary(serve_until_closed(self));
-  // The runtime stops. The library waits for answers all the same, and the group is glad to hear of it.
+  // The runtime is stopping. librdkafka still needs responses, and the group should learn that this member leaves.
   if (ended.by_cancellation) {
     self->hurry();
     co_await shielded(kEndLimit, serve_until_closed(self));
@@ -253,7 +253,7 @@ void ConsumerCore::hurry() {
 }
 
 Task<> ConsumerCore::end(std::shared_ptr<ConsumerCore> self) {
-  // The library would wait for the answer to a revocation, and for records that it goes on reading ahead.
+  // Otherwise librdkafka would wait for the response to a revocation and for the records that it keeps prefetching.
   if (self->has_partitions()) co_await finish_revocation(self);
   std::shared_ptr<Instance> last;
   {
@@ -263,7 +263,7 @@ Task<> ConsumerCore::end(std::shared_ptr<ConsumerCore> self) {
     last = std::exchange(self->instance_, nullptr);
     self->commits_.fail_all(Error::unavailable("the consumer was closed before the broker acknowledged the commit"));
     last->set_close_deadline(self->close_deadline_);
-    // close_limit is over: there is no time for another try.
+    // close_limit has expired, so there is no time for another attempt.
     if (self->goodbye_said_ && rd_kafka_consumer_closed(last->get()) == 0) last->skip_goodbye();
   }
   self->changed_.set();
@@ -289,7 +289,7 @@ Task<> ConsumerCore::serve_until_closed(std::shared_ptr<ConsumerCore> self) {
     } else if (!self->advance_close()) {
       co_return;
     } else {
-      // It may have rung for records, which the receivers look for themselves.
+      // The doorbell may have signalled new records, which the receivers fetch themselves.
       self->wake_receivers();
       co_await self->doorbell_->wait(watch, self->time_to_next_look());
     }
@@ -326,7 +326,7 @@ Task<> ConsumerCore::take_assignment(std::shared_ptr<ConsumerCore> self, std::ve
   {
     std::lock_guard lock(self->mutex_);
     instance = self->instance_;
-    // Before the library begins to read, or the first records would go to the queue of the consumer.
+    // Must happen before librdkafka starts fetching, or the first records would go to the consumer's main queue.
     if (!partitions.empty()) self->add_event(Assigned{partitions});
     self->partitions_.add(*instance, partitions);
     ++self->stats_.assignments;
@@ -367,7 +367,7 @@ Task<> ConsumerCore::finish_revocation(std::shared_ptr<ConsumerCore> self) {
     std::lock_guard lock(self->mutex_);
     self->revocation_.reset();
     instance = self->instance_;
-    // From here on commits of these partitions are refused: their next owner may read the committed offsets any moment.
+    // Reject commits for these partitions from now on: their next owner may read the committed offsets at any moment.
     self->partitions_.clear(*instance);
   }
   Result<> unassigned = co_await answer([instance] { return unassign(instance->get()); }).result();

@@ -22,7 +22,7 @@ namespace {
 constexpr std::chrono::hours kCloseShield{1};
 constexpr std::chrono::milliseconds kLookUpLimit{1'000};
 
-/// Sets the event whatever happens to its task.
+/// Sets the event on every exit path.
 class SetAtEnd {
  public:
   explicit SetAtEnd(std::shared_ptr<Event> event) : event_(std::move(event)) {}
@@ -34,7 +34,7 @@ class SetAtEnd {
   const std::shared_ptr<Event> event_;
 };
 
-// Takes a lock that is held while a topic is looked up. Where the blocking pool refuses the call, it is made here.
+// `change` takes a lock that topic lookups hold, so it runs on the blocking pool, or inline if the pool rejects it.
 template <class F>
 Task<> off_the_worker(F change) {
   const Result<> changed = co_await shielded(kEndLimit, blocking(std::ref(change))).result();
@@ -112,7 +112,7 @@ Result<> ProducerCore::check(const Record& record) const {
 Task<Delivery> ProducerCore::send(std::shared_ptr<ProducerCore> self, Record record) {
   co_await self->check(record);
   Room room(*self);
-  // A record without bytes takes room too.
+  // An empty record also takes queue space.
   co_await room.take(std::max<std::size_t>(record.size_bytes(), 1));
   auto pending = std::make_shared<Pending<Delivery>>();
   for (;;) {
@@ -178,9 +178,9 @@ Result<ProducerCore::HandOver> ProducerCore::hand_over(Record& record, Room& roo
     entry->bytes = room.keep();
   }
   const ErrorPtr error = produce(instance_->get(), record, entry->value, &*entry);
-  // The report may be there already: from here on an accepted entry is not touched.
+  // The delivery report may already have arrived, so an accepted entry must not be touched from here on.
   if (!error) return HandOver::kAccepted;
-  // The refusal carries the code of what went wrong before, not that of a fatal error.
+  // After a fatal error, the rejection carries the code of the underlying failure, so ask the instance.
   const bool broken = instance_->fatal_error().has_value();
   record.value = std::move(entry->value);
   {
@@ -264,7 +264,7 @@ std::optional<std::chrono::nanoseconds> ProducerCore::time_left() const {
 // The background task: processes delivery reports and replaces a failed client instance.
 
 Task<> ProducerCore::serve(std::shared_ptr<ProducerCore> self) {
-  // Cleans up after every end of the loop, its cancellation too.
+  // Clean up however the loop ends, including by cancellation.
   co_await skerry::internal::at_boundary(serve_until_closed(self));
   self->begin_close();
   const Error closed = Error::unavailable("the producer was closed before the broker acknowledged the record");

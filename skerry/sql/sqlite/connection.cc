@@ -15,7 +15,7 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// How many steps of SQLite's virtual machine pass between two looks at the clock: some tens of microseconds.
+// SQLite virtual machine steps between two deadline checks: a few tens of microseconds.
 constexpr int kStepsPerDeadlineCheck = 2'000;
 constexpr std::chrono::milliseconds kBusyPause{1};
 constexpr std::chrono::milliseconds kBusyPauseMax{20};
@@ -54,7 +54,7 @@ struct Binder {
     return sqlite3_bind_text64(statement, index, text.data(), text.size(), SQLITE_STATIC, SQLITE_UTF8);
   }
   int operator()(const Blob& blob) const {
-    // A null pointer would bind NULL instead of no bytes.
+    // A null pointer would bind NULL instead of an empty blob.
     const char* bytes = blob.bytes.empty() ? "" : blob.bytes.data();
     return sqlite3_bind_blob64(statement, index, bytes, blob.bytes.size(), SQLITE_STATIC);
   }
@@ -105,7 +105,7 @@ void Connection::install_handlers() {
         return 1;
       },
       this);
-  // A connection's transactions are begun and ended by Database alone, which has to know where they stand.
+  // Only Database may begin and end transactions, because it tracks their state.
   sqlite3_set_authorizer(
       handle_,
       [](void* self, int action, const char*, const char*, const char*, const char*) {
@@ -129,7 +129,7 @@ Result<> Connection::configure() {
   return done;
 }
 
-// SQLite does not call the busy handler for every lock that the change of mode takes, so the waiting is done here.
+// SQLite does not call the busy handler for every lock that the mode change takes, so retry here.
 Result<> Connection::switch_to_wal() {
   const auto end = steady_now() + options_.busy_limit;
   for (;;) {
@@ -267,7 +267,7 @@ std::optional<Result<Answer>> Connection::run_at_once(std::string_view sql, std:
 }
 
 Result<Answer> Connection::execute(Statement& statement, std::span<const Value> parameters) {
-  // The reset also gives up the statement's locks, and the values that were bound without a copy.
+  // The reset also releases the statement's locks and its references to the bound values.
   Defer reset([handle = statement.handle] {
     sqlite3_reset(handle);
     sqlite3_clear_bindings(handle);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Connection: one SQLite connection, synchronous. Its calls block, so they are made on threads of the blocking pool, by
-// one thread at a time; only run_at_once is for workers. Internal to sql/; services see Database.
+// Connection is one synchronous SQLite connection. Its calls block, so they run on the blocking pool; only the
+// *_at_once functions may run on a worker. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -24,13 +24,13 @@ struct sqlite3_stmt;
 
 namespace skerry::sql::internal {
 
-/// Prepared statements that one connection keeps; the one used longest ago goes first.
+/// The size of each connection's LRU cache of prepared statements.
 inline constexpr std::size_t kMaxCachedStatements = 128;
 
-/// A statement that took no longer when it ran last is quick. Most find what they need in memory and take less; to hand
-/// one to another thread and wake this one again costs about as much.
+/// A statement is "quick" if its previous run took at most this long, which is about the cost of a round trip to
+/// another thread. Most statements find their data in memory and are faster.
 inline constexpr std::chrono::microseconds kQuickRun{50};
-/// Where a quick statement that reads turns out to be long, it is stopped after this time and runs elsewhere.
+/// A quick read that exceeds this time on a worker is interrupted and restarted on the blocking pool.
 inline constexpr std::chrono::milliseconds kRunAtOnceLimit{1};
 
 struct ConnectionOptions {
@@ -38,11 +38,11 @@ struct ConnectionOptions {
   bool read_only = false;
   /// How long a call waits for a lock that another connection, perhaps of another process, holds.
   std::chrono::milliseconds busy_limit{5'000};
-  /// Rows that one answer may have.
+  /// The maximum number of rows in one result.
   std::size_t max_rows = 100'000;
 };
 
-/// What one statement gave.
+/// The result of one statement.
 struct Answer {
   std::vector<Row> rows;
   /// Rows that an insert, update or delete touched.
@@ -55,30 +55,30 @@ class Connection {
  public:
   using Deadline = std::chrono::steady_clock::time_point;
 
-  /// Opens the file, making it unless read_only; sets WAL, synchronous=FULL, foreign keys on.
+  /// Opens the file, creating it unless read_only. Enables WAL, synchronous=FULL and foreign keys.
   static Result<std::unique_ptr<Connection>> open(ConnectionOptions options);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Runs one statement to its end. BEGIN, COMMIT, SAVEPOINT, ATTACH and their like are refused here.
-  /// A statement of a read-only connection is stopped at the deadline.
+  /// Runs one statement to completion. Rejects BEGIN, COMMIT, SAVEPOINT, ATTACH and similar statements. On a read-only
+  /// connection, the statement is interrupted at the deadline.
   Result<Answer> run(std::string_view sql, std::span<const Value> parameters, Deadline deadline);
-  /// run() for workers: runs a quick statement, without waiting for a lock. nullopt when nothing was done and run() has
-  /// to do it: the statement is new or was not quick when it ran last, a lock is held by others, a read took too long.
+  /// Runs a quick statement on a worker without waiting for locks. Returns nullopt, with no effect, if the caller must
+  /// use run(): the statement is new or not quick, a lock is held elsewhere, or a read took too long.
   std::optional<Result<Answer>> run_at_once(std::string_view sql, std::span<const Value> parameters);
-  /// Runs one statement once for each list; gives the sum of the changes.
+  /// Runs one statement once per list and returns the total number of changes.
   Result<std::int64_t> run_each(std::string_view sql, std::span<const std::vector<Value>> lists, Deadline deadline);
-  /// Runs several statements, separated by semicolons, without parameters and answers.
+  /// Runs several semicolon-separated statements without parameters and discards their results.
   Result<> run_script(std::string_view sql, Deadline deadline);
-  /// BEGIN, COMMIT, SAVEPOINT and their like.
+  /// Runs BEGIN, COMMIT, SAVEPOINT or a similar statement.
   Result<> control(const char* sql, Deadline deadline);
-  /// control() for workers, as run_at_once is run().
+  /// The variant of control() for workers; see run_at_once().
   std::optional<Result<>> control_at_once(const char* sql);
 
   /// False when no transaction is open, also because SQLite has rolled it back itself (a full disk, an I/O error).
   bool in_transaction() const;
-  /// True when a deferred foreign key is violated as things stand: a commit would fail.
+  /// True if a deferred foreign key is currently violated, so that a commit would fail.
   bool has_open_foreign_keys() const;
 
  private:
@@ -108,7 +108,7 @@ class Connection {
   Deadline deadline_ = Deadline::max();
   Deadline busy_end_ = Deadline::max();
   bool controlling_ = false;
-  std::list<Statement> statements_;  // the one used last is in front
+  std::list<Statement> statements_;  // most recently used first
   std::unordered_map<std::string_view, std::list<Statement>::iterator> by_sql_;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Pool: the connections of a Database: one that writes, and some that read. Internal to sql/.
+// Pool owns the connections of a Database: one writer and several readers.
 #pragma once
 
 #include <atomic>
@@ -27,7 +27,8 @@ class Pool {
   static ConnectionOptions connection_options(const DatabaseOptions& options, bool read_only);
 
   Writer& writer() { return writer_; }
-  /// Runs a statement that reads on a connection of its own. Waits while max_readers are in use.
+  /// Runs a statement on a read connection, waiting while max_readers are in use. A write is not executed and sets
+  /// Answer::needs_writer. The arguments must outlive the task.
   Task<Answer> read(std::string_view sql, std::span<const Value> arguments);
   /// Statements that ran on workers.
   std::uint64_t at_once() const { return at_once_.load(std::memory_order_relaxed) + writer_.at_once(); }

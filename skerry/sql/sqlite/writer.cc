@@ -13,7 +13,7 @@ namespace {
 constexpr std::chrono::milliseconds kFullPoolPause{2};
 constexpr const char* kBegin = "begin immediate";
 
-// What ends a transaction has to run, so a pool that is full is asked again.
+// A commit or rollback must run, so retry while the blocking pool is full.
 template <class F>
 Task<> insist(F f) {
   for (;;) {
@@ -92,7 +92,7 @@ Task<> Writer::Turn::finish(bool succeeded) {
   if (own_failure_) co_await *own_failure_;
   if (!succeeded) co_return;
   if (!group_->outcome) {
-    // Everybody who waits by now runs first and joins the group; whoever is first to be back commits for all.
+    // Transactions that are already queued run first and join the group. The first member to resume commits for all.
     guard_.reset();
     guard_.emplace(co_await writer_.mutex_.lock());
     if (!group_->outcome) co_await insist([this] { writer_.commit(); });
@@ -128,7 +128,7 @@ bool Writer::begin_at_once(Turn& turn) {
     if (!begun || !*begun) return false;
     open_group_ = std::make_shared<Group>();
   }
-  // What is left to do waits for nothing.
+  // The remaining work does not block.
   return begin(turn, Connection::Deadline::max()).has_value();
 }
 
@@ -136,7 +136,7 @@ void Writer::end(Turn& turn, bool succeeded, bool commit_now) {
   if (turn.group_ != open_group_) return;
   if (!connection_->in_transaction()) return roll_back(fail(lost_error()));
   if (succeeded && connection_->has_open_foreign_keys()) {
-    // Found by the commit, it would take the whole group with it.
+    // Left to the commit, the violation would fail the whole group.
     turn.own_failure_ = Error::failed_precondition("the transaction violates a deferred foreign key constraint");
     succeeded = false;
   }
@@ -162,7 +162,7 @@ void Writer::commit() {
   std::exchange(open_group_, nullptr)->outcome.emplace();
 }
 
-// SQLite may have rolled back by itself, so an error of this rollback tells nothing new.
+// SQLite may already have rolled back, so an error from this rollback is ignored.
 void Writer::roll_back(Result<> outcome) {
   if (connection_->in_transaction()) (void)connection_->control("rollback", Connection::Deadline::max());
   std::exchange(open_group_, nullptr)->outcome = std::move(outcome);

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Writer: the one connection of a Database that writes, and the queue before it. Transactions run one after the other,
-// each in a savepoint, and those that were queued when one ended share its commit: one fdatasync for all of them (group
-// commit). A transaction is acknowledged only when that commit is on disk. Internal to sql/.
+// Writer owns a Database's only write connection and its queue. Transactions run one at a time, each in a savepoint.
+// Those that are queued when one ends share its commit and its fdatasync (group commit). A transaction is acknowledged
+// only after that commit is on disk.
 //
 // Invariants:
-//  1. Whoever touches the connection holds mutex_; so does the thread of the pool that works for it. On a worker only
-//     what is quick is run, and nothing that waits for the disk.
-//  2. open_group_ is set exactly while the connection is in a transaction (BEGIN was run).
-//  3. A member of the open group that has succeeded queues for mutex_ again; so the group is committed at the latest
-//  when
-//     everybody who was queued before has run.
+//  1. The connection is used only by the task that holds mutex_, or by a pool thread on its behalf. Workers run only
+//     quick statements and never wait for the disk.
+//  2. open_group_ is set exactly while the connection is in a transaction (after BEGIN).
+//  3. A successful member of the open group queues for mutex_ again, so the group commits no later than when all
+//     transactions queued before that member have run.
 #pragma once
 
 #include <atomic>

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The samples of this module's public headers, with the context they need. Compiled by a test, never linked.
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "skerry/events/bus.h"
+#include "skerry/events/dead_letters.h"
+#include "skerry/events/inbox.h"
+#include "skerry/events/outbox.h"
+#include "skerry/events/publish.h"
+#include "skerry/events/subscribe.h"
+#include "skerry/events/testing/guide.pb.h"
+
+namespace skerry::events::samples {
+
+// Replaces Service, which is in a higher layer.
+struct App {
+  void background(std::string name, std::function<Task<>()> task);
+};
+
+using ChargeRequested = shop::OrderAccepted;
+struct Receipt {};
+struct Order {
+  std::string id;
+};
+struct Orders {
+  Task<> insert(sql::Transaction& tx, Order order);
+  Task<> set_paid(sql::Transaction& tx, std::string id);
+};
+struct Cards {
+  Task<Receipt> charge(std::string id, std::int64_t cents);
+};
+shop::OrderAccepted ship_request(const shop::Charged& charged);
+shop::Charged charged(Receipt receipt);
+Task<> charge(sql::Transaction& tx, CloudEvent event);
+void print(const DeadLetter& letter);
+
+Task<> run_bus(App& app, std::unique_ptr<sql::Database> db, Orders& orders) {
+  auto bus = co_await events::Bus::create({.brokers = "127.0.0.1:9092", .source = "order", .database = db.get()});
+  bus->subscribe<shop::Charged>("shop.payments", "order",
+                                [&](shop::Charged charged, events::EventContext, sql::Transaction& tx) -> Task<> {
+                                  co_await orders.set_paid(tx, charged.order_id());
+                                  co_await bus->outbox().publish(tx, ship_request(charged), charged.order_id());
+                                });
+  app.background("events", [&] { return bus->run(); });
+}
+
+Task<> redrive(kafka::Producer& producer, kafka::Admin& admin) {
+  DeadLetters dead(producer, admin);
+  for (const DeadLetter& letter : co_await dead.list("shop.orders", "payment")) print(letter);
+  co_await dead.redrive("shop.orders", "payment", {});  // all letters, in order
+}
+
+Task<> deduplicate(sql::Database& db, Inbox& inbox, CloudEvent event) {
+  co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+    if (!co_await inbox.claim(tx, "payment", event.source, event.id)) co_return;  // already handled
+    co_await charge(tx, event);
+  });
+}
+
+Task<> accept(sql::Database& db, Outbox& outbox, Orders& store, Order order, shop::OrderAccepted accepted) {
+  co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+    co_await store.insert(tx, order);
+    co_await outbox.publish(tx, accepted, order.id);
+  });
+}
+
+Task<> publish(Outbox& outbox, sql::Transaction& tx, shop::OrderAccepted order_accepted, std::string order_id,
+               std::int64_t version) {
+  co_await outbox.publish(tx, order_accepted, order_id, {.topic = "shop.orders", .sequence = version});
+}
+
+struct Payments {
+  Task<> charge(ChargeRequested request, events::EventContext context) {
+    const Receipt receipt = co_await cards.charge(context.event().id, request.amount_cents());  // idempotent
+    co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+      if (!co_await context.claim(tx)) co_return;  // another instance was faster
+      co_await outbox.publish(tx, charged(receipt), request.order_id());
+    });
+  }
+
+  Cards& cards;
+  sql::Database& db;
+  Outbox& outbox;
+};
+
+}  // namespace skerry::events::samples
