@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// BusState: what is behind Bus: the clients, the stores and what was subscribed. Internal to events/.
+// BusState implements Bus. It owns the Kafka clients, the stores and the subscriptions.
 #pragma once
 
 #include <map>

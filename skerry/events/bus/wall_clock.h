@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Wall time as the tables of events/ keep it: milliseconds since 1970. Internal to events/.
+// Wall-clock time as the event tables store it: milliseconds since 1970.
 #pragma once
 
 #include <chrono>

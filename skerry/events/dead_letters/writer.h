@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DeadLetterWriter: writes a bus's dead letters so that a letter that Kafka refuses does not block its partition. A
-// letter that is too large is written without its value. After any other refusal (no permission, no topic) the letter
-// waits in the service's database, with all later letters of its topic behind it. Thread-safe. Internal to events/.
+// DeadLetterWriter writes a bus's dead letters to Kafka; GroupHandler decides which records become one. A letter that
+// Kafka rejects does not block its partition. If it is too large, it is written without its value. After any other
+// rejection (no permission, no topic), it is queued in the service's database, followed by all later letters for its
+// topic. Thread-safe.
 #pragma once
 
 #include <cstdint>

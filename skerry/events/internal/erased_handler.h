@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ErasedHandler: a handler whose message type and signature are behind one function. Internal to events/.
+// ErasedHandler hides an event handler's message type and signature behind one function type.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A record as the bytes of a column (skerry/events/stored_record.proto). Internal to events/.
+// Serializes a Kafka record for a database column (skerry/events/stored_record.proto).
 #pragma once
 
 #include <string>

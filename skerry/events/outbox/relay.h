@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OutboxRelay: takes the outbox's rows to Kafka, one after the other within a lane (a topic and key), the lanes side by
-// side. One task owns the state; the sends run in tasks of their own and report back by a channel. Internal to events/.
+// OutboxRelay sends outbox rows to Kafka, sequentially within a lane (a topic and key) and concurrently across lanes.
+// One task owns the state. Each send runs in its own task and reports back through a channel.
 //
-// The table is read in the order of positions behind a cursor. A row whose lane is busy or waits after a failure is
-// passed over, and the reading begins anew when that lane is free. Rows of lanes that wait can therefore not hold up
-// the others, however many they are.
+// A cursor reads the table in position order. It skips rows whose lane is busy or backing off, and restarts when that
+// lane is free, so blocked lanes never delay the others, however many rows they have.
 #pragma once
 
 #include <chrono>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OutboxStore: the outbox's tables: the events, and the lease that says which process relays them. Internal to events/.
+// OutboxStore accesses the outbox tables: the events, and the lease that selects the relaying process.
 //
-// The lease. A relay takes it, gives it back when it finds nothing more to do, and prolongs it meanwhile. Whoever does
-// not get it leaves `wanted` behind, and the holder cannot give it back while that is set: it looks once more. So what
-// was committed before somebody asked for the lease is relayed by its holder, and nobody has to ask again.
+// A relay acquires the lease, renews it while it works, and releases it when idle. A process that fails to acquire it
+// sets `wanted`, which forces the holder to check for rows again before releasing. The holder therefore relays
+// everything committed before the failed attempt, and the other process need not retry.
 #pragma once
 
 #include <chrono>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a group remembers of events that it did not get done: how often they were tried, and which keys wait for a dead
-// letter to be settled. In the service's database, so that a crash resets neither. Internal to events/.
+// A group's state for failed events: attempt counts, and the keys held until a dead letter is resolved. Both are stored
+// in the service's database and survive a crash.
 #pragma once
 
 #include <cstdint>

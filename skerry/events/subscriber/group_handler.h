@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// GroupHandler: takes one delivery of a group to its end, or to the point where it is to be tried again: decodes it,
-// finds the handler of its type, runs an attempt under a span, and writes the dead letter where it is given up. It
-// keeps nothing in memory between deliveries, so it may run on every worker. Internal to events/.
+// GroupHandler processes one delivery until it is done or needs a retry. It decodes the record, finds the handler for
+// its type, runs an attempt in a span, and passes a final failure on as a dead letter
+// (skerry/events/dead_letters/writer.h). It keeps no state between deliveries and may run on any worker.
 #pragma once
 
 #include <chrono>

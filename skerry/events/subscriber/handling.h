@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Handling: one attempt to have one event handled: whether it is its turn, the handler with its transaction, and what
-// is recorded of it in the same transaction. Internal to events/.
+// Handling is one attempt to handle one event: the ordering check, the handler, and the bookkeeping in the handler's
+// transaction.
 //
-// Whatever the kind of handler, the event counts as handled when a transaction commits that has
-//   the (source, id) in the inbox, the aggregate's position advanced, its parked copy and its attempts gone.
-// Without a database nothing of that is kept, and the handler is called for every delivery.
+// For either kind of handler, the event counts as handled when a transaction commits that adds (source, id) to the
+// inbox, advances the aggregate's position, and deletes the parked copy and the attempt count. Without a database, none
+// of this is stored and the handler is called for every delivery.
 #pragma once
 
 #include <cstdint>

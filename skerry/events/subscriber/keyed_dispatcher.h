@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// KeyedDispatcher: decides which delivery may be handled when. Deliveries of one key wait in a lane and run one after
-// the other; lanes run side by side, up to a limit. It keeps the offsets that may be committed and says which
-// partitions to pause. Pure: records, ends and the time come in; what to start, commit and pause goes out.
+// KeyedDispatcher schedules deliveries. Those with the same key form a lane and run one at a time, while lanes run
+// concurrently up to a limit. It does no I/O: given records, completions and the time, it returns the deliveries to
+// start, the offsets to commit and the partitions to pause.
 //
 //   dispatcher.push(record);
 //   while (auto delivery = dispatcher.take(now)) start(*std::move(delivery));
 //   ... dispatcher.finish(lane) or dispatcher.retry(std::move(delivery), now + pause) at each end
 //
-// Internal to events/.
-//
 // Invariants:
-//  1. At most one delivery of a lane runs or waits for its next attempt, and it is the lane's first.
-//  2. A record counts as queued from push to finish; a partition is paused when it has reached a limit of
-//     DispatcherLimits, until it is at half of it.
+//  1. Only the first delivery of a lane can be running or waiting for a retry.
+//  2. A record counts as queued from push to finish. A partition is paused when it reaches one of the DispatcherLimits,
+//     and resumed at half of that limit.
 #pragma once
 
 #include <chrono>

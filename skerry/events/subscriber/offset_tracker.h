@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OffsetTracker: which records of one partition are done, and up to where the offset may be committed: never past a
-// record that is not done. Pure. Internal to events/.
+// OffsetTracker tracks the finished records of one partition and computes the offset to commit, which never passes an
+// unfinished record. Does no I/O.
 #pragma once
 
 #include <cstddef>

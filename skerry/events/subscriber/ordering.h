@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The rule by which an event of an aggregate is due, early or stale. Pure; OrderingGuard
-// (skerry/events/subscriber/ordering_guard.h) keeps the state in the database. Internal to events/.
+// Pure functions that classify an aggregate's event as due, early or stale. OrderingGuard
+// (skerry/events/subscriber/ordering_guard.h) stores the state in the database.
 #pragma once
 
 #include <cstdint>

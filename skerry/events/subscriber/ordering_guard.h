@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OrderingGuard: brings the events of each aggregate into their order for one group, by the rule of
-// skerry/events/subscriber/ordering.h. Its state is in the service's database and changes in the transaction that
-// handles the event, so it is as true after kill -9 as what the handler wrote, and whoever gets the partition next
-// finds it. Internal to events/.
+// OrderingGuard orders each aggregate's events for one group, using the rules in skerry/events/subscriber/ordering.h.
+// Its state is in the service's database and changes in the transaction that handles the event. It thus stays
+// consistent with the handler's writes after kill -9 and is available to the partition's next owner.
 //
 // Invariants, for each group, topic, source and subject:
-//  1. skerry_ordering.sequence is the sequence of the last event that was handled, died or was given up as missing.
-//  2. skerry_parked holds only events above it, but for one that was handled by another delivery meanwhile; that one
-//     goes when its turn comes.
+//  1. skerry_ordering.sequence belongs to the last event that was handled, dead-lettered or skipped as missing.
+//  2. skerry_parked holds only later events, except for one that another delivery has handled in the meantime. That one
+//     is removed when its turn comes.
 #pragma once
 
 #include <chrono>

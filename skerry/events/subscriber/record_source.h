@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RecordSource: where a group's records come from: a Kafka consumer, or in tests a simulated one. The calls and their
-// rules are those of kafka::Consumer (skerry/kafka/consumer.h). Internal to events/.
+// RecordSource supplies a group's records from a Kafka consumer or, in tests, a simulated one. It has the same contract
+// as kafka::Consumer (skerry/kafka/consumer.h).
 #pragma once
 
 #include <memory>

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Subscriber: one group of this process at work. A single task owns the dispatcher and the source and decides; handlers
-// run in tasks of their own, on the worker of their key, and report back by a channel. Internal to events/.
+// Subscriber runs one consumer group member. A single task owns the dispatcher and the source and makes all decisions.
+// Each handler runs in its own task, on the worker selected by its key, and reports back through a channel.
 //
 //   source --incoming--> [loop: dispatcher] --starts--> handlers --signals--> [loop] --commit, pause, confirm--> source
 //
 // Invariants:
-//  1. Only the loop touches the dispatcher and calls the source, but for receive().
-//  2. While a revocation is pending, nothing more is taken from the source. It is confirmed when no handler of its
-//     partitions runs and their offsets were committed; unless they are lost, when there is nothing to commit.
+//  1. Only the loop uses the dispatcher and the source, except for the source's receive().
+//  2. Nothing is read from the source while a revocation is pending. It is confirmed once the handlers of its
+//     partitions have finished and their offsets are committed. Lost partitions are not committed.
 #pragma once
 
 #include <chrono>

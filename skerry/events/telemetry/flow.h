@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which event the running task handles, so that what it publishes carries the ids of its flow. They travel in the
-// task's baggage: into what it awaits and spawns, and over HTTP and gRPC to the services it calls, so that an event
-// which one of those publishes is known as an effect as well. Internal to events/.
+// Tracks which event the current task is handling, so that events it publishes get correlation and causation ids. The
+// ids propagate in the task's baggage to awaited and spawned tasks, and over HTTP and gRPC, so events published by
+// called services are linked too.
 #pragma once
 
 #include <string>

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The metrics of events/. Where the field has a name for a number it is used: OpenTelemetry's messaging metrics in
-// Prometheus's writing, and the lag as the common Kafka exporters call it. Internal to events/.
+// Event metrics. They use established names where possible: OpenTelemetry's messaging metrics in Prometheus notation,
+// and the lag metric of the common Kafka exporters.
 //
 //   messaging_client_sent_messages_total      {messaging_destination_name}
 //   messaging_client_consumed_messages_total  {messaging_destination_name, messaging_consumer_group_name}
 //   messaging_process_duration_seconds        {the same two, error_type: empty for success}
 //   kafka_consumergroup_lag                   {consumergroup, topic, partition}
-//   skerry_events_handled_total               {topic, group, outcome: handled, duplicate, stale, parked, dead,
-//   passed_over} skerry_events_retries_total               {topic, group} skerry_events_dead_letters_total {topic,
-//   group, reason} skerry_events_gaps_total                  {topic, group}            gaps given up
+//   skerry_events_handled_total               {topic, group, outcome}
+//   skerry_events_retries_total               {topic, group}
+//   skerry_events_dead_letters_total          {topic, group, reason}
+//   skerry_events_gaps_total                  {topic, group}            skipped gaps
 //   skerry_events_rewinds_total               {topic, group}
 //   skerry_events_parked                      {topic, group, partition}
 //   skerry_events_oldest_unhandled_seconds    {group}
 //   skerry_events_unsent_dead_letters
 //   skerry_outbox_events, skerry_outbox_oldest_seconds, skerry_outbox_relayed_total, skerry_outbox_failures_total
+//
+// The outcome is handled, duplicate, stale, parked, dead or passed_over.
 #pragma once
 
 #include "skerry/telemetry/metrics.h"

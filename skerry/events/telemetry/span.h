@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The spans of events, by OpenTelemetry's conventions for messaging and for CloudEvents
-// (https://opentelemetry.io/docs/specs/semconv/messaging/kafka/). The handler's span is both the child of the
-// publisher's and linked to it: so one trace shows the whole flow, and readers that go by links find it as well.
-// Internal to events/.
+// Event spans, following OpenTelemetry's messaging and CloudEvents conventions
+// (https://opentelemetry.io/docs/specs/semconv/messaging/kafka/). A handler's span is both a child of the publisher's
+// span and linked to it, so one trace shows the whole flow and tools that follow links also find it.
 #pragma once
 
 #include <string>

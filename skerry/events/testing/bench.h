@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of subscriptions share: a database, a simulated Kafka with the topic "orders", and members of the
-// group "payment" that work on it.
+// The fixture of the subscription tests: a database, a simulated Kafka with the topic "orders", and members of the
+// group "payment".
 #pragma once
 
 #include <google/protobuf/wrappers.pb.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of the outbox share: databases on one file, and a Kafka that acknowledges, refuses or keeps silent.
+// The fixture of the outbox tests: databases that share a file, and a fake Kafka that acknowledges, rejects or hangs.
 #pragma once
 
 #include <google/protobuf/wrappers.pb.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SimulatedKafka: logs of records and one consumer group over them, in memory, for tests of what is on top of
-// RecordSource. Members come, leave and die; partitions move between them by the rules of kafka::Consumer: revoked,
-// confirmed, then assigned to another from the committed offset. For one worker only.
+// SimulatedKafka provides in-memory logs and one consumer group for testing users of RecordSource. Members can join,
+// leave and crash. Partitions move as with kafka::Consumer: revoked, confirmed, then reassigned at the committed
+// offset. Not thread-safe.
 #pragma once
 
 #include <cstdint>

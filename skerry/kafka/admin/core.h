@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// AdminCore: what an Admin shares with the task that serves it, which hands the library's answers to the calls that
-// wait for them. Internal to kafka/.
+// AdminCore is the state shared by an Admin and its background task, which passes librdkafka's results to the waiting
+// calls.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads a part of a partition by a client of its own that belongs to no group. Internal to kafka/.
+// Reads a range of a partition with a dedicated client that joins no group.
 #pragma once
 
 #include <vector>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// AssignedPartitions: the partitions that a consumer reads, each with a queue of its own in the library. So a partition
-// that is paused or is being revoked is simply not looked at, and the library stops fetching for it when enough is read
-// ahead: nothing is dropped and fetched again. Not locked: the owner does that. Internal to kafka/.
+// AssignedPartitions holds a consumer's partitions, each with its own librdkafka queue. The queue of a paused or
+// revoked partition is simply not read, and librdkafka stops fetching once it is full, so no record is dropped and
+// fetched again. Not thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CommitQueue: turns commits into requests, one at a time, so that an older one is never repeated after a newer one.
-// Calls that come while a request is under way share the next. Pure: it sends nothing itself. Not locked: the owner
-// does that. Internal to kafka/.
+// CommitQueue turns commits into requests, one at a time, so that an older commit is never retried after a newer one.
+// Calls made while a request is in flight share the next request. Does no I/O. Not thread-safe.
 #pragma once
 
 #include <cstdint>

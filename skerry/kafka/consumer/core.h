@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ConsumerCore: what a Consumer shares with the task that serves it. Receivers take records out of the library's queues
-// themselves; the serving task hears of everything else, and is the only one that assigns and unassigns. Internal to
-// kafka/.
+// ConsumerCore is the state shared by a Consumer and its background task. Receivers take records directly from
+// librdkafka's queues. The background task handles all other events, and only it assigns and unassigns partitions.
 //
 // Invariants, under mutex_:
-//  1. The library asks for one assignment or revocation at a time and waits for the answer; `revocation_` is the one
-//     that is not answered yet.
-//  2. A partition gives records from its Assigned being in `events_` until its Revoked is.
-//  3. `changed_` is reset after everything was found empty, and set after anything was added, both in the same hold of
-//     the lock; for what the library has added, after it has rung.
+//  1. librdkafka requests one assignment or revocation at a time and waits for the response. `revocation_` is the
+//     pending one.
+//  2. A partition yields records from when its Assigned is added to `events_` until its Revoked is added.
+//  3. `changed_` is reset in the critical section that found all queues empty, and set in the one that added an item.
+//     For items that librdkafka adds, it is set after the doorbell rings.
 #pragma once
 
 #include <cstdint>

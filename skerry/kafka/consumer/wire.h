@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a consumer says to the library and hears from it. Internal to kafka/.
+// The consumer's calls to librdkafka, and conversions to and from its types.
 #pragma once
 
 #include <vector>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Doorbell: how the threads of librdkafka, and other workers, wake the task that serves a client. It is an eventfd that
-// the worker's reactor watches: ringing is a write and touches no coroutine. Internal to kafka/.
+// Doorbell lets librdkafka's threads and other workers wake a client's background task. It is an eventfd that the
+// worker's reactor watches, so ringing is a plain write and touches no coroutine.
 #pragma once
 
 #include <chrono>

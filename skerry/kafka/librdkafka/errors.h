@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The errors of Kafka and of librdkafka as Errors: a canonical code, a message that says what to do next, and the
-// details "kafka_error" (the library's name of it) and "retry" ("yes" where the same call may succeed later). Internal
-// to kafka/.
+// Maps Kafka and librdkafka errors to Error: a canonical code, a message that says what to do next, and the details
+// "kafka_error" (librdkafka's name for the error) and "retry" ("yes" if the same call may succeed later).
 #pragma once
 
 #include <string_view>

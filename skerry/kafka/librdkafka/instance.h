@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Instance: one client object of librdkafka with the queue on which everything that it reports arrives, and the
-// doorbell that it rings. Logs and errors are dealt with here; the rest is for the owner. Making and destroying one
-// blocks: do both on the blocking pool. Internal to kafka/.
+// Instance owns one librdkafka client, its event queue and its doorbell. It handles log and error events and leaves the
+// rest to its owner. Construction and destruction block, so run both on the blocking pool.
 #pragma once
 
 #include <chrono>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Names and owners for the objects of librdkafka, whose own header stays in the .cc files of this folder. Internal to
-// kafka/.
+// Forward declarations and smart pointers for librdkafka objects, so that only .cc files include librdkafka's header.
 #pragma once
 
 #include <memory>

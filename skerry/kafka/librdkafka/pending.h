@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Pending<T>: an answer that librdkafka owes to a task. Two own it: the task that waits, which may be cancelled, and
-// the library, through the pointer that it carries along; so neither finds it gone. Internal to kafka/.
+// Pending<T> is the future result of a librdkafka call. The waiting task, which may be cancelled, shares ownership with
+// librdkafka, which holds it through the call's opaque pointer. Either may finish first.
 //
 //   auto pending = std::make_shared<Pending<int>>();
 //   start_call(..., pending->lend(pending));          // opaque pointer of the call

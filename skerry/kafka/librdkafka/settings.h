@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Settings: the properties of one librdkafka client: what this library fixes because its guarantees rest on it, what it
-// sets by default, and what the user overrides. Internal to kafka/.
+// Settings holds the properties of one librdkafka client: fixed values that Skerry's guarantees depend on, defaults,
+// and the user's overrides.
 #pragma once
 
 #include <chrono>

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ProducerCore: what a Producer shares with the task that serves it. Sends hand records to the library from any worker;
-// the serving task alone looks at the delivery reports, and replaces the library's client after a fatal error. Internal
-// to kafka/.
+// ProducerCore is the state shared by a Producer and its background task. Any worker passes records to librdkafka. Only
+// the background task reads delivery reports and replaces the client after a fatal error.
 //
 // Invariants:
-//  1. A record is in `in_flight_`, by ascending ticket, from before the library has it until its outcome is known; its
-//     value stays there meanwhile, because the library refers to it.
-//  2. The room that a record takes is given back when it leaves `in_flight_`.
-//  3. The library's own queue is larger than what max_queued_... lets in, so it is never full.
+//  1. A record is in `in_flight_`, sorted by ticket, from before librdkafka receives it until its outcome is known. Its
+//     value stays there because librdkafka points to it.
+//  2. A record's queue space is released when it leaves `in_flight_`.
+//  3. librdkafka's own queue is larger than the max_queued_* limits, so it is never full.
 //  4. `usable_` is reset only while the instance is broken or absent, and is set after each change of that state.
 #pragma once
 

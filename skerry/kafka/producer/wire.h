@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a producer says to the library and hears from it, as values. Internal to kafka/.
+// The producer's calls to librdkafka, and conversions to and from its types.
 #pragma once
 
 #include <chrono>

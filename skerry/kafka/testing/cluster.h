@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Cluster: Kafka brokers for tests. Without further ado they are librdkafka's mock brokers, inside the process; where
-// the environment variable SKERRY_KAFKA_BROKERS names brokers, those are used, so that the same tests run against any
-// Kafka. Topics and groups get names of their own, so that tests may share a cluster.
+// Cluster provides Kafka brokers for tests: librdkafka's in-process mock brokers by default, or those in the
+// environment variable SKERRY_KAFKA_BROKERS, so that the same tests run against any Kafka. Topics and groups get unique
+// names, so tests can share a cluster.
 //
 //   kafka::testing::Cluster cluster;
 //   std::string topic = cluster.new_topic("orders", 3);
 //   auto producer = co_await kafka::Producer::create({.connection = cluster.connection()});
 //
-// The faults need the mock brokers: tests that make some ask for Cluster::kMock.
+// Tests that inject faults need the mock brokers and must request Cluster::kMock.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of kafka/ share.
+// Shared helpers for the Kafka client tests.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RunnerLoop: what runs in Runner::run(): takes turns for sagas that are due, makes their calls, renews the leases and
-// keeps the metrics. Everything is on one worker, so its members need no lock. Internal to saga/.
+// RunnerLoop implements Runner::run(). It advances due sagas, runs their calls, renews leases and updates metrics. It
+// runs on one worker and needs no locks.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What /metrics says about sagas:
+// The saga metrics on /metrics:
 //
 //   skerry_saga_open{saga,state}                     sagas that have not ended, by state: running, compensating, stuck
 //   skerry_saga_oldest_open_seconds{saga}            the age of the oldest of them
@@ -11,7 +11,7 @@
 //   skerry_saga_retries_total{saga,step}             attempts, of steps and compensations, that are made again
 //   skerry_saga_replies_ignored_total{reason}        duplicate or late, unknown
 //
-// The first three are of all instances that share the database. Internal to saga/.
+// The first three cover all instances that share the database.
 #pragma once
 
 #include <map>

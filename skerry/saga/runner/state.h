@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RunnerState: what the parts of a Runner share: the definitions, the clock, the metrics and the wake-up of its loop.
-// Internal to saga/.
+// RunnerState is the shared state of a Runner: definitions, clock, metrics and the loop's wake-up signal.
 #pragma once
 
 #include <atomic>

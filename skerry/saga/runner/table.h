@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The table of sagas, one row each: every statement of saga/ that is not a participant's is here. Internal to saga/.
+// The runner's SQL for the saga table, which has one row per saga.
 //
-// A row is free, or leased to an owner (a Runner) until lease_until_ms; each new lease has a higher fence, so that who
-// lost it without noticing is known by the old one. due_ms is when whoever may claim the row has something to do.
+// A row is either free or leased to a Runner until lease_until_ms. Each new lease has a higher fencing token, which
+// exposes an owner that lost its lease without noticing. due_ms is when the saga next needs work.
 #pragma once
 
 #include <cstdint>

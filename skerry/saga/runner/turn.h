@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Turn: one transaction's work on one saga: the row is read, events are fed to the state machine, commands are
-// published and the end is told within the transaction, calls are collected for after it, the row is written.
-// Internal to saga/.
+// Turn is one transaction's work on one saga. It reads the row, feeds events to the state machine, publishes commands,
+// runs on_end, collects the calls to start after the commit, and writes the row.
 //
 //   std::optional<Turn> turn = co_await Turn::load(state, tx, id);
 //   co_await turn->feed({EventKind::kDone, step}, change);

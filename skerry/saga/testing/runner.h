@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests with a database share: a shop of participants in memory, and a service that runs its sagas.
+// The fixture of the runner tests: a shop of in-memory participants, and a service that runs its sagas on a database.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of saga/ share: plans, and a saga that is driven event by event.
+// Shared helpers for the saga tests: sample plans, and a saga that is driven one event at a time.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of sql/ share: a folder of their own, a runtime, and processes that start at the same moment.
+// Shared helpers for the SQL tests: a temporary directory, a runtime, and processes that start simultaneously.
 #pragma once
 
 #include <gtest/gtest.h>
