@@ -12,7 +12,7 @@
 namespace skerry::kafka::internal {
 namespace {
 
-Settings settings_of(const AdminOptions& options) {
+Settings reader_settings(const AdminOptions& options) {
   Settings settings(options.connection);
   settings.fix("enable.auto.commit", "false");
   settings.fix("enable.partition.eof", "true");
@@ -63,7 +63,7 @@ class Reading {
 
 Result<std::vector<Record>> read_range(const AdminOptions& options, const TopicPartition& partition, std::int64_t from,
                                        std::int64_t to, const ReadLimits& limits) {
-  auto instance = Instance::make(Instance::Kind::kConsumer, settings_of(options), RD_KAFKA_EVENT_FETCH,
+  auto instance = Instance::make(Instance::Kind::kConsumer, reader_settings(options), RD_KAFKA_EVENT_FETCH,
                                  std::make_shared<Doorbell>(), std::make_shared<ConnectionWatch>());
   if (!instance) return fail(std::move(instance));
   auto reading = Reading::start(**instance, partition, from);

@@ -19,7 +19,7 @@
 namespace skerry::kafka::internal {
 namespace {
 
-constexpr std::chrono::hours kCloseShield{1};
+constexpr std::chrono::hours kProducerCloseShield{1};
 constexpr std::chrono::milliseconds kLookUpLimit{1'000};
 
 /// Sets the event on every exit path.
@@ -241,7 +241,7 @@ void ProducerCore::begin_close() {
 
 Task<> ProducerCore::close(std::shared_ptr<ProducerCore> self) {
   self->begin_close();
-  co_await shielded(kCloseShield,
+  co_await shielded(kProducerCloseShield,
                     [](std::shared_ptr<ProducerCore> core) -> Task<> { co_await core->closed_.wait(); }(self));
 }
 
