@@ -13,8 +13,8 @@ add_subdirectory(ctl)
 add_executable(skerry main.cc)
 target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_ctl CLI11::CLI11)
 if(NOT SKERRY_SANITIZE)
-  # Thousands of requests at once are freed on other threads than they were made on: a write to the registry takes a
-  # third more of a processor with the allocator of the C library. Sanitizers bring their own.
+  # Requests are often freed on another thread than the one that allocated them, so a registry write costs a third more
+  # CPU with the C library's allocator. Sanitizers bring their own allocator.
   pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
   target_link_libraries(skerry PRIVATE PkgConfig::jemalloc)
 endif()

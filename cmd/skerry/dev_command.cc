@@ -30,7 +30,7 @@ int run_dev(const DevOptions& options) {
   Result<> outcome = runtime.run([&]() -> Task<> {
     DevSession session(*std::move(settings), terminal);
     const auto stop = [&](int signal) {
-      terminal->say(fmt::format("stopping ({}); Ctrl-C ends it at once", ::sigdescr_np(signal)));
+      terminal->say(fmt::format("stopping ({}); press Ctrl-C to exit immediately", ::sigdescr_np(signal)));
       session.request_stop();
     };
     co_await race(stop_by_signal(signals, stop), session.run());

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry dev FILE`: the platform and the services of a project file, supervised, in one terminal. Prints a line that
-// begins with "ready" when every instance is registered and answers that it is ready; stops everything in order on
-// SIGINT, SIGTERM and SIGHUP. See docs/dev.md.
+// `skerry dev FILE` runs the platform and supervises the services of a project file in one terminal. It prints a line
+// that starts with "ready" once every instance is registered and ready, and shuts down gracefully on SIGINT, SIGTERM or
+// SIGHUP. See docs/dev.md.
 #pragma once
 
 #include <filesystem>
@@ -17,9 +17,9 @@ struct DevOptions {
   /// Empty: .skerry beside the project file.
   std::filesystem::path data;
   bool free_ports = false;
-  /// The URL of a registry elsewhere; before the project file's own.
+  /// The URL of an external registry; overrides the project file.
   std::optional<std::string> etcd;
-  /// host:port of an event broker elsewhere; before the project file's own.
+  /// host:port of an external event broker; overrides the project file.
   std::optional<std::string> kafka;
   /// PEM files for an external registry: its CA, and the client certificate and key. Empty: not used.
   std::string etcd_ca = {};
@@ -31,7 +31,7 @@ struct DevOptions {
   std::vector<std::string> kafka_properties = {};
 };
 
-/// Runs until it is stopped; gives the exit code: 0 after an orderly stop.
+/// Runs until stopped. Returns the exit code: 0 after a graceful shutdown.
 int run_dev(const DevOptions& options);
 
 }  // namespace skerry::cmd

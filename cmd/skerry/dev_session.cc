@@ -19,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto kGatewayGrace = 10s;
-// Longer than the grace that a service gives its own requests.
+// Longer than the time for which a service waits for its in-flight requests.
 constexpr auto kServiceGrace = 15s;
 constexpr auto kProgressInterval = 5s;
 constexpr auto kReadyTimeout = 2s;
@@ -40,7 +40,7 @@ Task<> DevSession::run() {
     Result<> started = co_await start(scope).result();
     if (!started && !failure_) failure_ = std::move(started).error();
     if (!failure_) co_await stop_.wait();
-    // What runs in the scope ends by that.
+    // This also ends the tasks in the scope.
     co_await stop_everything();
   });
   remove_endpoints(settings_.data);
@@ -50,7 +50,7 @@ Task<> DevSession::run() {
 Result<> DevSession::lock_data_directory() {
   std::error_code failed;
   std::filesystem::create_directories(settings_.data, failed);
-  if (failed) return fail(system_error(failed.value(), "cannot make the directory " + settings_.data.string()));
+  if (failed) return fail(system_error(failed.value(), "cannot create the directory " + settings_.data.string()));
   Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(settings_.data.string());
   if (!lock) {
     const bool in_use = lock.error().code() == Code::kFailedPrecondition;
@@ -209,7 +209,8 @@ Result<> DevSession::announce_if_started() {
     if (const std::optional<Error>& failure = instance->failure()) failures.emplace_back(failure->message());
   }
   if (!failures.empty() && failures.size() == instances_.size()) {
-    return fail(Error::failed_precondition("no service starts:\n{}", fmt::format("{}", fmt::join(failures, "\n"))));
+    return fail(
+        Error::failed_precondition("all services failed to start:\n{}", fmt::format("{}", fmt::join(failures, "\n"))));
   }
   const Endpoints& endpoints = platform_->endpoints();
   if (Result<> written = write_endpoints(settings_.data, endpoints); !written) return written;

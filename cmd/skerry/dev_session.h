@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DevSession: one run of `skerry dev`, from the empty terminal to the last process.
+// DevSession is one run of `skerry dev`, from startup until the last process has exited.
 #pragma once
 
 #include <functional>
@@ -20,21 +20,21 @@
 
 namespace skerry::cmd {
 
-/// Belongs to the worker that it was made on.
+/// Use only on the worker that created it.
 class DevSession {
  public:
   DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal);
   DevSession(const DevSession&) = delete;
   DevSession& operator=(const DevSession&) = delete;
 
-  /// Starts everything, says so, and stays until request_stop() or a failure; then stops everything in order. Fails
-  /// with what made it stop. A service that does not start is a failure only if no service starts.
+  /// Starts everything and runs until request_stop() or a failure, then shuts down gracefully and returns that failure.
+  /// A service that does not start is a failure only if no service starts.
   Task<> run();
   void request_stop() { stop_.set(); }
 
  private:
   Task<> start(Scope& scope);
-  /// Keeps the task going until it ends by itself; its failure stops everything.
+  /// Runs the task in the background. If the task fails, the session stops.
   void run_beside(Scope& scope, std::function<Task<>()> task);
   Result<> lock_data_directory();
   Result<> plan_instances();

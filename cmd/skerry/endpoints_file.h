@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DATA/endpoints.json: where the platform listens, for scripts and tests that started it on free ports.
+// DATA/endpoints.json lists the platform's addresses, for scripts and tests that start it on free ports.
 #pragma once
 
 #include <filesystem>

@@ -24,15 +24,16 @@ constexpr const char* kRestore = "restore";
 void add_server_options(CLI::App& command, ServerCommand& options, const std::string& listen, const std::string& data) {
   options.listen = listen;
   options.data = data;
-  command.add_option("--listen", options.listen, "Where it serves; port 0 is a free one")->capture_default_str();
-  if (!data.empty()) command.add_option("--data", options.data, "Directory of its files")->capture_default_str();
-  command.add_option("--admin", options.admin, "Where /metrics, /health, /ready and /debug are")->capture_default_str();
-  command.add_option("--tls-cert", options.tls.cert, "Certificate (PEM) to serve TLS with, followed by its issuers'")
+  command.add_option("--listen", options.listen, "Address to listen on; port 0 picks a free port")
+      ->capture_default_str();
+  if (!data.empty()) command.add_option("--data", options.data, "Data directory")->capture_default_str();
+  command.add_option("--admin", options.admin, "Address for /metrics, /health, /ready and /debug")
+      ->capture_default_str();
+  command.add_option("--tls-cert", options.tls.cert, "Certificate chain (PEM) for serving TLS, leaf first")
       ->envname("SKERRY_TLS_CERT");
-  command.add_option("--tls-key", options.tls.key, "Its key (PEM, without a password)")->envname("SKERRY_TLS_KEY");
-  command
-      .add_option("--tls-client-ca", options.tls.client_ca,
-                  "Authorities (PEM) of the clients that are let in, and no others")
+  command.add_option("--tls-key", options.tls.key, "Unencrypted private key (PEM) of --tls-cert")
+      ->envname("SKERRY_TLS_KEY");
+  command.add_option("--tls-client-ca", options.tls.client_ca, "Require client certificates signed by these CAs (PEM)")
       ->envname("SKERRY_TLS_CLIENT_CA");
   command
       .add_option("--drain-delay", options.drain_delay,
@@ -58,43 +59,43 @@ void add_kafka_property_options(CLI::App& command, DevOptions& options) {
 }
 
 CLI::App* add_etcd_command(CLI::App& app, EtcdCommand& options, std::string& snapshot) {
-  CLI::App* command = app.add_subcommand("etcd", "Run the registry alone: the etcd v3 API");
+  CLI::App* command = app.add_subcommand("etcd", "Run a standalone registry (etcd v3 API)");
   add_server_options(*command, options, "127.0.0.1:2379", ".skerry/etcd");
   command
       ->add_option("--auth-token-ttl", options.auth_token_ttl_seconds,
-                   "Seconds for which a client's login is good after it was last used")
+                   "Seconds after its last use until an auth token expires")
       ->check(CLI::Range(1, 1'000'000'000))
       ->capture_default_str();
   command
-      ->add_option(
-          "--quota-backend-bytes", options.quota_bytes,
-          "Size of the store from which on writes are refused, until keys are deleted and the alarm is disarmed")
+      ->add_option("--quota-backend-bytes", options.quota_bytes,
+                   "Store size at which writes are rejected until keys are deleted and the alarm is disarmed")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
-  command->add_option("--bcrypt-cost", options.bcrypt_cost, "Each step doubles the work to try a password")
+  command->add_option("--bcrypt-cost", options.bcrypt_cost, "Password hashing cost; each step doubles the work")
       ->check(CLI::Range(4, 31))
       ->capture_default_str();
   CLI::App* restore =
-      command->add_subcommand(kRestore, "Make the data directory from a file of `etcdctl snapshot save`");
+      command->add_subcommand(kRestore, "Create the data directory from an `etcdctl snapshot save` file");
   restore->fallthrough();
-  restore->add_option("FILE", snapshot, "The snapshot, of this server or of a real etcd")->required();
+  restore->add_option("FILE", snapshot, "A snapshot from Skerry or from etcd")->required();
   return command;
 }
 
 CLI::App* add_kafka_command(CLI::App& app, KafkaCommand& options) {
-  CLI::App* command = app.add_subcommand("kafka", "Run the event broker alone: the Kafka protocol");
+  CLI::App* command = app.add_subcommand("kafka", "Run a standalone event broker (Kafka protocol)");
   add_server_options(*command, options, "127.0.0.1:9092", ".skerry/kafka");
   command->add_option("--advertise", options.advertise,
-                      "host:port where clients are told to connect; the address they have connected to unless given");
-  command->add_flag("!--no-auto-create", options.auto_create_topics, "Topics do not come into being on demand");
-  command->add_option("--partitions", options.default_partitions, "Of a topic for which no number is given")
+                      "host:port to advertise to clients; default: the address that the client connected to");
+  command->add_flag("!--no-auto-create", options.auto_create_topics, "Do not create topics automatically");
+  command->add_option("--partitions", options.default_partitions, "Default partition count for new topics")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
-  command->add_option("--retention-ms", options.retention_ms, "How long records stay; -1: for ever")
+  command->add_option("--retention-ms", options.retention_ms, "How long to retain records; -1 means forever")
       ->capture_default_str();
-  command->add_option("--retention-bytes", options.retention_bytes, "Of a partition; -1: any")->capture_default_str();
+  command->add_option("--retention-bytes", options.retention_bytes, "Bytes to retain per partition; -1 means unlimited")
+      ->capture_default_str();
   command->add_flag("!--page-cache-only", options.flush,
-                    "Acknowledge what is in the page cache, as Kafka does by default: a power failure loses records");
+                    "Acknowledge writes without fsync, as Kafka does by default; a power failure loses records");
   command
       ->add_option("--group-initial-delay-ms", options.group_initial_delay_ms,
                    "How long a new group waits for more members")
@@ -104,17 +105,17 @@ CLI::App* add_kafka_command(CLI::App& app, KafkaCommand& options) {
 }
 
 CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
-  CLI::App* command = app.add_subcommand("gateway", "Run the API gateway alone");
+  CLI::App* command = app.add_subcommand("gateway", "Run a standalone API gateway");
   add_server_options(*command, options, "127.0.0.1:8080", "");
   command->add_option("FILE", options.project_file, "The project file with the routes")->required();
   command->add_option("--etcd", options.etcd, "URL of the registry; default: platform.etcd, else http://127.0.0.1:2379")
       ->envname("SKERRY_ETCD");
-  command->add_option("--etcd-user", options.etcd_user, "name:password for the registry; better in the variable")
+  command
+      ->add_option("--etcd-user", options.etcd_user,
+                   "name:password for the registry; prefer the variable, since other users can see flags")
       ->envname("SKERRY_ETCD_USER");
   add_etcd_tls_options(*command, options.etcd_tls.ca, options.etcd_tls.cert, options.etcd_tls.key);
-  command
-      ->add_option("--tls-ca", options.tls.ca,
-                   "Authorities (PEM) of the services that are called, which then is done over TLS")
+  command->add_option("--tls-ca", options.tls.ca, "Call services over TLS, trusting these CAs (PEM)")
       ->envname("SKERRY_TLS_CA");
   command->add_option("--otlp", options.otlp, "URL of the trace collector, or 'none'")
       ->envname("OTEL_EXPORTER_OTLP_ENDPOINT")
@@ -138,10 +139,10 @@ int main(int argc, char** argv) {
   std::string kafka_nodes;
   CLI::App* dev_command = app.add_subcommand("dev", "Run the platform and the services of a project file");
   dev_command->add_option("FILE", dev.project_file, "The project file, skerry.yaml")->required();
-  dev_command->add_option("--data", dev.data, "Directory of all data; .skerry beside FILE unless given");
-  dev_command->add_option("--ports", ports, "auto: free ports for everything")->check(CLI::IsMember({"auto"}));
-  dev_command->add_option("--etcd", etcd_url, "URL of a registry elsewhere")->envname("SKERRY_ETCD");
-  dev_command->add_option("--kafka", kafka_nodes, "host:port of an event broker elsewhere")->envname("SKERRY_KAFKA");
+  dev_command->add_option("--data", dev.data, "Data directory; default: .skerry next to FILE");
+  dev_command->add_option("--ports", ports, "auto: pick free ports for all servers")->check(CLI::IsMember({"auto"}));
+  dev_command->add_option("--etcd", etcd_url, "URL of an external registry")->envname("SKERRY_ETCD");
+  dev_command->add_option("--kafka", kafka_nodes, "host:port of an external event broker")->envname("SKERRY_KAFKA");
   add_etcd_tls_options(*dev_command, dev.etcd_ca, dev.etcd_cert, dev.etcd_key);
   add_kafka_property_options(*dev_command, dev);
 
@@ -154,10 +155,12 @@ int main(int argc, char** argv) {
 
   CollectorCommand collector;
   CLI::App* collector_command =
-      app.add_subcommand("collector", "Run the trace collector alone: OTLP in, Jaeger's API out");
+      app.add_subcommand("collector", "Run a standalone trace collector (OTLP receiver, Jaeger query API)");
   add_server_options(*collector_command, collector, "127.0.0.1:4317", ".skerry/traces");
-  collector_command->add_option("--listen-http", collector.listen_http, "OTLP over HTTP")->capture_default_str();
-  collector_command->add_option("--listen-query", collector.listen_query, "Jaeger's query API")->capture_default_str();
+  collector_command->add_option("--listen-http", collector.listen_http, "Address for OTLP over HTTP")
+      ->capture_default_str();
+  collector_command->add_option("--listen-query", collector.listen_query, "Address for the Jaeger query API")
+      ->capture_default_str();
 
   GatewayCommand gateway;
   CLI::App* gateway_command = add_gateway_command(app, gateway);

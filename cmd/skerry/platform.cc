@@ -31,7 +31,7 @@ std::string url_of(const net::Address& address) { return "http://" + address.to_
 Error cannot_start(std::string_view what, const Error& error) {
   // A locked data directory has the same error code.
   const bool taken = error.code() == Code::kFailedPrecondition && error.message().contains("the port is in use");
-  const std::string_view hint = taken ? ", or free ports with --ports auto" : "";
+  const std::string_view hint = taken ? ", or pick free ports with --ports auto" : "";
   return Error::make(error.code(), "the {} cannot start: {}{}", what, error.message(), hint);
 }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Platform: the servers of the binary in one process: registry, trace collector, dashboard, gateway, and one admin
-// listener. They know each other by their ports alone, as they would apart.
+// Platform runs all servers in one process: registry, event broker, trace collector, dashboard, gateway, and one admin
+// listener. The servers talk to each other only through their ports, as separate processes would.
 //
 //   std::unique_ptr<Platform> platform = co_await Platform::start(std::move(options));
 //   scope.go([&]() -> Task<> { co_await platform->run(); });
 //   ...
-//   co_await platform->stop_gateway(10s);          // then whatever the gateway called
+//   co_await platform->stop_gateway(10s);          // then stop the services
 //   co_await platform->stop();
 #pragma once
 

@@ -116,7 +116,8 @@ void reap_orphans(const std::function<bool(pid_t)>& is_owned) {
 std::string ProcessExit::to_string() const {
   if (signal != 0) {
     const char* description = ::sigdescr_np(signal);
-    return fmt::format("was ended by signal {} ({})", signal, description != nullptr ? description : "no name");
+    return fmt::format("was terminated by signal {} ({})", signal,
+                       description != nullptr ? description : "unknown signal");
   }
   return fmt::format("exited with code {}", code);
 }

@@ -53,7 +53,7 @@ struct ProcessExit {
   /// The signal that ended the process, or 0.
   int signal = 0;
   bool clean() const { return code == 0 && signal == 0; }
-  /// "exited with code 3", "was ended by signal 9 (Killed)".
+  /// "exited with code 3", "was terminated by signal 9 (Killed)".
   std::string to_string() const;
 };
 

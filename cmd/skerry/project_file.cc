@@ -43,7 +43,8 @@ Result<> RouteEntry::validate() const {
                               "expressions are not supported"));
   }
   if (path_prefix.empty() && !methods.empty()) {
-    return fail(invalid_field("methods", "without a path_prefix the service says which methods there are"));
+    return fail(
+        invalid_field("methods", "requires a path_prefix; without one, the service's REST paths define the methods"));
   }
   if (!url.empty() && path_prefix.empty()) {
     return fail(invalid_field("path_prefix", "a route with a url needs one; / matches every path"));
@@ -87,8 +88,9 @@ Result<> ProjectFile::validate() const {
   std::set<std::string_view> names;
   for (std::size_t i = 0; i < services.size(); ++i) {
     if (names.insert(services[i].name).second) continue;
-    return fail(invalid_field(fmt::format("services[{}].name", i),
-                              fmt::format("\"{}\" stands twice; use instances for more than one", services[i].name)));
+    return fail(
+        invalid_field(fmt::format("services[{}].name", i),
+                      fmt::format("duplicate service \"{}\"; use `instances:` to run several", services[i].name)));
   }
   return {};
 }
@@ -129,7 +131,7 @@ Result<std::string> find_program(const std::string& program, const std::string& 
         Error::not_found("there is no program {}; a program takes no arguments here, so put the command in a script",
                          beside_file.string()));
   }
-  return fail(Error::not_found("the program \"{}\" is neither {} nor {}; build it, or correct its name", program,
+  return fail(Error::not_found("the program \"{}\" was not found at {} or {}; build it, or correct its name", program,
                                beside_file.string(), beside_binary.string()));
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The project file of `skerry dev`: which services run, how often, behind which routes, and which parts of the platform
-// stand elsewhere. docs/project-file.md is the reference.
+// The project file of `skerry dev`: the services and their instance counts, the gateway's routes, and any external
+// platform components. docs/project-file.md is the reference.
 //
 //   platform: {etcd: "http://127.0.0.1:2379", kafka: "127.0.0.1:9092"}       # absent: embedded
 //   gateway:
@@ -26,7 +26,7 @@
 
 namespace skerry::cmd {
 
-/// The most instances of one service, and the most services, that one supervisor runs.
+/// The maximum number of instances per service, and of services per project.
 inline constexpr std::uint32_t kMaxInstances = 100;
 inline constexpr std::size_t kMaxServices = 200;
 
@@ -43,12 +43,12 @@ enum class RouteProtocol : std::uint8_t { kHttp1, kHttp2 };
 BOOST_DESCRIBE_ENUM(RouteProtocol, kHttp1, kHttp2)
 
 struct RouteEntry {
-  /// Empty: what the REST paths of the service's gRPC methods begin with.
+  /// If empty, the prefixes are derived from the REST paths of the service's gRPC methods.
   std::string path_prefix;
   /// Empty: every method.
   std::vector<std::string> methods;
   std::string service;
-  /// How long the service may take to answer.
+  /// The timeout for the service's response.
   std::optional<std::uint32_t> deadline_ms;
   /// A server that is not in the registry, such as "http://127.0.0.1:3000". `service` is then empty.
   std::string url = {};
@@ -62,7 +62,7 @@ BOOST_DESCRIBE_STRUCT(RouteEntry, (), (path_prefix, methods, service, deadline_m
 struct GatewayTlsEntry {
   std::string cert;
   std::string key;
-  /// Lets in clients with a certificate of these authorities alone.
+  /// If set, clients must present a certificate signed by these CAs.
   std::string client_ca;
   static constexpr std::array<std::string_view, 2> kRequiredFields{"cert", "key"};
 };
@@ -71,11 +71,11 @@ BOOST_DESCRIBE_STRUCT(GatewayTlsEntry, (), (cert, key, client_ca))
 struct GatewayEntry {
   std::vector<RouteEntry> routes;
   std::optional<GatewayTlsEntry> tls;
-  /// The largest body of a request.
+  /// The maximum size of a request body.
   std::uint64_t max_body_bytes = http::ServerOptions().max_body_bytes;
-  /// GET /openapi.json tells what the routes lead to.
+  /// Whether GET /openapi.json describes the routed services.
   bool openapi = false;
-  /// Addresses and CIDR ranges of the load balancers whose X-Forwarded-* headers are believed.
+  /// Addresses and CIDR ranges of the load balancers whose X-Forwarded-* headers are trusted.
   std::vector<std::string> trusted_proxies = {};
   /// How long a client's connection stays open without a request.
   std::optional<std::uint32_t> idle_timeout_ms = std::nullopt;
@@ -109,8 +109,8 @@ struct ProjectFile {
 };
 BOOST_DESCRIBE_STRUCT(ProjectFile, (), (platform, gateway, services))
 
-/// Parses and checks the text. INVALID_ARGUMENT names the field; an unknown key is refused, since it is a typing
-/// mistake here: nobody else writes this file.
+/// Parses and validates the text. INVALID_ARGUMENT names the field. Unknown keys are rejected: the file is written by
+/// hand, so they are typos.
 Result<ProjectFile> parse_project_file(const std::string& text);
 
 /// kGateway skips `services` and `platform.kafka`, so that a gateway on its own does not need their secrets.

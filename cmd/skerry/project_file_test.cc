@@ -57,7 +57,7 @@ TEST(ProjectFile, names_the_field_that_is_wrong) {
   EXPECT_NE(problem_with("gateway: {routes: [{path_prefix: x, service: a}]}").find("path_prefix"), std::string::npos);
   EXPECT_NE(problem_with("gateway: {routes: [{methods: [GET], service: a}]}").find("methods"), std::string::npos);
   EXPECT_NE(problem_with("gateway: {tls: {cert: a.crt}}").find("key"), std::string::npos);
-  EXPECT_NE(problem_with("services: [{name: a, program: x}, {name: a, program: y}]").find("stands twice"),
+  EXPECT_NE(problem_with("services: [{name: a, program: x}, {name: a, program: y}]").find("duplicate service"),
             std::string::npos);
 }
 

@@ -76,7 +76,9 @@ Task<> follow_rest_paths(platform::gateway::Gateway* gateway, const GatewayEntry
           if (paths.empty() || paths == told[route.service]) continue;
           told[route.service] = std::move(paths);
           const Result<> changed = gateway->set_routes(routes_of(*entry, told));
-          if (!changed) log::error("the gateway keeps its old routes", {{"error", changed.error().message()}});
+          if (!changed)
+            log::error("gateway route update failed, keeping the previous routes",
+                       {{"error", changed.error().message()}});
         }
       });
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a project file says of the gateway, as the gateway takes it.
+// Converts the `gateway` section of a project file to the gateway's routes and options.
 #pragma once
 
 #include <functional>

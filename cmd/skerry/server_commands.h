@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry etcd`, `skerry kafka`, `skerry collector`, `skerry gateway`: one server alone, until SIGINT or SIGTERM. Each
-// gives the exit code: 0 after an orderly stop, 1 when it cannot start or fails, 2 for a wrong option.
+// `skerry etcd`, `skerry kafka`, `skerry collector` and `skerry gateway` each run one standalone server until SIGINT or
+// SIGTERM. Each function returns the exit code: 0 after a graceful shutdown, 1 on failure, 2 for an invalid option.
 #pragma once
 
 #include <chrono>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ServerProcess: what every server of the binary has around it when it runs alone: telemetry, an admin listener, and a
-// stop by signals.
+// ServerProcess provides what every standalone server needs: telemetry, an admin listener, and shutdown on signals.
 //
 //   return run_server({.name = "etcd", .admin = "127.0.0.1:0"}, [&](ServerProcess& process) -> Task<> {
 //     auto server = co_await Server::open(...);

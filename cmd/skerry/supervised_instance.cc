@@ -38,7 +38,7 @@ Task<> SupervisedInstance::run() {
     if (stopping_.is_set()) co_return;
     if (!was_ready_) count_failed_start(exit);
     if (std::chrono::steady_clock::now() - started >= policy.healthy) delay = policy.first;
-    terminal_->say(fmt::format("{:<{}} {}; starting it again in {} ms", options_.label, kLabelWidth,
+    terminal_->say(fmt::format("{:<{}} {}; restarting in {} ms", options_.label, kLabelWidth,
                                exit ? exit->to_string() : std::string(exit.error().message()), delay.count()));
     co_await wait_before_restart(delay);
     delay = std::min(delay * 2, policy.longest);
@@ -101,7 +101,7 @@ Task<> SupervisedInstance::show_output() {
 }
 
 Task<> SupervisedInstance::wait_before_restart(std::chrono::milliseconds delay) {
-  // Ends early when the instance is to stop.
+  // stop() ends the delay early.
   (void)co_await with_timeout(delay, wait_for(stopping_)).result();
 }
 
@@ -119,9 +119,9 @@ std::string SupervisedInstance::last_lines() const {
 void SupervisedInstance::count_failed_start(const Result<ProcessExit>& exit) {
   if (failure_) return;
   if (!exit) {
-    failure_ = Error::make(exit.error().code(), "{} does not start: {}", options_.label, exit.error().message());
+    failure_ = Error::make(exit.error().code(), "{} failed to start: {}", options_.label, exit.error().message());
   } else if (++failed_starts_ >= options_.restart.max_failed_starts) {
-    failure_ = Error::failed_precondition("{} does not start: {} {} before it was ready, {} times. {}{}",
+    failure_ = Error::failed_precondition("{} failed to start: {} {} before it was ready, {} times. {}{}",
                                           options_.label, options_.program.program, exit->to_string(), failed_starts_,
                                           exit->clean() ? "A service must stay in the foreground. " : "", last_lines());
   }
@@ -133,7 +133,7 @@ Task<> SupervisedInstance::stop(std::chrono::nanoseconds limit) {
   stop_timeout_ = limit;
   terminate();
   if (co_await with_timeout(limit, wait_for(ended_)).result()) co_return;
-  terminal_->say(fmt::format("{:<{}} did not end in time and is killed", options_.label, kLabelWidth));
+  terminal_->say(fmt::format("{:<{}} did not stop in time; killing it", options_.label, kLabelWidth));
   if (process_ != nullptr) process_->signal(SIGKILL);
   co_await ended_.wait();
 }

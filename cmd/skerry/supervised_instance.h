@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SupervisedInstance: one instance of a service under `skerry dev`: started, its output shown, started again with
-// backoff when it ends by itself. Every start has an instance id of its own, so that what the registry still holds of a
-// killed process is never taken for its successor.
+// SupervisedInstance runs one instance of a service under `skerry dev`, shows its output, and restarts it with backoff
+// when it exits. Each start gets a new instance id, so that the stale registry entry of a killed process is never
+// mistaken for its successor.
 //
 //   SupervisedInstance instance({.label = "order-1", .service = "order", .program = {...}}, terminal);
 //   scope.go([&]() -> Task<> { co_await instance.run(); });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Terminal: the one output of `skerry dev`: what it does itself, and the joined output of the services. A service's
-// JSON log lines are written so that people can read them; every other line stays as it is.
+// Terminal is the combined output of `skerry dev`: its own messages and the output of all services. JSON log lines are
+// reformatted for reading; other lines are passed through.
 //
 //   12:00:01.042 order-1      INFO  order stored  order_id=o1 total_cents=990  trace=4bf92f3577b34da6a3ce929d0e0e4736
 //   12:00:01.043 order-1      not a log line

@@ -27,11 +27,11 @@ Result<> ConfigKey::validate() const {
 }
 
 Result<ConfigKey> ConfigKey::parse(std::string_view path) {
-  if (!path.starts_with(kConfigRoot)) return fail(Error::invalid_argument("not a configuration's key: {}", path));
+  if (!path.starts_with(kConfigRoot)) return fail(Error::invalid_argument("invalid configuration key: {}", path));
   std::string_view rest = path.substr(kConfigRoot.size());
   const std::size_t first = rest.find('/');
   const std::size_t second = first == std::string_view::npos ? first : rest.find('/', first + 1);
-  if (second == std::string_view::npos) return fail(Error::invalid_argument("not a configuration's key: {}", path));
+  if (second == std::string_view::npos) return fail(Error::invalid_argument("invalid configuration key: {}", path));
   ConfigKey key{.namespace_ = std::string(rest.substr(0, first)),
                 .group = std::string(rest.substr(first + 1, second - first - 1)),
                 .data_id = std::string(rest.substr(second + 1))};

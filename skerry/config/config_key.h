@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Where a configuration is kept in the registry: /skerry/config/{namespace}/{group}/{data_id}. Namespace and group are
-// Nacos's two levels of isolation; a service's own configuration has the name of the application as group and its own
-// name as data id.
+// ConfigKey locates a configuration in the registry: /skerry/config/{namespace}/{group}/{data_id}. Namespace and group
+// are two levels of isolation, as in Nacos. By convention, a service uses the application's name as the group and its
+// own name as the data id.
 //
 //   config::ConfigKey key{.group = "shop", .data_id = "order"};
 //   key.path();      // "/skerry/config/public/shop/order"
@@ -22,11 +22,12 @@ struct ConfigKey {
   std::string group;
   std::string data_id;
 
-  /// The key in the registry. Precondition: `validate` accepts it.
+  /// Returns the registry key. Precondition: validate() succeeds.
   std::string path() const;
-  /// INVALID_ARGUMENT naming the part that is empty, longer than 255 bytes, or has a slash or a control character.
+  /// Fails with INVALID_ARGUMENT if a part is empty, exceeds 255 bytes, or contains a slash or a control character. The
+  /// error names the part.
   Result<> validate() const;
-  /// The key for a path; INVALID_ARGUMENT for one that is not of this form.
+  /// Parses a registry key. Fails with INVALID_ARGUMENT if `path` has another form.
   static Result<ConfigKey> parse(std::string_view path);
   friend bool operator==(const ConfigKey&, const ConfigKey&) = default;
 };

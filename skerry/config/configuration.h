@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Configuration<T>: the live configuration of a process. Readers take a snapshot of the typed value or wait for the
-// next one; whoever has a new document for a layer (the registry's watch, a reloaded file) applies it. The one thing to
-// know: a document that does not fit changes nothing; it is reported, and `last_refusal` keeps the reason until a good
-// one comes.
+// Configuration<T> is the live configuration of a process. Readers take a snapshot of the typed value or wait for the
+// next one. Sources, such as a registry watch or a reloaded file, apply new documents to their layer. An invalid
+// document changes nothing: it is reported, and `last_refusal` returns the reason until a valid document arrives.
 //
 //   Result<std::unique_ptr<config::Configuration<OrderConfig>>> made =
 //       config::Configuration<OrderConfig>::create({.file = text, .environment = config::process_environment()});
 //   auto now = (*made)->get();                             // std::shared_ptr<const OrderConfig>
-//   Live<OrderConfig> live = (*made)->live();              // for those who want to be told of changes
+//   Live<OrderConfig> live = (*made)->live();              // to watch for changes
 #pragma once
 
 #include <functional>
@@ -23,39 +22,39 @@
 
 namespace skerry::config {
 
-/// Something that the log should say about the configuration.
+/// A configuration event to log.
 struct Report {
   enum class Severity : std::uint8_t {
-    kInfo,     ///< A layer changed what is in force.
-    kWarning,  ///< Accepted, with something ignored.
-    kError,    ///< Refused; what was in force stays.
+    kInfo,     ///< A layer changed the effective configuration.
+    kWarning,  ///< The document was accepted, but part of it was ignored.
+    kError,    ///< The document was rejected; the previous configuration stays in effect.
   };
   Severity severity;
   Layer layer;
   std::string message;
 };
 
-/// Called on the thread that applies, never under a lock. May be empty.
+/// Called on the thread that applies a change, with no lock held. May be empty.
 using Reporter = std::function<void(const Report&)>;
 
-/// What the layers begin with.
+/// The initial contents of the layers.
 template <class T>
 struct ConfigurationStart {
   T defaults{};
-  /// The file layer's JSON object; nullopt where there is none.
+  /// The file layer as a JSON object, if any.
   std::optional<std::string> file;
   std::vector<EnvironmentVariable> environment;
   Reporter reporter;
 };
 
-/// See the head of this file. All methods may be called from any thread.
+/// Thread-safe.
 template <class T>
 class Configuration {
  public:
   using Snapshot = typename Live<T>::Snapshot;
 
-  /// Fails where a later change would only be refused: a process does not start on a file or an environment that is
-  /// wrong, and not on defaults that nothing made valid.
+  /// Fails if the file or the environment is invalid, or if the defaults are invalid and no layer corrects them. A
+  /// process should not start in that case, whereas an invalid later change is only rejected.
   static Result<std::unique_ptr<Configuration>> create(ConfigurationStart<T> start) {
     auto configuration =
         std::make_unique<Configuration>(ByCreate(), std::move(start.defaults), std::move(start.reporter));
@@ -65,13 +64,13 @@ class Configuration {
     return configuration;
   }
 
-  /// The value in force.
+  /// Returns a snapshot of the current value.
   Snapshot get() const { return live_.get(); }
-  /// A handle to the value in force, for those who watch it or pass it on.
+  /// Returns a handle to the current value, which can be watched or passed on.
   Live<T> live() const { return live_; }
 
-  /// Replaces a layer by the JSON object in `text`, or takes it away (nullopt), and wakes the watchers if that changes
-  /// anything. On a failure nothing changes.
+  /// Replaces a layer with the JSON object in `text`, or removes the layer if `text` is nullopt. Wakes the watchers if
+  /// the effective configuration changes. On failure nothing changes.
   Result<> apply(Layer layer, const std::optional<std::string>& text) {
     return finish(layer, [&] { return text ? layers_.apply(layer, *text) : layers_.clear(layer); });
   }
@@ -80,17 +79,17 @@ class Configuration {
     return finish(Layer::kEnvironment, [&] { return layers_.apply_environment(variables); });
   }
 
-  /// The effective configuration as JSON text, for people.
+  /// Returns the effective configuration as JSON, for display.
   std::string document() const {
     std::lock_guard lock(mutex_);
     return json_text(layers_.document());
   }
-  /// The highest layer that sets the field with this path.
+  /// Returns the highest layer that sets the field at `path`.
   Layer origin(std::string_view path) const {
     std::lock_guard lock(mutex_);
     return layers_.origin(path);
   }
-  /// Why the newest document of this layer is not in force; nullopt when it is.
+  /// Returns why the layer's latest document was rejected, or nullopt if it was accepted.
   std::optional<Error> last_refusal(Layer layer) const {
     std::lock_guard lock(mutex_);
     return refusals_[static_cast<std::size_t>(layer)];
@@ -100,7 +99,7 @@ class Configuration {
   struct ByCreate {};
 
  public:
-  /// For create.
+  /// Use create() instead.
   Configuration(ByCreate, T defaults, Reporter reporter)
       : reporter_(std::move(reporter)), layers_(std::move(defaults)), live_(layers_.value()) {}
 
@@ -112,7 +111,7 @@ class Configuration {
     std::optional<Error>& refusal = refusals_[static_cast<std::size_t>(layer)];
     refusal.reset();
     if (!applied) refusal = applied.error();
-    // Under the lock, so that of two changes at once the later one's value is what stays.
+    // Published under the lock, so that the later of two concurrent changes wins.
     if (applied && applied->changed) live_.set(layers_.value());
     lock.unlock();
     report(layer, applied);
@@ -124,7 +123,7 @@ class Configuration {
     if (!reporter_) return;
     if (!applied) {
       reporter_({Report::Severity::kError, layer,
-                 fmt::format("refused, the last good configuration stays: {}", applied.error().message())});
+                 fmt::format("rejected, keeping the last valid configuration: {}", applied.error().message())});
       return;
     }
     for (const std::string& warning : applied->warnings) reporter_({Report::Severity::kWarning, layer, warning});

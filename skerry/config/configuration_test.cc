@@ -75,7 +75,7 @@ TEST(Configuration, a_refused_document_leaves_the_last_good_one_and_says_why) {
   EXPECT_EQ(reports, (std::vector<std::string>{
                          "1 registry: the unknown field colour is ignored",
                          "0 registry: changed the configuration",
-                         "2 refused, the last good configuration stays: registry: max_items: expected 1 to 1000",
+                         "2 rejected, keeping the last valid configuration: registry: max_items: expected 1 to 1000",
                      }));
   ASSERT_TRUE(orders->apply(Layer::kRegistry, R"({"max_items":21})").has_value());
   EXPECT_FALSE(orders->last_refusal(Layer::kRegistry).has_value());

@@ -58,7 +58,7 @@ struct LayerStack::Documents {
 LayerStack::LayerStack(std::string_view defaults, Read read)
     : read_(std::move(read)), documents_(std::make_unique<Documents>()) {
   Result<json::value> document = parse_json_value(defaults);
-  SKERRY_CHECK(document, "the defaults are JSON");
+  SKERRY_CHECK(document, "the configuration defaults must serialize to valid JSON");
   documents_->layers[0] = *document;
   documents_->merged = *std::move(document);
 }
@@ -95,7 +95,7 @@ Result<> LayerStack::check_own_fields(Layer layer, const Documents& documents,
 // Puts the document into its place in `next`, without a look at the layers above.
 Result<> LayerStack::put(Layer layer, const json::value* document, Documents& next,
                          std::vector<std::string>& warnings) const {
-  SKERRY_CHECK(layer != Layer::kDefaults, "the defaults are what the stack was made with");
+  SKERRY_CHECK(layer != Layer::kDefaults, "the defaults layer cannot be changed after construction");
   next.layers[index_of(layer)].reset();
   if (document == nullptr) return {};
   if (!document->is_object()) {
@@ -148,7 +148,7 @@ Result<Applied> LayerStack::start(const std::optional<std::string>& file,
   std::vector<std::string> unknown;
   const json::value document = environment_document(variables, schema, unknown);
   for (const std::string& name : unknown) {
-    applied.warnings.push_back(fmt::format("environment: {} names no field and is ignored", name));
+    applied.warnings.push_back(fmt::format("environment: {} does not match any field and is ignored", name));
   }
   Result<> done = put(Layer::kEnvironment, &document, next, applied.warnings);
   if (done) done = commit(Layer::kEnvironment, next, applied);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Layers<T>: what a configuration is made of, without I/O. Four layers are merged field by field, each over the ones
-// before it: the defaults of the struct, the file (`skerry.yaml`), the environment, and the registry. The one thing to
-// know: a document that does not fit is refused as a whole, and what was in force before stays in force.
+// Layers<T> merges a configuration from four layers, without I/O: the struct's defaults, the file (`skerry.yaml`), the
+// environment, and the registry. Later layers override earlier ones field by field. An invalid document is rejected
+// whole, and the previous configuration stays in effect.
 //
 //   struct OrderConfig {
 //     int max_items = 100;
@@ -18,8 +18,8 @@
 //   Result<config::Applied> applied = layers.apply(config::Layer::kRegistry, R"({"max_items": 20})");
 //   int limit = layers.value().max_items;      // 20
 //
-// Every layer has to be valid on top of those below it, so that taking an upper one away never leaves something
-// invalid. Not for use by two threads at once; skerry/config/configuration.h is the shared, live face.
+// Each layer must be valid on top of the layers below it, so that removing a higher layer never exposes an invalid
+// value. Not thread-safe; skerry/config/configuration.h has the thread-safe, live wrapper.
 #pragma once
 
 #include <array>
@@ -38,18 +38,18 @@
 
 namespace skerry::config {
 
-/// In the order in which they are laid over each other.
+/// In order of increasing precedence.
 enum class Layer : std::uint8_t { kDefaults, kFile, kEnvironment, kRegistry };
 inline constexpr std::size_t kLayerCount = 4;
 
-/// "defaults", "file", "environment", "registry".
+/// Returns "defaults", "file", "environment" or "registry".
 std::string_view layer_name(Layer layer);
 
-/// What an accepted change did.
+/// The outcome of an accepted change.
 struct Applied {
-  /// False when the effective configuration is the same as before.
+  /// Whether the effective configuration changed.
   bool changed = false;
-  /// Sentences for the log, such as the fields that the struct does not have.
+  /// Messages to log, for example about unknown fields.
   std::vector<std::string> warnings;
 };
 
@@ -58,7 +58,8 @@ namespace internal {
 /// The part of Layers that does not depend on T.
 class LayerStack {
  public:
-  /// Maps a merged document to the typed value and keeps it with keep = true; collects the unknown fields' paths.
+  /// Converts a merged document to the typed value, and stores the value if `keep` is true. Adds the paths of unknown
+  /// fields to `unknown`.
   using Read = std::function<Result<>(const boost::json::value& merged, std::vector<std::string>& unknown, bool keep)>;
 
   /// `defaults` is the JSON text of the struct's defaults, which need not pass its validation.
@@ -104,11 +105,10 @@ class Layers {
                  return {};
                }) {}
 
-  /// Replaces a layer by the JSON object in `text`, whatever it held before.
-  /// Errors: INVALID_ARGUMENT that begins with the layer's name and the path of the field; then nothing has changed.
-  /// Precondition: the layer is not kDefaults.
+  /// Replaces a layer with the JSON object in `text`. Fails with INVALID_ARGUMENT and changes nothing if the document
+  /// is invalid; the message starts with the layer's name and the field's path. Precondition: `layer` is not kDefaults.
   Result<Applied> apply(Layer layer, std::string_view text) { return stack_.apply_text(layer, text); }
-  /// The same for a document that is parsed already.
+  /// Like apply(), for a parsed document.
   Result<Applied> apply_document(Layer layer, const boost::json::value& document) {
     return stack_.apply(layer, &document);
   }
@@ -118,21 +118,20 @@ class Layers {
     return stack_.apply_environment(variables, internal::schema_of<T>());
   }
 
-  /// Sets the file and the environment in one step, as a process does when it starts: neither has to be valid without
-  /// the other.
+  /// Sets the file and environment layers in one step, for startup. Neither layer has to be valid without the other.
   Result<Applied> start(const std::optional<std::string>& file, const std::vector<EnvironmentVariable>& variables) {
     return stack_.start(file, variables, internal::schema_of<T>());
   }
 
-  /// Takes a layer away, so that the fields it set fall back to the layers below. Fails, and keeps it, when what
-  /// remains is not valid.
+  /// Removes a layer, so that its fields fall back to the layers below. Fails and keeps the layer if the result would
+  /// be invalid.
   Result<Applied> clear(Layer layer) { return stack_.apply(layer, nullptr); }
 
   /// The effective configuration. Valid until the next change.
   const T& value() const { return *value_; }
-  /// The effective configuration as JSON: with unknown fields, which another version may understand.
+  /// The effective configuration as JSON, including unknown fields, which another version may understand.
   const boost::json::value& document() const { return stack_.merged(); }
-  /// The highest layer that sets the field with this path ("limits.burst").
+  /// Returns the highest layer that sets the field at `path`, such as "limits.burst".
   Layer origin(std::string_view path) const { return stack_.origin(path); }
 
  private:

@@ -251,10 +251,10 @@ TEST(Layers, a_variable_that_names_no_field_is_a_warning) {
   ASSERT_TRUE(applied.has_value());
   EXPECT_FALSE(applied->changed);
   EXPECT_EQ(applied->warnings, (std::vector<std::string>{
-                                   "environment: SKERRY_CONFIG_ names no field and is ignored",
-                                   "environment: SKERRY_CONFIG_LIMITS__NOTHING names no field and is ignored",
-                                   "environment: SKERRY_CONFIG_MAX_ITEM names no field and is ignored",
-                                   "environment: SKERRY_CONFIG_MAX_ITEMS__DEEP names no field and is ignored",
+                                   "environment: SKERRY_CONFIG_ does not match any field and is ignored",
+                                   "environment: SKERRY_CONFIG_LIMITS__NOTHING does not match any field and is ignored",
+                                   "environment: SKERRY_CONFIG_MAX_ITEM does not match any field and is ignored",
+                                   "environment: SKERRY_CONFIG_MAX_ITEMS__DEEP does not match any field and is ignored",
                                }));
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RegistrySource: the registry as a configuration layer. It reads the document of one key once and follows it by watch,
-// so that a change is in force a moment after it was written, without a restart and without polling.
+// RegistrySource feeds a configuration layer from the registry. It reads one key and then watches it, so a change takes
+// effect moments after it is written, without a restart or polling.
 //
 //   config::RegistrySource source(client, {.group = "shop", .data_id = "order"}, configuration);
 //   scope.go([&]() -> Task<> { co_await source.run(); });
@@ -24,32 +24,32 @@ namespace skerry::config {
 
 class RegistrySource {
  public:
-  /// Takes the key's document, or nullopt when there is none. What it refuses it has reported.
+  /// Receives the key's document, or nullopt if the key does not exist. Must report invalid documents itself.
   using Apply = std::function<void(const std::optional<std::string>& document)>;
-  /// As etcd::MirrorOptions::on_connection.
+  /// See etcd::MirrorOptions::on_connection.
   using OnConnection = std::function<void(const Result<>&)>;
 
   RegistrySource(std::shared_ptr<etcd::Client> client, ConfigKey key, Apply apply, OnConnection on_connection = {});
-  /// Applies to the registry layer of a configuration, which must outlive this.
+  /// Updates the registry layer of `configuration`, which must outlive this object.
   template <class T>
   RegistrySource(std::shared_ptr<etcd::Client> client, ConfigKey key, Configuration<T>& configuration,
                  OnConnection on_connection = {})
       : RegistrySource(
             std::move(client), std::move(key),
             [&configuration](const std::optional<std::string>& document) {
-              // Refusals are reported by the configuration and do not concern the registry.
+              // The configuration reports rejected documents itself; the watch continues.
               (void)configuration.apply(Layer::kRegistry, document);
             },
             std::move(on_connection)) {}
   RegistrySource(const RegistrySource&) = delete;
   RegistrySource& operator=(const RegistrySource&) = delete;
 
-  /// Follows the key until cancelled, or until the registry refuses (PERMISSION_DENIED and its like); INVALID_ARGUMENT
-  /// for a key that cannot be one. While the registry cannot be reached it goes on trying, and what was applied last
-  /// stays. Deleting the key takes the layer away; a registry that comes back without its data does not.
+  /// Watches the key until cancelled. Fails if the registry rejects the request (such as PERMISSION_DENIED), or with
+  /// INVALID_ARGUMENT for an invalid key. While the registry is unreachable, keeps retrying and keeps the last
+  /// document. Deleting the key removes the layer, but a registry that restarts without its data does not.
   Task<> run();
 
-  /// Waits until the document, or that there is none, was applied for the first time.
+  /// Waits until the document, or its absence, has been applied for the first time.
   Task<> loaded() { co_await loaded_.wait(); }
 
  private:

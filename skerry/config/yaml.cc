@@ -170,7 +170,7 @@ class Converter {
       const std::string& key = member.first.Scalar();
       const bool is_merge = key == "<<" && !is_string(member.first);
       if (is_merge && merged) return fail(at_mark(mark, "duplicate merge key; write <<: [*first, *second]"));
-      if (object.contains(key)) return fail(at_mark(mark, fmt::format("{} is there twice", key)));
+      if (object.contains(key)) return fail(at_mark(mark, fmt::format("duplicate key {}", key)));
       Result<json::value> converted = convert(member.second, depth + 1);
       if (!converted) return converted;
       if (!is_merge) {
@@ -216,8 +216,7 @@ class DepthCounter final : public YAML::EventHandler {
   std::size_t depth_ = 0;
 };
 
-// Asks for two documents and no more: for some texts the parser gives empty documents for ever, so that YAML::LoadAll
-// does not end.
+// Reads at most two documents. For some inputs the parser yields empty documents forever, so YAML::LoadAll would hang.
 bool has_second_document(const std::string& text, DepthCounter& counter) {
   // yaml-cpp overlooks an unclosed quote if the text ends with white space, and takes the rest of the file as a string.
   const bool ends_blank = text.ends_with('\n') || text.ends_with(' ') || text.ends_with('\t');
@@ -270,7 +269,7 @@ Result<json::value> parse_document(std::string_view bytes, Converter converter) 
     return fail(Error::invalid_argument("the text has NUL bytes: it is binary or mixes encodings; save it as UTF-8"));
   }
   DepthCounter counter;
-  // yaml-cpp reports by exceptions, which end here.
+  // yaml-cpp reports errors by throwing.
   try {
     if (has_second_document(*text, counter)) return fail(Error::invalid_argument("expected one document, got several"));
     return converter.convert(YAML::Load(*text), 0);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// YAML as JSON: `skerry.yaml` is read into the same document form as every other layer, so that one mapping and one
-// kind of error message serve all. The plain scalars are those of the core schema of YAML 1.2 (section 10.3): null,
-// true and false, integers, reals; quoted ones are strings. So `no` is a string here and not false.
+// Parses YAML into JSON values, so that `skerry.yaml` shares its mapping and error messages with the other layers.
+// Plain scalars follow the YAML 1.2 core schema (section 10.3): null, true, false, integers and floats. Quoted scalars
+// are strings. In particular, `no` is a string, not false.
 //
 //   Result<boost::json::value> file = config::parse_yaml(text);
 #pragma once
@@ -17,23 +17,23 @@
 
 namespace skerry::config {
 
-/// The longest file that `read_yaml_file` and `parse_yaml` accept.
+/// The largest document that `read_yaml_file` and `parse_yaml` accept.
 inline constexpr std::size_t kMaxYamlBytes = std::size_t{1} << 20;
-/// The most nodes of one document, aliases counted as often as they are used: what keeps a small file whose aliases
-/// multiply from filling the memory.
+/// The maximum number of nodes per document. Each use of an alias counts, so that a small file with nested aliases
+/// cannot exhaust memory.
 inline constexpr std::size_t kMaxYamlNodes = 100'000;
 inline constexpr std::size_t kMaxYamlDepth = 32;
 
-/// Reads one YAML document. An empty one is null. Merge keys (`<<`) are applied. The text may be in any encoding that
-/// `decode_saved_text` reads; custom tags, and smart quotes or no-break spaces in place of syntax, are errors.
-/// Errors: INVALID_ARGUMENT with line and column for what is not YAML, for a key that is no scalar or comes twice, for
-/// more than one document, and for a value that JSON has no form for (.inf, .nan); RESOURCE_EXHAUSTED past the limits.
+/// Parses one YAML document; an empty one is null. Applies merge keys (`<<`). Accepts UTF-8, UTF-16 and UTF-32. Fails
+/// with INVALID_ARGUMENT, with line and column, for a syntax error, a duplicate or non-scalar key, a custom tag, smart
+/// quotes or no-break spaces in place of syntax, and values that JSON cannot represent (.inf, .nan). Also fails with
+/// INVALID_ARGUMENT for several documents, and with RESOURCE_EXHAUSTED beyond the limits above.
 Result<boost::json::value> parse_yaml(std::string_view text);
 
 /// Like `parse_yaml`, but every scalar except null is the string that was written: 1.10 stays "1.10".
 Result<boost::json::value> parse_yaml_as_strings(std::string_view text);
 
-/// Reads a file. Blocks; call it in `blocking` where a task does. The error of a wrong file begins with its path.
+/// Reads and parses a file. Errors start with the path. Blocks, so a task should call it through `blocking`.
 Result<boost::json::value> read_yaml_file(const std::string& path);
 
 }  // namespace skerry::config

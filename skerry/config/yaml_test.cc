@@ -46,7 +46,7 @@ TEST(Yaml, json_is_yaml) { EXPECT_EQ(yaml_as_json(R"({"a":[1,{"b":"c"}]})"), R"(
 
 TEST(Yaml, an_error_says_where) {
   EXPECT_TRUE(yaml_as_json("a: [1, 2\nb: 3").starts_with("INVALID_ARGUMENT: line 2"));
-  EXPECT_EQ(yaml_as_json("a: 1\na: 2\n"), "INVALID_ARGUMENT: line 2, column 1: a is there twice");
+  EXPECT_EQ(yaml_as_json("a: 1\na: 2\n"), "INVALID_ARGUMENT: line 2, column 1: duplicate key a");
   EXPECT_EQ(yaml_as_json("[.inf]"), "INVALID_ARGUMENT: line 1, column 2: expected a finite number");
   EXPECT_EQ(yaml_as_json("a: 1\n---\nb: 2\n"), "INVALID_ARGUMENT: expected one document, got several");
   // For the parser below this is an endless row of documents.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The transports over the network.
+// Creates the network transport for an OTLP collector: gRPC or HTTP, depending on the endpoint. Pass the result to an
+// Exporter (skerry/otlp/exporter.h).
 #pragma once
 
 #include <memory>
@@ -13,9 +14,9 @@
 
 namespace skerry::otlp {
 
-/// The transport that a collector's URL asks for (skerry/otlp/endpoint.h). Connects with the first request, and again
-/// whenever that is needed. `tls` is for https; null: the authorities of the system are trusted. To be made and used in
-/// tasks of one runtime.
+/// Returns a transport for `url`, or INVALID_ARGUMENT (see skerry/otlp/endpoint.h). The transport connects on the first
+/// request and reconnects as needed. `tls` is used for https; if null, the system's CAs are trusted. Create and use the
+/// transport in tasks of one runtime.
 Result<std::unique_ptr<Transport>> connect(std::string_view url, std::shared_ptr<net::TlsClient> tls = nullptr);
 
 struct Destination {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// From what a process collects about itself to OTLP's messages. Pure functions.
+// Converts spans, log records and metrics to OTLP export requests. The functions are pure.
 #pragma once
 
 #include <opentelemetry/proto/collector/logs/v1/logs_service.pb.h>
@@ -18,17 +18,17 @@ using TraceRequest = opentelemetry::proto::collector::trace::v1::ExportTraceServ
 using MetricsRequest = opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest;
 using LogsRequest = opentelemetry::proto::collector::logs::v1::ExportLogsServiceRequest;
 
-/// The instrumentation scope that everything is sent under.
+/// The instrumentation scope of all exported data.
 inline constexpr std::string_view kScopeName = "skerry";
 
-/// Takes the spans' texts out of them.
+/// Consumes the spans, so that their strings are moved instead of copied.
 TraceRequest trace_request(const telemetry::Resource& resource,
                            std::vector<std::unique_ptr<telemetry::SpanData>> spans);
 
 LogsRequest logs_request(const telemetry::Resource& resource,
                          std::vector<std::unique_ptr<telemetry::LogRecord>> records);
 
-/// Counters and histograms are cumulative from `start`, as Prometheus counts them.
+/// Counters and histograms are cumulative since `start`, as in Prometheus.
 MetricsRequest metrics_request(const telemetry::Resource& resource,
                                const std::vector<telemetry::MetricSnapshot>& snapshots, telemetry::WallTime start,
                                telemetry::WallTime now);

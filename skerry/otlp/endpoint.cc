@@ -18,7 +18,7 @@ std::string authority_text(std::string_view host, std::uint16_t port) {
 
 Result<Endpoint> parse_http(std::string_view text, std::optional<Protocol> protocol) {
   Result<http::Uri> uri = http::Uri::parse(text);
-  if (!uri) return fail(std::move(uri).error().annotate("the collector's URL"));
+  if (!uri) return fail(std::move(uri).error().annotate("invalid collector URL"));
   std::string base = uri->path;
   while (base.ends_with('/')) base.pop_back();
   const Protocol implied = base.empty() && uri->port == kGrpcPort ? Protocol::kGrpc : Protocol::kHttp;
@@ -41,7 +41,7 @@ Result<Endpoint> Endpoint::parse(std::string_view text, std::optional<Protocol> 
   const Result<http::Authority> authority = http::Authority::parse(host);
   if (!authority) {
     return fail(
-        Error::invalid_argument("the collector's URL '{}' is none: expected grpc://HOST:PORT, HOST:PORT or "
+        Error::invalid_argument("invalid collector URL '{}': expected grpc://HOST:PORT, HOST:PORT or "
                                 "http://HOST:PORT/PATH",
                                 text));
   }

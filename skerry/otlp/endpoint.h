@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Endpoint: where a collector listens and which of OTLP's two protocols it speaks there, from one text:
+// Endpoint is the address of a collector and the OTLP protocol to use, parsed from a URL:
 //
 //   "127.0.0.1:4317", "grpc://127.0.0.1:4317"        gRPC
-//   "http://127.0.0.1:4317"                          gRPC: the field writes its gRPC port so
+//   "http://127.0.0.1:4317"                          gRPC, by OpenTelemetry's convention for this port
 //   "http://127.0.0.1:4318", "http://host/base"      protobuf over HTTP, to /v1/traces, /base/v1/traces ...
-//   "https://..."                                    what http:// means, over TLS
+//   "https://..."                                    like http://, over TLS
 #pragma once
 
 #include <cstdint>
@@ -26,12 +26,12 @@ struct Endpoint {
   Protocol protocol = Protocol::kGrpc;
   /// "host:port".
   std::string authority;
-  /// What stands before /v1/traces; empty or "/base".
+  /// The path before /v1/traces: empty, or for example "/base".
   std::string base_path;
   bool tls = false;
 
-  /// A missing port is 80 for http://, 443 for https://, else the protocol's own. `protocol`, if given, overrides the
-  /// one that the text implies, except for grpc://. INVALID_ARGUMENT for any other text.
+  /// The default port is 80 for http://, 443 for https://, and otherwise kGrpcPort or kHttpPort. `protocol` overrides
+  /// the protocol that the URL implies, except for grpc://. Fails with INVALID_ARGUMENT for an invalid URL.
   static Result<Endpoint> parse(std::string_view text, std::optional<Protocol> protocol = std::nullopt);
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };

@@ -34,10 +34,10 @@ telemetry::Resource merged_resource(telemetry::Resource resource, const std::vec
 // The counters of one kind of telemetry.
 struct SignalCounters {
   SignalCounters(telemetry::Metrics& metrics, std::string_view signal)
-      : sent(metrics.counter("skerry_otlp_sent_total", "Items that the collector took", {{"signal", signal}})),
-        dropped(metrics.counter("skerry_otlp_dropped_total", "Items that the collector did not take",
+      : sent(metrics.counter("skerry_otlp_sent_total", "Items accepted by the collector", {{"signal", signal}})),
+        dropped(metrics.counter("skerry_otlp_dropped_total", "Items dropped because the collector did not accept them",
                                 {{"signal", signal}})),
-        failures(metrics.counter("skerry_otlp_failures_total", "Attempts to send that failed", {{"signal", signal}})),
+        failures(metrics.counter("skerry_otlp_failures_total", "Failed export attempts", {{"signal", signal}})),
         name(signal) {}
   telemetry::Counter sent;
   telemetry::Counter dropped;
@@ -214,12 +214,12 @@ class ExporterCore {
   // a collector may accept one and reject another.
   void note_failure(SignalCounters& signal, const Error& error) {
     if (std::exchange(signal.failing, true)) return;
-    telemetry_.logger().write(telemetry::LogLevel::kWarning, "telemetry cannot be exported",
+    telemetry_.logger().write(telemetry::LogLevel::kWarning, "telemetry export failed",
                               {{"error", error.to_string()}, {"signal", signal.name}});
   }
   void note_success(SignalCounters& signal) {
     if (!std::exchange(signal.failing, false)) return;
-    telemetry_.logger().write(telemetry::LogLevel::kInfo, "telemetry is exported again", {{"signal", signal.name}});
+    telemetry_.logger().write(telemetry::LogLevel::kInfo, "telemetry export recovered", {{"signal", signal.name}});
   }
 
   Telemetry& telemetry_;

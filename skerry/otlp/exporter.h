@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Exporter: sends what a process's Telemetry collects to a collector by OTLP, in batches, from one task for each kind.
-// It never slows the process down: what the collector does not take in time is dropped and counted. What the exporter's
-// own calls would observe is not observed.
+// Exporter sends a Telemetry's data to an OTLP collector in batches, with one task per signal. It never slows the
+// process down: data that the collector does not accept in time is dropped and counted. The exporter's own requests are
+// not instrumented.
 //
 //   Result<std::unique_ptr<Transport>> transport = connect("http://127.0.0.1:4317");     // skerry/otlp/connect.h
 //   Exporter exporter(telemetry, *std::move(transport));
 //   exporter.start();
-//   ...
+//   co_await serve();
 //   co_await exporter.stop(2s);                                                          // sends what is left
 #pragma once
 
@@ -23,21 +23,22 @@
 namespace skerry::otlp {
 
 struct ExporterOptions {
+  /// Whether to export log records.
   bool logs = false;
-  /// How often metrics are sent; 0: never, since they are usually fetched from /metrics.
+  /// How often to export metrics. 0 disables the export, since metrics are usually scraped from /metrics.
   std::chrono::milliseconds metrics_interval{0};
-  /// A batch is sent when it has so many items or bytes (as they lie in memory), or when its oldest item is so old.
+  /// A batch is sent when it reaches this many items or bytes (in memory), or when its oldest item reaches this age.
   std::size_t batch_items = 512;
   std::size_t batch_bytes = 2 * 1024 * 1024;
   std::chrono::milliseconds batch_delay{500};
-  /// For one attempt to send.
+  /// The timeout per attempt.
   std::chrono::milliseconds timeout{10'000};
-  /// A batch is given up after so many attempts. Between them the wait doubles, from the first to the longest, and each
-  /// is shortened at random by up to a half.
+  /// A batch is dropped after this many attempts. The delay between attempts doubles from `first_backoff` up to
+  /// `max_backoff`, and jitter shortens each delay by up to half.
   std::size_t max_attempts = 6;
   std::chrono::milliseconds first_backoff{250};
   std::chrono::milliseconds max_backoff{8'000};
-  /// False: spans are neither recorded nor sent.
+  /// If false, spans are neither recorded nor sent.
   bool spans = true;
 };
 
@@ -55,11 +56,11 @@ class Exporter {
   Exporter(const Exporter&) = delete;
   Exporter& operator=(const Exporter&) = delete;
 
-  /// Opens the queues and starts sending, on this worker. Call once, from a task.
+  /// Opens the queues and starts exporting on the current worker. Call once, from a task.
   void start();
 
-  /// Sends what is queued, for at most `limit`, closes the queues and ends the tasks. What is left then is dropped and
-  /// counted. Call from a task; nothing when it was never started.
+  /// Flushes the queues for at most `limit`, closes them, and ends the tasks. Remaining items are dropped and counted.
+  /// Does nothing if start() was never called.
   Task<> stop(std::chrono::nanoseconds limit);
 
  private:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OTLP over gRPC (https://opentelemetry.io/docs/specs/otlp/#otlpgrpc).
+// The transport for OTLP over gRPC (https://opentelemetry.io/docs/specs/otlp/#otlpgrpc). To choose the transport from a
+// URL, use skerry/otlp/connect.h.
 #pragma once
 
 #include <memory>
@@ -11,7 +12,7 @@
 
 namespace skerry::otlp {
 
-/// Without `tls` nothing is encrypted.
+/// Returns a transport to `authority` ("host:port"). If `tls` is null, the connection is not encrypted.
 std::unique_ptr<Transport> make_grpc_transport(std::string authority, std::shared_ptr<net::TlsClient> tls,
                                                const RequestOptions& options = {});
 

@@ -17,15 +17,15 @@ constexpr std::string_view kProtobufType = "application/x-protobuf";
 // The statuses after which a request may be sent again, by OTLP's specification; of the others none is retryable, so
 // their codes must not be either.
 Error error_of(const http::Response& response) {
-  Error error = http::http_error(response.status, "the collector answered {}", response.status);
+  Error error = http::http_error(response.status, "the collector returned HTTP {}", response.status);
   switch (response.status) {
     case 429:
-      error = Error::resource_exhausted("the collector answered 429");
+      error = Error::resource_exhausted("the collector returned HTTP 429");
       break;
     case 502:
     case 503:
     case 504:
-      error = Error::unavailable("the collector answered {}", response.status);
+      error = Error::unavailable("the collector returned HTTP {}", response.status);
       break;
     default:
       return Error::invalid_argument("{}", error.message());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OTLP over HTTP with binary protobuf (https://opentelemetry.io/docs/specs/otlp/#otlphttp).
+// The transport for OTLP over HTTP with binary protobuf (https://opentelemetry.io/docs/specs/otlp/#otlphttp). To choose
+// the transport from a URL, use skerry/otlp/connect.h.
 #pragma once
 
 #include <memory>
@@ -11,10 +12,10 @@
 
 namespace skerry::otlp {
 
-/// What a collector may answer at most.
+/// The largest response body accepted from a collector.
 inline constexpr std::size_t kMaxResponseBytes = 256 * 1024;
 
-/// `tls` is for an endpoint with TLS.
+/// Returns a transport to `endpoint`. `tls` is used if the endpoint requires TLS.
 std::unique_ptr<Transport> make_http_transport(Endpoint endpoint, std::shared_ptr<net::TlsClient> tls,
                                                RequestOptions options = {});
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Transport: how an export request reaches a collector. The exporter batches, retries and counts; a transport sends one
-// request and says what became of it.
+// Transport is the interface that delivers export requests to a collector. A transport sends one request and returns
+// the outcome; batching, retries and counting are the exporter's job.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace skerry::otlp {
 
-/// The collector has the request; a part of it may have been refused for good (OTLP's partial success).
+/// The outcome of a delivered request. The collector may have rejected some items permanently (OTLP partial success).
 struct SendOutcome {
   std::int64_t rejected = 0;
   std::string message;
@@ -30,7 +30,7 @@ struct RequestOptions {
   std::string path = {};
 };
 
-/// Used by one task for each kind of request at a time. The requests are shared so that they can be sent again.
+/// At most one request per signal is in flight at a time. Requests are shared pointers so that they can be retried.
 class Transport {
  public:
   virtual ~Transport() = default;
@@ -39,9 +39,8 @@ class Transport {
   virtual Task<SendOutcome> send_logs(std::shared_ptr<const LogsRequest> request) = 0;
 };
 
-/// True for failures after which the same request may be sent again: those of the table in OTLP's specification,
-/// section "Failures". RESOURCE_EXHAUSTED is one only where the collector said when to come back
-/// (skerry/resilience/retry_after.h).
+/// Whether the error is retryable according to the "Failures" section of the OTLP specification. RESOURCE_EXHAUSTED is
+/// retryable only if the collector sent a retry delay (skerry/resilience/retry_after.h).
 bool may_be_sent_again(const Error& error);
 
 }  // namespace skerry::otlp

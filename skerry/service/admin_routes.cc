@@ -12,12 +12,12 @@ namespace skerry {
 
 namespace {
 
-// A service that answers the path itself keeps its route, so a refusal is no failure.
+// Ignores conflicts: a route that the service has defined itself takes precedence.
 void add_if_free(http::Routes& routes, std::string_view pattern, http::Handler handler) {
   (void)routes.add("GET", pattern, std::move(handler));
 }
 
-// The parameter decides, or else whether the client names plain text and not JSON among what it takes.
+// The `format` parameter decides. Without it, text is chosen if Accept lists text/plain but not JSON.
 Result<bool> wants_text(const http::Request& request) {
   Result<std::optional<std::string>> format = request.query_param("format");
   if (!format) return fail(std::move(format).error());
@@ -33,7 +33,7 @@ Task<http::Response> list_tasks(http::Request request) {
   std::vector<TaskInfo> tasks = co_await Runtime::current().tasks();
   const std::size_t total = tasks.size();
   if (tasks.size() > kMaxListedTasks) tasks.resize(kMaxListedTasks);
-  // Away from the worker: the program's symbols are read for the first of them.
+  // Runs on the blocking pool, because the first call loads the program's symbols.
   std::string body = co_await blocking([tasks = std::move(tasks), total, as_text] {
     return as_text ? fmt::format("{} tasks\n\n{}", total, tasks_text(tasks)) : internal::tasks_json(tasks, total);
   });

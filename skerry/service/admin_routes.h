@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What every process answers about itself: /metrics (Prometheus text), /health (the process lives), /ready (it takes
-// requests: 200, else 503 with the conditions that do not hold), /debug/tasks (what runs and what it waits for), and
-// /debug/grpc (calls and connections).
+// The admin endpoints of every server process: /metrics (Prometheus text), /health (liveness), /ready (200 when ready
+// for requests, otherwise 503 with the conditions), /debug/tasks (live tasks and what they wait for), and /debug/grpc
+// (calls and connections). Service adds all of them automatically.
 #pragma once
 
 #include <memory>
@@ -17,22 +17,22 @@
 
 namespace skerry {
 
-/// The most tasks that /debug/tasks lists; it says when there are more.
+/// The maximum number of tasks that /debug/tasks lists. The response also reports the total.
 inline constexpr std::size_t kMaxListedTasks = 10'000;
 
-/// Adds /metrics, /health and /ready. What a path has a route for already stays. `telemetry` and `readiness` must
-/// outlive the routes.
+/// Adds /metrics, /health and /ready, except where a route already exists. `telemetry` and `readiness` must outlive the
+/// routes.
 void add_health_routes(http::Routes& routes, telemetry::Telemetry& telemetry, const Readiness& readiness);
 
-/// Adds /debug/tasks: JSON, or text with ?format=text or `Accept: text/plain`. For the admin port alone: it shows the
-/// inside of the process.
+/// Adds /debug/tasks, which returns JSON, or text with ?format=text or `Accept: text/plain`. Exposes process internals,
+/// so serve it on the admin port only.
 void add_debug_routes(http::Routes& routes);
 
-/// Adds /debug/grpc, which tells as JSON what gRPC's channelz does: how the calls of each method went, here and through
-/// the channels, and what the channels are connected with.
+/// Adds /debug/grpc, a JSON counterpart of gRPC's channelz: call counts per method for the server and for each channel,
+/// and the connections of each channel.
 void add_call_route(http::Routes& routes, std::shared_ptr<const grpc::Dispatcher> dispatcher,
                     std::vector<std::weak_ptr<grpc::Channel>> channels);
-/// The same for a list of channels that changes.
+/// Overload for a list of channels that changes at run time.
 void add_call_route(http::Routes& routes, std::shared_ptr<const grpc::Dispatcher> dispatcher,
                     Live<std::vector<std::weak_ptr<grpc::Channel>>> channels);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Readiness: what has to be so before a process takes requests, by name. /ready answers from it.
+// Readiness is a set of named conditions that must all be true before a process should receive requests. /ready reports
+// its state.
 //
 //   Readiness readiness;
 //   Live<bool> registered = readiness.add("registered");
@@ -19,22 +20,22 @@
 
 namespace skerry {
 
-/// Any thread.
+/// Thread-safe.
 class Readiness {
  public:
-  /// A condition, false until its handle is set.
+  /// Adds a condition that is false until the returned handle is set to true.
   Live<bool> add(std::string name);
-  /// A condition that something else sets.
+  /// Adds a condition that follows an existing value.
   void add(std::string name, Live<bool> condition);
 
-  /// From now on the process is not ready, whatever the conditions are.
+  /// Makes the process permanently unready, regardless of the conditions.
   void stop();
 
   struct State {
     bool ready = false;
     bool stopping = false;
     std::vector<std::pair<std::string, bool>> conditions;
-    /// {"ready":false,"conditions":{"registered":false}}
+    /// Returns the body of /ready, such as {"ready":false,"conditions":{"registered":false}}.
     std::string json() const;
   };
   State state() const;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Service: what a service's main() holds. It wires everything below it: one port for HTTP and gRPC, an admin port,
-// registration, clients of other services, live configuration, telemetry, and an orderly stop.
+// Service is the entry point of a microservice; create one in main(). It provides one port for HTTP and gRPC, an admin
+// port, registration, clients for other services, live configuration, telemetry and graceful shutdown.
 //
 //   int main(int argc, char** argv) {
 //     Service app("user", argc, argv);
@@ -12,13 +12,12 @@
 //     return app.run();
 //   }
 //
-// The one thing to know: all routes are added before run(), which serves until SIGINT or SIGTERM. What is wrong with
-// the command line, a route or a configuration is reported by run(), which then gives an exit code and serves nothing.
+// Add all routes before run(), which serves until SIGINT or SIGTERM. If the command line, a route or a configuration is
+// invalid, run() reports the error and returns an exit code without serving.
 //
-// run() starts in this order: telemetry, the registry's configuration, what on_start was given, the listeners, the
-// tasks of `background`, the registration. It stops in the reverse order: the instance leaves the registry and /ready
-// says so, requests in flight are finished, background tasks are cancelled, what on_stop was given runs, telemetry is
-// flushed.
+// Startup order: telemetry, configuration from the registry, on_start hooks, listeners, background tasks, registration.
+// Shutdown is the reverse: /ready fails and the instance deregisters, in-flight requests finish, background tasks are
+// cancelled, on_stop hooks run, and telemetry is flushed.
 #pragma once
 
 #include <concepts>
@@ -51,10 +50,10 @@ namespace skerry {
 namespace internal {
 class ServiceState;
 
-/// What the registry and the environment bring to one configuration; gives why it cannot be.
+/// Applies a document from the registry to one configuration. Fails if the document is invalid.
 using ConfigurationApply = std::function<Result<>(const std::optional<std::string>& document)>;
 
-/// "user" for "shop.v1.UserService".
+/// Returns "user" for "shop.v1.UserService".
 std::string service_of_interface(std::string_view full_name);
 }  // namespace internal
 
@@ -62,38 +61,37 @@ std::string service_of_interface(std::string_view full_name);
 /// background(), readiness(), on_stop(), data_directory() and telemetry().
 class Service {
  public:
-  /// `name` is what the service is registered as. Reads the command line and the environment, see service_options.h.
-  /// Blocks SIGINT and SIGTERM for the process, so make it before any thread.
+  /// Creates a service that registers as `name`. Reads the command line and the environment (see service_options.h).
+  /// Blocks SIGINT and SIGTERM for the process, so construct the Service before starting any thread.
   Service(std::string name, int argc, char** argv);
   ~Service();
   Service(const Service&) = delete;
   Service& operator=(const Service&) = delete;
 
   const std::string& name() const;
-  /// Where this instance keeps what must survive it (--data). Made when it is not there.
+  /// The directory for persistent data (--data). Created if it does not exist.
   const std::filesystem::path& data_directory() const;
   telemetry::Telemetry& telemetry();
-  /// The event broker, for events::BusOptions::brokers: host:port, several with commas (--kafka). Empty where the
-  /// service was told that there is none.
+  /// The comma-separated broker addresses (--kafka), for events::BusOptions::brokers. Empty with `--kafka none`.
   const std::string& kafka() const;
   /// The client properties for that broker, for events::BusOptions::properties (--kafka-config, --kafka-property).
   const std::map<std::string, std::string>& kafka_properties() const;
 
-  /// Serves a generated interface by gRPC, gRPC-Web, Connect and JSON. To be called before client<S>().
+  /// Serves a generated interface over gRPC, gRPC-Web, Connect and JSON. Call before client<S>().
   template <grpc::Service S>
   void serve(std::shared_ptr<S> implementation) {
     grpc_server().serve<S>(std::move(implementation));
   }
 
-  /// Runs around every call of the services above, local ones too (skerry/grpc/dispatcher.h).
+  /// Adds an interceptor for all calls to the served interfaces, including local calls (skerry/grpc/dispatcher.h).
   void add_interceptor(grpc::ServerInterceptor interceptor) { grpc_server().add_interceptor(std::move(interceptor)); }
-  /// Runs around every call of the clients that are made from now on (skerry/grpc/channel.h).
+  /// Adds an interceptor to all clients created after this call (skerry/grpc/channel.h).
   void add_client_interceptor(grpc::ClientInterceptor interceptor) {
     client_interceptors_.push_back(std::move(interceptor));
   }
 
-  /// Answers requests for the pattern, with middleware for this route alone (skerry/http/routes.h). A handler takes the
-  /// request, or what it needs of it, and gives a response or what is to be answered as JSON (skerry/http/typed.h).
+  /// Adds a route, with optional middleware for this route only (skerry/http/routes.h). The handler takes the request
+  /// or typed parts of it, and returns a response or a value to send as JSON (skerry/http/typed.h).
   void get(std::string_view pattern, http::RouteHandler handler, const std::vector<http::Middleware>& around = {}) {
     routes().get(pattern, std::move(handler), around);
   }
@@ -109,35 +107,36 @@ class Service {
   void del(std::string_view pattern, http::RouteHandler handler, const std::vector<http::Middleware>& around = {}) {
     routes().del(pattern, std::move(handler), around);
   }
-  /// All routes of the service's port: for groups, middleware around many and static files.
+  /// The routes of the service port. Use this for route groups, shared middleware and static files.
   http::Routes& routes();
 
-  /// How the service's port is served: limits of size, number and time. To be changed before run(); `tls` is set where
-  /// the options of the command line say so.
+  /// The size limits, count limits and timeouts of the service port. Change them before run(). `tls` is already set
+  /// from the command-line options.
   http::ServerOptions& server_options();
 
-  /// The routes of the admin port, for what an operator asks of this service alone (skerry ctl); they stand beside
-  /// /metrics, /health, /ready and /debug/tasks. To be added to before run() or in on_start, where a failure keeps the
-  /// service from starting: `co_await saga::add_admin_routes(app.admin_routes(), sagas);`
+  /// The routes of the admin port. Add operator endpoints (as used by skerry ctl) here, next to /metrics, /health,
+  /// /ready and /debug/tasks. Add them before run() or in on_start, where an error fails the startup. For an example,
+  /// see saga::add_admin_routes.
   http::Routes& admin_routes();
 
-  /// The service that has this interface: the implementation in this process when there is one, else a client that
-  /// calls the live instances of the named service in the registry. Without a name that is the interface's own, in
-  /// lower case and without "Service": UserService is found at `user`. Deadlines, retries and limits of the calls
-  /// follow the service config (skerry/grpc/service_config.h) that the registry has under
-  /// /skerry/config/public/grpc/{service}. May outlive this object, but not be called then.
+  /// Returns a client for the interface. The client calls the implementation in this process if there is one, and
+  /// otherwise the live instances registered as `service`. The default name is the interface name in lower case without
+  /// "Service": `user` for UserService. Deadlines, retries and limits follow the service config
+  /// (skerry/grpc/service_config.h) at /skerry/config/public/grpc/{service} in the registry. The client may outlive
+  /// this object, but must not be called afterwards.
   template <grpc::Service S>
   std::shared_ptr<S> client(std::string service = internal::service_of_interface(grpc::ServiceTraits<S>::kFullName)) {
     if (grpc_server().has<S>()) return grpc_server().local_client<S>(client_interceptors_);
     return grpc::make_client<S>(grpc_channel(std::move(service), client_interceptors_));
   }
-  /// An HTTP/1.1 client that knows the services of the registry by name, `get("http://user/api/users/u1")`, and repeats
-  /// idempotent requests that fail. For WebSockets: `http::WebSocket::connect(app.http_client(), "ws://user/feed")`.
+  /// An HTTP/1.1 client that resolves service names through the registry, as in `get("http://user/api/users/u1")`, and
+  /// retries failed idempotent requests.
+  /// For WebSockets: `http::WebSocket::connect(app.http_client(), "ws://user/feed")`.
   http::Client& http_client();
 
-  /// The configuration of this service: the defaults, `skerry.yaml`, the environment and the registry, in this order
-  /// (skerry/config/layers.h). The key's data id is the service's name unless it is given. What the handle shows
-  /// changes when the registry's document does.
+  /// Returns the live configuration, merged from the defaults, `skerry.yaml`, the environment and the registry, in
+  /// increasing precedence (skerry/config/layers.h). The key's data id defaults to the service name. The value is
+  /// updated whenever the registry's document changes.
   template <class T>
   Live<T> config(config::ConfigKey key = {.group = "default"}, T defaults = {}) {
     config::ConfigurationStart<T> start{.defaults = std::move(defaults), .file = {}, .environment = {}, .reporter = {}};
@@ -154,19 +153,19 @@ class Service {
     return configuration->live();
   }
 
-  /// Runs before the service listens; when it fails, the service does not start. Several run one after the other.
+  /// Adds a hook that runs before the service listens. Hooks run in order; if one fails, the service does not start.
   void on_start(std::function<Task<>()> hook);
-  /// Runs when the last request has been answered. Its failure is logged.
+  /// Adds a hook that runs after the last request has completed. Errors are logged.
   void on_stop(std::function<Task<>()> hook);
-  /// Runs beside the requests until it is cancelled at the stop. When it fails, the service stops and run() gives the
-  /// failure's exit code. `task_name` is for logs.
+  /// Runs `task` concurrently with requests, and cancels it at shutdown. If the task fails, the service stops and run()
+  /// returns 1. `task_name` appears in logs.
   void background(std::string task_name, std::function<Task<>()> task);
 
-  /// A condition of /ready: false until the handle is set to true.
+  /// Adds a condition to /ready. The condition is false until the returned handle is set to true.
   Live<bool> readiness(std::string condition);
 
-  /// Serves until SIGINT or SIGTERM; a second signal ends the process at once. Gives main's exit code: 0 after an
-  /// orderly stop. Once.
+  /// Serves until SIGINT or SIGTERM; a second signal terminates the process immediately. Returns the exit code for
+  /// main(): 0 after a graceful shutdown, 1 after a failure, 2 for an invalid setup. Call once.
   int run();
 
  private:

@@ -50,28 +50,26 @@ struct OptionName {
 };
 
 constexpr OptionName kOptions[] = {
-    {"--listen", "SKERRY_LISTEN", "Where HTTP and gRPC are served; port 0 is a free one", &OptionTexts::listen},
-    {"--advertise", "SKERRY_ADVERTISE", "Where others call it, when that is not where it listens",
+    {"--listen", "SKERRY_LISTEN", "Address for HTTP and gRPC; port 0 picks a free port", &OptionTexts::listen},
+    {"--advertise", "SKERRY_ADVERTISE", "Address to publish in the registry; default: the listen address",
      &OptionTexts::advertise},
-    {"--admin", "SKERRY_ADMIN", "Where /metrics, /health, /ready and /debug are served", &OptionTexts::admin},
-    {"--data", "SKERRY_DATA", "Directory of what must survive the process", &OptionTexts::data},
+    {"--admin", "SKERRY_ADMIN", "Address for /metrics, /health, /ready and /debug", &OptionTexts::admin},
+    {"--data", "SKERRY_DATA", "Directory for persistent data", &OptionTexts::data},
     {"--etcd", "SKERRY_ETCD", "URL of the registry, or 'none'", &OptionTexts::etcd},
-    {"--etcd-user", "SKERRY_ETCD_USER", "name:password for the registry; only the variable keeps it from other users",
-     &OptionTexts::etcd_user},
+    {"--etcd-user", "SKERRY_ETCD_USER",
+     "name:password for the registry; prefer the variable, since other users can see flags", &OptionTexts::etcd_user},
     {"--etcd-ca", "SKERRY_ETCD_CA", "CA certificates (PEM) of an https registry", &OptionTexts::etcd_ca},
     {"--etcd-cert", "SKERRY_ETCD_CERT", "Client certificate (PEM) for the registry", &OptionTexts::etcd_cert},
     {"--etcd-key", "SKERRY_ETCD_KEY", "Private key (PEM) of --etcd-cert", &OptionTexts::etcd_key},
-    {"--kafka", "SKERRY_KAFKA", "host:port of the event broker, several with commas, or 'none'", &OptionTexts::kafka},
+    {"--kafka", "SKERRY_KAFKA", "Comma-separated host:port of the event brokers, or 'none'", &OptionTexts::kafka},
     {"--otlp", "OTEL_EXPORTER_OTLP_ENDPOINT", "URL of the trace collector, or 'none'", &OptionTexts::otlp},
     {"--instance", "SKERRY_INSTANCE", "Id of this instance in the registry", &OptionTexts::instance},
-    {"--tls-cert", "SKERRY_TLS_CERT", "Certificate (PEM) to serve TLS with, followed by its issuers'",
-     &OptionTexts::tls_cert},
-    {"--tls-key", "SKERRY_TLS_KEY", "Its key (PEM, without a password)", &OptionTexts::tls_key},
-    {"--tls-client-ca", "SKERRY_TLS_CLIENT_CA", "Authorities (PEM) of the clients that are let in, and no others",
+    {"--tls-cert", "SKERRY_TLS_CERT", "Certificate chain (PEM) for serving TLS, leaf first", &OptionTexts::tls_cert},
+    {"--tls-key", "SKERRY_TLS_KEY", "Unencrypted private key (PEM) of --tls-cert", &OptionTexts::tls_key},
+    {"--tls-client-ca", "SKERRY_TLS_CLIENT_CA", "Require client certificates signed by these CAs (PEM)",
      &OptionTexts::tls_client_ca},
-    {"--tls-ca", "SKERRY_TLS_CA", "Authorities (PEM) of the services that are called, which then is done over TLS",
-     &OptionTexts::tls_ca},
-    {"--workers", "SKERRY_WORKERS", "Threads that run tasks; 0 is one for each processor", &OptionTexts::workers},
+    {"--tls-ca", "SKERRY_TLS_CA", "Call services over TLS, trusting these CAs (PEM)", &OptionTexts::tls_ca},
+    {"--workers", "SKERRY_WORKERS", "Number of worker threads; 0 means one per CPU", &OptionTexts::workers},
     {"--log-level", "SKERRY_LOG_LEVEL", "debug, info, warning or error", &OptionTexts::log_level},
     {"--log-format", "SKERRY_LOG_FORMAT", "json, or ecs for the Elastic Common Schema", &OptionTexts::log_format},
     {"--drain-delay", "SKERRY_DRAIN_DELAY", "How long to keep serving after SIGTERM while /ready fails, such as 5s",
@@ -125,7 +123,7 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
   }
   if (is_wildcard(listen->host) && !options.advertise) {
     return fail(
-        Error::invalid_argument("--listen {}: say with --advertise HOST:PORT where others reach it", texts.listen));
+        Error::invalid_argument("--listen {}: a wildcard address requires --advertise HOST:PORT", texts.listen));
   }
   options.listen = *std::move(listen);
   options.admin = *std::move(admin);

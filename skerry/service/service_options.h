@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a service is told from outside, by its command line and, for each option, by an environment variable that counts
-// where the option is not given.
+// The command-line options of a service. Each option has an environment variable, which applies if the flag is absent.
 //
 //   --listen ADDR    SKERRY_LISTEN                  127.0.0.1:0: loopback, a free port
-//   --advertise ADDR SKERRY_ADVERTISE               where --listen got to; needed when that is 0.0.0.0 or [::]
+//   --advertise ADDR SKERRY_ADVERTISE               the listen address; required if that is 0.0.0.0 or [::]
 //   --admin ADDR     SKERRY_ADMIN                   127.0.0.1:0
 //   --data DIR       SKERRY_DATA                    .skerry/{service}
 //   --etcd URL       SKERRY_ETCD                    http://127.0.0.1:2379; "none": no registry
 //   --etcd-user U:P  SKERRY_ETCD_USER               none
 //   --otlp URL       OTEL_EXPORTER_OTLP_ENDPOINT    http://127.0.0.1:4317; "none": no export
-//   --instance ID    SKERRY_INSTANCE                {service}- and eight random letters
+//   --instance ID    SKERRY_INSTANCE                {service}- and eight random characters
 //   --tls-cert FILE  SKERRY_TLS_CERT                with --tls-key: serves TLS; see skerry/service/tls_files.h
 //   --tls-key FILE   SKERRY_TLS_KEY
-//   --tls-client-ca FILE  SKERRY_TLS_CLIENT_CA      lets in clients with a certificate of these authorities alone
-//   --tls-ca FILE    SKERRY_TLS_CA                  calls other services over TLS, trusting these authorities
-//   --workers N      SKERRY_WORKERS                 one for each processor
+//   --tls-client-ca FILE  SKERRY_TLS_CLIENT_CA      requires client certificates signed by these CAs
+//   --tls-ca FILE    SKERRY_TLS_CA                  calls other services over TLS, trusting these CAs
+//   --workers N      SKERRY_WORKERS                 one per CPU
 //   --log-level L    SKERRY_LOG_LEVEL               info
 //   --log-format F   SKERRY_LOG_FORMAT              json; "ecs": the Elastic Common Schema
 //   --drain-delay D  SKERRY_DRAIN_DELAY             100ms with a registry: keeps serving this long after SIGTERM
@@ -46,9 +45,9 @@
 
 namespace skerry {
 
-/// What stands for "not at all" where a URL is expected.
+/// The option value that disables a feature, in place of a URL or an address.
 inline constexpr std::string_view kNone = "none";
-/// The most workers that can be asked for.
+/// The maximum value of --workers.
 inline constexpr unsigned kMaxWorkers = 1024;
 
 /// kJson is described in skerry/telemetry/log.h; kEcs is the Elastic Common Schema.
@@ -56,46 +55,47 @@ enum class LogFormat : std::uint8_t { kJson, kEcs };
 
 struct ServiceOptions {
   net::HostPort listen{.host = "127.0.0.1", .port = 0};
-  /// What others call: the registry's address of this instance. Port 0: the port of `listen`.
+  /// The address to publish in the registry. Port 0 means the port of `listen`.
   std::optional<net::HostPort> advertise;
   net::HostPort admin{.host = "127.0.0.1", .port = 0};
   std::filesystem::path data;
-  /// Empty: no registry. May be a list with commas.
+  /// Comma-separated registry URLs. Empty: no registry.
   std::string etcd;
-  /// "name:password"; empty: the registry knows no users, or knows this one by certificate.
+  /// "name:password". Empty if the registry has no authentication or identifies clients by certificate.
   std::string etcd_user;
-  /// host:port of the event broker's first nodes, with commas. Empty: none.
+  /// Comma-separated host:port of the bootstrap brokers. Empty: no event broker.
   std::string kafka;
-  /// Empty: nothing is exported.
+  /// The collector's URL. Empty: nothing is exported.
   std::string otlp;
   std::string instance;
   TlsFiles tls;
-  /// 0: one for each processor.
+  /// 0: one per CPU.
   unsigned workers = 0;
   telemetry::LogLevel log_level = telemetry::LogLevel::kInfo;
+  /// The value of SKERRY_SERVICE_CONFIG.
   std::optional<std::string> file_config;
   /// librdkafka properties for the event broker's clients. May contain secrets.
   std::map<std::string, std::string> kafka_properties = {};
   EtcdTlsFiles etcd_tls = {};
-  /// How long the service keeps serving after it has become unready at a stop. Unset: 100 ms with a registry, else 0.
+  /// How long to keep serving at shutdown after /ready starts to fail. Default: 100 ms with a registry, otherwise 0.
   std::optional<std::chrono::milliseconds> drain_delay = {};
   LogFormat log_format = LogFormat::kJson;
 };
 
-/// What the command line asked for instead of serving.
+/// The output of --help or --version, which the program prints instead of serving.
 struct CommandLineAnswer {
   std::string text;
   int exit_code = 0;
 };
 
-/// Gives an environment variable, nullopt when it is not set.
+/// Returns an environment variable, or nullopt if it is not set.
 using ReadEnvironment = std::function<std::optional<std::string>(const std::string&)>;
 
-/// The environment of this process.
+/// The ReadEnvironment for this process. Not safe while another thread modifies the environment.
 std::optional<std::string> process_variable(const std::string& name);
 
-/// Reads the command line; `answer` is set for --help and --version. INVALID_ARGUMENT that names the option or the
-/// variable.
+/// Parses the command line and the environment. Sets `answer` for --help and --version. Fails with INVALID_ARGUMENT
+/// that names the invalid option or variable.
 Result<ServiceOptions> read_service_options(const std::string& service, int argc, const char* const* argv,
                                             const ReadEnvironment& environment,
                                             std::optional<CommandLineAnswer>& answer);

@@ -19,16 +19,16 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// How long a start waits for the registry's configuration before it goes on with the other layers.
+// How long startup waits for configuration from the registry before it continues with the other layers.
 constexpr auto kConfigWait = 3s;
-// Between leaving the registry and closing the listeners: callers learn of it by watch meanwhile.
+// The time between deregistering and closing the listeners, so that callers' watches see the change.
 constexpr auto kDefaultDrainDelay = 100ms;
-// For requests in flight at the stop.
+// How long shutdown waits for in-flight requests.
 constexpr auto kStopGrace = 10s;
-// For sending the last spans.
+// How long shutdown waits for the last spans to be exported.
 constexpr auto kExportGrace = 2s;
 
-// What asks for metrics and readiness does so all the time, and would fill the trace store.
+// Metric scrapes and readiness probes are frequent and would flood the trace store.
 Task<net::Address> listen_untraced(http::Server& server, net::Address address) {
   telemetry::AttachTelemetry none(telemetry::Telemetry::none());
   co_return co_await server.listen(address);
@@ -61,15 +61,15 @@ Task<> ServiceState::serve() {
 Task<> ServiceState::serve_observed() {
   Result<> ended = co_await with_scope([this](Scope& scope) { return start_and_stay(scope); }).result();
   const bool in_order = stop_.is_set();
-  // Whatever the way here was: nothing for a server that does not listen.
+  // Runs on every path; does nothing if the server never listened.
   co_await stop_serving();
   for (std::size_t i = 0; const Hook* hook = element_at(stop_hooks_, i); ++i) {
     Result<> done = co_await (*hook)().result();
-    if (!done) log::error("a task of the stop failed", {{"error", done.error().to_string()}});
+    if (!done) log::error("on_stop hook failed", {{"error", done.error().to_string()}});
   }
   co_await admin_server_.stop(kStopGrace);
   if (failure_) co_await std::move(*failure_);
-  // An orderly stop cancels what runs beside, and the scope ends so.
+  // A graceful shutdown cancels the scope, which is not a failure.
   if (!in_order) co_await std::move(ended);
 }
 
@@ -78,7 +78,7 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
     return stop_by_signal(signals_, [this, &scope](int signal) {
       log::info("stopping", {{"signal", ::sigdescr_np(signal)}});
       stop_.set();
-      // There is nothing to stop in order yet.
+      // During startup there is nothing to drain.
       if (!*started_.get()) scope.cancel();
     });
   });
@@ -132,7 +132,8 @@ Task<> ServiceState::load_configs() {
     if (loaded) loaded = co_await with_deadline(deadline, source->loaded()).result();
   }
   if (!loaded) {
-    log::warning("the registry's configuration is not there yet; starting without it", {{"registry", options_.etcd}});
+    log::warning("timed out loading configuration from the registry; starting without it",
+                 {{"registry", options_.etcd}});
   }
 }
 
@@ -163,7 +164,7 @@ Task<> ServiceState::stay_registered() {
                      co_await stop_.wait();
                      readiness_.stop();
                      health_->stop();
-                     // Takes the instance out of the registry.
+                     // Deregisters the instance.
                      scope.cancel();
                    }).result();
   if (!stop_.is_set()) co_await std::move(ended);

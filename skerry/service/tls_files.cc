@@ -7,12 +7,11 @@ namespace skerry {
 
 Result<std::shared_ptr<net::TlsServer>> make_tls_server(const TlsFiles& files) {
   if (files.cert.empty() != files.key.empty()) {
-    return fail(Error::invalid_argument("--tls-cert and --tls-key belong together: one of them is missing"));
+    return fail(Error::invalid_argument("--tls-cert and --tls-key must be given together"));
   }
   if (files.cert.empty()) {
     if (files.client_ca.empty()) return nullptr;
-    return fail(
-        Error::invalid_argument("--tls-client-ca: clients can only be asked for a certificate with --tls-cert"));
+    return fail(Error::invalid_argument("--tls-client-ca: requires --tls-cert and --tls-key"));
   }
   Result<std::shared_ptr<net::TlsServer>> server =
       net::TlsServer::make({.certificates = {{.chain = files.cert, .key = files.key}}, .client_ca = files.client_ca});

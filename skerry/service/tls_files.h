@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TLS as a command line gives it, the same for services and for the servers of the platform: with a certificate and its
-// key a server speaks TLS, with authorities of clients it lets in those alone, and with authorities of servers it calls
-// others over TLS, where it shows its own certificate. Each text is a file's name or the PEM itself.
+// The TLS command-line options that services and platform servers share. With `cert` and `key`, the process serves TLS.
+// With `client_ca`, it also requires client certificates. With `ca`, it calls other servers over TLS and presents its
+// own certificate. Each value is a file path or PEM text.
 #pragma once
 
 #include <memory>
@@ -13,6 +13,7 @@
 
 namespace skerry {
 
+/// The values of --tls-cert, --tls-key, --tls-client-ca and --tls-ca.
 struct TlsFiles {
   std::string cert = {};
   std::string key = {};
@@ -28,9 +29,9 @@ struct EtcdTlsFiles {
   std::string key = {};
 };
 
-/// Null without a certificate. INVALID_ARGUMENT or NOT_FOUND that names the option.
+/// Returns null if no certificate is set. Fails with INVALID_ARGUMENT or NOT_FOUND that names the option.
 Result<std::shared_ptr<net::TlsServer>> make_tls_server(const TlsFiles& files);
-/// Null without authorities of servers.
+/// Returns null if `files.ca` is empty. Errors name the option.
 Result<std::shared_ptr<net::TlsClient>> make_tls_client(const TlsFiles& files);
 /// The TLS client for the registry. If `fallback` has a CA, it supplies the CA or the client certificate that `files`
 /// lacks. Without any CA the system's are trusted. Null if nothing is configured. Errors name the option.

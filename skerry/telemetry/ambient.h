@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What belongs to the running task: its Telemetry, its current span and its baggage. They are values of the task's
-// context, so they pass to what the task awaits, spawns and starts with `go`; on a thread that runs no task they belong
-// to the thread. Services rarely need this header: Span sets the current span, Service attaches the
+// Access to the running task's Telemetry, current span and baggage. These values are part of the task's context, so
+// they are inherited by everything that the task awaits, spawns or starts with `go`. On a thread that runs no task,
+// they belong to the thread. Services rarely need this header: Span sets the current span, and Service attaches the
 // Telemetry.
 //
 //   AttachTelemetry attached(telemetry);          // in main's task, or in a test
@@ -20,13 +20,13 @@ namespace skerry::telemetry {
 
 class Telemetry;
 
-/// The running task's Telemetry; where none was attached, one that does nothing. Valid as long as the attached one.
+/// Returns the running task's Telemetry, or a no-op one if none is attached. Valid as long as the attached object.
 Telemetry& current();
 
-/// The ids of the running task's current span; invalid outside of any span. Valid until the span ends.
+/// Returns the ids of the running task's current span; invalid ids outside any span. Valid until the span ends.
 const SpanContext& current_span();
 
-/// The running task's baggage. Valid until it is replaced.
+/// Returns the running task's baggage. Valid until the baggage is replaced.
 const Baggage& current_baggage();
 
 namespace internal {
@@ -37,7 +37,7 @@ struct Trace {
   SpanContext span;
 };
 
-/// The running task's Trace from enter() to leave(). Lives in a frame of the task or on a stack.
+/// Holds the running task's Trace from enter() to leave(). Lives in a coroutine frame of the task or on the stack.
 class TraceValue final : skerry::internal::ContextValue {
  public:
   explicit TraceValue(Telemetry& telemetry) : ContextValue(skerry::internal::ValueKind::kTrace, &trace) {
@@ -46,20 +46,20 @@ class TraceValue final : skerry::internal::ContextValue {
   using ContextValue::enter;
   using ContextValue::leave;
 
-  /// Does not change while it is in force.
+  /// Must not change between enter() and leave().
   Trace trace;
 
  private:
   std::shared_ptr<const void> share() const override;
 };
 
-/// The running task's, or null.
+/// Returns the running task's Trace, or null.
 const Trace* current_trace();
 
 }  // namespace internal
 
-/// Makes `telemetry` the running task's for the life of the guard. The telemetry must outlive every task started
-/// meanwhile.
+/// Attaches `telemetry` to the running task for the lifetime of this guard. `telemetry` must outlive every task that is
+/// started during that time.
 class [[nodiscard]] AttachTelemetry {
  public:
   explicit AttachTelemetry(Telemetry& telemetry) : trace_(telemetry) { trace_.enter(); }
@@ -68,7 +68,7 @@ class [[nodiscard]] AttachTelemetry {
   internal::TraceValue trace_;
 };
 
-/// Makes `baggage` the running task's for the life of the guard.
+/// Sets the running task's baggage for the lifetime of this guard.
 class [[nodiscard]] BaggageGuard final : skerry::internal::ContextValue {
  public:
   explicit BaggageGuard(Baggage baggage)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Attributes: the names and values on spans and log records. A Field refers to what the caller holds and is what the
-// functions take, so that nothing is copied when nothing is recorded; an Attribute owns its text and is what is kept.
+// Attributes are the key-value pairs on spans and log records. Functions take a Field, a view of the caller's data, so
+// that nothing is copied unless it is recorded. Recorded data is stored as an Attribute, which owns its strings.
 //
 //   span.set("order_id", id);
 //   log::info("order stored", {{"order_id", id}, {"total_cents", total}});
@@ -18,7 +18,7 @@
 
 namespace skerry::telemetry {
 
-/// A value that refers to the caller's text: valid within the expression in which it is made.
+/// A non-owning attribute value. Valid only within the expression that creates it.
 class FieldValue {
  public:
   using Variant = std::variant<bool, std::int64_t, double, std::string_view>;
@@ -26,7 +26,7 @@ class FieldValue {
   template <class T>
     requires std::same_as<T, bool>
   FieldValue(T value) : value_(value) {}
-  /// A number past the range of int64 becomes its end: OTLP has no unsigned numbers.
+  /// Values above the int64 maximum are clamped, because OTLP has no unsigned integers.
   template <std::integral T>
     requires(!std::same_as<T, bool>)
   FieldValue(T value) : value_(clamp(value)) {}
@@ -49,12 +49,13 @@ class FieldValue {
   Variant value_;
 };
 
+/// A non-owning key-value pair.
 struct Field {
   std::string_view key;
   FieldValue value;
 };
 
-/// A value that owns its text.
+/// An attribute value that owns its string.
 using AttributeValue = std::variant<bool, std::int64_t, double, std::string>;
 
 struct Attribute {
@@ -64,17 +65,18 @@ struct Attribute {
   friend bool operator==(const Attribute&, const Attribute&) = default;
 };
 
-/// What is kept of one text; the rest is cut off (at a character's boundary).
+/// Longer keys and values are truncated at a character boundary.
 inline constexpr std::size_t kMaxAttributeBytes = 4096;
 
-/// The owning copy of a field, its text cut to kMaxAttributeBytes and made valid UTF-8.
+/// Returns an owning copy of the field, with strings truncated to kMaxAttributeBytes and converted to valid UTF-8.
 Attribute to_attribute(const Field& field);
 AttributeValue to_attribute_value(const FieldValue& value);
 
-/// `text` cut to at most `limit` bytes at a character's boundary, as valid UTF-8 of at most 3 * limit bytes.
+/// Truncates `text` to `limit` bytes at a character boundary, then replaces invalid UTF-8. The result has at most 3 *
+/// limit bytes.
 std::string bounded_text(std::string_view text, std::size_t limit);
 
-/// An estimate of what the attribute takes in memory.
+/// Estimates the attribute's memory use.
 std::size_t memory_bytes(const Attribute& attribute);
 
 }  // namespace skerry::telemetry

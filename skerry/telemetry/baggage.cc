@@ -16,7 +16,7 @@ bool is_token(std::string_view text) {
                                       [&](char c) { return is_alnum(c) || kOthers.find(c) != std::string_view::npos; });
 }
 
-// W3C Baggage section 3.3.1.3: printable ASCII but for the blank, '"', ',', ';' and '\'.
+// W3C Baggage section 3.3.1.3: printable ASCII except space, '"', ',', ';' and '\'.
 bool is_baggage_octet(char c) { return c > 0x20 && c < 0x7f && c != '"' && c != ',' && c != ';' && c != '\\'; }
 
 bool is_baggage_value(std::string_view text) { return std::all_of(text.begin(), text.end(), is_baggage_octet); }
@@ -28,7 +28,7 @@ std::string_view trim_ows(std::string_view text) {
   return text;
 }
 
-// The text before the first `separator`; `rest` becomes what follows it, or nullopt where there is none.
+// Returns the text before the first `separator`. Sets `rest` to the text after it, or to nullopt if there is none.
 std::string_view cut(std::optional<std::string_view>& rest, char separator) {
   const std::string_view text = *rest;
   const std::size_t at = text.find(separator);
@@ -47,7 +47,7 @@ int percent_digit(char c) {
   return -1;
 }
 
-// A '%' that no two digits follow stands for itself.
+// A '%' that is not followed by two hex digits is kept as it is.
 std::string percent_decode(std::string_view text) {
   std::string bytes;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -124,7 +124,7 @@ void set_entry(std::vector<Baggage::Entry>& entries, Baggage::Entry entry) {
   }
 }
 
-// Cuts the entries that would take the header over a limit off the end.
+// Drops the trailing entries that would make the header exceed a limit.
 void keep_within_limits(std::vector<Baggage::Entry>& entries) {
   std::string text;
   std::size_t kept = 0;
@@ -148,7 +148,7 @@ std::optional<Baggage> Baggage::parse(std::string_view header) {
   while (rest) {
     const std::string_view member = trim_ows(cut(rest, ','));
     if (member.empty()) continue;
-    // Past the limit the rest is dropped anyway: reading it would only be work for whoever sends too much.
+    // Members beyond the limit are dropped anyway, so do not spend time on parsing them.
     if (++members > kMaxBaggageMembers) break;
     std::optional<Entry> entry = parse_member(member);
     if (!entry) return std::nullopt;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ExportQueue<T>: finished spans or log records on their way out of the process. Any thread pushes without a lock and
-// never waits: when the queue is full the item is dropped and counted, because telemetry must not slow a service down.
-// One consumer, the exporter, drains it in batches. Until the consumer opens the queue nothing is kept at all.
+// ExportQueue<T> buffers finished spans or log records until the exporter, its only consumer, drains them in batches.
+// Any thread can push, without a lock and without waiting: if the queue is full, the item is dropped and counted,
+// because telemetry must not slow a service down. The queue keeps nothing until the consumer opens it.
 //
 //   queue.open();
-//   queue.wake_at(1, [&] { ... });                       // called once, from the thread of the push that reaches it
+//   queue.wake_at(1, [&] { filled.set(); });  // called once, on the thread that pushes the item
 //   std::vector<std::unique_ptr<SpanData>> batch = queue.drain(512);
 #pragma once
 
@@ -45,12 +45,12 @@ class ExportQueue {
   ExportQueue(const ExportQueue&) = delete;
   ExportQueue& operator=(const ExportQueue&) = delete;
 
-  /// From here on items are kept; before, and after close(), they vanish without being counted.
+  /// Starts accepting items. Before open() and after close(), pushed items are discarded without being counted.
   void open() { open_.store(true, std::memory_order_release); }
   void close() { open_.store(false, std::memory_order_release); }
   bool is_open() const { return open_.load(std::memory_order_relaxed); }
 
-  /// Any thread. False when the item was dropped: the queue is closed or full.
+  /// Thread-safe. Returns false if the item was dropped because the queue is closed or full.
   bool push(std::unique_ptr<T> item) {
     if (!is_open()) return false;
     const std::size_t bytes = memory_bytes(*item);
@@ -65,7 +65,7 @@ class ExportQueue {
     return true;
   }
 
-  /// The consumer's thread: takes up to `limit` items, oldest first, and no more once they take `limit_bytes`.
+  /// Removes up to `limit` items, oldest first, and stops early once they total `limit_bytes`. Consumer thread only.
   std::vector<std::unique_ptr<T>> drain(std::size_t limit,
                                         std::size_t limit_bytes = std::numeric_limits<std::size_t>::max()) {
     std::vector<std::unique_ptr<T>> items;
@@ -81,9 +81,9 @@ class ExportQueue {
     return items;
   }
 
-  /// Calls `wake` once, as soon as `pending` items wait: at once where they do already, else from the thread that
-  /// pushes the last of them. Replaces what was set before; an empty function takes it back and waits for a call that
-  /// is under way. The function must not call the queue.
+  /// Calls `wake_function` once when `pending` items are queued: immediately if they already are, otherwise on the
+  /// thread that pushes the last one. Replaces the previous function. An empty function cancels the request and waits
+  /// for a running call. The function must not use the queue.
   void wake_at(std::size_t pending, std::function<void()> wake_function) {
     {
       const std::lock_guard lock(wake_mutex_);
@@ -96,19 +96,19 @@ class ExportQueue {
   std::size_t pending() const {
     return static_cast<std::size_t>(std::max<std::int64_t>(pending_.load(std::memory_order_relaxed), 0));
   }
-  /// Items dropped because the queue was full, since the start.
+  /// The total number of items dropped because the queue was full.
   std::uint64_t dropped() const { return dropped_.load(std::memory_order_relaxed); }
 
  private:
-  // A bounded queue with a turn number per cell (Dmitry Vyukov's design): turn == position says that the cell is free
-  // for the push at that position, turn == position + 1 that it is filled for the pop at that position.
+  // Dmitry Vyukov's bounded queue, with a turn number per cell. If turn == position, the cell is free for the push at
+  // that position; if turn == position + 1, the cell is ready for the pop at that position.
   struct Cell {
     std::atomic<std::size_t> turn;
     T* item = nullptr;
   };
   static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
 
-  // Takes the item over only on success.
+  // Takes ownership of the item only on success.
   bool place(std::unique_ptr<T>& item) {
     std::size_t position = tail_.load(std::memory_order_relaxed);
     for (;;) {
@@ -149,7 +149,7 @@ class ExportQueue {
   std::atomic<bool> open_{false};
   alignas(64) std::atomic<std::size_t> tail_{0};
   alignas(64) std::size_t head_ = 0;
-  // An item is counted after it was placed: when the consumer is faster, the number is below zero for a moment.
+  // Incremented after the item is placed, so a fast consumer can make this briefly negative.
   alignas(64) std::atomic<std::int64_t> pending_{0};
   std::atomic<std::size_t> bytes_{0};
   std::atomic<std::uint64_t> dropped_{0};

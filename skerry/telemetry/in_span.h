@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// in_span: runs a task inside a span of its own that fails when the task does.
+// in_span runs a task in a new span, and marks the span as failed if the task fails.
 //
 //   Receipt receipt = co_await in_span("charge card", cards.charge(order));
 #pragma once
@@ -18,14 +18,14 @@
 namespace skerry::telemetry {
 
 namespace internal {
-/// Records the exception on the span with its origin, or with `place`, where it was caught, when that is not known. In
-/// the task that caught it.
+/// Records the exception and its origin on the span. If the origin is unknown, records `place`, where the exception was
+/// caught. Call from the task that caught the exception.
 void record_caught_panic(Span& span, const std::exception_ptr& caught, std::string_view place);
-/// The same for the boundary at which the panic ends: says it in the log as well.
+/// Like record_caught_panic, but also logs the panic. For the boundary at which the panic stops propagating.
 void record_last_panic(Span& span, const std::exception_ptr& caught, std::string_view place);
 }  // namespace internal
 
-/// Gives what the task gives. Its error and its panic are recorded on the span and passed on.
+/// Returns the task's result. An error or a panic is recorded on the span and then propagated.
 template <class T>
 Task<T> in_span(SpanName name, Task<T> task, SpanOptions options = {}) {
   Span span = Span::start(std::move(name), std::move(options));

@@ -9,8 +9,8 @@
 namespace skerry::telemetry {
 namespace {
 
-// The lines are complete when they come here: spdlog gives the queue, the thread and the writing. The pool belongs to
-// the sink and not to spdlog's registry, so that two sinks share nothing.
+// Lines arrive fully formatted; spdlog provides the queue, the thread and the output. Each sink owns its thread pool
+// instead of using spdlog's registry, so that sinks share no state.
 class StreamSink final : public LogSink {
  public:
   explicit StreamSink(const spdlog::sink_ptr& stream)
@@ -21,7 +21,7 @@ class StreamSink final : public LogSink {
     logger_->set_formatter(std::make_unique<spdlog::pattern_formatter>("%v"));
   }
 
-  // The thread ends before anything goes that it writes with.
+  // Joins the writer thread before the logger is destroyed.
   ~StreamSink() override { pool_.reset(); }
 
   void write(std::string_view line) override {

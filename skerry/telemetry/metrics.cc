@@ -29,7 +29,7 @@ internal::Texts texts(LabelNames names) { return {names.begin(), names.size()}; 
 }  // namespace
 
 void Counter::add(double amount) {
-  SKERRY_CHECK(amount >= 0, "a counter only grows");
+  SKERRY_CHECK(amount >= 0, "a counter cannot decrease; use a gauge");
   if (cell_ != nullptr) cell_->add(amount);
 }
 
@@ -68,7 +68,7 @@ Buckets default_buckets() {
 }
 
 Buckets exponential_buckets(double first, double factor, std::size_t count) {
-  SKERRY_CHECK(first > 0 && factor > 1, "exponential buckets start above zero and grow");
+  SKERRY_CHECK(first > 0 && factor > 1, "exponential_buckets requires first > 0 and factor > 1");
   Buckets bounds(count);
   for (std::size_t i = 0; i < count; ++i, first *= factor) bounds[i] = first;
   return bounds;

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Metrics: counters, gauges and histograms with labels, read as Prometheus text at /metrics. A handle is a small value
-// that any thread may use; adding to it takes no lock.
+// Counters, gauges and histograms with labels, served in the Prometheus text format at /metrics. Handles are small,
+// thread-safe values, and updates are lock-free.
 //
 //   Counter orders = metrics.counter("orders_total", "Orders stored");
 //   orders.increment();
-//   HistogramFamily latency = metrics.histograms("query_seconds", "Time of queries", {"table"});
+//   HistogramFamily latency = metrics.histograms("query_seconds", "Query duration", {"table"});
 //   latency.with({"orders"}).observe(elapsed);
 //
-// Names and labels follow Prometheus's rules: a counter ends in _total, a unit is the base unit and is in the name. A
-// name has one type, one help text and one set of label names; another use of it is a bug and ends the process. A label
-// takes few values: past kMaxSeriesPerMetric further ones are counted together under the value "overflow".
+// Follow Prometheus's naming rules: end counters in _total, use base units, and put the unit in the name. A metric has
+// one type, one help text and one set of label names; registering its name with a different type, label names or
+// buckets aborts the process. Keep label cardinality low: series beyond kMaxSeriesPerMetric are merged into one with
+// the label value "overflow".
 #pragma once
 
 #include <chrono>
@@ -44,14 +45,14 @@ class MetricsRegistry;
 template <class Handle>
 class Family;
 
-/// A number that only grows. A default-made handle counts nothing. Valid as long as its Metrics.
+/// A value that only increases. Like all handles, valid as long as its Metrics, and a no-op if default-constructed.
 class Counter {
  public:
   Counter() = default;
   void increment() { add(1); }
   /// Precondition: amount >= 0.
   void add(double amount);
-  /// The present value.
+  /// Returns the current value.
   double value() const;
 
  private:
@@ -60,7 +61,7 @@ class Counter {
   internal::CounterCell* cell_ = nullptr;
 };
 
-/// A number that goes up and down.
+/// A value that can increase and decrease.
 class Gauge {
  public:
   Gauge() = default;
@@ -75,12 +76,12 @@ class Gauge {
   internal::GaugeCell* cell_ = nullptr;
 };
 
-/// How often values fall into each bucket, their number and their sum.
+/// Counts observations per bucket, and tracks their total count and sum.
 class Histogram {
  public:
   Histogram() = default;
   void observe(double value);
-  /// In seconds, Prometheus's base unit of time.
+  /// Records the duration in seconds, Prometheus's base unit of time.
   void observe(std::chrono::nanoseconds duration) { observe(std::chrono::duration<double>(duration).count()); }
   std::uint64_t count() const;
   double sum() const;
@@ -95,21 +96,21 @@ using LabelNames = std::initializer_list<std::string_view>;
 using LabelValues = std::initializer_list<std::string_view>;
 using Labels = std::initializer_list<std::pair<std::string_view, std::string_view>>;
 
-/// Upper bounds of a histogram's buckets, ascending; the one of infinity is added by itself.
+/// The upper bounds of a histogram's buckets, in ascending order. The +Inf bucket is implicit.
 using Buckets = std::vector<double>;
 
-/// For durations in seconds: 100 us to 10 s.
+/// Buckets for durations in seconds, from 100 us to 10 s.
 Buckets default_buckets();
-/// `count` bounds from `first`, each `factor` times the one before.
+/// Returns `count` bounds that start at `first` and grow by `factor`. Precondition: first > 0 and factor > 1.
 Buckets exponential_buckets(double first, double factor, std::size_t count);
 
-/// One metric with its label names; `with` gives the series of these label values, in the order of the names. Keep the
-/// handle where the values are known beforehand: looking it up takes a shared lock.
+/// A metric with label names. A lookup takes a shared lock, so keep the handle if the label values are known in
+/// advance.
 template <class Handle>
 class Family {
  public:
   Family() = default;
-  /// Precondition: as many values as the metric has label names.
+  /// Returns the series with these label values. Precondition: one value per label name, in the same order.
   Handle with(LabelValues values) const { return series({values.begin(), values.size()}); }
 
  private:
@@ -123,8 +124,7 @@ using CounterFamily = Family<Counter>;
 using GaugeFamily = Family<Gauge>;
 using HistogramFamily = Family<Histogram>;
 
-/// A number that is asked for when metrics are read. Its destructor takes it out and waits for a call that is under
-/// way.
+/// The registration of a callback metric. The destructor unregisters the callback and waits for a running call.
 class [[nodiscard]] MetricCallback {
  public:
   MetricCallback() = default;
@@ -141,14 +141,14 @@ class [[nodiscard]] MetricCallback {
 
 enum class MetricType : std::uint8_t { kCounter, kGauge, kHistogram };
 
-/// All metrics at one moment, for text and for export.
+/// All series of one metric at a point in time, for the text format and for export.
 struct MetricSnapshot {
   struct Sample {
     /// In the order of the metric's label names.
     std::vector<std::string> label_values;
-    /// Of a counter or gauge.
+    /// Counters and gauges only.
     double value = 0;
-    /// Of a histogram: observations per bucket (not cumulated; the last one is that of infinity), and their sum.
+    /// Histograms only: the observations per bucket (not cumulative; the last bucket is +Inf), and their sum.
     std::vector<std::uint64_t> bucket_counts;
     double sum = 0;
   };
@@ -162,13 +162,13 @@ struct MetricSnapshot {
 
 struct MetricsOptions {
   std::size_t max_series_per_metric = kMaxSeriesPerMetric;
-  /// Adds the process's own: processor time, memory, descriptors, start time.
+  /// Whether to include process metrics: CPU time, memory, file descriptors and start time.
   bool process_metrics = true;
-  /// False: every handle counts nothing.
+  /// If false, all handles are no-ops.
   bool enabled = true;
 };
 
-/// The registry. All members may be used on any thread; handles must not outlive it.
+/// The metrics registry. Thread-safe. Handles must not outlive the registry.
 class Metrics {
  public:
   explicit Metrics(MetricsOptions options = {});
@@ -176,26 +176,28 @@ class Metrics {
   Metrics(const Metrics&) = delete;
   Metrics& operator=(const Metrics&) = delete;
 
-  /// The series of this name and these labels, made where it does not exist yet.
+  /// Returns the series with this name and these labels, and creates the series on first use.
   Counter counter(std::string_view name, std::string_view help, Labels labels = {});
   Gauge gauge(std::string_view name, std::string_view help, Labels labels = {});
   Histogram histogram(std::string_view name, std::string_view help, Labels labels = {},
                       const Buckets& buckets = default_buckets());
 
+  /// Returns the metric with these label names, and creates the metric on first use.
   CounterFamily counters(std::string_view name, std::string_view help, LabelNames names);
   GaugeFamily gauges(std::string_view name, std::string_view help, LabelNames names);
   HistogramFamily histograms(std::string_view name, std::string_view help, LabelNames names,
                              const Buckets& buckets = default_buckets());
 
-  /// Registers a function that is called on the thread that reads the metrics; it must be fast, and not use them.
+  /// Registers `read`, which is called on the thread that collects the metrics. `read` must be fast and must not use
+  /// the registry.
   MetricCallback counter_callback(std::string_view name, std::string_view help, Labels labels,
                                   std::function<double()> read);
   MetricCallback gauge_callback(std::string_view name, std::string_view help, Labels labels,
                                 std::function<double()> read);
 
-  /// Sorted by name.
+  /// Returns all metrics, sorted by name.
   std::vector<MetricSnapshot> snapshot() const;
-  /// The Prometheus text format 0.0.4 of the snapshot.
+  /// Returns a snapshot in the Prometheus text format 0.0.4.
   std::string text() const;
 
  private:

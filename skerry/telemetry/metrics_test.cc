@@ -179,8 +179,8 @@ TEST(Metrics, a_default_made_handle_counts_nothing) {
 TEST(MetricsDeathTest, the_same_name_in_another_form_is_a_bug) {
   Metrics metrics;
   metrics.counter("orders_total", "Orders", {{"status", "a"}});
-  EXPECT_DEATH(metrics.gauge("orders_total", "Orders", {{"status", "a"}}), "another form");
-  EXPECT_DEATH(metrics.counter("orders_total", "Orders"), "another form");
+  EXPECT_DEATH(metrics.gauge("orders_total", "Orders", {{"status", "a"}}), "already registered with a different");
+  EXPECT_DEATH(metrics.counter("orders_total", "Orders"), "already registered with a different");
   EXPECT_DEATH(metrics.counter("not a name", "Odd"), "name");
   EXPECT_DEATH(metrics.counter("ok_total", "Odd", {{"le", "1"}}), "label");
 }

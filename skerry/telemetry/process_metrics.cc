@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Source of the fields: proc(5) for /proc/self/stat, /proc/self/fd and /proc/stat. The names are those that Prometheus
-// demands of client libraries (https://prometheus.io/docs/instrumenting/writing_clientlibs/#process-metrics).
+// proc(5) describes /proc/self/stat, /proc/self/fd and /proc/stat. The metric names are the ones that Prometheus
+// requires of client libraries (https://prometheus.io/docs/instrumenting/writing_clientlibs/#process-metrics).
 #include <dirent.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -31,7 +31,7 @@ std::string read_file(const char* path) {
   return content.str();
 }
 
-// The fields behind the process's name, which may itself contain blanks and parentheses.
+// Returns the fields after the process name, which may itself contain spaces and parentheses.
 std::vector<double> stat_fields() {
   const std::string content = read_file("/proc/self/stat");
   const std::size_t end_of_name = content.rfind(')');
@@ -78,11 +78,11 @@ void append_process_metrics(std::vector<MetricSnapshot>& snapshots) {
   const std::vector<double> stat = stat_fields();
   if (stat.size() > kResidentPages) {
     const auto ticks = static_cast<double>(::sysconf(_SC_CLK_TCK));
-    append(snapshots, MetricType::kCounter, "process_cpu_seconds_total", "Processor time used, in seconds",
+    append(snapshots, MetricType::kCounter, "process_cpu_seconds_total", "Total user and system CPU time, in seconds",
            (stat[kUserTicks] + stat[kSystemTicks]) / ticks);
-    append(snapshots, MetricType::kGauge, "process_threads", "Threads of the process", stat[kThreads]);
-    append(snapshots, MetricType::kGauge, "process_start_time_seconds", "Start of the process, in seconds since 1970",
-           boot_time_seconds() + stat[kStartTicks] / ticks);
+    append(snapshots, MetricType::kGauge, "process_threads", "Number of threads in the process", stat[kThreads]);
+    append(snapshots, MetricType::kGauge, "process_start_time_seconds",
+           "Process start time, in seconds since the Unix epoch", boot_time_seconds() + stat[kStartTicks] / ticks);
     append(snapshots, MetricType::kGauge, "process_virtual_memory_bytes", "Virtual memory, in bytes",
            stat[kVirtualBytes]);
     append(snapshots, MetricType::kGauge, "process_resident_memory_bytes", "Resident memory, in bytes",
@@ -91,7 +91,7 @@ void append_process_metrics(std::vector<MetricSnapshot>& snapshots) {
   append(snapshots, MetricType::kGauge, "process_open_fds", "Open file descriptors", count_open_descriptors());
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) == 0) {
-    append(snapshots, MetricType::kGauge, "process_max_fds", "The limit of open file descriptors",
+    append(snapshots, MetricType::kGauge, "process_max_fds", "Maximum number of open file descriptors",
            static_cast<double>(limit.rlim_cur));
   }
 }

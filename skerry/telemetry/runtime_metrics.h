@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The runtime's own metrics: workers, live and started tasks, panics, stalls, calls that wait for a thread of the
-// blocking pool. Those of the process (processor time, memory, descriptors) need no call: Metrics has them by itself.
+// Metrics of the async runtime: workers, live and started tasks, panics, stalls, and calls queued for the blocking
+// pool. Process metrics (CPU time, memory, file descriptors) need no call: Metrics includes them by default.
 //
 //   const std::vector<MetricCallback> runtime_metrics = add_runtime_metrics(telemetry.metrics(), Runtime::current());
 #pragma once
@@ -17,8 +17,8 @@ class Runtime;
 namespace skerry::telemetry {
 
 /// Registers skerry_runtime_workers, skerry_runtime_tasks, skerry_runtime_tasks_started_total,
-/// skerry_runtime_panics_total, skerry_runtime_stalls_total and skerry_runtime_blocking_queued. The callbacks must go
-/// before the runtime and the metrics do. Once per Metrics.
+/// skerry_runtime_panics_total, skerry_runtime_stalls_total and skerry_runtime_blocking_queued. Call once per Metrics,
+/// and destroy the returned callbacks before `runtime` and `metrics`.
 [[nodiscard]] std::vector<MetricCallback> add_runtime_metrics(Metrics& metrics, Runtime& runtime);
 
 }  // namespace skerry::telemetry

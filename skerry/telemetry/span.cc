@@ -38,7 +38,7 @@ Span::Span(Telemetry& telemetry, SpanName name, SpanOptions options)
   const SpanContext& parent = choose_parent(options);
   SpanContext& context = trace_.trace.span;
   if (!traced_) {
-    // Ids that came in are handed on, as if this process were not there.
+    // Propagate incoming ids unchanged, as if this process were not there.
     context = parent;
     if (options.parent.valid()) trace_.enter();
     return;
@@ -59,7 +59,7 @@ Span::Span(Telemetry& telemetry, SpanName name, SpanOptions options)
 
 Span::~Span() { end(); }
 
-// The wall clock may be set while the span runs; its end is therefore computed from its length.
+// The wall clock may jump while the span is open, so times are derived from the steady clock.
 WallTime Span::wall_time(std::chrono::steady_clock::time_point when) const {
   const WallTime now = system_now();
   return now - (steady_now() - when);

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Span: one operation within a trace, from the construction of the object to its end. It becomes the running task's
-// current span, so that what the task calls, spawns or publishes meanwhile is below it by itself:
+// A Span measures one operation of a trace, from construction to destruction. It becomes the running task's current
+// span, so everything that the task calls, spawns or publishes in the meantime becomes its child.
 //
 //   Span span = Span::start("charge card");
 //   span.set("amount_cents", amount);
 //
-// The one thing to know: a span that is not sampled carries its ids and records nothing, so attributes set on it are
-// dropped, but when it ends in an error it is exported all the same, with what was set from `fail` on. An
-// instrumentation that wants its attributes on every failure therefore sets them after the status.
+// An unsampled span propagates its ids but records nothing, so its attributes are dropped. If it fails, it is still
+// exported, with everything set from `fail` onwards. To get attributes on every failure, set them after the status.
 //
-// A span belongs to one task and is neither copied nor moved; spans of one task end in the reverse order of their
-// start.
+// A span belongs to one task and cannot be copied or moved. The spans of a task must end in reverse order of creation.
 #pragma once
 
 #include <chrono>
@@ -27,15 +25,15 @@
 
 namespace skerry::telemetry {
 
-/// A span's name. A literal is referred to and a std::string is taken over, so that an unsampled span copies no text.
-/// The name says the kind of operation and never its data: "GET /users/{id}".
+/// A span's name. References a literal or takes over a std::string, so that an unsampled span copies no text. Name the
+/// kind of operation, never its data: "GET /users/{id}".
 class SpanName {
  public:
   template <std::size_t kSize>
   SpanName(const char (&literal)[kSize]) : text_(literal) {}
   SpanName(std::string name) : owned_(std::move(name)) {}
 
-  /// Refers to text that outlives the span.
+  /// References `text`, which must outlive the span.
   static SpanName outliving(std::string_view text) {
     SpanName name("");
     name.text_ = text;
@@ -51,21 +49,21 @@ class SpanName {
 
 struct SpanOptions {
   SpanKind kind = SpanKind::kInternal;
-  /// The parent that came in over the network. Invalid (the default): the running task's current span, if there is one.
+  /// A remote parent. If invalid (the default), the parent is the running task's current span, if any.
   SpanContext parent = {};
-  /// Begin a new trace even though there is a current span.
+  /// Starts a new trace even if there is a current span.
   bool new_trace = false;
-  /// When it began, where that was before now.
+  /// The start time, if the operation began before the span was created.
   std::optional<std::chrono::steady_clock::time_point> start = {};
-  /// Spans that this one follows from without being their child.
+  /// Spans that caused this span but are not its parent.
   std::vector<SpanContext> links = {};
 };
 
 class [[nodiscard]] Span {
  public:
-  /// Starts a span of the running task's Telemetry and makes it current.
+  /// Starts a span in the running task's Telemetry and makes it the current span.
   static Span start(SpanName name, SpanOptions options = {});
-  /// The same for a given Telemetry, which must outlive the span.
+  /// Like start(), but in `telemetry`, which must outlive the span.
   Span(Telemetry& telemetry, SpanName name, SpanOptions options = {});
   /// Ends the span.
   ~Span();
@@ -73,30 +71,30 @@ class [[nodiscard]] Span {
   Span& operator=(const Span&) = delete;
 
   std::string_view name() const { return name_.view(); }
-  /// The ids to hand on. Invalid when tracing is off and no parent came in.
+  /// The ids to propagate. Invalid if tracing is off and there is no parent.
   const SpanContext& context() const { return trace_.trace.span; }
-  /// True when attributes and events are kept: ask before computing something expensive for them.
+  /// Whether attributes and events are recorded. Check this before computing expensive values.
   bool recording() const { return data_ != nullptr; }
 
-  /// Sets an attribute; the last value of a key counts.
+  /// Sets an attribute, replacing any earlier value of `key`.
   void set(std::string_view key, FieldValue value);
-  /// Something that happened at this moment.
+  /// Records an event with the current time.
   void add_event(std::string_view name, std::initializer_list<Field> fields = {});
-  /// Replaces the name: for a server that knows the route only after it has begun.
+  /// Changes the name, for example when a server learns the route after the span has started.
   void rename(SpanName name);
 
-  /// Marks the span as failed, with the attribute "error.type". The span will be exported also when its trace is not
-  /// sampled. `type` is a short word of few values: a code's name, a status, a class.
+  /// Marks the span as failed and sets the attribute "error.type". The span is then exported even if its trace is not
+  /// sampled. `type` should have low cardinality: an error code name, a status or a class name.
   void fail(std::string_view type, std::string_view message);
-  /// The same with the error's code and text.
+  /// Marks the span as failed with the error's code and text.
   void fail(const Error& error);
-  /// Marks the span as successful, whatever its children did. Without it the status stays unset, which is the usual.
+  /// Marks the span as successful, regardless of its children. Most spans leave the status unset.
   void succeed();
-  /// Records a panic as OpenTelemetry's event "exception" and fails the span. `origin` says where it came from.
+  /// Records a panic as an OpenTelemetry "exception" event and fails the span. `origin` is where the panic was raised.
   void record_panic(std::string_view type, std::string_view message, std::string_view origin);
 
-  /// Ends the span before the object does: the former span is current again. Idempotent; later calls of set, fail and
-  /// the like do nothing.
+  /// Ends the span early and makes the previous span current again. Idempotent. Later calls of set(), fail() and the
+  /// like have no effect.
   void end();
 
  private:

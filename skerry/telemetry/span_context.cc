@@ -14,7 +14,7 @@ constexpr std::size_t kMaxValueBytes = 256;
 
 bool is_lower_alpha_or_digit(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
 
-// The key of level 2, which takes in both forms of level 1.
+// The level 2 key grammar, which covers both level 1 forms.
 bool is_state_key(std::string_view key) {
   if (key.empty() || key.size() > kMaxKeyBytes || !is_lower_alpha_or_digit(key[0])) return false;
   return std::all_of(key.begin(), key.end(), [](char c) {
@@ -34,7 +34,7 @@ std::string_view trim_blanks(std::string_view text) {
   return text;
 }
 
-// Cuts the text up to the next comma off its front.
+// Removes and returns the text before the next comma.
 std::string_view take_member(std::string_view& rest) {
   const std::size_t comma = rest.find(',');
   const std::string_view member = rest.substr(0, comma);
@@ -82,7 +82,7 @@ std::optional<SpanContext> parse_traceparent(std::string_view header) {
   if (header.size() < kTraceparentBytes) return std::nullopt;
   if (!internal::read_lower_hex(header.substr(0, 2), &version, 1) || version == 0xff) return std::nullopt;
   if (version == 0 && header.size() != kTraceparentBytes) return std::nullopt;
-  // What a later version appends must be set off by a dash, so that the flags are known to be complete.
+  // Fields that a later version appends must follow a dash, which shows that the flags are complete.
   if (header.size() > kTraceparentBytes && header[kTraceparentBytes] != '-') return std::nullopt;
   if (header[2] != '-' || header[35] != '-' || header[52] != '-') return std::nullopt;
 
@@ -106,7 +106,7 @@ std::optional<SpanContext> parse_trace_headers(std::string_view traceparent, std
 }
 
 std::string_view write_traceparent(const SpanContext& context, char (&buffer)[kTraceparentBytes]) {
-  SKERRY_CHECK(context.valid(), "a traceparent needs both ids");
+  SKERRY_CHECK(context.valid(), "traceparent requires a valid trace id and span id");
   buffer[0] = '0';
   buffer[1] = '0';
   buffer[2] = '-';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SpanData: a finished span as it leaves the process, and LogRecord, a log line likewise. Plain values in the terms of
-// OpenTelemetry's data model; the exporter (skerry/otlp) turns them into OTLP.
+// SpanData and LogRecord are a finished span and a log line, ready for export. Both are plain values that follow
+// OpenTelemetry's data model; the exporter (skerry/otlp) converts them to OTLP.
 #pragma once
 
 #include <chrono>
@@ -14,19 +14,19 @@
 
 namespace skerry::telemetry {
 
-/// A moment of the calendar, in nanoseconds since 1970 as OTLP has it.
+/// Wall-clock time in nanoseconds since the Unix epoch, as in OTLP.
 using WallTime = std::chrono::sys_time<std::chrono::nanoseconds>;
 
-/// What one span may hold; more is counted and dropped. The numbers are OpenTelemetry's defaults.
+/// Limits per span. Excess items are dropped and counted. The counts are OpenTelemetry's defaults.
 inline constexpr std::size_t kMaxSpanAttributes = 128;
 inline constexpr std::size_t kMaxSpanEvents = 128;
 inline constexpr std::size_t kMaxSpanLinks = 128;
 inline constexpr std::size_t kMaxSpanNameBytes = 1024;
 
-/// With the numbers of opentelemetry.proto.trace.v1.Span.SpanKind.
+/// The values match opentelemetry.proto.trace.v1.Span.SpanKind.
 enum class SpanKind : std::uint8_t { kInternal = 1, kServer = 2, kClient = 3, kProducer = 4, kConsumer = 5 };
 
-/// With the numbers of opentelemetry.proto.trace.v1.Status.StatusCode.
+/// The values match opentelemetry.proto.trace.v1.Status.StatusCode.
 enum class SpanStatusCode : std::uint8_t { kUnset = 0, kOk = 1, kError = 2 };
 
 struct SpanStatus {
@@ -44,7 +44,7 @@ struct SpanData {
   SpanContext context;
   /// Zero for the root of a trace.
   SpanId parent_id;
-  /// The parent is in another process.
+  /// Whether the parent is in another process.
   bool parent_remote = false;
   std::string name;
   SpanKind kind = SpanKind::kInternal;
@@ -53,14 +53,14 @@ struct SpanData {
   SpanStatus status;
   std::vector<Attribute> attributes;
   std::vector<SpanEvent> events;
-  /// Spans of other traces that this one follows from, such as those of the events in a batch.
+  /// Spans in other traces that caused this span, such as those of the events in a batch.
   std::vector<SpanContext> links;
   std::uint32_t dropped_attributes = 0;
   std::uint32_t dropped_events = 0;
   std::uint32_t dropped_links = 0;
 };
 
-/// In the order of their weight.
+/// In order of increasing severity.
 enum class LogLevel : std::uint8_t { kTrace, kDebug, kInfo, kWarning, kError, kOff };
 
 struct LogRecord {
@@ -74,7 +74,7 @@ struct LogRecord {
   TraceFlags flags;
 };
 
-/// Estimates of what they take in memory, for the byte limits of the export queues.
+/// Estimates the memory use, for the byte limits of the export queues.
 std::size_t memory_bytes(const SpanData& span);
 std::size_t memory_bytes(const LogRecord& record);
 

@@ -71,7 +71,7 @@ Telemetry::Telemetry(Disabled)
 Telemetry::~Telemetry() = default;
 
 Telemetry& Telemetry::none() {
-  // Holds no state that anything could change. Never destroyed, because threads may still log while the process ends.
+  // Has no mutable state. Never destroyed, because threads may still log while the process exits.
   static Telemetry& disabled = *new Telemetry(Disabled());  // tidy: allow(new) outlives all threads
   return disabled;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Telemetry: what a process knows about itself: its spans, metrics and logs, in one object that main owns and that
-// tasks reach through `telemetry::current()`. It opens no connection: an exporter (skerry/otlp) drains its queues, and
-// the admin listener serves its metrics as text.
+// Telemetry holds the spans, metrics and logs of a process. main() owns it, and tasks reach it through
+// `telemetry::current()`. It opens no connections: an exporter (skerry/otlp) drains its queues, and the admin listener
+// serves its metrics.
 //
 //   Telemetry telemetry({.service = "order"});
 //   AttachTelemetry attached(telemetry);
@@ -29,12 +29,12 @@ using SpanQueue = ExportQueue<SpanData>;
 using LogQueue = ExportQueue<LogRecord>;
 
 struct TelemetryOptions {
-  /// The service's name, as it is registered: the resource attribute service.name and the field "service" of log lines.
+  /// The registered name of the service. Becomes the resource attribute service.name and the log field "service".
   std::string service = "unknown_service";
-  /// The instance's id; empty: a random one.
+  /// The instance id. If empty, a random id is generated.
   std::string instance = {};
   std::string version = {};
-  /// False: spans have no ids of their own and nothing is recorded; ids that came in are still handed on.
+  /// If false, spans get no ids of their own and record nothing. Incoming ids are still propagated.
   bool tracing = true;
   std::uint32_t new_traces_per_second = kDefaultNewTracesPerSecond;
   ExportQueueLimits span_queue = {};
@@ -43,13 +43,13 @@ struct TelemetryOptions {
   MetricsOptions metrics = {};
 };
 
-/// The attributes that say where telemetry comes from: service.name, service.version, service.instance.id, host.name,
+/// The attributes that identify the source of telemetry: service.name, service.version, service.instance.id, host.name,
 /// process.pid, telemetry.sdk.name and telemetry.sdk.language.
 struct Resource {
   std::vector<Attribute> attributes;
 };
 
-/// All members may be used on any thread.
+/// Thread-safe.
 class Telemetry {
  public:
   explicit Telemetry(TelemetryOptions options = {});
@@ -57,7 +57,7 @@ class Telemetry {
   Telemetry(const Telemetry&) = delete;
   Telemetry& operator=(const Telemetry&) = delete;
 
-  /// The one that does nothing: attached by code whose own calls must not be observed, such as an exporter's.
+  /// Returns the no-op Telemetry. Attach it to code that must not be instrumented, such as an exporter.
   static Telemetry& none();
 
   const std::string& service() const { return service_; }
@@ -66,9 +66,9 @@ class Telemetry {
   Sampler& sampler() { return sampler_; }
   Metrics& metrics() { return metrics_; }
   Logger& logger() { return logger_; }
-  /// Finished spans, for one exporter. Closed until it opens them: without an exporter nothing is recorded.
+  /// The queue of finished spans, for one exporter. No span is recorded until the exporter opens the queue.
   SpanQueue& spans() { return spans_; }
-  /// Log records likewise: the lines that are written, a second time, for an exporter.
+  /// The queue of log records, for one exporter. While open, it receives a copy of each log line.
   LogQueue& log_records() { return log_records_; }
 
  private:
@@ -84,7 +84,7 @@ class Telemetry {
   LogQueue log_records_;
   Metrics metrics_;
   Logger logger_;
-  // Last, so that no callback sees a member that is gone.
+  // Declared last, so that no callback can read a destroyed member.
   std::vector<MetricCallback> callbacks_;
 };
 

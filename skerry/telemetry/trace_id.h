@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TraceId and SpanId: the two ids of W3C Trace Context. A trace id names everything that one request caused, a span id
-// one operation in it. Both are plain values; the one with all bits zero means "none" and is refused on the wire.
+// TraceId and SpanId are the two ids of W3C Trace Context. A trace id identifies all the work that one request caused,
+// and a span id identifies one operation in it. Both are plain values. An all-zero id means "none" and is invalid on
+// the wire.
 //
 //   TraceId id = TraceId::generate();
 //   id.to_hex();                                  // "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -22,32 +23,32 @@
 namespace skerry::telemetry {
 
 namespace internal {
-/// Reads exactly `count` bytes from 2 * count lower-case hexadecimal digits; false for anything else.
+/// Parses exactly 2 * count lower-case hex digits into `bytes`. Returns false for any other text.
 bool read_lower_hex(std::string_view text, std::uint8_t* bytes, std::size_t count);
 /// Writes 2 * count lower-case hexadecimal digits.
 void write_lower_hex(const std::uint8_t* bytes, std::size_t count, char* text);
 void fill_with_random(std::uint8_t* bytes, std::size_t count);
 }  // namespace internal
 
-/// An id of kSize bytes, in the order in which they are written.
+/// An id of kSize bytes, in wire order.
 template <std::size_t kSize, class Tag>
 class IdBytes {
  public:
   static constexpr std::size_t kBytes = kSize;
   static constexpr std::size_t kHexDigits = 2 * kSize;
 
-  /// The id with all bits zero: "none".
+  /// Creates the all-zero id, which means "none".
   constexpr IdBytes() = default;
   constexpr explicit IdBytes(const std::array<std::uint8_t, kSize>& bytes) : bytes_(bytes) {}
 
-  /// A random id that is not zero.
+  /// Returns a random non-zero id.
   static IdBytes generate() {
     IdBytes id;
     while (!id.valid()) internal::fill_with_random(id.bytes_.data(), kSize);
     return id;
   }
 
-  /// The id written as lower-case hexadecimal digits, as W3C Trace Context demands; nullopt for another length, another
+  /// Parses lower-case hex digits, as W3C Trace Context requires. Returns nullopt for a wrong length, any other
   /// character, or all zeros.
   static std::optional<IdBytes> from_hex(std::string_view text) {
     IdBytes id;
@@ -55,7 +56,7 @@ class IdBytes {
     return id;
   }
 
-  /// The id in these bytes, as OTLP carries it; nullopt for another length or all zeros.
+  /// Reads raw bytes, as OTLP carries them. Returns nullopt for a wrong length or all zeros.
   static std::optional<IdBytes> from_bytes(std::string_view bytes) {
     IdBytes id;
     if (bytes.size() != kSize) return std::nullopt;
@@ -76,12 +77,12 @@ class IdBytes {
     write_hex(text.data());
     return text;
   }
-  /// Writes kHexDigits characters at `text`, without a terminating zero.
+  /// Writes kHexDigits characters to `text`, without a NUL terminator.
   void write_hex(char* text) const { internal::write_lower_hex(bytes_.data(), kSize, text); }
 
   /// The raw bytes. Valid as long as this id.
   std::string_view bytes() const { return {reinterpret_cast<const char*>(bytes_.data()), kSize}; }
-  /// The last eight bytes as a number: good enough as a hash, since ids are random.
+  /// The last eight bytes as an integer. Ids are random, so this is a good hash.
   std::uint64_t low_bits() const {
     std::uint64_t bits = 0;
     std::memcpy(&bits, bytes_.data() + kSize - sizeof bits, sizeof bits);

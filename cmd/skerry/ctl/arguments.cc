@@ -20,13 +20,13 @@ bool read_number(std::string_view text, T& number) {
 }
 
 void add_common_options(CLI::App& command, CtlOptions& options) {
-  command.add_option("--data", options.data, "The directory of `skerry dev`, for its endpoints.json")
+  command.add_option("--data", options.data, "Data directory of `skerry dev`, which holds endpoints.json")
       ->capture_default_str();
-  command.add_flag("--json", options.json, "Answer in JSON");
+  command.add_flag("--json", options.json, "Print JSON");
 }
 
 void add_limit(CLI::App& command, std::size_t& limit) {
-  command.add_option("--limit", limit, "The most that are shown")
+  command.add_option("--limit", limit, "Maximum number of entries to show")
       ->check(CLI::Range(std::size_t{1}, kMaxListed))
       ->capture_default_str();
 }
@@ -47,9 +47,9 @@ void add_etcd_tls_options(CLI::App& command, CtlOptions& options) {
 
 // Everything that changes something says to what: by ids or by --all.
 void add_selection(CLI::App& command, std::vector<std::string>& ids, bool& all, const std::string& what) {
-  CLI::Option_group* selection = command.add_option_group("selection", "One of these");
+  CLI::Option_group* selection = command.add_option_group("selection", "Specify ids or --all");
   selection->add_option("ID", ids, what);
-  selection->add_flag("--all", all, "All of them");
+  selection->add_flag("--all", all, "Select all entries");
   selection->require_option(1);
 }
 
@@ -66,7 +66,7 @@ std::string check_state(const std::string& text) {
 }  // namespace
 
 void CtlArguments::add_to(CLI::App& app) {
-  CLI::App* ctl = app.add_subcommand("ctl", "Look into a running system and change it");
+  CLI::App* ctl = app.add_subcommand("ctl", "Inspect and manage a running system");
   ctl->require_subcommand(1);
   add_dead_letters(*ctl);
   add_sagas(*ctl);
@@ -74,31 +74,32 @@ void CtlArguments::add_to(CLI::App& app) {
 
 void CtlArguments::add_dead_letters(CLI::App& ctl) {
   DeadLetterArguments& options = dead_letters_;
-  dead_letter_command_ = ctl.add_subcommand("dlq", "Dead letters: the events that a group gave up on");
+  dead_letter_command_ =
+      ctl.add_subcommand("dlq", "Manage dead letters: events that a consumer group failed to handle");
   dead_letter_command_->require_subcommand(1);
   const auto add = [&](const char* name, const char* what, DeadLetterAction action) {
     CLI::App* command = dead_letter_command_->add_subcommand(name, what);
     add_common_options(*command, options);
     command->add_option("--kafka", options.kafka,
-                        "host:port of the event broker; that of SKERRY_KAFKA, else of endpoints.json unless given");
+                        "host:port of the event broker; default: SKERRY_KAFKA, then endpoints.json");
     add_kafka_client_options(*command, options);
     command->preparse_callback([&options, action](std::size_t) { options.action = action; });
-    auto* topic = command->add_option("TOPIC", options.topic, "Where the events were published");
-    auto* group = command->add_option("GROUP", options.group, "The consumer group that gave them up");
+    auto* topic = command->add_option("TOPIC", options.topic, "The topic that the events were published to");
+    auto* group = command->add_option("GROUP", options.group, "The consumer group that failed to handle the events");
     if (action == DeadLetterAction::kList) return command;
     topic->required();
     group->required();
     return command;
   };
-  CLI::App* list = add("list", "The queues, or the letters of one", DeadLetterAction::kList);
+  CLI::App* list = add("list", "List the queues, or the dead letters in one queue", DeadLetterAction::kList);
   add_limit(*list, options.limit);
-  CLI::App* show = add("show", "All of some letters: why, where from, headers and data", DeadLetterAction::kShow);
+  CLI::App* show = add("show", "Show the reason, origin, headers and data of dead letters", DeadLetterAction::kShow);
   show->add_option("ID", options.ids, "PARTITION:OFFSET, as `list` shows it")
       ->required()
       ->check(check_letter_id, "", "");
   for (CLI::App* command :
-       {add("redrive", "Send letters back to their topic, for this group alone", DeadLetterAction::kRedrive),
-        add("discard", "Settle letters without handling them", DeadLetterAction::kDiscard)}) {
+       {add("redrive", "Republish dead letters to their topic, for this group only", DeadLetterAction::kRedrive),
+        add("discard", "Discard dead letters without handling them", DeadLetterAction::kDiscard)}) {
     add_selection(*command, options.ids, options.all, "PARTITION:OFFSET, as `list` shows it");
     command->get_option("ID")->check(check_letter_id, "", "");
   }
@@ -109,15 +110,14 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
 
 void CtlArguments::add_sagas(CLI::App& ctl) {
   SagaArguments& options = sagas_;
-  saga_command_ = ctl.add_subcommand("saga", "Sagas: what is under way, and what is stuck");
+  saga_command_ = ctl.add_subcommand("saga", "Inspect and manage running and stuck sagas");
   saga_command_->require_subcommand(1);
   const auto add = [&](const char* name, const char* what, SagaAction action) {
     CLI::App* command = saga_command_->add_subcommand(name, what);
     add_common_options(*command, options);
-    command->add_option("--etcd", options.etcd,
-                        "URL of the registry; that of SKERRY_ETCD, else of endpoints.json unless given");
+    command->add_option("--etcd", options.etcd, "URL of the registry; default: SKERRY_ETCD, then endpoints.json");
     add_etcd_tls_options(*command, options);
-    command->add_option("--service", options.service, "Of this service; of all that have sagas unless given");
+    command->add_option("--service", options.service, "The service to query; default: all services with sagas");
     command->preparse_callback([&options, action](std::size_t) { options.action = action; });
     return command;
   };
@@ -125,18 +125,18 @@ void CtlArguments::add_sagas(CLI::App& ctl) {
     command.add_option("--saga", options.saga, of + "of this definition");
     command.add_option("--state", options.state, of + "in this state")->check(check_state, "", "");
   };
-  CLI::App* list = add("list", "The sagas, the newest first", SagaAction::kList);
-  add_filters(*list, "Only those ");
+  CLI::App* list = add("list", "List sagas, newest first", SagaAction::kList);
+  add_filters(*list, "Only sagas ");
   add_limit(*list, options.limit);
-  CLI::App* show = add("show", "All of some sagas: data, steps, errors, the trace", SagaAction::kShow);
+  CLI::App* show = add("show", "Show the data, steps, errors and trace id of sagas", SagaAction::kShow);
   show->add_option("ID", options.ids, "The saga's id")->required();
-  CLI::App* retry = add("retry", "Try what waits or is stuck again, with all its attempts", SagaAction::kRetry);
-  CLI::App* compensate = add("compensate", "Cancel sagas: what they did is compensated", SagaAction::kCompensate);
-  compensate->add_option("--reason", options.reason, "Why, for whoever looks at them later");
+  CLI::App* retry = add("retry", "Retry waiting or stuck sagas and reset their attempt count", SagaAction::kRetry);
+  CLI::App* compensate = add("compensate", "Cancel sagas and compensate their steps", SagaAction::kCompensate);
+  compensate->add_option("--reason", options.reason, "The reason to record with the sagas");
   for (CLI::App* command : {retry, compensate}) {
     add_selection(*command, options.ids, options.all, "The saga's id");
-    command->get_option("--all")->description("All that are stuck, or in the state of --state");
-    add_filters(*command, "With --all: only those ");
+    command->get_option("--all")->description("Select all stuck sagas, or all that match --state");
+    add_filters(*command, "With --all: only sagas ");
   }
 }
 
@@ -177,7 +177,7 @@ std::optional<std::string> misspelt_command(const CLI::App& app, int argc, const
     if (command->get_require_subcommand_min() == 0 || word.starts_with('-')) return std::nullopt;
     const auto all = command->get_subcommands([](const CLI::App*) { return true; });
     const auto found = std::ranges::find(all, word, [](const CLI::App* candidate) { return candidate->get_name(); });
-    if (found == all.end()) return fmt::format("{0}: there is no command '{1}'; see {0} --help", words, word);
+    if (found == all.end()) return fmt::format("{0}: unknown command '{1}'; see {0} --help", words, word);
     command = *found;
     words += ' ' + word;
   }

@@ -8,7 +8,7 @@
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
 //
-// What changes something takes --all in place of the ids, and nothing without one or the other.
+// Commands that make changes require either ids or --all.
 #pragma once
 
 #include <CLI/App.hpp>

@@ -154,10 +154,10 @@ TEST(MisspeltCommand, is_named_with_the_help_that_lists_the_right_ones) {
     words.insert(words.begin(), "skerry");
     return misspelt_command(line.app, static_cast<int>(words.size()), words.data()).value_or("");
   };
-  EXPECT_EQ(misspelt({"clt"}), "skerry: there is no command 'clt'; see skerry --help");
-  EXPECT_EQ(misspelt({"ctl", "dql"}), "skerry ctl: there is no command 'dql'; see skerry ctl --help");
+  EXPECT_EQ(misspelt({"clt"}), "skerry: unknown command 'clt'; see skerry --help");
+  EXPECT_EQ(misspelt({"ctl", "dql"}), "skerry ctl: unknown command 'dql'; see skerry ctl --help");
   EXPECT_EQ(misspelt({"ctl", "saga", "undo", "o1"}),
-            "skerry ctl saga: there is no command 'undo'; see skerry ctl saga --help");
+            "skerry ctl saga: unknown command 'undo'; see skerry ctl saga --help");
   EXPECT_EQ(misspelt({"ctl", "dlq", "list", "orders"}), "");
   EXPECT_EQ(misspelt({"ctl", "dlq", "redrive", "orders"}), "");
   EXPECT_EQ(misspelt({"ctl", "--help"}), "");

@@ -36,7 +36,7 @@ int run_ctl(const CtlArguments& arguments) {
     return finish("dlq", outcome, output);
   }
   const auto sagas = arguments.sagas();
-  SKERRY_CHECK(sagas.has_value(), "ctl was asked for");
+  SKERRY_CHECK(sagas.has_value(), "run_ctl requires a parsed ctl subcommand");
   const Result<> outcome = runtime.run([&] { return run_saga_command(*sagas, output); });
   return finish("saga", outcome, output);
 }

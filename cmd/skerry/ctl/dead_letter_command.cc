@@ -74,7 +74,7 @@ class DeadLetterCommand {
       co_return;
     }
     output_ += letters_text(letters);
-    if (more) output_ += fmt::format("and more: these are the first {} (--limit)\n", arguments_.limit);
+    if (more) output_ += fmt::format("showing the first {}; raise --limit for more\n", arguments_.limit);
   }
 
   Task<> show() {

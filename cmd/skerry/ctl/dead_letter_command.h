@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry ctl dlq`, over the Kafka protocol: with the broker of `skerry dev` as with any other.
+// `skerry ctl dlq`. Uses only the Kafka protocol, so it works with the embedded broker and with any other.
 #pragma once
 
 #include <string>

@@ -111,7 +111,7 @@ TEST_F(DeadLetterCommandTest, finds_all_queues_and_lists_the_letters_of_one) {
     first.limit = 2;
     letters = co_await command(first);
     EXPECT_EQ(letters.output.find("0:2 "), std::string::npos);
-    EXPECT_NE(letters.output.find("and more: these are the first 2"), std::string::npos);
+    EXPECT_NE(letters.output.find("showing the first 2"), std::string::npos);
   });
 }
 

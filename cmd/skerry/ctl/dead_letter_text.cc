@@ -97,7 +97,8 @@ std::string letter_text(const DeadLetter& letter) {
   text += line("original", one_line(death.position.to_string()) + ", " + time_text(death.timestamp));
   text += line("key", letter.record.key ? escaped_bytes(*letter.record.key) : "none");
   if (death.key_held)
-    text += line("holds", "its key: later events of it become dead letters too until this is settled");
+    text +=
+        line("holds", "its key: later events with this key are dead-lettered until this one is redriven or discarded");
   text += "headers\n";
   for (const kafka::Header& header : letter.record.headers) {
     text += fmt::format("  {} = {}\n", one_line(header.name), one_line(header.value));

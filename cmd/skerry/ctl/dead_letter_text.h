@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Dead letters as people and programs read them. Pure.
+// Formats dead letters as text and as JSON. The functions are pure.
 #pragma once
 
 #include <boost/json/fwd.hpp>

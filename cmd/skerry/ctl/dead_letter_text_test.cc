@@ -54,7 +54,7 @@ TEST(DeadLetterText, shows_all_of_a_letter) {
             "died      2026-01-02T03:04:05.500Z\n"
             "original  orders[3]@42, 2023-11-14T22:13:20.123Z\n"
             "key       o17\n"
-            "holds     its key: later events of it become dead letters too until this is settled\n"
+            "holds     its key: later events with this key are dead-lettered until this one is redriven or discarded\n"
             "headers\n"
             "  ce_id = e-1\n"
             "  ce_type = shop.OrderAccepted\n"

@@ -46,7 +46,7 @@ BOOST_DESCRIBE_STRUCT(ErrorAnswer, (), (error))
 Error error_of(int status, const std::string& body) {
   const auto told = parse_json<ErrorAnswer>(body);
   if (told && !told->error.message.empty()) return Error(http::code_of_status(status), told->error.message);
-  return Error::unknown("the instance answered with status {}", status);
+  return Error::unknown("the instance returned HTTP {}", status);
 }
 
 std::string list_target(const SagaFilter& filter, std::size_t limit, std::size_t offset) {
@@ -93,7 +93,7 @@ Task<> SagaAdmin::add_host(discovery::Instance instance) {
   auto answer = co_await ask(instance.admin_address, "GET", fmt::format("{}?limit=0", kSagasPath)).result();
   if (!answer) {
     warnings_.push_back(
-        fmt::format("{} does not answer at {}: {}", instance.id, instance.admin_address, answer.error().message()));
+        fmt::format("{} is unreachable at {}: {}", instance.id, instance.admin_address, answer.error().message()));
   } else if (answer->status == kOk) {
     hosts_[instance.service].push_back(instance.admin_address);
   } else if (answer->status != kNotFound) {
@@ -108,7 +108,7 @@ Error SagaAdmin::none_found(const std::string& service, bool asked_somebody) con
   if (names.empty()) return Error::not_found("no service is registered");
   if (service.empty()) return Error::not_found("none of the services has sagas: {}", fmt::join(names, ", "));
   if (asked_somebody) return Error::not_found("the service {} has no sagas", service);
-  return Error::not_found("no service {} is registered; there are: {}", service, fmt::join(names, ", "));
+  return Error::not_found("service {} is not registered; registered services: {}", service, fmt::join(names, ", "));
 }
 
 Task<std::vector<ListedSaga>> SagaAdmin::list_of(std::string service, std::string admin_address, SagaFilter filter) {
@@ -161,7 +161,7 @@ Task<ShownSaga> SagaAdmin::show(std::string id) {
   if (found.empty()) co_await Error::not_found("no saga \"{}\" in {}", id, fmt::join(services, ", "));
   for (const auto& [service, details] : found) services.push_back(service);
   if (found.size() > 1) {
-    co_await Error::failed_precondition("there is a saga \"{}\" in each of {}: say which one with --service", id,
+    co_await Error::failed_precondition("saga \"{}\" exists in several services ({}); choose one with --service", id,
                                         fmt::join(services, ", "));
   }
   co_return std::move(found.begin()->second);

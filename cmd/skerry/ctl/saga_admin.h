@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The sagas of a running system, asked of the admin listeners of its instances (skerry/saga/admin.h), which the
-// registry names. Instances of a service that share a database tell the same sagas. One that does not answer is passed
-// over with a warning, unless nobody else has sagas.
+// A client for the saga admin endpoints (skerry/saga/admin.h) of all registered instances. Instances that share a
+// database report the same sagas. An unreachable instance is skipped with a warning, unless no other instance has
+// sagas.
 //
 //   SagaAdmin admin(client, instances);
 //   co_await admin.find_services("order");

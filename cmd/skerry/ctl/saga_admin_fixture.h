@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: instances with admin listeners on the loopback that answer for made-up sagas, as saga::add_admin_routes
-// does for real ones.
+// Test fixture: admin listeners on loopback that serve fake sagas, as saga::add_admin_routes does for real ones.
 #pragma once
 
 #include <boost/json/object.hpp>

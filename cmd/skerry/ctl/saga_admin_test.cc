@@ -78,7 +78,7 @@ TEST_F(SagaAdminTest, says_what_there_is_instead_of_what_is_not_found) {
   run([](SagaAdmin& admin) -> Task<> {
     const auto typo = co_await admin.find_services("odrer").result();
     EXPECT_EQ(typo.error().code(), Code::kNotFound);
-    EXPECT_EQ(typo.error().message(), "no service odrer is registered; there are: order, user");
+    EXPECT_EQ(typo.error().message(), "service odrer is not registered; registered services: order, user");
     const auto without = co_await admin.find_services("user").result();
     EXPECT_EQ(without.error().message(), "the service user has no sagas");
     co_await admin.find_services("order");
@@ -111,7 +111,7 @@ TEST_F(SagaAdminTest, fails_when_nobody_answers) {
   run([](SagaAdmin& admin) -> Task<> {
     const auto nobody = co_await admin.find_services("").result();
     EXPECT_EQ(nobody.error().code(), Code::kUnavailable);
-    EXPECT_NE(nobody.error().message().find("order-0 does not answer at"), std::string::npos);
+    EXPECT_NE(nobody.error().message().find("order-0 is unreachable at"), std::string::npos);
   });
 }
 

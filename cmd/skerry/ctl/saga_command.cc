@@ -38,7 +38,7 @@ Task<> list_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output
     co_return;
   }
   output += sagas_text(sagas);
-  if (more) output += fmt::format("and more: these are the newest {} (--limit)\n", arguments.limit);
+  if (more) output += fmt::format("showing the newest {}; raise --limit for more\n", arguments.limit);
 }
 
 Task<> show_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry ctl saga`, over the admin listeners of the services.
+// `skerry ctl saga`. Talks to the admin listeners of the services.
 #pragma once
 
 #include <string>

@@ -32,12 +32,12 @@ TEST_F(SagaCommandTest, lists_as_a_table_and_says_when_there_are_more) {
   const Outcome all = command({});
   EXPECT_TRUE(all.ended);
   EXPECT_NE(all.output.find("o2"), std::string::npos);
-  EXPECT_EQ(all.output.find("and more"), std::string::npos);
+  EXPECT_EQ(all.output.find("showing the"), std::string::npos);
   SagaArguments first;
   first.limit = 1;
   const Outcome cut = command(first);
   EXPECT_EQ(cut.output.find("o2"), std::string::npos);
-  EXPECT_NE(cut.output.find("and more: these are the newest 1"), std::string::npos);
+  EXPECT_NE(cut.output.find("showing the newest 1"), std::string::npos);
 }
 
 TEST_F(SagaCommandTest, answers_in_json) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Sagas as people read them; programs read the JSON of the structs. Pure.
+// Formats sagas as text; the JSON output is the serialized structs. The functions are pure.
 #pragma once
 
 #include <string>

@@ -28,7 +28,7 @@ Result<std::filesystem::path> data_directory_of(const CtlOptions& options) {
   std::string choices;
   for (const RunningDev& dev : near.empty() ? running : near) choices += "\n  --data " + dev.data.string();
   return fail(Error::not_found("{} in this directory; choose one of:{}",
-                               near.empty() ? "no platform runs" : "several platforms run", choices));
+                               near.empty() ? "no platform is running" : "several platforms are running", choices));
 }
 
 Result<std::string> address_of_part(const CtlOptions& options, std::string_view option, const std::string& given,
@@ -39,11 +39,12 @@ Result<std::string> address_of_part(const CtlOptions& options, std::string_view 
   if (!data) return fail(std::move(data));
   Result<Endpoints> endpoints = read_endpoints(*data);
   if (endpoints && !((*endpoints).*part).empty()) return (*endpoints).*part;
-  if (endpoints) return fail(Error::not_found("{} names none: give {}", (*data / kEndpointsFile).string(), option));
+  if (endpoints)
+    return fail(Error::not_found("{} does not list this address; pass {}", (*data / kEndpointsFile).string(), option));
   if (endpoints.error().code() != Code::kNotFound) return fail(std::move(endpoints));
   return fail(
-      Error::not_found("no platform runs with the data directory {}: start `skerry dev`, name its directory "
-                       "with --data, or give {}",
+      Error::not_found("no platform is running with the data directory {}: start `skerry dev`, set its directory "
+                       "with --data, or pass {}",
                        data->string(), option));
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Where the running system is that `skerry ctl` talks to: what the command line or the environment says, else what
-// `skerry dev` wrote into DATA/endpoints.json.
+// Finds the broker and the registry for `skerry ctl`: from the command line or the environment, or else from the
+// DATA/endpoints.json that `skerry dev` wrote.
 #pragma once
 
 #include <filesystem>

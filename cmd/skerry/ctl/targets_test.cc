@@ -30,7 +30,7 @@ TEST(CtlTargets, without_a_platform_the_error_says_what_to_do) {
   const auto broker = broker_of({.data = directory.path()});
   ASSERT_FALSE(broker);
   EXPECT_EQ(broker.error().code(), Code::kNotFound);
-  for (const char* part : {"no platform runs", directory.path().c_str(), "--kafka", "--data"}) {
+  for (const char* part : {"no platform is running", directory.path().c_str(), "--kafka", "--data"}) {
     EXPECT_NE(broker.error().message().find(part), std::string::npos) << broker.error().message();
   }
   const auto registry = registry_of({.data = directory.path()});

@@ -43,7 +43,7 @@ std::string one_line(std::string_view text) {
 TextTable::TextTable(std::vector<std::string> heads) { rows_.push_back(std::move(heads)); }
 
 void TextTable::add(std::vector<std::string> cells) {
-  SKERRY_CHECK(cells.size() == rows_.front().size(), "a row has a cell for each column");
+  SKERRY_CHECK(cells.size() == rows_.front().size(), "a table row must have one cell per column");
   for (std::string& cell : cells) cell = cut(one_line(cell));
   rows_.push_back(std::move(cells));
 }
@@ -91,7 +91,7 @@ std::string escaped_bytes(std::string_view bytes) {
       text += byte;
     }
   }
-  if (bytes.size() > kMaxEscapedBytes) text += fmt::format("... and {} bytes more", bytes.size() - kMaxEscapedBytes);
+  if (bytes.size() > kMaxEscapedBytes) text += fmt::format("... and {} more bytes", bytes.size() - kMaxEscapedBytes);
   return text;
 }
 

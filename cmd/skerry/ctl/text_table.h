@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Text for people at a terminal: a table whose columns are as wide as what is in them, times, and bytes of which nobody
-// knows what they are. Pure.
+// Formatting for terminal output: tables with fitted columns, timestamps, and arbitrary bytes. The functions are pure.
 //
 //   TextTable table({"TOPIC", "GROUP", "LETTERS"});
 //   table.add({"shop.orders", "payment", "3"});

@@ -45,7 +45,7 @@ TEST(TimeText, is_rfc_3339_with_milliseconds) {
 TEST(EscapedBytes, are_printable_ascii_and_tell_how_many_are_left_out) {
   EXPECT_EQ(escaped_bytes(std::string_view("\n\x03o17\\\t\xc3\xbc\0", 10)), "\\n\\x03o17\\\\\\t\\xc3\\xbc\\x00");
   EXPECT_EQ(escaped_bytes(std::string(kMaxEscapedBytes + 5, 'a')),
-            std::string(kMaxEscapedBytes, 'a') + "... and 5 bytes more");
+            std::string(kMaxEscapedBytes, 'a') + "... and 5 more bytes");
 }
 
 TEST(PlainText, is_utf8_without_control_characters) {

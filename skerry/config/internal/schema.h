@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The shape of a described struct at run time, as far as environment variables need it: which fields there are, and
-// whether a variable's text is the value itself (a string, an enumerator) or JSON (everything else). Internal to
-// config/.
+// The run-time shape of a described struct, for mapping environment variables: its fields, and whether a variable's
+// text is taken literally (strings, enums) or parsed as JSON (everything else).
 #pragma once
 
 #include <cstdint>
@@ -15,12 +14,12 @@ namespace skerry::config::internal {
 
 struct Schema {
   enum class Kind : std::uint8_t {
-    kText,    ///< A string or a described enum: the text as it stands.
+    kText,    ///< A string or a described enum: the text is taken literally.
     kJson,    ///< Numbers, booleans, arrays, maps and anything else: the text is a JSON document.
     kObject,  ///< A described struct: its fields have variables of their own.
   };
   Kind kind = Kind::kJson;
-  /// Of kObject: the fields in the order of the description.
+  /// For kObject: the fields, in the order in which they are described.
   std::vector<std::string_view> keys;
   std::vector<Schema> fields;
 };

@@ -146,13 +146,13 @@ const std::filesystem::path& ServiceState::data_directory() {
   std::error_code failed;
   std::filesystem::create_directories(options_.data, failed);
   if (failed) {
-    refuse(system_error(failed.value(), fmt::format("--data: cannot make {}", options_.data.string())));
+    refuse(system_error(failed.value(), fmt::format("--data: cannot create {}", options_.data.string())));
   }
   return options_.data;
 }
 
 std::shared_ptr<http::Resolver> ServiceState::resolver() {
-  // Without a registry names are looked up in the DNS, as those with a port always are.
+  // Without a registry, names are resolved by DNS, as names with a port always are.
   if (registry_ == nullptr || resolver_ != nullptr) return resolver_;
   discovery::DirectoryOptions options;
   options.on_warning = [telemetry = telemetry_.get()](const std::string& warning) {
@@ -171,7 +171,7 @@ http::Client& ServiceState::http_client() {
     options.tls = tls_client_;
     options.resolver = resolver();
     options.balancer = std::make_shared<discovery::PowerOfTwoBalancer>();
-    // An instance that dies takes connections for a moment more, and another one has the answer.
+    // A dying instance briefly keeps accepting connections; a retry reaches another instance.
     options.retry.emplace();
     http_client_ = std::make_unique<http::Client>(std::move(options));
   }
@@ -202,7 +202,7 @@ Live<grpc::ServiceConfig> ServiceState::call_config(const std::string& service) 
   const auto [found, is_new] = call_configs_.try_emplace(service, grpc::ServiceConfig());
   const Live<grpc::ServiceConfig> live = found->second;
   const config::ConfigKey key{.group = "grpc", .data_id = service};
-  // An address instead of a name need not be a key.
+  // The target may be an address, which need not be a valid key.
   if (!is_new || !key.validate()) return live;
   follow_config(key, [this, service, live](const std::optional<std::string>& document) -> Result<> {
     Result<grpc::ServiceConfig> config = document ? grpc::ServiceConfig::parse(*document) : grpc::ServiceConfig();
@@ -210,7 +210,7 @@ Live<grpc::ServiceConfig> ServiceState::call_config(const std::string& service) 
       live.set(*std::move(config));
       return {};
     }
-    telemetry_->logger().write(telemetry::LogLevel::kError, "service config refused, the last good one stays",
+    telemetry_->logger().write(telemetry::LogLevel::kError, "service config rejected, keeping the last valid one",
                                {{"service", service}, {"error", config.error().message()}});
     return fail(std::move(config));
   });
@@ -226,7 +226,7 @@ void ServiceState::follow_config(config::ConfigKey key, ConfigurationApply apply
     return refuse(Error::resource_exhausted("more than {} configurations; call config() once and keep the result",
                                             kMaxConfigWatches));
   }
-  // What is refused was logged by the configuration, and its last good value stays.
+  // The configuration logs a rejected document itself and keeps its last valid value.
   config::RegistrySource& source = configs_.emplace_back(
       registry_, std::move(key),
       [apply = std::move(apply)](const std::optional<std::string>& document) { (void)apply(document); });
@@ -234,7 +234,7 @@ void ServiceState::follow_config(config::ConfigKey key, ConfigurationApply apply
 }
 
 Task<http::Response> ServiceState::handle(http::Request request) {
-  // What browsers call is among the routes, behind their middleware.
+  // The browser protocols are served as routes, so that middleware applies to them.
   const std::string_view content_type = request.headers.get("content-type").value_or("");
   if (grpc::parse_content_type(content_type).protocol == grpc::Protocol::kGrpc) return grpc_.handle(std::move(request));
   return routes_.handle(std::move(request));
@@ -252,18 +252,19 @@ void ServiceState::add_grpc_routes() {
   const std::size_t own = routes_.names().size();
   grpc_.add_routes(routes_);
   for (const http::RouteName& route : routes_.names() | std::views::drop(own)) {
-    // The others are the methods' own paths.
+    // Skip the gRPC methods' own paths.
     if (grpc_.dispatcher()->find(route.pattern).definition != nullptr) continue;
     if (!rest_paths_.empty()) rest_paths_ += kRestPathsSeparator;
     rest_paths_ += route.method + " " + route.pattern;
   }
   if (rest_paths_.size() <= kMaxRestPathsBytes) return;
-  telemetry_->logger().write(telemetry::LogLevel::kWarning, "the REST paths are too many to be registered", {});
+  telemetry_->logger().write(telemetry::LogLevel::kWarning,
+                             "too many REST paths to register; set path_prefix in the gateway's routes", {});
   rest_paths_.clear();
 }
 
 int ServiceState::run() {
-  // Whoever reads our output may go before us.
+  // The reader of standard output may exit first.
   std::signal(SIGPIPE, SIG_IGN);
   if (answer_) return print_to(stdout, "{}", answer_->text) ? answer_->exit_code : 1;
   grpc_.add(grpc::health_definition(health_));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ServiceState: what is behind Service: the parts, and the order in which they start and stop. Internal to service/.
+// The implementation of Service: owns its components, and starts and stops them in order.
 #pragma once
 
 #include <cstddef>
@@ -66,7 +66,7 @@ class ServiceState {
   void connect_registry();
   /// Starts the registry watch on first use. Requires clients_mutex_.
   std::shared_ptr<http::Resolver> resolver();
-  /// What the registry has for the callers of a service; the same for all of them. Requires clients_mutex_.
+  /// The service config in the registry, shared by all clients of `service`. Requires clients_mutex_.
   Live<grpc::ServiceConfig> call_config(const std::string& service);
 
   Task<> serve();
@@ -81,7 +81,7 @@ class ServiceState {
   Task<> report_health();
   Task<> stop_serving();
   Task<http::Response> handle(http::Request request);
-  /// Runs the task until the stop; its failure stops the service.
+  /// Runs the task until shutdown. If the task fails, the service stops.
   void run_beside(Scope& scope, std::string what, Hook task);
   /// Starts the queue's tasks with run_beside as they arrive, until cancelled.
   Task<> run_queued(TaskQueue* queue);
@@ -107,10 +107,10 @@ class ServiceState {
   grpc::Server grpc_;
   std::shared_ptr<grpc::HealthStatuses> health_ = std::make_shared<grpc::HealthStatuses>();
   http::ServerOptions server_options_;
-  /// Made by `run`, when the options are known.
+  /// Created by run(), once the options are final.
   std::unique_ptr<http::Server> server_;
   http::Server admin_server_;
-  /// As kRestPathsKey has them.
+  /// The value for kRestPathsKey.
   std::string rest_paths_;
   std::string address_;
   std::string admin_address_;
@@ -139,7 +139,7 @@ class ServiceState {
   // The registry watches run from before the first start hook until after the last stop hook.
   TaskQueue watches_;
   TaskQueue background_;
-  // What the tasks added before the start have captured lives as long as the service.
+  // Keeps the captures of tasks added before startup alive as long as the service.
   std::vector<NamedTask> initial_background_;
   std::size_t configs_awaited_ = 0;
   otlp::Settings otlp_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TaskQueue: hands tasks from any thread to the task that starts them. Internal to service/.
+// TaskQueue hands tasks from any thread to the task that starts them.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The answer of /debug/grpc. Internal to service/.
+// Formats the response of /debug/grpc.
 #pragma once
 
 #include <string>

@@ -34,18 +34,18 @@ std::vector<std::string> own_label_values(Texts values) {
   return owned;
 }
 
-// One bit for each of the shards that threads may have for themselves, the second half: set while one has it.
+// One bit per exclusive shard (the upper half of the shards), set while a thread owns the shard.
 constinit std::atomic<std::uint32_t> taken_shards{0};
 static_assert(kMaxShards <= 32);
 
-// Gives the thread's own shard back at its end.
+// Releases the thread's exclusive shard at thread exit.
 class OwnShard {
  public:
   explicit OwnShard(unsigned index) : index_(index) {}
   OwnShard(const OwnShard&) = delete;
   OwnShard& operator=(const OwnShard&) = delete;
   ~OwnShard() {
-    // What still ends after this adds to a shared one.
+    // Thread-local destructors that run later use a shared shard.
     current_shard = {.index = 0, .own = false};
     taken_shards.fetch_and(~(1U << index_), std::memory_order_release);
   }
@@ -116,10 +116,11 @@ MetricFamily::MetricFamily(MetricType type, std::string_view name, std::string_v
       label_names_(names.begin(), names.end()),
       bounds_(std::move(bounds)),
       max_series_(max_series) {
-  SKERRY_CHECK(is_metric_name(name), "a metric's name consists of letters, digits, '_' and ':'");
+  SKERRY_CHECK(is_metric_name(name), "invalid metric name; use letters, digits, '_' and ':'");
   SKERRY_CHECK(names.size() <= kMaxLabelsPerMetric, "a metric has too many labels");
-  SKERRY_CHECK(std::all_of(names.begin(), names.end(), is_label_name), "not a name for a label");
-  SKERRY_CHECK(std::is_sorted(bounds_.begin(), bounds_.end(), std::less_equal<>()), "buckets must ascend");
+  SKERRY_CHECK(std::all_of(names.begin(), names.end(), is_label_name), "invalid or reserved metric label name");
+  SKERRY_CHECK(std::is_sorted(bounds_.begin(), bounds_.end(), std::less_equal<>()),
+               "histogram buckets must be in ascending order");
 }
 
 bool MetricFamily::same_as(MetricType type, Texts names, const Buckets& bounds) const {
@@ -203,14 +204,16 @@ MetricFamily& MetricsRegistry::family(MetricType type, std::string_view name, st
     const std::shared_lock lock(mutex_);
     const auto found = families_.find(name);
     if (found != families_.end()) {
-      SKERRY_CHECK(found->second->same_as(type, names, bounds), "a metric was registered before in another form");
+      SKERRY_CHECK(found->second->same_as(type, names, bounds),
+                   "metric already registered with a different type, labels or buckets");
       return *found->second;
     }
   }
   auto made = std::make_unique<MetricFamily>(type, name, help, names, bounds, options_.max_series_per_metric);
   const std::unique_lock lock(mutex_);
   const auto [place, inserted] = families_.try_emplace(std::string(name), std::move(made));
-  SKERRY_CHECK(inserted || place->second->same_as(type, names, bounds), "a metric was registered in another form");
+  SKERRY_CHECK(inserted || place->second->same_as(type, names, bounds),
+               "metric already registered with a different type, labels or buckets");
   return *place->second;
 }
 
@@ -224,7 +227,7 @@ void MetricsRegistry::remove_callback(std::uint64_t id) {
 std::vector<MetricSnapshot> MetricsRegistry::snapshot() const {
   std::vector<MetricSnapshot> snapshots;
   MetricSnapshot refused{"skerry_metrics_series_refused_total",
-                         "Look-ups of series that were counted under \"overflow\" because the metric has too many",
+                         "Series lookups counted under \"overflow\" because the metric reached its series limit",
                          MetricType::kCounter,
                          {"metric"},
                          {},

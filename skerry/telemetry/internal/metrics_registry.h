@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What is behind the handles of skerry/telemetry/metrics.h. A cell is split into shards, each in cache lines of its
-// own. The threads that come first have a shard each while they live, to which they add without an atomic operation;
-// the others share the rest.
+// The storage behind the handles of skerry/telemetry/metrics.h. A cell is split into shards, each on its own cache
+// lines. The first threads each own a shard for their lifetime and update it without an atomic read-modify-write; later
+// threads share the remaining shards.
 #pragma once
 
 #include <atomic>
@@ -27,13 +27,13 @@ inline constexpr unsigned kMaxShards = 16;
 /// Label names or values, held by the caller.
 using Texts = std::span<const std::string_view>;
 
-/// The number of shards of a cell: two for each processor, up to the limit.
+/// The number of shards per cell: two per CPU, up to kMaxShards.
 unsigned shard_count();
 
 struct ThreadShard {
   /// Below shard_count().
   unsigned index;
-  /// No other thread adds to it now.
+  /// Whether the thread has exclusive use of the shard.
   bool own;
   /// Adds to a number in that shard.
   template <class Number>
@@ -48,7 +48,7 @@ struct ThreadShard {
 inline constexpr unsigned kNoShard = ~0U;
 inline constinit thread_local ThreadShard current_shard{.index = kNoShard, .own = false};
 ThreadShard take_shard();
-/// The calling thread's.
+/// Returns the calling thread's shard.
 inline ThreadShard thread_shard() { return current_shard.index != kNoShard ? current_shard : take_shard(); }
 
 class MetricCell {
@@ -88,7 +88,7 @@ class HistogramCell final : public MetricCell {
   void read(MetricSnapshot::Sample& sample) const override;
 
  private:
-  // The counts of one shard follow each other in `counts_`, from a cache line's start.
+  // The counts of one shard are contiguous and start at a cache line.
   struct alignas(64) Line {
     std::atomic<std::uint64_t> counts[8] = {};
   };
@@ -114,7 +114,7 @@ class MetricFamily {
   void add_callback(std::uint64_t id, std::vector<std::string> label_values, std::function<double()> read);
   bool remove_callback(std::uint64_t id);
   MetricSnapshot snapshot() const;
-  /// How often a new series was refused because there are too many.
+  /// The number of lookups that were redirected to the overflow series.
   std::uint64_t overflowed() const { return overflowed_.load(std::memory_order_relaxed); }
   const std::string& name() const { return name_; }
 
