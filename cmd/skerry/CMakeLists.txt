@@ -4,7 +4,8 @@ skerry_library(cmd
        server_commands.cc server_process.cc supervised_instance.cc terminal.cc dev_finder.cc dev_settings.cc
        project_file_reader.cc project_file_values.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
-       skerry::platform_kafka skerry::service skerry::disk skerry::kafka_properties
+       skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
+       skerry::process
   TESTS endpoints_file_test.cc process_test.cc project_file_test.cc project_routes_test.cc
         supervised_instance_test.cc terminal_test.cc dev_finder_test.cc)
 

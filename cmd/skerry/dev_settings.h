@@ -14,7 +14,7 @@
 #include "cmd/skerry/process.h"
 #include "cmd/skerry/project_file.h"
 
-#include "skerry/service/tls_files.h"
+#include "skerry/process/tls_files.h"
 
 namespace skerry::cmd {
 

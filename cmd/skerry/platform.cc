@@ -12,7 +12,7 @@
 #include "skerry/discovery/resolver.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/otlp/connect.h"
-#include "skerry/service/service_options.h"
+#include "skerry/process/options.h"
 
 namespace skerry::cmd {
 namespace {

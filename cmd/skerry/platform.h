@@ -30,8 +30,8 @@
 #include "skerry/discovery/instance.h"
 #include "skerry/discovery/registrar.h"
 #include "skerry/otlp/exporter.h"
-#include "skerry/service/admin_routes.h"
-#include "skerry/service/tls_files.h"
+#include "skerry/process/admin_routes.h"
+#include "skerry/process/tls_files.h"
 #include "skerry/telemetry/runtime_metrics.h"
 #include "skerry/telemetry/telemetry.h"
 

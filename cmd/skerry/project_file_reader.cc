@@ -11,7 +11,7 @@
 #include "cmd/skerry/project_file_values.h"
 
 #include "skerry/config/yaml.h"
-#include "skerry/service/service_options.h"
+#include "skerry/process/options.h"
 
 namespace skerry::cmd {
 namespace {

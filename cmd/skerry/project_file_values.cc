@@ -9,7 +9,7 @@
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/yaml.h"
-#include "skerry/service/service_options.h"
+#include "skerry/process/options.h"
 
 namespace skerry::cmd {
 namespace {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "skerry/async/scope.h"
+#include "skerry/discovery/rest_paths.h"
 #include "skerry/http/router.h"
 #include "skerry/net/tls.h"
-#include "skerry/service/rest_paths.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::cmd {

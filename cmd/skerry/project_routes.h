@@ -16,7 +16,7 @@
 
 namespace skerry::cmd {
 
-/// The REST paths of services by their names, each as in "GET /api/users/{user_id}" (skerry/service/rest_paths.h).
+/// The REST paths of services by their names, each as in "GET /api/users/{user_id}" (skerry/discovery/rest_paths.h).
 using RestPaths = std::map<std::string, std::set<std::string, std::less<>>, std::less<>>;
 
 /// The routes of the file. One without a path stands for those that the service's REST paths begin with; what the file

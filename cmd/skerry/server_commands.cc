@@ -23,7 +23,7 @@
 #include "skerry/etcd/connect.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
-#include "skerry/service/service_options.h"
+#include "skerry/process/options.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::cmd {

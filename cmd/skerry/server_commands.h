@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <string>
 
-#include "skerry/service/tls_files.h"
+#include "skerry/process/tls_files.h"
 
 namespace skerry::cmd {
 
@@ -21,7 +21,7 @@ struct ServerCommand {
   /// For /metrics, /health, /ready and /debug.
   std::string admin = "127.0.0.1:0";
   TlsFiles tls;
-  /// See skerry/service/internal/process_options.h.
+  /// See skerry/process/internal/option_parsing.h.
   std::string drain_delay = "0";
   std::string log_format = "json";
 };

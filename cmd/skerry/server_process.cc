@@ -12,7 +12,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/http/server.h"
-#include "skerry/service/internal/process_options.h"
+#include "skerry/process/internal/option_parsing.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
 namespace skerry::cmd {

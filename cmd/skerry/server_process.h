@@ -18,8 +18,8 @@
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/net/address.h"
-#include "skerry/service/admin_routes.h"
-#include "skerry/service/service_options.h"
+#include "skerry/process/admin_routes.h"
+#include "skerry/process/options.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::cmd {

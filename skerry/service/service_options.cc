@@ -4,13 +4,12 @@
 #include <CLI/CLI.hpp>
 
 #include <charconv>
-#include <cstdlib>
 #include <vector>
 
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
 #include "skerry/kafka/properties.h"
-#include "skerry/service/internal/process_options.h"
+#include "skerry/process/internal/option_parsing.h"
 
 namespace skerry {
 
@@ -142,11 +141,6 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
 }
 
 }  // namespace
-
-std::optional<std::string> process_variable(const std::string& name) {
-  const char* value = std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe): the library never sets a variable
-  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-}
 
 Result<ServiceOptions> read_service_options(const std::string& service, int argc, const char* const* argv,
                                             const ReadEnvironment& environment,

@@ -10,7 +10,7 @@
 //   --etcd-user U:P  SKERRY_ETCD_USER               none
 //   --otlp URL       OTEL_EXPORTER_OTLP_ENDPOINT    http://127.0.0.1:4317; "none": no export
 //   --instance ID    SKERRY_INSTANCE                {service}- and eight random characters
-//   --tls-cert FILE  SKERRY_TLS_CERT                with --tls-key: serves TLS; see skerry/service/tls_files.h
+//   --tls-cert FILE  SKERRY_TLS_CERT                with --tls-key: serves TLS; see skerry/process/tls_files.h
 //   --tls-key FILE   SKERRY_TLS_KEY
 //   --tls-client-ca FILE  SKERRY_TLS_CLIENT_CA      requires client certificates signed by these CAs
 //   --tls-ca FILE    SKERRY_TLS_CA                  calls other services over TLS, trusting these CAs
@@ -40,18 +40,14 @@
 
 #include "skerry/base/result.h"
 #include "skerry/net/address.h"
-#include "skerry/service/tls_files.h"
+#include "skerry/process/options.h"
+#include "skerry/process/tls_files.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry {
 
-/// The option value that disables a feature, in place of a URL or an address.
-inline constexpr std::string_view kNone = "none";
 /// The maximum value of --workers.
 inline constexpr unsigned kMaxWorkers = 1024;
-
-/// kJson is described in skerry/telemetry/log.h; kEcs is the Elastic Common Schema.
-enum class LogFormat : std::uint8_t { kJson, kEcs };
 
 struct ServiceOptions {
   net::HostPort listen{.host = "127.0.0.1", .port = 0};
@@ -87,12 +83,6 @@ struct CommandLineAnswer {
   std::string text;
   int exit_code = 0;
 };
-
-/// Returns an environment variable, or nullopt if it is not set.
-using ReadEnvironment = std::function<std::optional<std::string>(const std::string&)>;
-
-/// The ReadEnvironment for this process. Not safe while another thread modifies the environment.
-std::optional<std::string> process_variable(const std::string& name);
 
 /// Parses the command line and the environment. Sets `answer` for --help and --version. Fails with INVALID_ARGUMENT
 /// that names the invalid option or variable.

@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "skerry/process/options.h"
 #include "skerry/saga/progress.h"
-#include "skerry/service/service_options.h"
 
 namespace skerry::cmd {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/etcd/connect.h"
-#include "skerry/service/service_options.h"
-#include "skerry/service/tls_files.h"
+#include "skerry/process/options.h"
+#include "skerry/process/tls_files.h"
 
 namespace skerry::cmd {
 namespace {

@@ -9,12 +9,12 @@
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/balancer.h"
 #include "skerry/discovery/resolver.h"
+#include "skerry/discovery/rest_paths.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/grpc/content_type.h"
 #include "skerry/grpc/openapi.h"
 #include "skerry/grpc/reflection.h"
-#include "skerry/service/internal/process_options.h"
-#include "skerry/service/rest_paths.h"
+#include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::internal {
 namespace {

@@ -24,7 +24,7 @@
 #include "skerry/http/server.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
-#include "skerry/service/admin_routes.h"
+#include "skerry/process/admin_routes.h"
 #include "skerry/service/lifecycle/task_queue.h"
 #include "skerry/service/service.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The options that services and the servers of the platform share: --drain-delay and --log-format.
+// Parses the options that services and platform servers share: --drain-delay and --log-format.
 #pragma once
 
 #include <chrono>
@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "skerry/base/result.h"
-#include "skerry/service/service_options.h"
+#include "skerry/process/options.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry {

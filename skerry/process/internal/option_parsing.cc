@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/service/internal/process_options.h"
+#include "skerry/process/internal/option_parsing.h"
 
 #include <charconv>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/service/readiness.h"
+#include "skerry/process/readiness.h"
 
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/service/admin_routes.h"
+#include "skerry/process/admin_routes.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/service/tls_files.h"
+#include "skerry/process/tls_files.h"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/service/reports/call_report.h"
+#include "skerry/process/reports/call_report.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>

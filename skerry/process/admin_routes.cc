@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/service/admin_routes.h"
+#include "skerry/process/admin_routes.h"
 
 #include <fmt/format.h>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/runtime.h"
-#include "skerry/service/reports/call_report.h"
-#include "skerry/service/reports/task_report.h"
+#include "skerry/process/reports/call_report.h"
+#include "skerry/process/reports/task_report.h"
 
 namespace skerry {
 

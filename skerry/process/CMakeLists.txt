@@ -1,0 +1,5 @@
+skerry_library(process
+  SRCS admin_routes.cc options.cc readiness.cc tls_files.cc internal/option_parsing.cc reports/call_report.cc
+       reports/task_report.cc
+  DEPS skerry::grpc skerry::http skerry::net skerry::telemetry
+  TESTS admin_routes_test.cc readiness_test.cc)
