@@ -1,13 +1,14 @@
 # Everything but main, so that tests can drive it.
 skerry_library(cmd
-  SRCS dev_command.cc dev_session.cc endpoints_file.cc platform.cc process.cc project_file.cc project_routes.cc
-       server_commands.cc server_process.cc supervised_instance.cc terminal.cc dev_finder.cc dev_settings.cc
-       project_file_reader.cc project_file_values.cc
+  SRCS dev/dev_command.cc dev/dev_finder.cc dev/dev_session.cc dev/dev_settings.cc dev/endpoints_file.cc
+       dev/platform.cc dev/process.cc dev/supervised_instance.cc dev/terminal.cc project/project_file.cc
+       project/project_file_reader.cc project/project_routes.cc project/references.cc servers/server_commands.cc
+       servers/server_process.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
        skerry::process
-  TESTS endpoints_file_test.cc process_test.cc project_file_test.cc project_routes_test.cc
-        supervised_instance_test.cc terminal_test.cc dev_finder_test.cc)
+  TESTS dev/dev_finder_test.cc dev/endpoints_file_test.cc dev/process_test.cc dev/supervised_instance_test.cc
+        dev/terminal_test.cc project/project_file_test.cc project/project_routes_test.cc)
 
 add_subdirectory(ctl)
 

@@ -6,8 +6,8 @@
 #include <cstdio>
 
 #include "cmd/skerry/ctl/ctl_command.h"
-#include "cmd/skerry/dev_command.h"
-#include "cmd/skerry/server_commands.h"
+#include "cmd/skerry/dev/dev_command.h"
+#include "cmd/skerry/servers/server_commands.h"
 
 #include "skerry/async/crash_report.h"
 #include "skerry/base/internal/standard_streams.h"

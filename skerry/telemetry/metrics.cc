@@ -5,7 +5,8 @@
 
 #include "skerry/base/check.h"
 #include "skerry/telemetry/attribute.h"
-#include "skerry/telemetry/internal/metrics_registry.h"
+#include "skerry/telemetry/metrics/prometheus_text.h"
+#include "skerry/telemetry/metrics/registry.h"
 
 namespace skerry::telemetry {
 namespace {

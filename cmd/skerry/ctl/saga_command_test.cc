@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cmd/skerry/ctl/saga_admin_fixture.h"
+#include "cmd/skerry/ctl/testing/saga_admin_fixture.h"
 
 namespace skerry::cmd {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "cmd/skerry/dev_finder.h"
-#include "cmd/skerry/endpoints_file.h"
+#include "cmd/skerry/dev/dev_finder.h"
+#include "cmd/skerry/dev/endpoints_file.h"
 
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/etcd/connect.h"

@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "cmd/skerry/endpoints_file.h"
+#include "cmd/skerry/dev/endpoints_file.h"
 
 #include "skerry/disk/temporary_directory.h"
 

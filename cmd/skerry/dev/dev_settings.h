@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// DevSettings: the command line, the environment and the project file of `skerry dev`, combined and validated before
+// anything starts, and the environment that each service gets from them.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <map>
+#include <string>
+
+#include "cmd/skerry/dev/dev_command.h"
+#include "cmd/skerry/dev/endpoints_file.h"
+#include "cmd/skerry/dev/process.h"
+#include "cmd/skerry/project/project_file.h"
+
+#include "skerry/process/tls_files.h"
+
+namespace skerry::cmd {
+
+struct DevSettings {
+  std::string project_file;
+  /// With the command line and the environment applied to `platform`.
+  ProjectFile project;
+  /// Absolute.
+  std::filesystem::path data;
+  bool free_ports = false;
+  EtcdTlsFiles etcd_tls;
+  /// The value of SKERRY_KAFKA_PROPERTIES for each service, by name. May hold passwords.
+  std::map<std::string, std::string> kafka_properties;
+  /// How long startup waits for an instance that neither exits nor becomes ready.
+  std::chrono::seconds start_timeout{60};
+  Environment inherited;
+};
+
+/// Reads the project file and the Kafka properties. INVALID_ARGUMENT names an `env` entry that cannot take effect.
+Result<DevSettings> read_dev_settings(const DevOptions& options, const Environment& inherited);
+
+/// Fills `environment` and `withheld`. The service's `env` overrides what the platform sets, which in turn overrides
+/// inherited variables. `service` must be an entry of the project in `settings`.
+ProcessOptions service_environment(const DevSettings& settings, const ServiceEntry& service,
+                                   const Endpoints& endpoints);
+
+}  // namespace skerry::cmd

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// SupervisedInstance runs one instance of a service under `skerry dev`, shows its output, and restarts it with backoff
+// when it exits. Each start gets a new instance id, so that the stale registry entry of a killed process is never
+// mistaken for its successor.
+//
+//   SupervisedInstance instance({.label = "order-1", .service = "order", .program = {...}}, terminal);
+//   scope.go([&]() -> Task<> { co_await instance.run(); });
+//   ...
+//   co_await instance.stop(10s);
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "cmd/skerry/dev/process.h"
+#include "cmd/skerry/dev/terminal.h"
+
+#include "skerry/async/live.h"
+#include "skerry/async/sync.h"
+
+namespace skerry::cmd {
+
+struct RestartPolicy {
+  /// Before the first restart; each further one waits twice as long, up to `longest`.
+  std::chrono::milliseconds first{200};
+  std::chrono::milliseconds longest{10'000};
+  /// A process that lived so long begins with `first` again.
+  std::chrono::milliseconds healthy{30'000};
+  /// After this many exits before it was ever ready, the instance is reported as failed. Restarts continue.
+  int max_failed_starts = 3;
+  /// The time between SIGTERM and SIGKILL for the processes that an exited program leaves behind.
+  std::chrono::milliseconds leftover_timeout{5'000};
+};
+
+struct InstanceOptions {
+  /// "order-1": for people.
+  std::string label;
+  std::string service;
+  /// The instance's id is appended as `--instance ID`, and set as SKERRY_INSTANCE for scripts that drop arguments.
+  ProcessOptions program;
+  RestartPolicy restart = {};
+};
+
+/// Belongs to the worker that it was made on.
+class SupervisedInstance {
+ public:
+  /// Lines of output that are repeated when a service does not start.
+  static constexpr std::size_t kLastLines = 10;
+
+  SupervisedInstance(InstanceOptions options, std::shared_ptr<Terminal> terminal);
+  SupervisedInstance(const SupervisedInstance&) = delete;
+  SupervisedInstance& operator=(const SupervisedInstance&) = delete;
+
+  /// Keeps the program running until stop(). The whole process group has ended before each restart.
+  Task<> run();
+  /// Sends SIGTERM to the process group, SIGKILL after `limit`, and waits until the group has ended.
+  Task<> stop(std::chrono::nanoseconds limit);
+
+  /// The id of the process that runs now, as it registers; empty before the first.
+  const Live<std::string>& id() const { return id_; }
+  /// It answered that it is ready.
+  void mark_ready();
+  bool was_ready() const { return was_ready_; }
+  /// Set while the instance has never been ready and cannot be run or keeps exiting. Includes its last lines.
+  const std::optional<Error>& failure() const { return failure_; }
+  /// "Its last lines:" and the latest output, indented.
+  std::string last_lines() const;
+  /// Whether `pid` is the current process of this instance.
+  bool owns(pid_t pid) const { return process_ != nullptr && process_->pid() == pid; }
+  const InstanceOptions& options() const { return options_; }
+
+ private:
+  Task<ProcessExit> run_once();
+  Task<> end_group();
+  void terminate();
+  Task<> show_output();
+  Task<> wait_before_restart(std::chrono::milliseconds delay);
+  void count_failed_start(const Result<ProcessExit>& exit);
+
+  const InstanceOptions options_;
+  const std::shared_ptr<Terminal> terminal_;
+  const Live<std::string> id_{std::string()};
+  std::unique_ptr<Process> process_;
+  std::deque<std::string> last_lines_;
+  bool was_ready_ = false;
+  int failed_starts_ = 0;
+  std::optional<Error> failure_;
+  /// The current process group has received SIGTERM.
+  bool terminated_ = false;
+  std::chrono::nanoseconds stop_timeout_{0};
+  Event stopping_;
+  Event ended_;
+};
+
+}  // namespace skerry::cmd

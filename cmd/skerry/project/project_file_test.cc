@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/project/project_file.h"
+
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+
+namespace skerry::cmd {
+namespace {
+
+std::string problem_with(const std::string& text) {
+  Result<ProjectFile> project = parse_project_file(text);
+  return project ? "no problem" : project.error().message();
+}
+
+TEST(ProjectFile, reads_services_routes_and_platform) {
+  Result<ProjectFile> project = parse_project_file(R"(
+platform: {etcd: "http://127.0.0.1:2379", kafka: "127.0.0.1:9092"}
+gateway:
+  routes:
+    - {path_prefix: /api/orders, methods: [GET, POST], service: order, deadline_ms: 2000}
+  tls: {cert: a.crt, key: a.key}
+  max_body_bytes: 1000
+services:
+  - {name: order, program: shop-order, instances: 2, env: {A: b}, config: {max_items: 50}}
+  - {name: user, program: shop-user}
+)");
+  ASSERT_TRUE(project) << project.error().to_string();
+  EXPECT_EQ(project->platform.etcd, "http://127.0.0.1:2379");
+  EXPECT_EQ(project->platform.kafka, "127.0.0.1:9092");
+  ASSERT_EQ(project->gateway.routes.size(), 1U);
+  EXPECT_EQ(project->gateway.routes[0].methods, (std::vector<std::string>{"GET", "POST"}));
+  EXPECT_EQ(project->gateway.routes[0].deadline_ms, 2000U);
+  ASSERT_TRUE(project->gateway.tls);
+  EXPECT_EQ(project->gateway.tls->cert, "a.crt");
+  EXPECT_EQ(project->gateway.max_body_bytes, 1000U);
+  ASSERT_EQ(project->services.size(), 2U);
+  EXPECT_EQ(project->services[0].instances, 2U);
+  EXPECT_EQ(project->services[0].env.at("A"), "b");
+  EXPECT_EQ(project->services[0].config.at("max_items").as_int64(), 50);
+  EXPECT_EQ(project->services[1].instances, 1U);
+}
+
+TEST(ProjectFile, an_empty_file_is_a_platform_without_services) {
+  EXPECT_TRUE(parse_project_file(""));
+  EXPECT_TRUE(parse_project_file("# nothing yet\n"));
+}
+
+TEST(ProjectFile, names_the_field_that_is_wrong) {
+  EXPECT_NE(problem_with("services: [{program: x}]").find("services[0].name"), std::string::npos);
+  EXPECT_NE(problem_with("services: [{name: A, program: x}]").find("services[0].name"), std::string::npos);
+  EXPECT_NE(problem_with("services: [{name: a, program: x, instances: 0}]").find("instances"), std::string::npos);
+  EXPECT_NE(problem_with("services: [{name: a, program: x, config: 3}]").find("config"), std::string::npos);
+  EXPECT_NE(problem_with("servces: []").find("servces"), std::string::npos);
+  EXPECT_NE(problem_with("gateway: {routes: [{path_prefix: x, service: a}]}").find("path_prefix"), std::string::npos);
+  EXPECT_NE(problem_with("gateway: {routes: [{methods: [GET], service: a}]}").find("methods"), std::string::npos);
+  EXPECT_NE(problem_with("gateway: {tls: {cert: a.crt}}").find("key"), std::string::npos);
+  EXPECT_NE(problem_with("services: [{name: a, program: x}, {name: a, program: y}]").find("duplicate service"),
+            std::string::npos);
+}
+
+TEST(ProjectFile, a_missing_file_is_named) {
+  Result<ProjectFile> project = read_project_file("/no/such/skerry.yaml");
+  EXPECT_EQ(project.error().code(), Code::kNotFound);
+  EXPECT_NE(project.error().message().find("/no/such/skerry.yaml"), std::string::npos);
+}
+
+TEST(ProjectFile, a_missing_program_is_looked_for_in_both_places) {
+  Result<std::string> program = find_program("no-such-program", "/some/where/skerry.yaml");
+  EXPECT_EQ(program.error().code(), Code::kNotFound);
+  EXPECT_NE(program.error().message().find("/some/where/no-such-program"), std::string::npos);
+}
+
+TEST(ProjectFile, explains_routes_that_could_not_take_effect) {
+  const auto expect = [](const std::string& route, std::string_view cause) {
+    const std::string problem = problem_with("gateway: {routes: [{" + route + "}]}");
+    EXPECT_TRUE(problem.contains(cause) && !problem.contains("hunter2")) << route << ": " << problem;
+  };
+  for (const std::string tail : {"*", "**", ":id", "{id}", "<int:id>", "[id]", "(.*)", ".*", ".+", "\\d+", "$", "?a=1",
+                                 "#a", " {", ";", ",/b"}) {
+    expect("service: a, path_prefix: '/api/" + tail + "'", "write \"/api");
+  }
+  expect("service: a, path_prefix: 'PathPrefix(`/api`)'", "literal path");
+  expect("service: a, path_prefix: /, methods: ['*']", "leave methods out");
+  expect("service: a, path_prefix: /, methods: [GET|POST]", "[GET, POST]");
+  expect("service: a, path_prefix: /, methods: GET", "[GET, POST]");
+  expect("service: a, path_prefix: /a}, {service: b, path_prefix: /a/", "same prefix");
+  expect("service: Hello", "lower case");
+  expect("service: 'http://localhost:1'", "write url");
+  expect("service: a, protocol: ftp", "http1");
+  expect("service: a, strip_prefix: true", "unchanged");
+  expect("path_prefix: /, proxy_pass: x", "a service or a url");
+  expect("url: 'http://localhost'", "path_prefix");
+  expect("path_prefix: /, service: a, url: 'http://localhost'", "not both");
+  expect("path_prefix: /, url: 'http://localhost/v1'", "remove the path");
+  expect("path_prefix: /, url: 'http://me:hunter2@localhost'", "without credentials");
+}
+
+TEST(ProjectFile, explains_other_settings_without_printing_secrets) {
+  const std::pair<std::string, std::string> causes[] = {
+      {"services: {web: {image: x}}", "expected a list"},
+      {"- a", "top level"},
+      {"services: [{name: a, replicas: 2}]", "use instances"},
+      {"services: [{name:hunter2}]", "space after the colon"},
+      {"services: [{env: A=hunter2}]", "NAME=value"},
+      {"services: [{env: {A=hunter2}}]", "NAME=value"},
+      {"services: [{env: [A=hunter2, A=b]}]", "duplicate name A"},
+      {"services: [{env: [{name: A, value: hunter2}]}]", "NAME=value"},
+      {"services: [{env: [NO_SUCH_NAME]}]", "no value"},
+      {"services: [{env: {A: '${NO_SUCH_NAME:?ask ops}'}}]", "ask ops"},
+      {"gateway: {trusted_proxies: [localhost]}", "CIDR"},
+      {"gateway: {idle_timeout_ms: 0}", "at least 1"},
+      {"platform: {kafka: {broker: x}}", "brokers, properties"},
+      {"platform: {kafka: {properties: {p: '${NO_SUCH_NAME}'}}}", "NO_SUCH_NAME is not set"},
+      {"platform: {kafka: {properties: {p: '${hunter2'}}}", "$${"},
+      {"platform: {kafka: {properties: {p: 'file:/no/such'}}}", "/no/such"}};
+  for (const auto& [text, cause] : causes) {
+    const std::string problem = problem_with(text);
+    EXPECT_TRUE(problem.contains(cause) && !problem.contains("hunter2")) << text << ": " << problem;
+  }
+}
+
+TEST(ProjectFile, warns_about_valid_settings_that_are_probably_mistakes) {
+  const std::pair<std::string, std::string> causes[] = {
+      {"", "empty"},
+      {"gateway: {routes: [{path_prefix: /, service: a, methods: [get, PSOT]}]}", "PSOT"},
+      {"platform: {etcd: $ETCD}", "write ${NAME}"},
+      {"gateway: {max_body_bytes: 0}", "unlimited"},
+      {"gateway: {routes: [{service: a}, {service: a}]}", "shadowed"},
+      {"gateway: {routes: [{path_prefix: /a, url: 'http://localhost/'}]}", "does not strip"},
+      {"services: [{name: a, program: a, env: {DB_PASSWORD: 'file:x'}}]", "${file:PATH}"}};
+  for (const auto& [text, cause] : causes) {
+    const std::vector<std::string> warnings = parse_project_file(text).value().warnings;
+    EXPECT_TRUE(warnings.size() == 1 && warnings[0].contains(cause)) << text;
+  }
+}
+
+TEST(ProjectFile, reads_kafka_properties_with_files_beside_the_project_file) {
+  const std::filesystem::path folder = ::testing::TempDir() + fmt::format("project_file_{}", ::getpid());
+  std::filesystem::create_directories(folder);
+  std::ofstream(folder / "password") << "\uFEFF a: ${b} #\r\n";
+  std::ofstream(folder / "skerry.yaml") << R"(
+platform:
+  kafka:
+    brokers: [b-1:9096, b-2:9096]
+    properties: {sasl.password: "file:password", sasl.username: 007, ssl.ca.location: ca.pem}
+)";
+  const PlatformEntry entry = read_project_file(folder / "skerry.yaml").value().platform;
+  EXPECT_EQ(entry.kafka, "b-1:9096,b-2:9096");
+  EXPECT_EQ(entry.kafka_properties.at("sasl.password"), " a: ${b} #");
+  EXPECT_EQ(entry.kafka_properties.at("sasl.username"), "007");
+  EXPECT_EQ(entry.kafka_properties.at("ssl.ca.location"), (folder / "ca.pem").string());
+  EXPECT_TRUE(find_program("password", folder / "skerry.yaml").error().message().contains("chmod"));
+  EXPECT_FALSE(find_program(".", folder / "skerry.yaml"));
+  std::filesystem::remove(folder / "password");
+  EXPECT_TRUE(read_project_file(folder / "skerry.yaml", ProjectUse::kGateway));
+  std::filesystem::remove_all(folder);
+}
+
+}  // namespace
+}  // namespace skerry::cmd

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/servers/server_commands.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cmd/skerry/project/project_file.h"
+#include "cmd/skerry/project/project_routes.h"
+#include "cmd/skerry/servers/server_process.h"
+
+#include "platform/collector/collector.h"
+#include "platform/etcd/database_restore.h"
+#include "platform/etcd/server.h"
+#include "platform/gateway/gateway.h"
+#include "platform/kafka/server.h"
+#include "skerry/async/race.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/internal/standard_streams.h"
+#include "skerry/discovery/balancer.h"
+#include "skerry/discovery/directory.h"
+#include "skerry/discovery/resolver.h"
+#include "skerry/etcd/connect.h"
+#include "skerry/otlp/exporter.h"
+#include "skerry/otlp/internal/settings.h"
+#include "skerry/process/options.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::cmd {
+namespace {
+
+std::string_view http_scheme(const TlsFiles& tls) { return tls.cert.empty() ? "http" : "https"; }
+
+ServerProcessOptions server_process_options(std::string name, const ServerCommand& command) {
+  return {.name = std::move(name),
+          .admin = command.admin,
+          .drain_delay = command.drain_delay,
+          .log_format = command.log_format};
+}
+
+}  // namespace
+
+int run_etcd(const EtcdCommand& command) {
+  return run_server(server_process_options("etcd", command), [&](ServerProcess& process) -> Task<> {
+    platform::etcd::ServerOptions options{.data_directory = command.data.string()};
+    options.listen = co_await address_of(command.listen);
+    options.tls = co_await make_tls_server(command.tls);
+    options.engine.token_time_to_live = std::chrono::seconds(command.auth_token_ttl_seconds);
+    options.engine.bcrypt_cost = command.bcrypt_cost;
+    options.engine.quota_bytes = command.quota_bytes;
+    std::unique_ptr<platform::etcd::Server> server = co_await platform::etcd::Server::open(std::move(options));
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&] { return server->run(); });
+      process.announce("registry " + server->url());
+      co_await process.stop_requested();
+      co_await server->stop(kServerGrace);
+    });
+  });
+}
+
+int restore_etcd(const ServerCommand& command, const std::string& file) {
+  disk::PosixDisk disk;
+  const auto restore = [&]() -> Result<platform::etcd::RestoredDatabase> {
+    const Result<std::uint64_t> size = disk.size(file);
+    if (!size) return fail(size.error());
+    const Result<std::string> bytes = disk.read(file, 0, *size);
+    if (!bytes) return fail(bytes.error());
+    return platform::etcd::restore_database(disk, command.data.string(), *bytes);
+  };
+  const Result<platform::etcd::RestoredDatabase> restored = restore();
+  if (!restored) {
+    print_to(stderr, "skerry etcd restore: {}\n", restored.error().message());
+    return 1;
+  }
+  print_to(stdout, "restored {} into {}: revision {}, {} keys, {} leases\n", file, command.data.string(),
+           restored->revision, restored->keys, restored->leases);
+  return 0;
+}
+
+int run_kafka(const KafkaCommand& command) {
+  return run_server(server_process_options("kafka", command), [&](ServerProcess& process) -> Task<> {
+    platform::kafka::ServerOptions options{.data_directory = command.data.string()};
+    options.listen = co_await address_of(command.listen);
+    options.tls = co_await make_tls_server(command.tls);
+    if (!command.advertise.empty()) options.advertise = co_await net::HostPort::parse(command.advertise);
+    options.auto_create_topics = command.auto_create_topics;
+    options.default_partitions = command.default_partitions;
+    options.log.defaults.retention = std::chrono::milliseconds(command.retention_ms);
+    options.log.defaults.retention_bytes = command.retention_bytes;
+    if (!command.flush) options.log.durability = platform::kafka::log::Durability::kPageCache;
+    options.groups.initial_rebalance_delay = std::chrono::milliseconds(command.group_initial_delay_ms);
+    options.metrics = &process.telemetry().metrics();
+    std::unique_ptr<platform::kafka::Server> server = co_await platform::kafka::Server::open(std::move(options));
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&] { return server->run(); });
+      const std::string_view durability = command.flush ? "" : ", page cache only: a power failure loses records";
+      process.announce(fmt::format("broker {}{}", server->url(), durability));
+      co_await process.stop_requested();
+      co_await server->stop(kServerGrace);
+    });
+  });
+}
+
+int run_collector(const CollectorCommand& command) {
+  return run_server(server_process_options("collector", command), [&](ServerProcess& process) -> Task<> {
+    platform::collector::CollectorOptions options{.tls = co_await make_tls_server(command.tls), .data = command.data};
+    options.otlp_grpc = co_await address_of(command.listen);
+    options.otlp_http = co_await address_of(command.listen_http);
+    options.query = co_await address_of(command.listen_query);
+    auto collector = co_await platform::collector::Collector::open(std::move(options));
+    Result<platform::collector::CollectorEndpoints> listening = co_await collector->listen().result();
+    if (listening) {
+      const std::string_view http = http_scheme(command.tls);
+      process.announce(fmt::format("OTLP grpc://{} and {}://{}, query {}://{}", listening->otlp_grpc.to_string(), http,
+                                   listening->otlp_http.to_string(), http, listening->query.to_string()));
+      co_await process.stop_requested();
+    }
+    co_await collector->stop(kServerGrace);
+    co_await std::move(listening);
+  });
+}
+
+namespace {
+
+// How long the gateway waits for the registry to answer or refuse before it announces itself anyway.
+constexpr std::chrono::seconds kFirstContactTimeout{5};
+
+// The gateway's view of the registry. Belongs to one worker.
+class GatewayRegistry {
+ public:
+  GatewayRegistry(std::shared_ptr<etcd::Client> client, std::string url)
+      : url_(std::move(url)),
+        directory_(std::make_shared<discovery::Directory>(
+            std::move(client),
+            discovery::DirectoryOptions{.on_connection = [this](const Result<>& state) { on_connection(state); }})) {}
+
+  const std::shared_ptr<discovery::Directory>& directory() const { return directory_; }
+  // True from the first listing on. During a later outage the last known instances are used.
+  const Live<bool>& listed() const { return listed_; }
+  // Waits until the registry has been listed or found unreachable.
+  Task<> first_contact() { co_await contacted_.wait(); }
+
+  // Follows the registry until cancelled or refused.
+  Task<> run() {
+    const Result<> ended = co_await directory_->run().result();
+    if (ended) co_return;
+    co_await Error::failed_precondition(
+        "cannot read the registry {}: {}; check --etcd, the credentials and their permissions", url_,
+        ended.error().message());
+  }
+
+ private:
+  void on_connection(const Result<>& state) {
+    const bool was_failing = std::exchange(failing_, !state);
+    if (state) {
+      listed_.set(true);
+      if (was_failing) log::info("the registry is reachable again", {{"registry", url_}});
+    } else if (!was_failing) {
+      log::warning("the registry is unreachable", {{"registry", url_}, {"error", state.error().message()}});
+    }
+    contacted_.set();
+  }
+
+  const std::string url_;
+  const std::shared_ptr<discovery::Directory> directory_;
+  const Live<bool> listed_{false};
+  Event contacted_;
+  bool failing_ = false;
+};
+
+Task<> serve_gateway(GatewayCommand command, ServerProcess& process, GatewayEntry entry) {
+  const std::shared_ptr<net::TlsClient> etcd_tls = co_await make_etcd_tls_client(command.etcd_tls, command.tls);
+  std::shared_ptr<etcd::Client> client =
+      co_await etcd::connect({.endpoints = {command.etcd}, .tls = etcd_tls, .user = command.etcd_user});
+  GatewayRegistry registry(std::move(client), command.etcd);
+  // The command line counts more than the file.
+  if (!command.tls.cert.empty()) entry.tls.reset();
+  platform::gateway::GatewayOptions options = co_await gateway_options_of(entry);
+  if (!entry.tls) options.server.tls = co_await make_tls_server(command.tls);
+  const std::string_view scheme = options.server.tls ? "https" : "http";
+  options.upstream_tls = co_await make_tls_client(command.tls);
+  options.resolver = std::make_shared<discovery::RegistryResolver>(registry.directory());
+  options.balancer = std::make_shared<discovery::PowerOfTwoBalancer>();
+  std::unique_ptr<platform::gateway::Gateway> gateway = co_await platform::gateway::Gateway::make(std::move(options));
+  const net::Address address = co_await gateway->listen(co_await address_of(command.listen));
+  Task<> serving = with_scope([&](Scope& scope) -> Task<> {
+    // Routes to URLs need no registry.
+    if (std::ranges::any_of(entry.routes, [](const RouteEntry& route) { return !route.service.empty(); })) {
+      process.readiness().add("registry", registry.listed());
+      scope.go([&] { return registry.run(); });
+      scope.go([&] { return follow_rest_paths(gateway.get(), &entry, registry.directory().get()); });
+      (void)co_await with_timeout(kFirstContactTimeout, registry.first_contact()).result();
+    }
+    process.announce(fmt::format("gateway {}://{}", scheme, address.to_string()));
+    co_await Event().wait();
+  });
+  Result<> ended = co_await race(std::move(serving), process.stop_requested()).result();
+  process.readiness().stop();
+  co_await gateway->stop(kServerGrace);
+  co_await std::move(ended);
+}
+
+}  // namespace
+
+int run_gateway(const GatewayCommand& command) {
+  const Result<otlp::Settings> settings = otlp::read_settings(command.otlp, process_variable);
+  ServerProcessOptions options = server_process_options("gateway", command);
+  if (settings) options.telemetry_name = settings->service_name;
+  return run_server(std::move(options), [&](ServerProcess& process) -> Task<> {
+    if (!settings) co_await Error::invalid_argument("{}", settings.error().message());
+    ProjectFile project = co_await read_project_file(command.project_file, ProjectUse::kGateway);
+    for (const std::string& warning : project.warnings) log::warning(warning, {{"file", command.project_file}});
+    GatewayCommand resolved = command;
+    if (resolved.etcd.empty()) resolved.etcd = project.platform.etcd.value_or("http://127.0.0.1:2379");
+    const std::unique_ptr<otlp::Exporter> exporter = otlp::start_export(process.telemetry(), *settings);
+    Result<> ended = co_await serve_gateway(std::move(resolved), process, project.gateway).result();
+    if (exporter != nullptr) co_await exporter->stop(kServerGrace);
+    co_await std::move(ended);
+  });
+}
+
+}  // namespace skerry::cmd

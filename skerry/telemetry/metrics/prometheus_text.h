@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Formats metric snapshots in the Prometheus text format.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "skerry/telemetry/metrics.h"
+
+namespace skerry::telemetry::internal {
+
+std::string prometheus_text(const std::vector<MetricSnapshot>& snapshots);
+
+}  // namespace skerry::telemetry::internal
