@@ -1,5 +1,5 @@
 skerry_library(service
-  SRCS service.cc service_options.cc service_run.cc lifecycle/state.cc
+  SRCS service.cc service_options.cc lifecycle/state.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process
   TESTS service_options_test.cc service_test.cc

@@ -6,11 +6,16 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <span>
+#include <utility>
 
 #include "cmd/skerry/project/project_routes.h"
+#include "cmd/skerry/project/references.h"
 #include "cmd/skerry/this_program.h"
 
+#include "skerry/config/yaml.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/process/options.h"
 
 namespace skerry::cmd {
 namespace {
@@ -32,6 +37,305 @@ bool is_known_method(std::string_view method) {
 bool is_file(const std::filesystem::path& path) {
   std::error_code ignored;
   return std::filesystem::is_regular_file(path, ignored);
+}
+
+void add_warnings(ProjectFile& project) {
+  if (project.gateway.max_body_bytes == 0) {
+    project.warnings.emplace_back("gateway.max_body_bytes: 0 does not mean unlimited; every request body is refused");
+  }
+  std::set<std::string_view> without_prefix;
+  for (std::size_t i = 0; i < project.gateway.routes.size(); ++i) {
+    const RouteEntry& route = project.gateway.routes[i];
+    const auto warn = [&](std::string_view text) {
+      project.warnings.push_back(fmt::format("gateway.routes[{}]: {}", i, text));
+    };
+    for (const std::string& method : route.methods) {
+      if (!is_known_method(method)) warn(fmt::format("\"{}\" is not a common HTTP method; check its spelling", method));
+    }
+    if (route.url.ends_with('/') && route.path_prefix != "/") {
+      warn("the url's trailing slash does not strip the prefix; the path is forwarded unchanged");
+    }
+    if (route.path_prefix.empty() && !without_prefix.insert(route.service).second) {
+      warn("this route is shadowed by an earlier route to the same service; remove one");
+    }
+  }
+}
+
+namespace json = boost::json;
+
+/// What to write instead of a key from nginx, Traefik, Envoy, Spring, Kong or Compose.
+std::string_view advice_on_key(std::string_view key) {
+  constexpr std::pair<std::string_view, std::string_view> kAdvice[] = {
+      {" path paths prefix pathPrefix location match rule predicates ", "a route matches by path_prefix and methods"},
+      {" proxy_pass upstream uri target backend cluster ", "a route leads to a service or a url"},
+      {" strip_prefix stripPrefix strip_path rewrite prefix_rewrite filters ", "paths are forwarded unchanged"},
+      {" command args entrypoint image build ", "program names an executable; put arguments in a script"},
+      {" port ports expose ", "services choose free ports and register them"},
+      {" depends_on ", "services start together and find each other in the registry"},
+      {" environment env_file secrets ", "use env, with ${NAME} or ${file:PATH} for secrets"},
+      {" replicas scale deploy ", "use instances"}};
+  for (const auto& [keys, advice] : kAdvice) {
+    if (keys.contains(fmt::format(" {} ", key))) return advice;
+  }
+  return {};
+}
+
+/// A value of the document, and its path for messages. `value` is null for a missing key.
+struct Setting {
+  json::value* value = nullptr;
+  std::string path;
+
+  Setting operator[](std::string_view key) const {
+    return {is_mapping() ? value->get_object().if_contains(key) : nullptr,
+            fmt::format("{}{}{}", path, path.empty() ? "" : ".", key)};
+  }
+  bool is_mapping() const { return value != nullptr && value->is_object(); }
+  bool is_list() const { return value != nullptr && value->is_array(); }
+  bool is_text() const { return value != nullptr && value->is_string(); }
+  bool is_unset() const { return value == nullptr || value->is_null(); }
+  std::string text() const { return is_text() ? std::string(std::string_view(value->get_string())) : std::string(); }
+  void set(std::string_view to) const { *value = json::string(to); }
+
+  std::vector<std::string> keys() const {
+    std::vector<std::string> all;
+    if (!is_mapping()) return all;
+    for (const auto& member : value->get_object()) all.emplace_back(std::string_view(member.key()));
+    return all;
+  }
+  std::vector<Setting> elements() const {
+    std::vector<Setting> all;
+    if (!is_list()) return all;
+    for (json::value& element : value->get_array()) all.push_back({&element, fmt::format("{}[{}]", path, all.size())});
+    return all;
+  }
+};
+
+/// Checks keys, expands references and rewrites alternative spellings (`env` as a list, `kafka` as a mapping) into the
+/// one form that the JSON mapping then reads and validates.
+///
+/// Works on a document whose scalars are all strings. Keeps the first error and carries on, so steps need no checks.
+class ProjectReader {
+ public:
+  explicit ProjectReader(std::filesystem::path folder) : folder_(std::move(folder)) {}
+
+  /// `typed` is the same document with numbers and booleans, which the services' `config` needs.
+  Result<ProjectFile> read(const Setting& root, const Setting& typed, ProjectUse use) {
+    if (root.is_unset()) warnings_.emplace_back("the file is empty: there are no services and no routes");
+    for (const std::string& key : root.keys()) {
+      if (key.starts_with("x-") || (use == ProjectUse::kGateway && key == "services")) {
+        root.value->get_object().erase(key);
+      }
+    }
+    expect_keys(root, skerry::internal::json_keys<ProjectFile>());
+    read_platform(root["platform"], use);
+    read_gateway(root["gateway"]);
+    const std::vector<Setting> services = expect_list(root["services"], "[{name: order, program: shop-order}]");
+    const std::vector<Setting> typed_services = typed["services"].elements();
+    for (std::size_t i = 0; i < services.size(); ++i) read_service(services[i], typed_services[i]);
+    if (error_) return fail(*error_);
+    Result<ProjectFile> project = from_json<ProjectFile>(*root.value, {.unknown_fields = UnknownFields::kReject});
+    if (!project) return project;
+    project->platform.kafka_properties = std::move(kafka_properties_);
+    project->warnings = std::move(warnings_);
+    return project;
+  }
+
+ private:
+  void refuse(const Setting& setting, std::string_view problem) {
+    if (!error_) error_ = invalid_field(setting.path.empty() ? "the top level" : setting.path, problem);
+  }
+
+  void store(const Setting& setting, const Result<std::string>& text) {
+    if (text) {
+      setting.set(*text);
+    } else {
+      refuse(setting, text.error().message());
+    }
+  }
+
+  void expect_keys(const Setting& setting, std::span<const std::string_view> known) {
+    if (setting.value == nullptr) return;
+    if (setting.is_unset()) setting.value->emplace_object();
+    std::string list;
+    for (const std::string_view key : known) list.append(list.empty() ? "" : ", ").append(key);
+    if (!setting.is_mapping()) refuse(setting, "expected a mapping (key: value) with the keys " + list);
+    for (const std::string& key : setting.keys()) {
+      if (std::ranges::find(known, key) != known.end()) continue;
+      const std::string_view advice = key.contains(':') ? "put a space after the colon" : advice_on_key(key);
+      refuse(setting[key.substr(0, key.find(':'))],
+             fmt::format("unknown field; {}{}the keys here are {}", advice, advice.empty() ? "" : "; ", list));
+    }
+  }
+
+  std::vector<Setting> expect_list(const Setting& setting, std::string_view example) {
+    if (setting.value == nullptr) return {};
+    if (setting.is_unset()) setting.value->emplace_array();
+    if (!setting.is_list()) refuse(setting, fmt::format("expected a list such as {}", example));
+    return setting.elements();
+  }
+
+  /// A value `for_service` may be a template of the service's own, so a reference that does not resolve is kept.
+  void expand(const Setting& setting, bool for_service = false) {
+    for (const std::string& key : setting.keys()) expand(setting[key], for_service);
+    for (const Setting& element : setting.elements()) expand(element, for_service);
+    if (!setting.is_text()) return;
+    const std::string text = setting.text();
+    if (text.size() > 1 && text.starts_with('$') && text.find_last_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_") == 0) {
+      warnings_.push_back(setting.path + ": $NAME is not expanded; write ${NAME} for an environment variable");
+    }
+    std::vector<std::string> kept;
+    store(setting, expand_references(text, folder_, for_service ? &kept : nullptr));
+    for (const std::string& reason : kept) {
+      warnings_.push_back(fmt::format("{}: {}; the service gets the reference as written", setting.path, reason));
+    }
+  }
+
+  /// Also takes a whole value of the form file:PATH. In a service's settings that form is a URI, as in file:x.db.
+  void expand_secret(const Setting& setting) {
+    const bool is_file = setting.text().starts_with(kFileReference);
+    expand(setting);
+    if (is_file) store(setting, read_secret(folder_ / setting.text().substr(kFileReference.size())));
+  }
+
+  /// Turns the text of a number or a boolean into its value. The JSON mapping refuses any other text.
+  static void convert(const Setting& setting) {
+    const Result<json::value> parsed = config::parse_yaml(setting.text());
+    if (parsed && (parsed->is_number() || parsed->is_bool())) *setting.value = *parsed;
+  }
+
+  void read_addresses(const Setting& setting) {
+    expand_secret(setting);
+    if (!setting.is_list()) return;
+    std::string joined;
+    for (const Setting& address : setting.elements()) {
+      if (!address.is_text()) refuse(address, "expected an address");
+      joined.append(joined.empty() ? "" : ",").append(address.text());
+    }
+    setting.set(joined);
+  }
+
+  void read_platform(const Setting& section, ProjectUse use) {
+    expect_keys(section, skerry::internal::json_keys<PlatformEntry>());
+    read_addresses(section["etcd"]);
+    const Setting brokers = section["kafka"];
+    if (brokers.value != nullptr && use == ProjectUse::kGateway) *brokers.value = nullptr;
+    if (brokers.is_mapping()) {
+      expect_keys(brokers, std::array<std::string_view, 2>{"brokers", "properties"});
+      read_kafka_properties(brokers["properties"]);
+      json::value addresses = brokers.value->get_object()["brokers"];
+      *brokers.value = std::move(addresses);
+    }
+    read_addresses(brokers);
+  }
+
+  void read_kafka_properties(const Setting& properties) {
+    for (const std::string& name : read_pairs(properties)) {
+      const Setting property = properties[name];
+      if (property.is_unset()) refuse(property, "the value is missing; quote a value that has a comma or a #");
+      if (name.ends_with(".location") && property.text() != "probe") {
+        expand(property);
+        resolve_path(property);
+      } else {
+        expand_secret(property);
+      }
+      kafka_properties_[name] = property.text();
+    }
+  }
+
+  void resolve_path(const Setting& setting) const {
+    std::string path = setting.text();
+    if (path.empty() || path.contains("-----BEGIN ")) return;
+    if (path.starts_with(kFileReference)) path.erase(0, kFileReference.size());
+    setting.set((folder_ / path).string());
+  }
+
+  void read_gateway(const Setting& section) {
+    expect_keys(section, skerry::internal::json_keys<GatewayEntry>());
+    expand(section);
+    for (const char* key : {"max_body_bytes", "openapi", "idle_timeout_ms", "stream_idle_timeout_ms"}) {
+      convert(section[key]);
+    }
+    expect_list(section["trusted_proxies"], "[10.0.0.0/8]");
+    const Setting tls = section["tls"];
+    if (!tls.is_unset()) expect_keys(tls, skerry::internal::json_keys<GatewayTlsEntry>());
+    for (const std::string& key : tls.keys()) resolve_path(tls[key]);
+    for (const Setting& route : expect_list(section["routes"], "[{path_prefix: /api, service: order}]")) {
+      expect_keys(route, skerry::internal::json_keys<RouteEntry>());
+      if (!route["methods"].is_unset()) expect_list(route["methods"], "[GET, POST]");
+      convert(route["deadline_ms"]);
+    }
+  }
+
+  /// Reads a mapping of scalars, or turns a list of NAME=value into one. Returns the names.
+  std::vector<std::string> read_pairs(const Setting& setting) {
+    if (setting.value == nullptr) return {};
+    if (setting.is_text()) refuse(setting, "expected a mapping (NAME: value) or a list of NAME=value");
+    if (!setting.is_mapping()) {
+      json::object pairs;
+      for (const Setting& element : setting.elements()) {
+        if (!element.is_text()) refuse(element, "expected NAME=value; or write a mapping (NAME: value) without dashes");
+        const std::string pair = element.text();
+        const std::string name = pair.substr(0, pair.find('='));
+        if (!pairs.emplace(name, nullptr).second) refuse(element, "duplicate name " + name);
+        if (name != pair) pairs[name] = json::string(std::string_view(pair).substr(name.size() + 1));
+      }
+      *setting.value = std::move(pairs);
+    }
+    for (const std::string& name : setting.keys()) {
+      const Setting pair = setting[name];
+      if (name.empty() || name.contains('=') || name.ends_with(' ') || (name.contains(':') && pair.is_unset())) {
+        refuse(setting, "a name is malformed; write NAME: value in a mapping, or NAME=value in a list");
+      }
+      if (pair.is_mapping() || pair.is_list()) refuse(pair, "expected a single value; quote it if it is meant as text");
+    }
+    return setting.keys();
+  }
+
+  void read_environment(const Setting& env) {
+    for (const std::string& name : read_pairs(env)) {
+      const Setting variable = env[name];
+      const bool is_secret =
+          name.contains("PASSWORD") || name.contains("SECRET") || name.contains("TOKEN") || name.ends_with("KEY");
+      if (is_secret && variable.text().starts_with(kFileReference)) {
+        warnings_.push_back(variable.path + ": the service gets file:PATH as written; ${file:PATH} reads the file");
+      }
+      expand(variable, true);
+      if (variable.text().contains('\0')) refuse(variable, "an environment variable cannot hold a NUL byte");
+      if (!variable.is_unset()) continue;
+      // As in Compose, a name without a value passes the variable on.
+      const std::optional<std::string> inherited = process_variable(name);
+      if (!inherited) {
+        refuse(variable, "no value here or in the environment; quote a value that is empty or has , or #");
+      }
+      variable.set(inherited.value_or(""));
+    }
+  }
+
+  void read_service(const Setting& service, const Setting& typed) {
+    expect_keys(service, skerry::internal::json_keys<ServiceEntry>());
+    for (const char* key : {"name", "program", "instances"}) expand(service[key]);
+    convert(service["instances"]);
+    read_environment(service["env"]);
+    if (const Setting settings = service["config"]; !settings.is_unset()) {
+      *settings.value = *typed["config"].value;
+      expand(settings, true);
+    }
+  }
+
+  const std::filesystem::path folder_;
+  std::optional<Error> error_;
+  std::vector<std::string> warnings_;
+  std::map<std::string, std::string> kafka_properties_;
+};
+
+Result<ProjectFile> project_of(std::string_view text, const std::filesystem::path& folder, ProjectUse use) {
+  Result<json::value> typed = config::parse_yaml(text);
+  if (!typed) return fail(std::move(typed));
+  Result<json::value> strings = config::parse_yaml_as_strings(text);
+  if (!strings) return fail(std::move(strings));
+  Result<ProjectFile> project = ProjectReader(folder).read({&*strings, ""}, {&*typed, ""}, use);
+  if (project) add_warnings(*project);
+  return project;
 }
 
 }  // namespace
@@ -95,28 +399,6 @@ Result<> ProjectFile::validate() const {
   return {};
 }
 
-void add_warnings(ProjectFile& project) {
-  if (project.gateway.max_body_bytes == 0) {
-    project.warnings.emplace_back("gateway.max_body_bytes: 0 does not mean unlimited; every request body is refused");
-  }
-  std::set<std::string_view> without_prefix;
-  for (std::size_t i = 0; i < project.gateway.routes.size(); ++i) {
-    const RouteEntry& route = project.gateway.routes[i];
-    const auto warn = [&](std::string_view text) {
-      project.warnings.push_back(fmt::format("gateway.routes[{}]: {}", i, text));
-    };
-    for (const std::string& method : route.methods) {
-      if (!is_known_method(method)) warn(fmt::format("\"{}\" is not a common HTTP method; check its spelling", method));
-    }
-    if (route.url.ends_with('/') && route.path_prefix != "/") {
-      warn("the url's trailing slash does not strip the prefix; the path is forwarded unchanged");
-    }
-    if (route.path_prefix.empty() && !without_prefix.insert(route.service).second) {
-      warn("this route is shadowed by an earlier route to the same service; remove one");
-    }
-  }
-}
-
 Result<std::string> find_program(const std::string& program, const std::string& project_path) {
   const std::filesystem::path beside_file = std::filesystem::absolute(project_path).parent_path() / program;
   const std::filesystem::path beside_binary = this_program().parent_path() / program;
@@ -133,6 +415,18 @@ Result<std::string> find_program(const std::string& program, const std::string& 
   }
   return fail(Error::not_found("the program \"{}\" was not found at {} or {}; build it, or correct its name", program,
                                beside_file.string(), beside_binary.string()));
+}
+
+Result<ProjectFile> parse_project_file(const std::string& text) {
+  return project_of(text, {}, ProjectUse::kEverything);
+}
+
+Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use) {
+  const Result<std::string> text = read_small_file(path);
+  if (!text) return fail(text.error());
+  Result<ProjectFile> project = project_of(*text, std::filesystem::absolute(path).parent_path(), use);
+  if (!project) return fail(std::move(project).error().annotate(path));
+  return project;
 }
 
 }  // namespace skerry::cmd

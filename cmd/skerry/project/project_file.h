@@ -119,9 +119,6 @@ enum class ProjectUse : std::uint8_t { kEverything, kGateway };
 /// Reads and parses the file. NOT_FOUND says which file is missing.
 Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use = ProjectUse::kEverything);
 
-/// Adds the warnings about the gateway. The two functions above call it.
-void add_warnings(ProjectFile& project);
-
 /// The path of a service's program: beside the project file, else beside this binary. NOT_FOUND names both places.
 Result<std::string> find_program(const std::string& program, const std::string& project_path);
 
