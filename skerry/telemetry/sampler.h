@@ -8,21 +8,41 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 
 #include "skerry/telemetry/span_context.h"
+#include "skerry/telemetry/trace_id.h"
 
 namespace skerry::telemetry {
 
 inline constexpr std::uint32_t kDefaultNewTracesPerSecond = 100;
 
+/// OpenTelemetry's ratio samplers, which OTEL_TRACES_SAMPLER selects.
+struct SamplingRule {
+  /// The share of traces to record, from 0 to 1.
+  float ratio = 1;
+  /// A span with a parent follows the parent's decision.
+  bool parent_based = true;
+
+  /// The ratio is applied to the trace id, so processes with the same ratio record the same traces.
+  bool sample(const SpanContext& parent, const TraceId& trace_id) const;
+  friend bool operator==(const SamplingRule&, const SamplingRule&) = default;
+};
+
 /// Thread-safe.
 class Sampler {
  public:
-  explicit Sampler(std::uint32_t new_traces_per_second = kDefaultNewTracesPerSecond) : rate_(new_traces_per_second) {}
+  /// A `rule` replaces the rate limit. Precondition: its ratio is from 0 to 1.
+  explicit Sampler(std::uint32_t new_traces_per_second = kDefaultNewTracesPerSecond,
+                   std::optional<SamplingRule> rule = std::nullopt);
   Sampler(const Sampler&) = delete;
   Sampler& operator=(const Sampler&) = delete;
 
-  /// Follows a valid `parent`; otherwise the span starts a new trace, and the rate limit decides.
+  /// Whether to record a span of the trace `trace_id`. An invalid `parent` means that the span starts the trace.
+  bool sample(const SpanContext& parent, const TraceId& trace_id, std::chrono::steady_clock::time_point now) {
+    return rule_ ? rule_->sample(parent, trace_id) : sample(parent, now);
+  }
+  /// The default decision, which ignores the rule: follows a valid `parent`, and otherwise applies the rate limit.
   bool sample(const SpanContext& parent, std::chrono::steady_clock::time_point now) {
     return parent.valid() ? parent.sampled() : sample_new(now);
   }
@@ -34,6 +54,7 @@ class Sampler {
  private:
   bool sample_new(std::chrono::steady_clock::time_point now);
 
+  const std::optional<SamplingRule> rule_;
   std::atomic<std::uint32_t> rate_;
   // The current second (upper 32 bits) and the number of traces sampled in it (lower 32 bits), packed so that both
   // change atomically.

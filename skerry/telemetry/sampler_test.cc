@@ -6,6 +6,8 @@
 #include <thread>
 #include <vector>
 
+#include "skerry/telemetry/telemetry.h"
+
 namespace skerry::telemetry {
 namespace {
 
@@ -66,10 +68,36 @@ TEST(Sampler, threads_share_the_rate) {
   EXPECT_EQ(sampled.load(), 100);
 }
 
-TEST(Sampler, a_clock_read_just_before_the_second_ended_counts_into_the_new_one) {
+TEST(Sampler, a_stale_timestamp_counts_towards_the_current_second) {
   Sampler sampler(3);
   EXPECT_EQ(count_sampled(sampler, 2, kStart + milliseconds(1000)), 2);
   EXPECT_EQ(count_sampled(sampler, 9, kStart + milliseconds(999)), 1);
+}
+
+TEST(Sampler, a_ratio_applies_to_the_last_seven_bytes_of_the_trace_id) {
+  Sampler sampler(0, SamplingRule{.ratio = 0.25F});
+  EXPECT_TRUE(sampler.sample({}, *TraceId::from_hex("000000000000000000c0000000000000"), kStart));
+  EXPECT_FALSE(sampler.sample({}, *TraceId::from_hex("ffffffffffffffffffbfffffffffffff"), kStart));
+}
+
+TEST(Sampler, a_rule_follows_the_parent_only_if_it_is_parent_based) {
+  const SpanContext parent = parent_with_flags(TraceFlags::kSampled);
+  for (const bool parent_based : {true, false}) {
+    Sampler sampler(1, SamplingRule{.ratio = 0, .parent_based = parent_based});
+    EXPECT_EQ(sampler.sample(parent, parent.trace_id, kStart), parent_based);
+  }
+}
+
+TEST(Sampler, a_rule_affects_only_its_own_telemetry) {
+  Telemetry with_rule({.sampling_rule = SamplingRule{.ratio = 0}});
+  Telemetry without_rule;
+  const auto samples = [](Telemetry& telemetry) { return Span(telemetry, "span").context().sampled(); };
+  EXPECT_FALSE(samples(with_rule));
+  EXPECT_TRUE(samples(without_rule));
+}
+
+TEST(SamplerDeathTest, rejects_a_ratio_out_of_range) {
+  EXPECT_DEATH(const Sampler sampler(1, SamplingRule{.ratio = -1}), "sampling ratio");
 }
 
 }  // namespace

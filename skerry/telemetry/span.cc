@@ -8,7 +8,6 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/telemetry/in_span.h"
-#include "skerry/telemetry/internal/sampling_rule.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::telemetry {
@@ -45,8 +44,7 @@ Span::Span(Telemetry& telemetry, SpanName name, SpanOptions options)
   }
   start_ = options.start ? *options.start : steady_now();
   context.trace_id = parent.valid() ? parent.trace_id : TraceId::generate();
-  const std::optional<SamplingRule> rule = sampling_rule();
-  const bool sampled = rule ? rule->sample(parent, context.trace_id) : telemetry.sampler().sample(parent, start_);
+  const bool sampled = telemetry.sampler().sample(parent, context.trace_id, start_);
   context.span_id = SpanId::generate();
   context.flags.bits = (parent.flags.bits & TraceFlags::kRandom) | (sampled ? TraceFlags::kSampled : 0);
   context.state = parent.state;

@@ -51,7 +51,7 @@ Telemetry::Telemetry(TelemetryOptions options)
     : service_(options.service),
       resource_(make_resource(options)),
       tracing_(options.tracing),
-      sampler_(options.new_traces_per_second),
+      sampler_(options.new_traces_per_second, options.sampling_rule),
       spans_(options.span_queue),
       log_records_(options.log_queue),
       metrics_(options.metrics),

@@ -41,6 +41,8 @@ struct TelemetryOptions {
   ExportQueueLimits log_queue = {};
   LogOptions log = {};
   MetricsOptions metrics = {};
+  /// If set, samples by ratio instead of by `new_traces_per_second`.
+  std::optional<SamplingRule> sampling_rule = {};
 };
 
 /// The attributes that identify the source of telemetry: service.name, service.version, service.instance.id, host.name,

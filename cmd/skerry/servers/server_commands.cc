@@ -173,7 +173,7 @@ Task<> serve_gateway(GatewayCommand command, ServerProcess& process, GatewayEntr
   std::shared_ptr<etcd::Client> client =
       co_await etcd::connect({.endpoints = {command.etcd}, .tls = etcd_tls, .user = command.etcd_user});
   GatewayRegistry registry(std::move(client), command.etcd);
-  // The command line counts more than the file.
+  // The command line overrides the file.
   if (!command.tls.cert.empty()) entry.tls.reset();
   platform::gateway::GatewayOptions options = co_await gateway_options_of(entry);
   if (!entry.tls) options.server.tls = co_await make_tls_server(command.tls);
@@ -205,7 +205,10 @@ Task<> serve_gateway(GatewayCommand command, ServerProcess& process, GatewayEntr
 int run_gateway(const GatewayCommand& command) {
   const Result<otlp::Settings> settings = otlp::read_settings(command.otlp, process_variable);
   ServerProcessOptions options = server_process_options("gateway", command);
-  if (settings) options.telemetry_name = settings->service_name;
+  if (settings) {
+    options.telemetry_name = settings->service_name;
+    options.sampling_rule = settings->sampling;
+  }
   return run_server(std::move(options), [&](ServerProcess& process) -> Task<> {
     if (!settings) co_await Error::invalid_argument("{}", settings.error().message());
     ProjectFile project = co_await read_project_file(command.project_file, ProjectUse::kGateway);

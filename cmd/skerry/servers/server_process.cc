@@ -21,7 +21,8 @@ ServerProcess::ServerProcess(ServerProcessOptions options, std::chrono::millisec
     : options_(std::move(options)),
       drain_delay_(drain_delay),
       telemetry_({.service = options_.telemetry_name.value_or(options_.name),
-                  .log = {.sink = make_log_sink(log_format, telemetry::LogTarget::kStderr)}}),
+                  .log = {.sink = make_log_sink(log_format, telemetry::LogTarget::kStderr)},
+                  .sampling_rule = options_.sampling_rule}),
       started_(readiness_.add("started")) {}
 
 void ServerProcess::announce(const std::string& what) {

@@ -24,11 +24,11 @@
 
 namespace skerry::cmd {
 
-/// How long a server finishes what is in flight.
+/// How long shutdown waits for in-flight requests.
 inline constexpr std::chrono::seconds kServerGrace{10};
 
 struct ServerProcessOptions {
-  /// In messages, and as the service of logs and metrics.
+  /// Used in messages, and as the service name in logs and metrics.
   std::string name;
   std::string admin;
   /// The values of --drain-delay and --log-format; run_server checks them.
@@ -36,6 +36,7 @@ struct ServerProcessOptions {
   std::string log_format = "json";
   /// Replaces `name` in logs and traces.
   std::optional<std::string> telemetry_name = {};
+  std::optional<telemetry::SamplingRule> sampling_rule = {};
 };
 
 class ServerProcess {
@@ -47,7 +48,7 @@ class ServerProcess {
   telemetry::Telemetry& telemetry() { return telemetry_; }
   Readiness& readiness() { return readiness_; }
   const std::string& admin_address() const { return admin_address_; }
-  /// Says on standard output that the server serves, and lets /ready say so.
+  /// Prints the "ready" line to standard output and sets the readiness condition "started".
   void announce(const std::string& what);
   /// Waits for the signal, which makes /ready fail, and then for the drain delay.
   Task<> stop_requested();
@@ -66,10 +67,10 @@ class ServerProcess {
   Event stop_;
 };
 
-/// Runs `serve` until it ends, which it should soon after stop_requested(); gives the exit code.
+/// Runs `serve` until it returns, which it should do soon after stop_requested(). Returns the exit code.
 int run_server(ServerProcessOptions options, std::function<Task<>(ServerProcess&)> serve);
 
-/// The first address that a "host:port" stands for.
+/// Resolves "host:port" and returns the first address.
 Task<net::Address> address_of(std::string text);
 
 }  // namespace skerry::cmd

@@ -264,7 +264,6 @@ std::unique_ptr<Exporter> start_export(telemetry::Telemetry& telemetry, const Se
   for (const std::string& warning : settings.warnings) {
     telemetry.logger().write(telemetry::LogLevel::kWarning, "telemetry setting ignored", {{"reason", warning}});
   }
-  if (settings.sampling) telemetry::set_sampling_rule(settings.sampling);
   if (!settings.traces && !settings.metrics && !settings.logs) return nullptr;
   auto exporter = std::make_unique<Exporter>(telemetry, std::make_unique<PerSignalTransport>(settings),
                                              settings.exporter, settings.resource);

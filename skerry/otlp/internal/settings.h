@@ -18,7 +18,7 @@
 #include "skerry/otlp/connect.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/telemetry/attribute.h"
-#include "skerry/telemetry/internal/sampling_rule.h"
+#include "skerry/telemetry/sampler.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::otlp {
@@ -33,6 +33,7 @@ struct Settings {
   std::optional<std::string> service_name;
   /// Without service.name.
   std::vector<telemetry::Attribute> resource;
+  /// For TelemetryOptions::sampling_rule.
   std::optional<telemetry::SamplingRule> sampling;
   /// What was ignored, and why. Never contains a header.
   std::vector<std::string> warnings;
@@ -45,7 +46,7 @@ using ReadVariable = std::function<std::optional<std::string>(const std::string&
 /// unusable URL or certificate, and names the option or variable.
 Result<Settings> read_settings(std::string_view url, const ReadVariable& environment);
 
-/// Logs the warnings, sets the sampling rule if there is one, and starts an exporter, which the caller must stop.
+/// Logs the warnings and starts an exporter, which the caller must stop.
 /// Returns null if nothing is exported. Call from a task.
 std::unique_ptr<Exporter> start_export(telemetry::Telemetry& telemetry, const Settings& settings);
 

@@ -98,6 +98,7 @@ ServiceState::ServiceState(std::string service, int argc, char** argv)
     refuse(std::move(settings).error());
   }
   telemetry::TelemetryOptions telemetry{.service = otlp_.service_name.value_or(name_), .instance = options_.instance};
+  telemetry.sampling_rule = otlp_.sampling;
   telemetry.log.level = options_.log_level;
   telemetry.log.sink = make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
   telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(telemetry));
