@@ -7,15 +7,14 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <charconv>
 #include <cmath>
-#include <fstream>
 #include <optional>
 #include <sstream>
 
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
+#include "skerry/config/internal/small_file.h"
 
 namespace skerry::config {
 namespace {
@@ -287,13 +286,9 @@ Result<boost::json::value> parse_yaml_as_strings(std::string_view text) {
 }
 
 Result<boost::json::value> read_yaml_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return fail(system_error(errno, path));
-  std::string text(kMaxYamlBytes + 1, '\0');
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (file.bad()) return fail(system_error(EIO, path));
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  Result<json::value> parsed = parse_yaml(text);
+  const Result<std::string> text = internal::read_small_file(path, kMaxYamlBytes);
+  if (!text) return fail(text.error());
+  Result<json::value> parsed = parse_yaml(*text);
   if (!parsed) return fail(std::move(parsed).error().annotate(path));
   return parsed;
 }

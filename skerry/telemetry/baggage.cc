@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/base/utf8.h"
+#include "skerry/telemetry/internal/trim.h"
 
 namespace skerry::telemetry {
 namespace {
@@ -20,13 +21,6 @@ bool is_token(std::string_view text) {
 bool is_baggage_octet(char c) { return c > 0x20 && c < 0x7f && c != '"' && c != ',' && c != ';' && c != '\\'; }
 
 bool is_baggage_value(std::string_view text) { return std::all_of(text.begin(), text.end(), is_baggage_octet); }
-
-std::string_view trim_ows(std::string_view text) {
-  const auto is_blank = [](char c) { return c == ' ' || c == '\t'; };
-  while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
-  return text;
-}
 
 // Returns the text before the first `separator`. Sets `rest` to the text after it, or to nullopt if there is none.
 std::string_view cut(std::optional<std::string_view>& rest, char separator) {
@@ -81,8 +75,8 @@ void append_percent_encoded(std::string& out, std::string_view text) {
 
 bool is_property(std::string_view property) {
   const std::size_t equals = property.find('=');
-  if (!is_token(trim_ows(property.substr(0, equals)))) return false;
-  return equals == std::string_view::npos || is_baggage_value(trim_ows(property.substr(equals + 1)));
+  if (!is_token(internal::trim(property.substr(0, equals)))) return false;
+  return equals == std::string_view::npos || is_baggage_value(internal::trim(property.substr(equals + 1)));
 }
 
 std::optional<Baggage::Entry> parse_member(std::string_view member) {
@@ -90,12 +84,12 @@ std::optional<Baggage::Entry> parse_member(std::string_view member) {
   const std::string_view pair = cut(rest, ';');
   const std::size_t equals = pair.find('=');
   if (equals == std::string_view::npos) return std::nullopt;
-  const std::string_view key = trim_ows(pair.substr(0, equals));
-  const std::string_view value = trim_ows(pair.substr(equals + 1));
+  const std::string_view key = internal::trim(pair.substr(0, equals));
+  const std::string_view value = internal::trim(pair.substr(equals + 1));
   if (!is_token(key) || !is_baggage_value(value)) return std::nullopt;
   Baggage::Entry entry{std::string(key), percent_decode(value), {}};
   while (rest) {
-    const std::string_view property = trim_ows(cut(rest, ';'));
+    const std::string_view property = internal::trim(cut(rest, ';'));
     if (!is_property(property)) return std::nullopt;
     if (!entry.properties.empty()) entry.properties += ';';
     entry.properties += property;
@@ -146,7 +140,7 @@ std::optional<Baggage> Baggage::parse(std::string_view header) {
   std::optional<std::string_view> rest = header;
   std::size_t members = 0;
   while (rest) {
-    const std::string_view member = trim_ows(cut(rest, ','));
+    const std::string_view member = internal::trim(cut(rest, ','));
     if (member.empty()) continue;
     // Members beyond the limit are dropped anyway, so do not spend time on parsing them.
     if (++members > kMaxBaggageMembers) break;

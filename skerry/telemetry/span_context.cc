@@ -5,6 +5,7 @@
 #include <array>
 
 #include "skerry/base/check.h"
+#include "skerry/telemetry/internal/trim.h"
 
 namespace skerry::telemetry {
 namespace {
@@ -27,13 +28,6 @@ bool is_state_value(std::string_view value) {
   return std::all_of(value.begin(), value.end(), [](char c) { return c >= 0x20 && c <= 0x7e && c != ',' && c != '='; });
 }
 
-std::string_view trim_blanks(std::string_view text) {
-  const auto is_blank = [](char c) { return c == ' ' || c == '\t'; };
-  while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 // Removes and returns the text before the next comma.
 std::string_view take_member(std::string_view& rest) {
   const std::size_t comma = rest.find(',');
@@ -50,7 +44,7 @@ std::optional<TraceState> TraceState::parse(std::string_view header) {
   std::size_t count = 0;
   std::string text;
   while (!header.empty()) {
-    const std::string_view member = trim_blanks(take_member(header));
+    const std::string_view member = internal::trim(take_member(header));
     if (member.empty()) continue;
     const std::size_t equals = member.find('=');
     if (equals == std::string_view::npos || count == kMaxTraceStateMembers) return std::nullopt;
@@ -77,7 +71,7 @@ std::optional<std::string_view> TraceState::find(std::string_view key) const {
 }
 
 std::optional<SpanContext> parse_traceparent(std::string_view header) {
-  header = trim_blanks(header);
+  header = internal::trim(header);
   std::uint8_t version = 0;
   if (header.size() < kTraceparentBytes) return std::nullopt;
   if (!internal::read_lower_hex(header.substr(0, 2), &version, 1) || version == 0xff) return std::nullopt;

@@ -3,7 +3,8 @@
 
 #include <cerrno>
 #include <fstream>
-#include <iterator>
+
+#include "skerry/config/internal/small_file.h"
 
 namespace skerry::cmd {
 
@@ -24,11 +25,10 @@ Result<Endpoints> read_endpoints(const std::filesystem::path& data) {
   std::error_code ignored;
   const bool started = std::filesystem::exists(data / kEndpointsFile, ignored);
   const std::filesystem::path path = data / (started ? kEndpointsFile : kEarlyEndpointsFile);
-  errno = 0;
-  std::ifstream file(path);
-  if (!file) return fail(system_error(errno, "cannot read " + path.string()));
-  const std::string text(std::istreambuf_iterator<char>(file), {});
-  Result<Endpoints> endpoints = parse_json<Endpoints>(text);
+  constexpr std::size_t kMaxFileBytes = std::size_t{1} << 20;
+  const Result<std::string> text = config::internal::read_small_file(path, kMaxFileBytes);
+  if (!text) return fail(text.error());
+  Result<Endpoints> endpoints = parse_json<Endpoints>(*text);
   if (!endpoints) return fail(std::move(endpoints).error().annotate(path.string()));
   return endpoints;
 }

@@ -32,11 +32,11 @@ inline constexpr const char* kEarlyEndpointsFile = "endpoints.early.json";
 /// The name of the data directory when --data is not given.
 inline constexpr const char* kDefaultDataDirectory = ".skerry";
 
-/// Writes the file in one step: a reader sees the old one or the new one.
+/// Writes the file atomically: a reader sees the old one or the new one.
 Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& endpoints,
                          const char* name = kEndpointsFile);
 /// Reads kEndpointsFile, or kEarlyEndpointsFile during startup.
-/// NOT_FOUND where no platform has written it; INVALID_ARGUMENT, naming the file, where it is damaged.
+/// NOT_FOUND if no platform has written it; INVALID_ARGUMENT, naming the file, if it is damaged.
 Result<Endpoints> read_endpoints(const std::filesystem::path& data);
 /// Removes both files. The caller must hold the lock of the data directory.
 void remove_endpoints(const std::filesystem::path& data);

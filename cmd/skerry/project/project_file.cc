@@ -13,6 +13,7 @@
 #include "cmd/skerry/project/references.h"
 #include "cmd/skerry/this_program.h"
 
+#include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/process/options.h"
@@ -422,7 +423,7 @@ Result<ProjectFile> parse_project_file(const std::string& text) {
 }
 
 Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use) {
-  const Result<std::string> text = read_small_file(path);
+  const Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
   if (!text) return fail(text.error());
   Result<ProjectFile> project = project_of(*text, std::filesystem::absolute(path).parent_path(), use);
   if (!project) return fail(std::move(project).error().annotate(path));

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/project/references.h"
 
-#include <cerrno>
-#include <fstream>
 #include <optional>
 #include <utility>
 
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
+#include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/process/options.h"
 
@@ -40,21 +39,8 @@ Result<std::string> resolve_reference(std::string_view reference, const std::fil
 
 }  // namespace
 
-Result<std::string> read_small_file(const std::filesystem::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return fail(system_error(errno, path.string()));
-  std::string bytes(config::kMaxYamlBytes + 1, '\0');
-  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  if (file.bad()) return fail(system_error(errno, path.string()));
-  bytes.resize(static_cast<std::size_t>(file.gcount()));
-  if (bytes.size() > config::kMaxYamlBytes) {
-    return fail(Error::resource_exhausted("{} is longer than {} bytes", path.string(), config::kMaxYamlBytes));
-  }
-  return bytes;
-}
-
 Result<std::string> read_secret(const std::filesystem::path& path) {
-  Result<std::string> text = read_small_file(path);
+  Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
   if (text) text = decode_saved_text(*text);
   while (text && text->ends_with('\n')) text->pop_back();
   return text;

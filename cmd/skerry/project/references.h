@@ -16,9 +16,6 @@ namespace skerry::cmd {
 
 inline constexpr std::string_view kFileReference = "file:";
 
-/// The bytes of a file of at most config::kMaxYamlBytes. Errors name the file.
-Result<std::string> read_small_file(const std::filesystem::path& path);
-
 /// The text of a file without its final line endings.
 Result<std::string> read_secret(const std::filesystem::path& path);
 

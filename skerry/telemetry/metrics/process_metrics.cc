@@ -24,16 +24,11 @@ constexpr std::size_t kStartTicks = 19;
 constexpr std::size_t kVirtualBytes = 20;
 constexpr std::size_t kResidentPages = 21;
 
-std::string read_file(const char* path) {
-  std::ifstream file(path);
-  std::ostringstream content;
-  content << file.rdbuf();
-  return content.str();
-}
-
 // Returns the fields after the process name, which may itself contain spaces and parentheses.
 std::vector<double> stat_fields() {
-  const std::string content = read_file("/proc/self/stat");
+  std::ifstream file("/proc/self/stat");
+  std::string content;
+  std::getline(file, content, '\0');
   const std::size_t end_of_name = content.rfind(')');
   std::vector<double> fields;
   if (end_of_name == std::string::npos) return fields;
@@ -46,7 +41,7 @@ std::vector<double> stat_fields() {
 }
 
 double boot_time_seconds() {
-  std::istringstream lines(read_file("/proc/stat"));
+  std::ifstream lines("/proc/stat");
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("btime ")) return std::strtod(line.c_str() + 6, nullptr);
   }
@@ -57,6 +52,7 @@ double count_open_descriptors() {
   DIR* directory = ::opendir("/proc/self/fd");
   if (directory == nullptr) return 0;
   double count = 0;
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread uses this directory stream
   while (const dirent* entry = ::readdir(directory)) {
     if (entry->d_name[0] != '.') ++count;
   }
