@@ -7,6 +7,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/etcd/testing/fake_server.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry {
 namespace registry_source_test {
@@ -58,7 +59,7 @@ struct SourceFixture {
     EXPECT_TRUE(done) << ended.error().to_string();
   }
   Task<> until_max_items(int expected) {
-    while (max_items() != expected) co_await sleep(1ms);
+    co_await skerry::testing::eventually([&] { return max_items() == expected; });
   }
 };
 
@@ -94,7 +95,8 @@ TEST(RegistrySource, a_wrong_document_leaves_the_last_good_one) {
     fixture.store.put(kOrderConfigPath, R"({"max_items":20})");
     co_await fixture.until_max_items(20);
     fixture.store.put(kOrderConfigPath, R"({"max_items":"many"})");
-    while (!fixture.configuration->last_refusal(config::Layer::kRegistry)) co_await sleep(1ms);
+    co_await skerry::testing::eventually(
+        [&] { return fixture.configuration->last_refusal(config::Layer::kRegistry).has_value(); });
     EXPECT_EQ(fixture.max_items(), 20);
     fixture.store.put(kOrderConfigPath, R"({"max_items":21})");
     co_await fixture.until_max_items(21);
@@ -126,7 +128,7 @@ TEST(RegistrySource, a_registry_that_lost_its_data_does_not_take_the_layer_away)
     const int watches = fixture.member->watches;
     fixture.member->set_down(false);
     // One watch that finds the loss, and one after the new list.
-    while (fixture.member->watches < watches + 2) co_await sleep(1ms);
+    co_await skerry::testing::eventually([&] { return fixture.member->watches >= watches + 2; });
     EXPECT_EQ(fixture.max_items(), 20);
     fixture.store.put(kOrderConfigPath, R"({"max_items":7})");
     co_await fixture.until_max_items(7);

@@ -9,11 +9,11 @@
 #include <atomic>
 
 #include "skerry/async/runtime.h"
-#include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
 #include "skerry/grpc/server.h"
 #include "skerry/http/server.h"
 #include "skerry/otlp/exporter.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::otlp {
 namespace {
@@ -51,7 +51,7 @@ class ConnectTest : public ::testing::Test {
     exporter.start();
     const double before = sent() + dropped();
     for (int i = 0; i < spans; ++i) telemetry::Span(telemetry_, "span", {.new_trace = true}).end();
-    while (sent() + dropped() - before < spans) co_await sleep(1ms);
+    co_await skerry::testing::eventually([&] { return sent() + dropped() - before >= spans; });
     co_await exporter.stop(2s);
   }
   // A port on which nothing listens.

@@ -10,6 +10,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
 #include "skerry/resilience/retry_after.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::otlp {
 namespace {
@@ -101,10 +102,6 @@ class ExporterTest : public ::testing::Test {
   void end_spans(int count, const std::string& name = "span") {
     for (int i = 0; i < count; ++i) Span(telemetry_, name + std::to_string(i)).end();
   }
-  template <class F>
-  static Task<> wait_until(F condition) {
-    while (!condition()) co_await sleep(1ms);
-  }
   double metric(std::string_view name, std::string_view signal) {
     return telemetry_.metrics().counter(name, "", {{"signal", signal}}).value();
   }
@@ -118,9 +115,9 @@ class ExporterTest : public ::testing::Test {
 TEST_F(ExporterTest, sends_spans_without_being_asked) {
   run(kQuick, [this]() -> Task<> {
     end_spans(3);
-    co_await wait_until([this] { return collector_->span_names.size() == 3; });
+    co_await skerry::testing::eventually([this] { return collector_->span_names.size() == 3; });
     end_spans(1, "later");
-    co_await wait_until([this] { return collector_->span_names.size() == 4; });
+    co_await skerry::testing::eventually([this] { return collector_->span_names.size() == 4; });
   });
   EXPECT_EQ(collector_->span_names, (std::vector<std::string>{"span0", "span1", "span2", "later0"}));
   EXPECT_EQ(sent(), 4);
@@ -134,7 +131,7 @@ TEST_F(ExporterTest, a_full_batch_does_not_wait) {
   options.batch_items = 10;
   run(options, [this]() -> Task<> {
     end_spans(25);
-    co_await wait_until([this] { return collector_->span_names.size() >= 25; });
+    co_await skerry::testing::eventually([this] { return collector_->span_names.size() >= 25; });
   });
   EXPECT_EQ(collector_->batch_sizes, (std::vector<std::size_t>{10, 10, 5}));
 }
@@ -150,57 +147,57 @@ TEST_F(ExporterTest, a_stop_sends_what_is_left) {
   EXPECT_FALSE(telemetry_.spans().is_open());
 }
 
-TEST_F(ExporterTest, a_failure_that_may_pass_is_tried_again) {
+TEST_F(ExporterTest, retries_a_transient_failure) {
   collector_->failures = {Error::unavailable("not yet"), Error::deadline_exceeded("slow")};
   run(kQuick, [this]() -> Task<> {
     end_spans(2);
-    co_await wait_until([this] { return collector_->span_names.size() == 2; });
+    co_await skerry::testing::eventually([this] { return collector_->span_names.size() == 2; });
   });
   EXPECT_EQ(collector_->attempts, 3);
   EXPECT_EQ(sent(), 2);
   EXPECT_EQ(metric("skerry_otlp_failures_total", "spans"), 2);
 }
 
-TEST_F(ExporterTest, a_batch_is_given_up_after_its_attempts_and_the_next_is_sent) {
+TEST_F(ExporterTest, drops_a_batch_after_max_attempts_and_sends_the_next) {
   for (int i = 0; i < 3; ++i) collector_->failures.push_back(Error::unavailable("gone"));
   run(kQuick, [this]() -> Task<> {
     end_spans(2, "lost");
-    co_await wait_until([this] { return dropped() == 2; });
+    co_await skerry::testing::eventually([this] { return dropped() == 2; });
     end_spans(1, "kept");
-    co_await wait_until([this] { return collector_->span_names.size() == 1; });
+    co_await skerry::testing::eventually([this] { return collector_->span_names.size() == 1; });
   });
   EXPECT_EQ(collector_->span_names, std::vector<std::string>{"kept0"});
 }
 
-TEST_F(ExporterTest, a_failure_for_good_is_not_tried_again) {
+TEST_F(ExporterTest, does_not_retry_a_permanent_failure) {
   collector_->failures = {Error::invalid_argument("what is this"), Error::resource_exhausted("go away")};
   run(kQuick, [this]() -> Task<> {
     end_spans(1);
-    co_await wait_until([this] { return dropped() == 1; });
+    co_await skerry::testing::eventually([this] { return dropped() == 1; });
     end_spans(1);
-    co_await wait_until([this] { return dropped() == 2; });
+    co_await skerry::testing::eventually([this] { return dropped() == 2; });
   });
   EXPECT_EQ(collector_->attempts, 2);
 }
 
-TEST_F(ExporterTest, what_the_collector_refuses_is_counted) {
+TEST_F(ExporterTest, counts_rejected_items) {
   collector_->outcome = {.rejected = 2, .message = "broken"};
   run(kQuick, [this]() -> Task<> {
     end_spans(5);
-    co_await wait_until([this] { return collector_->attempts == 1; });
+    co_await skerry::testing::eventually([this] { return collector_->attempts == 1; });
   });
   EXPECT_EQ(sent(), 3);
   EXPECT_EQ(dropped(), 2);
 }
 
-TEST_F(ExporterTest, a_collector_that_never_answers_holds_no_stop_up) {
+TEST_F(ExporterTest, an_unresponsive_collector_does_not_block_stop) {
   collector_->never_answers = true;
   const auto before = std::chrono::steady_clock::now();
   run(
       kQuick,
       [this]() -> Task<> {
         end_spans(4);
-        co_await wait_until([this] { return collector_->attempts == 1; });
+        co_await skerry::testing::eventually([this] { return collector_->attempts == 1; });
         end_spans(3);
       },
       20ms);
@@ -220,17 +217,17 @@ TEST_F(ExporterTest, a_full_queue_drops_and_counts_while_the_collector_is_gone) 
   EXPECT_EQ(telemetry_.spans().dropped() + static_cast<std::uint64_t>(dropped()), 20'000U);
 }
 
-TEST_F(ExporterTest, sends_log_records_where_that_is_wanted) {
+TEST_F(ExporterTest, sends_log_records_if_enabled) {
   ExporterOptions options = kQuick;
   options.logs = true;
   run(options, [this]() -> Task<> {
     telemetry_.logger().write(telemetry::LogLevel::kInfo, "order stored");
-    co_await wait_until([this] { return collector_->log_messages.size() == 1; });
+    co_await skerry::testing::eventually([this] { return collector_->log_messages.size() == 1; });
   });
   EXPECT_EQ(collector_->log_messages, std::vector<std::string>{"order stored"});
 }
 
-TEST_F(ExporterTest, sends_metrics_where_that_is_wanted_and_once_more_at_the_end) {
+TEST_F(ExporterTest, sends_metrics_if_enabled_and_once_more_at_the_end) {
   ExporterOptions options = kQuick;
   options.metrics_interval = 1h;
   telemetry_.metrics().counter("orders_total", "Orders").increment();
@@ -251,7 +248,7 @@ TEST_F(ExporterTest, a_runtime_may_end_without_a_stop) {
   end_spans(1);
 }
 
-TEST(Transport, says_which_failures_allow_the_same_request_again) {
+TEST(Transport, classifies_retryable_errors) {
   const Error full = Error::resource_exhausted("full");
   EXPECT_FALSE(may_be_sent_again(full));
   EXPECT_TRUE(may_be_sent_again(retry_after(7s, full)));

@@ -184,7 +184,7 @@ Task<bool> DevSession::is_ready(discovery::Instance registration) {
 
 // Only a warning: the service may be started separately, for example in a debugger.
 Task<> DevSession::check_routes() {
-  (void)co_await with_timeout(kProgressInterval, until_set(&announced_)).result();
+  (void)co_await with_timeout(kProgressInterval, announced_.wait()).result();
   co_await platform_->directory().ready();
   const std::vector<std::string> registered = platform_->directory().services();
   std::set<std::string> known(registered.begin(), registered.end());

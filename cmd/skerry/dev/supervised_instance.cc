@@ -20,8 +20,6 @@ constexpr std::chrono::seconds kKilledGroupTimeout{5};
 constexpr std::size_t kMaxOutputBatchLines = 128;
 constexpr std::chrono::milliseconds kOutputBatchDelay{1};
 
-Task<> wait_for(Event& event) { co_await event.wait(); }
-
 }  // namespace
 
 SupervisedInstance::SupervisedInstance(InstanceOptions options, std::shared_ptr<Terminal> terminal)
@@ -102,7 +100,7 @@ Task<> SupervisedInstance::show_output() {
 
 Task<> SupervisedInstance::wait_before_restart(std::chrono::milliseconds delay) {
   // stop() ends the delay early.
-  (void)co_await with_timeout(delay, wait_for(stopping_)).result();
+  (void)co_await with_timeout(delay, stopping_.wait()).result();
 }
 
 void SupervisedInstance::mark_ready() {
@@ -132,7 +130,7 @@ Task<> SupervisedInstance::stop(std::chrono::nanoseconds limit) {
   if (process_ == nullptr) co_return;
   stop_timeout_ = limit;
   terminate();
-  if (co_await with_timeout(limit, wait_for(ended_)).result()) co_return;
+  if (co_await with_timeout(limit, ended_.wait()).result()) co_return;
   terminal_->say(fmt::format("{:<{}} did not stop in time; killing it", options_.label, kLabelWidth));
   if (process_ != nullptr) process_->signal(SIGKILL);
   co_await ended_.wait();

@@ -25,10 +25,10 @@
 namespace skerry::cmd {
 
 struct RestartPolicy {
-  /// Before the first restart; each further one waits twice as long, up to `longest`.
+  /// The delay before the first restart. It doubles with each restart, up to `longest`.
   std::chrono::milliseconds first{200};
   std::chrono::milliseconds longest{10'000};
-  /// A process that lived so long begins with `first` again.
+  /// A run of this length resets the delay to `first`.
   std::chrono::milliseconds healthy{30'000};
   /// After this many exits before it was ever ready, the instance is reported as failed. Restarts continue.
   int max_failed_starts = 3;
@@ -37,7 +37,7 @@ struct RestartPolicy {
 };
 
 struct InstanceOptions {
-  /// "order-1": for people.
+  /// The display name, such as "order-1".
   std::string label;
   std::string service;
   /// The instance's id is appended as `--instance ID`, and set as SKERRY_INSTANCE for scripts that drop arguments.
@@ -45,7 +45,7 @@ struct InstanceOptions {
   RestartPolicy restart = {};
 };
 
-/// Belongs to the worker that it was made on.
+/// Use only on the worker that created it.
 class SupervisedInstance {
  public:
   /// Lines of output that are repeated when a service does not start.
@@ -62,7 +62,7 @@ class SupervisedInstance {
 
   /// The id of the process that runs now, as it registers; empty before the first.
   const Live<std::string>& id() const { return id_; }
-  /// It answered that it is ready.
+  /// Records that the instance has reported ready.
   void mark_ready();
   bool was_ready() const { return was_ready_; }
   /// Set while the instance has never been ready and cannot be run or keeps exiting. Includes its last lines.

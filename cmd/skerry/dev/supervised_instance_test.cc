@@ -7,7 +7,7 @@
 
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::cmd {
 namespace {
@@ -37,13 +37,13 @@ Result<> supervise_during(InstanceOptions options, F body) {
 }
 
 Task<std::string> next_id(SupervisedInstance& instance, std::string former) {
-  while (*instance.id().get() == former) co_await sleep(1ms);
+  co_await skerry::testing::eventually([&] { return *instance.id().get() != former; });
   co_return *instance.id().get();
 }
 
 /// Waits until the instance is reported as failed, stops it, and fails with the report.
 Task<> reported_failure(SupervisedInstance& instance) {
-  while (!instance.failure()) co_await sleep(1ms);
+  co_await skerry::testing::eventually([&] { return instance.failure().has_value(); });
   Error failure = *instance.failure();
   co_await instance.stop(30s);
   co_await std::move(failure);
@@ -102,7 +102,7 @@ TEST(SupervisedInstance, kills_a_leftover_process_that_ignores_sigterm_before_th
   InstanceOptions options = supervised_shell("trap '' TERM; sleep 600 & echo $!; exit 1");
   options.restart.leftover_timeout = 1ms;
   const Result<> ended = supervise_during(std::move(options), [](SupervisedInstance& instance) -> Task<> {
-    while (!instance.failure()) co_await sleep(1ms);
+    co_await skerry::testing::eventually([&] { return instance.failure().has_value(); });
     const std::string report(instance.failure()->message());
     EXPECT_EQ(::kill(std::stoi(report.substr(report.rfind(' '))), 0), -1) << report;
     co_await instance.stop(1ms);
