@@ -3,6 +3,7 @@ skerry_library(config
   DEPS skerry::async skerry::etcd
   PRIVATE_DEPS yaml-cpp
   TESTS config_key_test.cc configuration_test.cc layers_test.cc registry_source_test.cc yaml_test.cc)
+skerry_header_samples(config SRC header_samples.cc)
 
 skerry_fuzzer(config_yaml SRC yaml_fuzzer.cc DEPS skerry::config
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/config_yaml)

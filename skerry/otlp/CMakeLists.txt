@@ -3,3 +3,4 @@ skerry_library(otlp
        internal/settings.cc
   DEPS skerry::telemetry skerry::resilience skerry::http skerry::grpc skerry::proto_otlp
   TESTS connect_test.cc convert_test.cc endpoint_test.cc exporter_test.cc internal/settings_test.cc)
+skerry_header_samples(otlp SRC header_samples.cc)

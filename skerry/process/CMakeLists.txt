@@ -3,3 +3,4 @@ skerry_library(process
        reports/task_report.cc
   DEPS skerry::grpc skerry::http skerry::net skerry::telemetry
   TESTS admin_routes_test.cc readiness_test.cc)
+skerry_header_samples(process SRC header_samples.cc)

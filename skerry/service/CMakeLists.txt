@@ -4,3 +4,4 @@ skerry_library(service
        skerry::kafka_properties skerry::process
   TESTS service_options_test.cc service_test.cc
   TEST_DEPS skerry::disk skerry_grpc_testing skerry::net_testing)
+skerry_header_samples(service SRC header_samples.cc)

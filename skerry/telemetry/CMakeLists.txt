@@ -6,6 +6,7 @@ skerry_library(telemetry
   PRIVATE_DEPS fmt::fmt spdlog::spdlog prometheus-cpp::core
   TESTS ambient_test.cc attribute_test.cc baggage_test.cc export_queue_test.cc log_test.cc metrics_test.cc
         runtime_metrics_test.cc sampler_test.cc span_context_test.cc span_test.cc telemetry_test.cc trace_id_test.cc)
+skerry_header_samples(telemetry SRC header_samples.cc)
 
 skerry_fuzzer(propagation SRC propagation_fuzzer.cc DEPS skerry::telemetry
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/propagation)
