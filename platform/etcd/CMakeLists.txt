@@ -6,27 +6,40 @@ skerry_proto_library(skerry_platform_etcd_storage
 
 skerry_library(platform_etcd
   SRCS
-    access_check.cc auth_service.cc auth_store.cc bolt_reader.cc bolt_writer.cc cluster_service.cc committer.cc
-    credentials.cc database_file.cc database_restore.cc durable_log.cc election.cc engine.cc engine_auth.cc
-    engine_export.cc engine_loops.cc engine_metrics.cc errors.cc health_pages.cc json_gateway.cc key_range.cc
-    key_set.cc kv_executor.cc kv_service.cc lease_service.cc lease_table.cc lock_service.cc maintenance_service.cc
-    mvcc_store.cc password.cc range_pieces.cc request_check.cc server.cc sha256.cc snapshot_file.cc
-    snapshot_source.cc state_machine.cc token_table.cc watch_catch_up.cc watch_hub.cc watch_output.cc
-    watch_service.cc watch_session.cc
+    database_restore.cc server.cc
+    api/auth_service.cc api/cluster_service.cc api/health_pages.cc api/json_gateway.cc api/kv_service.cc
+    api/lease_service.cc api/lock_service.cc api/maintenance_service.cc api/range_pieces.cc api/watch_service.cc
+    auth/access_check.cc auth/auth_store.cc auth/credentials.cc auth/key_set.cc auth/password.cc auth/token_table.cc
+    backup/bolt_reader.cc backup/bolt_writer.cc backup/database_file.cc backup/sha256.cc
+    engine/committer.cc engine/election.cc engine/engine.cc engine/engine_auth.cc engine/engine_export.cc
+    engine/engine_loops.cc engine/engine_metrics.cc engine/watch_session.cc
+    mvcc/key_range.cc mvcc/mvcc_store.cc
+    protocol/errors.cc protocol/request_check.cc
+    state/kv_executor.cc state/lease_table.cc state/state_machine.cc
+    storage/durable_log.cc storage/snapshot_file.cc storage/snapshot_source.cc
+    watch/watch_catch_up.cc watch/watch_hub.cc watch/watch_output.cc
   DEPS skerry::async skerry::base skerry::disk skerry::grpc skerry::grpc_services skerry::http skerry::net
     skerry::resilience skerry::telemetry skerry_platform_etcd_storage
   PRIVATE_DEPS crypt OpenSSL::Crypto
   TESTS
-    access_check_test.cc auth_service_test.cc auth_store_test.cc bolt_file_test.cc compaction_policy_test.cc
-    database_file_test.cc durable_log_test.cc election_test.cc engine_lease_test.cc engine_test.cc
-    health_pages_test.cc json_gateway_test.cc key_range_test.cc key_set_test.cc kv_executor_test.cc kv_model_test.cc
-    kv_txn_test.cc lease_table_test.cc mvcc_store_model_test.cc mvcc_store_test.cc password_test.cc
-    range_pieces_test.cc recovery_model_test.cc request_check_test.cc secret_test.cc server_test.cc services_test.cc
-    snapshot_file_test.cc snapshot_source_test.cc state_machine_test.cc token_table_test.cc watch_flood_test.cc
-    watch_hub_model_test.cc watch_hub_test.cc watch_session_test.cc watcher_index_test.cc
+    server_test.cc
+    api/auth_service_test.cc api/health_pages_test.cc api/json_gateway_test.cc api/range_pieces_test.cc
+    api/services_test.cc
+    auth/access_check_test.cc auth/auth_store_test.cc auth/key_set_test.cc auth/password_test.cc auth/secret_test.cc
+    auth/token_table_test.cc
+    backup/bolt_file_test.cc backup/database_file_test.cc
+    engine/election_test.cc engine/engine_lease_test.cc engine/engine_test.cc engine/watch_flood_test.cc
+    engine/watch_session_test.cc
+    mvcc/compaction_policy_test.cc mvcc/key_range_test.cc mvcc/mvcc_store_model_test.cc mvcc/mvcc_store_test.cc
+    protocol/request_check_test.cc
+    state/kv_executor_test.cc state/kv_model_test.cc state/kv_txn_test.cc state/lease_table_test.cc
+    state/state_machine_test.cc
+    storage/durable_log_test.cc storage/recovery_model_test.cc storage/snapshot_file_test.cc
+    storage/snapshot_source_test.cc
+    watch/watch_hub_model_test.cc watch/watch_hub_test.cc watch/watcher_index_test.cc
   TEST_DEPS skerry::net_testing skerry::sim skerry_grpc_services_proto)
 
-skerry_fuzzer(etcd_database SRC database_fuzzer.cc DEPS skerry::platform_etcd
+skerry_fuzzer(etcd_database SRC backup/database_fuzzer.cc DEPS skerry::platform_etcd
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/etcd_database)
-skerry_fuzzer(etcd_request SRC request_fuzzer.cc DEPS skerry::platform_etcd
+skerry_fuzzer(etcd_request SRC state/request_fuzzer.cc DEPS skerry::platform_etcd
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/etcd_request)

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/etcd/database_restore.h"
 
-#include "platform/etcd/database_file.h"
-#include "platform/etcd/sha256.h"
-#include "platform/etcd/snapshot_file.h"
+#include "platform/etcd/backup/database_file.h"
+#include "platform/etcd/backup/sha256.h"
+#include "platform/etcd/storage/snapshot_file.h"
 
 namespace skerry::platform::etcd {
 namespace {

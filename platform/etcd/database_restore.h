@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "platform/etcd/key_value.h"
+#include "platform/etcd/mvcc/key_value.h"
 #include "skerry/base/result.h"
 #include "skerry/disk/disk.h"
 

@@ -3,9 +3,9 @@
 
 #include <limits>
 
-#include "platform/etcd/health_pages.h"
-#include "platform/etcd/services.h"
-#include "platform/etcd/version.h"
+#include "platform/etcd/api/health_pages.h"
+#include "platform/etcd/api/services.h"
+#include "platform/etcd/protocol/version.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 

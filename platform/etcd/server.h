@@ -16,9 +16,9 @@
 #include <memory>
 #include <string>
 
-#include "platform/etcd/engine.h"
-#include "platform/etcd/engine_metrics.h"
-#include "platform/etcd/json_gateway.h"
+#include "platform/etcd/api/json_gateway.h"
+#include "platform/etcd/engine/engine.h"
+#include "platform/etcd/engine/engine_metrics.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/disk/posix_disk.h"

@@ -13,7 +13,7 @@
 #include "proto/etcd/lock.skerry.h"
 #include "proto/etcd/watch.skerry.h"
 
-#include "platform/etcd/server_fixture.h"
+#include "platform/etcd/testing/server_fixture.h"
 #include "skerry/grpc/pipe.h"
 #include "skerry/http/client.h"
 

@@ -9,14 +9,14 @@ add_subdirectory(log)
 
 skerry_library(platform_kafka
   SRCS
+    server.cc
     broker/acceptor.cc broker/broker_metrics.cc broker/cluster.cc broker/configs.cc broker/connection.cc
     broker/dispatch.cc broker/fetch.cc broker/frame_reader.cc broker/group_tools.cc broker/groups.cc
     broker/list_offsets.cc broker/metadata.cc broker/offsets.cc broker/produce.cc broker/topics.cc
     group/group.cc group/group_calls.cc group/group_coordinator.cc group/group_join.cc group/group_members.cc
     group/group_rebalance.cc group/group_table.cc
-    protocol/api_key.cc protocol/compression.cc protocol/header.cc
-    protocol/record_batch.cc protocol/records.cc protocol/wire.cc
-    server.cc
+    protocol/api_key.cc protocol/compression.cc protocol/header.cc protocol/record_batch.cc protocol/records.cc
+    protocol/wire.cc
   DEPS skerry::async skerry::base skerry::disk skerry::net skerry::platform_kafka_errors skerry::platform_kafka_log
         skerry::telemetry
   PRIVATE_DEPS PkgConfig::lz4 PkgConfig::snappy PkgConfig::zstd ZLIB::ZLIB
@@ -24,10 +24,11 @@ skerry_library(platform_kafka
     broker/connection_test.cc broker/fetch_test.cc broker/frame_reader_test.cc broker/groups_test.cc
     broker/list_offsets_test.cc broker/metadata_test.cc broker/produce_test.cc broker/topics_test.cc
     group/group_commit_test.cc group/group_coordinator_test.cc group/group_join_test.cc group/group_leave_test.cc
-    group/group_members_test.cc group/group_session_test.cc group/group_simulation.cc group/group_simulation_test.cc
-    group/group_static_test.cc group/group_sync_test.cc group/group_table_test.cc
-    protocol/compression_test.cc protocol/header_test.cc
-    protocol/messages_test.cc protocol/record_batch_test.cc protocol/wire_test.cc
+    group/group_members_test.cc group/group_session_test.cc group/group_simulation_test.cc group/group_static_test.cc
+    group/group_sync_test.cc group/group_table_test.cc
+    protocol/compression_test.cc protocol/header_test.cc protocol/messages_test.cc protocol/record_batch_test.cc
+    protocol/wire_test.cc
+    testing/group_simulation.cc
   TEST_DEPS PkgConfig::lz4 PkgConfig::snappy PkgConfig::zstd ZLIB::ZLIB)
 
 skerry_fuzzer(kafka_request SRC protocol/request_fuzzer.cc DEPS skerry::platform_kafka

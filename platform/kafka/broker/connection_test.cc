@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "platform/kafka/protocol/errors.h"
-#include "platform/kafka/server_fixture.h"
+#include "platform/kafka/testing/server_fixture.h"
 #include "skerry/base/encoding.h"
 
 namespace skerry::platform::kafka {

@@ -3,7 +3,7 @@
 
 #include "platform/kafka/broker/handlers.h"
 #include "platform/kafka/protocol/errors.h"
-#include "platform/kafka/server_fixture.h"
+#include "platform/kafka/testing/server_fixture.h"
 
 namespace skerry::platform::kafka {
 namespace {

@@ -2,9 +2,9 @@
 #include <gtest/gtest.h>
 
 #include "platform/kafka/broker/handlers.h"
-#include "platform/kafka/protocol/compressed_batch.h"
 #include "platform/kafka/protocol/errors.h"
-#include "platform/kafka/server_fixture.h"
+#include "platform/kafka/testing/compressed_batch.h"
+#include "platform/kafka/testing/server_fixture.h"
 
 namespace skerry::platform::kafka {
 namespace {

@@ -28,8 +28,8 @@
 #include "platform/kafka/group/group_calls.h"
 #include "platform/kafka/group/group_effects.h"
 #include "platform/kafka/group/group_members.h"
-#include "platform/kafka/group/group_options.h"
 #include "platform/kafka/group/pending_members.h"
+#include "platform/kafka/group_options.h"
 
 namespace skerry::platform::kafka {
 

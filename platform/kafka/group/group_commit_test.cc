@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Who may commit offsets when.
-#include "platform/kafka/group/group_fixture.h"
+#include "platform/kafka/testing/group_fixture.h"
 
 namespace skerry::platform::kafka {
 namespace {

@@ -23,8 +23,8 @@
 #include <vector>
 
 #include "platform/kafka/group/group_calls.h"
-#include "platform/kafka/group/group_options.h"
 #include "platform/kafka/group/group_table.h"
+#include "platform/kafka/group_options.h"
 #include "skerry/async/channel.h"
 #include "skerry/async/task.h"
 

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "platform/kafka/group/group_fixture.h"
+#include "platform/kafka/testing/group_fixture.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/kafka/group/group_fixture.h"
+#include "platform/kafka/testing/group_fixture.h"
 
 namespace skerry::platform::kafka {
 namespace {

@@ -12,10 +12,10 @@ skerry_library(platform_kafka_log
   DEPS skerry::async skerry::base skerry::disk skerry::platform_kafka_errors skerry::telemetry
        skerry_platform_kafka_log_storage
   TESTS
-    append_watch_test.cc commit_queue_test.cc durable_log_test.cc entry_test.cc
-    log_store_concurrency_test.cc log_store_fault_test.cc log_store_read_test.cc log_store_test.cc lru_cache_test.cc
-    offset_table_test.cc partition_log_test.cc producer_table_test.cc recovery_model_test.cc rewriting_test.cc
-    segment_index_test.cc topic_config_test.cc)
+    append_watch_test.cc commit_queue_test.cc durable_log_test.cc entry_test.cc log_store_concurrency_test.cc
+    log_store_fault_test.cc log_store_read_test.cc log_store_test.cc lru_cache_test.cc offset_table_test.cc
+    partition_log_test.cc producer_table_test.cc recovery_model_test.cc rewriting_test.cc segment_index_test.cc
+    topic_config_test.cc)
 
 skerry_fuzzer(kafka_log SRC log_fuzzer.cc DEPS skerry::platform_kafka_log
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/kafka_log)

@@ -16,8 +16,8 @@
 #include <string>
 #include <vector>
 
-#include "platform/kafka/log/log_options.h"
 #include "platform/kafka/log/segment_file.h"
+#include "platform/kafka/log_options.h"
 #include "skerry/disk/disk.h"
 
 namespace skerry::platform::kafka::log {

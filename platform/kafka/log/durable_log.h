@@ -20,9 +20,9 @@
 #include "platform/kafka/log/active_segment.h"
 #include "platform/kafka/log/batch_reader.h"
 #include "platform/kafka/log/commit.h"
-#include "platform/kafka/log/log_options.h"
 #include "platform/kafka/log/log_state.h"
 #include "platform/kafka/log/rewriting.h"
+#include "platform/kafka/log_options.h"
 #include "skerry/base/result.h"
 #include "skerry/disk/disk.h"
 

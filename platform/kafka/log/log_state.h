@@ -18,12 +18,12 @@
 #include <vector>
 
 #include "platform/kafka/log/entry.h"
-#include "platform/kafka/log/log_options.h"
 #include "platform/kafka/log/offset_table.h"
 #include "platform/kafka/log/partition_log.h"
 #include "platform/kafka/log/producer_table.h"
 #include "platform/kafka/log/storage.pb.h"
 #include "platform/kafka/log/topic_config.h"
+#include "platform/kafka/log_options.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::kafka::log {

@@ -27,8 +27,8 @@
 
 #include "platform/kafka/log/append_watch.h"
 #include "platform/kafka/log/errors.h"
-#include "platform/kafka/log/log_options.h"
 #include "platform/kafka/log/types.h"
+#include "platform/kafka/log_options.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/disk/disk.h"

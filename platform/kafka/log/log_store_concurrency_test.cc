@@ -3,7 +3,7 @@
 // Many producers, consumers and cleaning at once on several workers, on a real disk.
 #include <gtest/gtest.h>
 
-#include "platform/kafka/log/log_fixture.h"
+#include "platform/kafka/testing/log_fixture.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/disk/temporary_directory.h"
 

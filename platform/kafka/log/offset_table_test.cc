@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "platform/kafka/log/log_fixture.h"
+#include "platform/kafka/testing/log_fixture.h"
 
 namespace skerry::platform::kafka::log {
 namespace {

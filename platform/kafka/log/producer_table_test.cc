@@ -6,7 +6,7 @@
 #include <limits>
 #include <random>
 
-#include "platform/kafka/log/log_fixture.h"
+#include "platform/kafka/testing/log_fixture.h"
 
 namespace skerry::platform::kafka::log {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/kafka/log/log_fixture.h"
+#include "platform/kafka/testing/log_fixture.h"
 
 namespace skerry::platform::kafka::log {
 namespace {

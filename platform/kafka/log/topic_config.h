@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "platform/kafka/log/log_options.h"
 #include "platform/kafka/log/types.h"
+#include "platform/kafka/log_options.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::kafka::log {

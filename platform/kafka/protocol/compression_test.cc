@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "platform/kafka/protocol/compressed_batch.h"
 #include "platform/kafka/protocol/errors.h"
+#include "platform/kafka/testing/compressed_batch.h"
 
 namespace skerry::platform::kafka::protocol {
 namespace {

@@ -6,7 +6,7 @@
 #include <random>
 
 #include "platform/kafka/protocol/header.h"
-#include "platform/kafka/protocol/random_message.h"
+#include "platform/kafka/testing/random_message.h"
 #include "skerry/base/encoding.h"
 
 namespace skerry::platform::kafka::protocol {

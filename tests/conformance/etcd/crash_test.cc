@@ -17,7 +17,7 @@
 #include "proto/etcd/watch.skerry.h"
 #include "tests/conformance/server_process.h"
 
-#include "platform/etcd/engine_fixture.h"
+#include "platform/etcd/testing/engine_fixture.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/client.h"
 #include "skerry/grpc/pipe.h"

@@ -13,7 +13,7 @@
 #include "tests/conformance/etcd/register_history.h"
 #include "tests/conformance/server_process.h"
 
-#include "platform/etcd/engine_fixture.h"
+#include "platform/etcd/testing/engine_fixture.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/client.h"
 

@@ -14,7 +14,7 @@
 
 #include "tests/conformance/server_process.h"
 
-#include "platform/kafka/server_fixture.h"
+#include "platform/kafka/testing/server_fixture.h"
 
 namespace skerry::conformance {
 namespace {

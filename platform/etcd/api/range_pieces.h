@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// RangePieces: the answer to a range in several responses, for KV.RangeStream. What was found is shared with the store,
+// so that only the piece under way is in memory as a message, however long the range is. Together the pieces are what
+// Range answers; header, count and `more` come with the last one.
+//
+//   RangePieces pieces(request, found);
+//   while (std::optional<etcdserverpb::RangeResponse> piece = pieces.next()) co_await send(*std::move(piece));
+#pragma once
+
+#include <optional>
+
+#include "platform/etcd/state/kv_executor.h"
+
+namespace skerry::platform::etcd {
+
+/// Keys and values in one piece; the last of them may go above it.
+inline constexpr std::size_t kFullRangePieceBytes = std::size_t{1} << 20;
+
+class RangePieces {
+ public:
+  /// Unimplemented for an order or a filter that needs the whole answer at once.
+  static Result<> check(const etcdserverpb::RangeRequest& request);
+
+  /// Precondition: the request passed both checks.
+  RangePieces(const etcdserverpb::RangeRequest& request, FoundRange found);
+
+  /// The next piece; nullopt after the last. There is at least one.
+  std::optional<etcdserverpb::RangeResponse> next();
+
+ private:
+  FoundRange found_;
+  bool keys_only_;
+  bool more_ = false;
+  bool ended_ = false;
+  std::size_t at_ = 0;
+};
+
+}  // namespace skerry::platform::etcd

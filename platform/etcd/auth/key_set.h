@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// KeySet: the keys that somebody may read, or write: any number of ranges, merged where they touch, so that one look-up
+// answers whether a whole range is in it. Pure.
+//
+//   KeySet readable;
+//   readable.add(KeyRange::prefix("/shop/"));
+//   if (!readable.covers(KeyRange::from_request(key, range_end))) ...
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <map>
+#include <string>
+
+#include "platform/etcd/mvcc/key_range.h"
+
+namespace skerry::platform::etcd {
+
+class KeySet {
+ public:
+  void add(const KeyRange& range);
+  /// True when every key of the range is in the set. O(log n).
+  bool covers(const KeyRange& range) const;
+  /// The ranges that are left after merging.
+  std::size_t size() const { return ends_.size(); }
+
+ private:
+  // The first key after an interval, or, above every key, that there is none.
+  struct End {
+    bool unbounded = false;
+    std::string key;
+    auto operator<=>(const End&) const = default;
+  };
+  static End end_of(const KeyRange& range);
+
+  // Intervals by their first key. Between one's end and the next one's begin there is always a key that is in neither.
+  std::map<std::string, End, std::less<>> ends_;
+};
+
+}  // namespace skerry::platform::etcd

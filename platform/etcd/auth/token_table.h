@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// TokenTable: which token stands for which user. A token lives as long as it is used: each look-up gives it its whole
+// time again. Tokens are no part of the replicated state, and are gone when the server ends: clients log in again when
+// theirs is refused. Pure: tokens and the time come from the caller.
+//
+//   tokens.add(token, "alice", now);
+//   if (const std::string* user = tokens.find(token, now)) ...
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <list>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "platform/etcd/auth/secret.h"
+
+namespace skerry::platform::etcd {
+
+/// etcd's default.
+inline constexpr std::chrono::seconds kTokenTimeToLive{300};
+/// One more, and the token that has not been used for longest is dropped.
+inline constexpr std::size_t kMaxTokens = 100'000;
+
+class TokenTable {
+ public:
+  using Time = std::chrono::steady_clock::time_point;
+  explicit TokenTable(std::chrono::seconds time_to_live = kTokenTimeToLive, std::size_t max_tokens = kMaxTokens)
+      : time_to_live_(time_to_live), max_tokens_(max_tokens) {}
+  TokenTable(const TokenTable&) = delete;
+  TokenTable& operator=(const TokenTable&) = delete;
+
+  /// Precondition: the token is a new one.
+  void add(std::string token, std::string user, Time now);
+  /// The token's user, or null for one that is not there or whose time is over. Valid until the table changes.
+  const std::string* find(std::string_view token, Time now);
+  /// Drops all tokens of the user.
+  void drop_user(std::string_view user);
+  void clear();
+  std::size_t size() const { return entries_.size(); }
+
+ private:
+  struct Entry {
+    std::string token;
+    std::string user;
+    Time end;
+  };
+  using Entries = std::list<Entry>;
+  void drop(Entries::iterator entry);
+
+  const std::chrono::seconds time_to_live_;
+  const std::size_t max_tokens_;
+  Entries entries_;  // in order of their ends, since all live equally long
+  // By the text in the entry.
+  std::unordered_map<std::string_view, Entries::iterator, std::hash<std::string_view>, SameSecret> by_token_;
+};
+
+}  // namespace skerry::platform::etcd

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The state as etcd's own database file, and back: what `etcdctl snapshot save` writes and `etcdctl snapshot restore`
+// takes, so that a store moves to a real etcd and from there to here with its revisions, history and leases. Pure.
+//
+//   DatabaseExport database;
+//   SnapshotSource source(machine, index);
+//   while (auto step = source.next()) database.add(*std::move(step));
+//   BoltWriter file(std::move(database).buckets());
+//
+//   import_database(*BoltReader::open(bytes), machine, now);
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "platform/etcd/backup/bolt_file.h"
+#include "platform/etcd/storage/snapshot_source.h"
+
+namespace skerry::platform::etcd {
+
+/// Gathers the steps of a SnapshotSource. It shares the versions with the store, so it costs a pointer for each.
+class DatabaseExport {
+ public:
+  DatabaseExport();
+  void add(SnapshotStep step);
+  /// The buckets of etcd's database, in order. Who the members are is not in them: a restore gives new ones.
+  std::vector<BoltBucket> buckets() &&;
+
+ private:
+  struct Contents;
+  std::shared_ptr<Contents> contents_;
+};
+
+/// Fills an empty machine from a database of etcd 3. Errors: DataLoss for one that is damaged or holds what no store
+/// can.
+Result<> import_database(const BoltReader& database, StateMachine& machine, StateMachine::Time now);
+
+}  // namespace skerry::platform::etcd

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Engine: the store as tasks see it, without a network. Requests of the etcd v3 API go in on any worker; answers come
+// out with whole headers, writes only after they are durable. It owns the one state machine and its mutex, which is
+// held for the time of a look-up or of applying one batch and never over a suspension.
+//
+//   auto engine = co_await Engine::open(disk, "data", {});
+//   scope.go([&] { return engine->run(); });
+//   etcdserverpb::PutResponse response = co_await engine->put(request);
+//
+// One member, always its own leader: what was applied is what every reader sees, so every read is linearizable.
+//
+// While authentication is on, each request may do what the client of the running gRPC call may (credentials.h); what
+// the server does by itself is never refused. Off, it costs a request one look at a flag.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <string>
+
+#include "proto/etcd/kv.pb.h"
+#include "proto/etcd/lease.pb.h"
+#include "proto/etcd/maintenance.pb.h"
+
+#include "platform/etcd/auth/credentials.h"
+#include "platform/etcd/auth/password.h"
+#include "platform/etcd/auth/token_table.h"
+#include "platform/etcd/backup/bolt_file.h"
+#include "platform/etcd/engine/committer.h"
+#include "platform/etcd/mvcc/compaction_policy.h"
+#include "platform/etcd/protocol/request_check.h"
+#include "platform/etcd/state/state_machine.h"
+#include "platform/etcd/storage/snapshot_source.h"
+#include "platform/etcd/watch/watch_hub.h"
+#include "skerry/async/channel.h"
+#include "skerry/async/task.h"
+#include "skerry/resilience/bulkhead.h"
+
+namespace skerry::platform::etcd {
+
+struct EngineOptions {
+  /// Larger requests are refused.
+  std::size_t max_request_bytes = std::size_t{1536} << 10;
+  int max_txn_operations = kMaxTxnOperations;
+  /// Bytes of all versions at which the alarm NOSPACE is raised, as etcd does at this size of its database.
+  std::size_t quota_bytes = std::size_t{2} << 30;
+  /// A write that is not durable by then fails with Unavailable; it may still become durable.
+  std::chrono::milliseconds write_timeout{7'000};
+  CompactionPolicy compaction;
+  WatchLimits watch;
+  LogLimits log;
+  /// How long a client's token is good after it was last used.
+  std::chrono::seconds token_time_to_live = kTokenTimeToLive;
+  /// How much work it is to try a password: see password.h.
+  int bcrypt_cost = kBcryptCost;
+};
+
+/// Keys that a range looks at before writes get their turn.
+inline constexpr std::size_t kRangeStep = 2'000;
+/// Passwords that are hashed at once, and that wait for it: each takes a processor for tens of milliseconds, and the
+/// log is written by threads of the same pool. What comes then is refused.
+inline constexpr BulkheadLimits kPasswordLimits{.running = 4, .waiting = 1'000};
+
+class WatchSession;
+
+class Engine {
+ public:
+  /// Rebuilds the state from the directory; begins an empty one if there is none. The disk outlives the engine. Errors:
+  /// those of DurableLog::open.
+  static Task<std::unique_ptr<Engine>> open(disk::Disk& disk, std::string directory, EngineOptions options);
+  ~Engine();
+  Engine(const Engine&) = delete;
+  Engine& operator=(const Engine&) = delete;
+
+  /// Commits, expires leases, compacts, takes snapshots and brings watchers up, until cancelled. Nothing is written
+  /// without it. The engine outlives the task.
+  Task<> run();
+
+  // KV. Errors: those of the API, see request_check.h and kv_executor.h, and of Committer::commit.
+
+  Task<etcdserverpb::RangeResponse> range(etcdserverpb::RangeRequest request);
+  /// What range() answers with, for answers that are made in pieces. Looks at kRangeStep keys at a time, so that writes
+  /// do not wait for a long range; it is the state of one revision all the same. The request outlives the task.
+  Task<FoundRange> find(const etcdserverpb::RangeRequest* request);
+  Task<etcdserverpb::PutResponse> put(etcdserverpb::PutRequest request);
+  Task<etcdserverpb::DeleteRangeResponse> delete_range(etcdserverpb::DeleteRangeRequest request);
+  Task<etcdserverpb::TxnResponse> txn(etcdserverpb::TxnRequest request);
+  /// Has the transaction done without waiting for it, as far as that is still possible: for what a call that is ending
+  /// leaves behind. May be called from a destructor. Precondition: it passes its check.
+  void txn_later(etcdserverpb::TxnRequest request);
+  /// With `physical`, waits until the memory was given back.
+  Task<etcdserverpb::CompactionResponse> compact(etcdserverpb::CompactionRequest request);
+
+  // Leases.
+
+  Task<etcdserverpb::LeaseGrantResponse> lease_grant(etcdserverpb::LeaseGrantRequest request);
+  Task<etcdserverpb::LeaseRevokeResponse> lease_revoke(etcdserverpb::LeaseRevokeRequest request);
+  /// Answers with a time of 0 for a lease that is not there or whose time is over; in the latter case after it was
+  /// revoked, so that its keys are gone when the client learns of it.
+  Task<etcdserverpb::LeaseKeepAliveResponse> lease_keep_alive(etcdserverpb::LeaseKeepAliveRequest request);
+  Result<etcdserverpb::LeaseTimeToLiveResponse> lease_time_to_live(const etcdserverpb::LeaseTimeToLiveRequest& request);
+  Result<etcdserverpb::LeaseLeasesResponse> lease_leases();
+
+  // Users and roles. Errors: those of AuthStore.
+
+  /// Changes them. A password in the command is hashed before anything is logged.
+  Task<etcdserverpb::ResponseHeader> change_auth(storage::AuthCommand command);
+  /// Gives read(auth, caller), which returns a Result and does not wait.
+  template <class Read>
+  std::invoke_result_t<Read&, const AuthStore&, const storage::Caller&> read_auth(Read read) {
+    const Credentials credentials = this->credentials();
+    std::lock_guard lock(mutex_);
+    auto caller = identify(credentials);
+    if (!caller) return fail(std::move(caller));
+    return read(machine_.auth(), *caller);
+  }
+  /// A token for the user, to be sent with each call. InvalidArgument for a wrong name or password.
+  Task<std::string> authenticate(std::string user, std::string password);
+  /// For what has no keys to look at: refuses callers without a name, or without the role root.
+  Result<> require_name();
+  Result<> require_root();
+
+  // Maintenance.
+
+  Task<etcdserverpb::AlarmResponse> alarm(etcdserverpb::AlarmRequest request);
+  etcdserverpb::StatusResponse status();
+  Task<etcdserverpb::HashKVResponse> hash(etcdserverpb::HashKVRequest request);
+  /// The state of this moment as etcd's database file, which the caller takes at its own pace while writes go on.
+  Task<std::unique_ptr<BoltWriter>> export_database();
+  /// Adds to a header what it says of the cluster and the member.
+  void fill_ids(etcdserverpb::ResponseHeader& header) const;
+  /// A header with the current revision.
+  etcdserverpb::ResponseHeader header();
+  /// False once the log has failed: nothing is written until the next start.
+  bool writable() const { return committer_->writable(); }
+  /// The kinds of alarm that are raised.
+  std::set<etcdserverpb::AlarmType> alarms();
+  /// True while writes can be expected to work.
+  bool healthy() { return writable() && alarms().empty(); }
+
+  /// The server stops: calls that would go on for ever end (until_stopped.h). Any thread; idempotent.
+  void end_streams() { streams_ended_.set(); }
+  skerry::Event& streams_ended() { return streams_ended_; }
+
+  /// A Watch call: see watch_session.h.
+  std::unique_ptr<WatchSession> watch();
+
+  /// Counts, for metrics.
+  struct Counts {
+    Revision revision;
+    Revision compact_revision;
+    std::size_t keys;
+    std::size_t store_bytes;
+    std::size_t quota_bytes;
+    std::size_t queued_entries;
+    std::size_t leases;
+    std::size_t watch_streams;
+    std::size_t watchers;
+    std::size_t unsynced_watchers;
+    std::uint64_t syncs;
+    std::uint64_t entries;
+    std::uint64_t log_bytes;
+  };
+  Counts counts();
+
+ private:
+  friend class WatchSession;
+
+  explicit Engine(EngineOptions options);
+
+  template <class Response>
+  Task<Response> commit(storage::Entry entry) {
+    return commit<Response>(Committer::propose(std::move(entry)));
+  }
+  template <class Response>
+  Task<Response> commit(std::shared_ptr<Committer::Proposal> proposal);
+  Result<> check_size(const google::protobuf::Message& request) const;
+  Result<> find_more(const etcdserverpb::RangeRequest& request, std::size_t max_keys, FoundRange& found);
+  bool has_room(std::size_t more_bytes);
+  Task<> refuse_for_space();
+  LeaseId unused_lease_id();
+  Task<> revoke_ended(LeaseId lease);
+
+  // Who calls, as far as the call shows it.
+  Credentials credentials() const {
+    return auth_enabled_.load(std::memory_order_acquire) ? credentials_of_call() : Credentials();
+  }
+  // The user behind the credentials; one without a name for a client without credentials. Under the mutex.
+  Result<storage::Caller> identify(const Credentials& credentials);
+  // Refuses what check(access) does, where `access` is the caller's. Under the mutex.
+  template <class Check>
+  Result<> permit(const Credentials& credentials, Check check) {
+    if (!machine_.auth().enabled()) return {};
+    auto caller = identify(credentials);
+    if (!caller) return fail(std::move(caller));
+    return check(machine_.access_of(*caller));
+  }
+  // Refuses an entry that its caller may not have; else names the caller in it, because it is looked at once more when
+  // it is applied.
+  Result<> authorize(storage::Entry& entry);
+  Task<std::string> hashed(std::string password);
+  Task<storage::AuthCommand> without_password(storage::AuthCommand command);
+  struct KnownPassword {
+    std::string hash;  // empty for a user who is not there
+    std::uint64_t auth_revision = 0;
+  };
+  Result<KnownPassword> password_of(const std::string& user);
+  Task<bool> is_password(std::string password, std::string hash);
+  std::optional<std::string> assign_token(const std::string& user, std::uint64_t auth_revision);
+  void follow_auth(const storage::AuthCommand& command);
+
+  void apply(Committer::Batch& batch);
+  void begin_snapshot(std::shared_ptr<SnapshotWriter> writer);
+  Task<> run_leases();
+  Task<> run_compaction();
+  Task<> run_snapshots();
+  Task<> run_catch_up();
+  Task<> run_progress();
+  Task<> revoke_due(std::vector<LeaseId> due);
+  void write_checkpoints(const std::vector<LeaseTable::Checkpoint>& checkpoints);
+  Task<bool> write_snapshot(std::shared_ptr<SnapshotWriter> writer, std::unique_ptr<SnapshotSource> source);
+
+  const EngineOptions options_;
+  std::unique_ptr<Committer> committer_;
+  Bulkhead passwords_{kPasswordLimits};
+  storage::Start start_;  // does not change any more
+
+  std::mutex mutex_;  // of the following
+  StateMachine machine_;
+  TokenTable tokens_;
+  WatchHub hub_;
+  int pins_ = 0;  // readers of old versions in steps: nothing is given back meanwhile
+  struct PendingSnapshot {
+    std::shared_ptr<SnapshotWriter> writer;
+    std::unique_ptr<SnapshotSource> source;
+  };
+  std::optional<PendingSnapshot> pending_snapshot_;
+
+  // Each wakes one of the loops. Full means: it will look anyway.
+  Channel<bool> leases_changed_{1};
+  Channel<bool> compaction_changed_{1};
+  Channel<bool> snapshot_pending_{1};
+  Channel<bool> catch_up_pending_{1};
+  Channel<bool> progress_changed_{1};
+  std::atomic<bool> auth_enabled_ = false;  // as the machine has it, for a look without the mutex
+  skerry::Event streams_ended_;
+  skerry::Event compacted_;  // set while no compacted versions are in memory
+};
+
+}  // namespace skerry::platform::etcd
