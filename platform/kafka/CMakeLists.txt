@@ -13,8 +13,7 @@ skerry_library(platform_kafka
     broker/acceptor.cc broker/broker_metrics.cc broker/cluster.cc broker/configs.cc broker/connection.cc
     broker/dispatch.cc broker/fetch.cc broker/frame_reader.cc broker/group_tools.cc broker/groups.cc
     broker/list_offsets.cc broker/metadata.cc broker/offsets.cc broker/produce.cc broker/topics.cc
-    group/group.cc group/group_calls.cc group/group_coordinator.cc group/group_join.cc group/group_members.cc
-    group/group_rebalance.cc group/group_table.cc
+    group/group.cc group/group_calls.cc group/group_coordinator.cc group/group_members.cc group/group_table.cc
     protocol/api_key.cc protocol/compression.cc protocol/header.cc protocol/record_batch.cc protocol/records.cc
     protocol/wire.cc
   DEPS skerry::async skerry::base skerry::disk skerry::net skerry::platform_kafka_errors skerry::platform_kafka_log

@@ -1,20 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/etcd/engine/engine.h"
 
+#include <sys/random.h>
+
+#include <algorithm>
+#include <array>
+
+#include "platform/etcd/backup/database_file.h"
 #include "platform/etcd/engine/watch_session.h"
 #include "platform/etcd/protocol/errors.h"
 #include "platform/etcd/protocol/request_check.h"
 #include "platform/etcd/protocol/version.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
 
 namespace skerry::platform::etcd {
+namespace {
 
 using storage::Entry;
+
+etcdserverpb::ResponseHeader& header_of(etcdserverpb::ResponseHeader& header) { return header; }
+etcdserverpb::ResponseHeader& header_of(auto& response) { return *response.mutable_header(); }
+
+constexpr std::size_t kTokenBytes = 16;
+
+// Not by random_u64, which is not for secrets.
+std::string new_token() {
+  std::array<char, kTokenBytes> bytes{};
+  SKERRY_CHECK(getrandom(bytes.data(), bytes.size(), 0) == kTokenBytes, "so few bytes are always given whole");
+  return hex_encode({bytes.data(), bytes.size()});
+}
+
+// Leases revoked at once; the rest wait for the next batch.
+constexpr std::size_t kMaxRevocations = 500;
+// Leases that are checkpointed in one entry.
+constexpr std::size_t kMaxCheckpoints = 1000;
+// Changes given back in one step of compaction, under the lock.
+constexpr std::size_t kCompactStep = 2000;
+
+}  // namespace
 
 Engine::Engine(EngineOptions options)
     : options_(options), tokens_(options.token_time_to_live), hub_(machine_.store(), options.watch) {}
@@ -53,13 +85,6 @@ Result<> Engine::check_size(const google::protobuf::Message& request) const {
   if (request.ByteSizeLong() > options_.max_request_bytes) return fail(errors::request_too_large());
   return {};
 }
-
-namespace {
-
-etcdserverpb::ResponseHeader& header_of(etcdserverpb::ResponseHeader& header) { return header; }
-etcdserverpb::ResponseHeader& header_of(auto& response) { return *response.mutable_header(); }
-
-}  // namespace
 
 template <class Response>
 Task<Response> Engine::commit(std::shared_ptr<Committer::Proposal> proposal) {
@@ -391,5 +416,330 @@ Engine::Counts Engine::counts() {
 }
 
 std::unique_ptr<WatchSession> Engine::watch() { return std::make_unique<WatchSession>(*this); }
+
+Task<std::unique_ptr<BoltWriter>> Engine::export_database() {
+  std::unique_ptr<SnapshotSource> source;
+  {
+    std::lock_guard lock(mutex_);
+    source = std::make_unique<SnapshotSource>(machine_, committer_->last_index());
+    ++pins_;
+  }
+  DatabaseExport database;
+  {
+    const Defer unpin([this] {
+      std::lock_guard lock(mutex_);
+      --pins_;
+      compaction_changed_.try_send(true);
+    });
+    while (true) {
+      std::optional<SnapshotStep> step;
+      {
+        std::lock_guard lock(mutex_);
+        step = source->next();
+      }
+      if (!step) break;
+      database.add(*std::move(step));
+      co_await yield();
+    }
+  }
+  // What was gathered shares its versions with the store, so compaction may go on.
+  co_return co_await blocking([&] { return std::make_unique<BoltWriter>(std::move(database).buckets()); });
+}
+
+// ---- authentication and authorization
+
+Result<storage::Caller> Engine::identify(const Credentials& credentials) {
+  storage::Caller caller;
+  if (!machine_.auth().enabled()) return caller;
+  if (!credentials.token.empty()) {
+    const std::string* user = tokens_.find(credentials.token, steady_now());
+    if (user == nullptr) return fail(errors::invalid_auth_token());
+    caller.set_user(*user);
+  } else {
+    caller.set_user(std::string(credentials.certificate_name));
+  }
+  if (!caller.user().empty()) caller.set_auth_revision(machine_.auth().revision());
+  return caller;
+}
+
+Result<> Engine::authorize(storage::Entry& entry) {
+  if (!auth_enabled_.load(std::memory_order_acquire)) return {};
+  const Credentials credentials = credentials_of_call();
+  std::lock_guard lock(mutex_);
+  if (!machine_.auth().enabled()) return {};
+  auto caller = identify(credentials);
+  if (!caller) return fail(std::move(caller));
+  *entry.mutable_caller() = *std::move(caller);
+  return machine_.access_of(entry.caller()).check(entry);
+}
+
+Result<> Engine::require_name() {
+  return read_auth([](const AuthStore& auth, const storage::Caller& caller) { return auth.check_named(caller); });
+}
+
+Result<> Engine::require_root() {
+  return read_auth([](const AuthStore& auth, const storage::Caller& caller) { return auth.check_root(caller); });
+}
+
+// What was applied of users and roles: tokens whose user is gone or has a new password are worth nothing any more.
+void Engine::follow_auth(const storage::AuthCommand& command) {
+  auth_enabled_.store(machine_.auth().enabled(), std::memory_order_release);
+  if (command.has_disable()) tokens_.clear();
+  if (command.has_user_delete()) tokens_.drop_user(command.user_delete().name());
+  if (command.has_user_change_password()) tokens_.drop_user(command.user_change_password().name());
+}
+
+// ---- passwords
+
+// As the API has a hash: in base64.
+Task<std::string> Engine::hashed(std::string password) {
+  const auto hash = [&] { return blocking([&] { return hash_password(password, options_.bcrypt_cost); }); };
+  co_return base64_encode(co_await passwords_(hash));
+}
+
+Task<storage::AuthCommand> Engine::without_password(storage::AuthCommand command) {
+  if (command.has_user_add()) {
+    auto& request = *command.mutable_user_add();
+    if (!request.options().no_password()) request.set_hashedpassword(co_await hashed(request.password()));
+    request.clear_password();
+  }
+  if (command.has_user_change_password()) {
+    auto& request = *command.mutable_user_change_password();
+    // Without a password the request may bring a hash.
+    if (!request.password().empty()) request.set_hashedpassword(co_await hashed(request.password()));
+    request.clear_password();
+  }
+  co_return std::move(command);
+}
+
+Result<Engine::KnownPassword> Engine::password_of(const std::string& user) {
+  std::lock_guard lock(mutex_);
+  const AuthStore& auth = machine_.auth();
+  if (!auth.enabled()) return fail(errors::auth_not_enabled());
+  const storage::AuthUser* known = auth.find_user(user);
+  if (known == nullptr) return KnownPassword{.auth_revision = auth.revision()};
+  if (known->options().no_password()) return fail(errors::user_without_password());
+  return KnownPassword{.hash = known->password_hash(), .auth_revision = auth.revision()};
+}
+
+// A wrong name takes as long as a wrong password, so that nobody finds out which names there are.
+Task<bool> Engine::is_password(std::string password, std::string hash) {
+  co_return co_await passwords_([&] {
+    return blocking([&] {
+      if (!hash.empty()) return is_password_of(hash, password);
+      std::ignore = hash_password(password, options_.bcrypt_cost);
+      return false;
+    });
+  });
+}
+
+// Nothing when users or roles have changed since that revision.
+std::optional<std::string> Engine::assign_token(const std::string& user, std::uint64_t auth_revision) {
+  std::string token = new_token();
+  std::lock_guard lock(mutex_);
+  if (!machine_.auth().enabled() || machine_.auth().revision() != auth_revision) return std::nullopt;
+  tokens_.add(token, user, steady_now());
+  return token;
+}
+
+Task<std::string> Engine::authenticate(std::string user, std::string password) {
+  while (true) {
+    const KnownPassword known = co_await password_of(user);
+    if (!co_await is_password(password, known.hash)) co_await errors::auth_failed();
+    if (auto token = assign_token(user, known.auth_revision)) co_return *std::move(token);
+    // Perhaps it was this user's password that changed.
+  }
+}
+
+// ---- background work
+//
+// Applying batches, and the loops that run() starts. Each loop sleeps until it has work; none polls.
+
+Task<> Engine::run() {
+  co_await with_scope([this](Scope& scope) -> Task<> {
+    scope.go([this] { return run_leases(); });
+    scope.go([this] { return run_compaction(); });
+    scope.go([this] { return run_snapshots(); });
+    scope.go([this] { return run_catch_up(); });
+    scope.go([this] { return run_progress(); });
+    co_await committer_->run();
+  });
+}
+
+void Engine::apply(Committer::Batch& batch) {
+  bool grants = false;
+  std::vector<Event> events;
+  std::lock_guard lock(mutex_);
+  const auto now = steady_now();
+  for (const auto& proposal : batch) {
+    StateMachine::Applied applied = machine_.apply(proposal->entry, now);
+    std::ranges::move(applied.events, std::back_inserter(events));
+    grants |= proposal->entry.has_lease_grant();
+    if (proposal->entry.has_auth() && applied.response) follow_auth(proposal->entry.auth());
+    proposal->outcome.emplace(std::move(applied.response));
+  }
+  hub_.publish(events);
+  if (grants) leases_changed_.try_send(true);
+  if (machine_.store().compaction_pending()) compacted_.reset();
+  if (compaction_due(machine_.store(), options_.compaction) || machine_.store().compaction_pending())
+    compaction_changed_.try_send(true);
+}
+
+// ---- leases
+
+Task<> Engine::run_leases() {
+  while (true) {
+    std::vector<LeaseId> due;
+    std::optional<LeaseTable::Time> next;
+    {
+      std::lock_guard lock(mutex_);
+      due = machine_.take_due_leases(steady_now(), kMaxRevocations);
+      write_checkpoints(machine_.take_lease_checkpoints(steady_now(), kMaxCheckpoints));
+      next = machine_.leases().next_due();
+    }
+    if (!due.empty()) {
+      co_await revoke_due(std::move(due));
+      continue;
+    }
+    std::optional<bool> changed;
+    if (next) {
+      co_await select(leases_changed_.on_receive(changed), after(*next - steady_now()));
+    } else {
+      co_await leases_changed_.receive();
+    }
+  }
+}
+
+Task<> Engine::revoke_due(std::vector<LeaseId> due) {
+  // All at once, so that they share a sync. One that fails is reported due again later.
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    for (const LeaseId id : due) {
+      scope.go([this, id]() -> Task<> {
+        Entry entry;
+        entry.mutable_lease_revoke()->set_id(id);
+        std::ignore = co_await committer_->commit(Committer::propose(std::move(entry))).result();
+      });
+    }
+    co_return;
+  });
+}
+
+// Under the mutex, so that the log has them before the renewals that take them back.
+void Engine::write_checkpoints(const std::vector<LeaseTable::Checkpoint>& checkpoints) {
+  if (checkpoints.empty()) return;
+  Entry entry;
+  for (const auto& [id, remaining] : checkpoints) {
+    auto& lease = *entry.mutable_lease_checkpoints()->add_leases();
+    lease.set_id(id);
+    lease.set_remaining_seconds(remaining.count());
+  }
+  // Without them the leases have more time after a restart, not less.
+  committer_->submit(std::move(entry));
+}
+
+// ---- compaction
+
+Task<> Engine::run_compaction() {
+  while (true) {
+    co_await compaction_changed_.receive();
+    std::optional<Revision> due;
+    bool pending = true;
+    while (pending) {
+      {
+        std::lock_guard lock(mutex_);
+        // Pinned: whoever holds the pin wakes this loop when it lets go.
+        pending = pins_ == 0 && machine_.compact_step(kCompactStep);
+        if (!machine_.store().compaction_pending()) compacted_.set();
+        due = compaction_due(machine_.store(), options_.compaction);
+      }
+      co_await yield();
+    }
+    if (!due) continue;
+    Entry entry;
+    entry.mutable_compaction()->set_revision(*due);
+    // Refused when a client has compacted further meanwhile.
+    std::ignore = co_await committer_->commit(Committer::propose(std::move(entry))).result();
+  }
+}
+
+// ---- snapshots
+
+// Called between batches, when the state is the one after the last entry of the log.
+void Engine::begin_snapshot(std::shared_ptr<SnapshotWriter> writer) {
+  std::lock_guard lock(mutex_);
+  const std::uint64_t index = writer->index();
+  pending_snapshot_ = PendingSnapshot{std::move(writer), std::make_unique<SnapshotSource>(machine_, index)};
+  ++pins_;
+  snapshot_pending_.try_send(true);
+}
+
+Task<> Engine::run_snapshots() {
+  while (true) {
+    co_await snapshot_pending_.receive();
+    PendingSnapshot snapshot;
+    {
+      std::lock_guard lock(mutex_);
+      snapshot = *std::exchange(pending_snapshot_, std::nullopt);
+    }
+    auto written = co_await write_snapshot(std::move(snapshot.writer), std::move(snapshot.source)).result();
+    {
+      std::lock_guard lock(mutex_);
+      --pins_;
+    }
+    compaction_changed_.try_send(true);
+    committer_->snapshot_finished(written && *written);
+  }
+}
+
+Task<bool> Engine::write_snapshot(std::shared_ptr<SnapshotWriter> writer, std::unique_ptr<SnapshotSource> source) {
+  while (true) {
+    std::optional<SnapshotStep> step;
+    {
+      std::lock_guard lock(mutex_);
+      step = source->next();
+    }
+    if (!step) break;
+    co_await blocking([&]() -> Result<> {
+      for (const std::string& chunk : step->encode())
+        if (auto added = writer->add(chunk); !added) return added;
+      return {};
+    });
+  }
+  co_await blocking([&] { return writer->finish(); });
+  co_return true;
+}
+
+// ---- watchers
+
+Task<> Engine::run_catch_up() {
+  while (true) {
+    co_await catch_up_pending_.receive();
+    for (bool pending = true; pending;) {
+      {
+        std::lock_guard lock(mutex_);
+        hub_.catch_up();
+        pending = hub_.catch_up_pending();
+      }
+      co_await yield();
+    }
+  }
+}
+
+Task<> Engine::run_progress() {
+  while (true) {
+    std::optional<WatchHub::Time> next;
+    {
+      std::lock_guard lock(mutex_);
+      hub_.tick(steady_now());
+      next = hub_.next_tick();
+    }
+    std::optional<bool> changed;
+    if (next) {
+      co_await select(progress_changed_.on_receive(changed), after(*next - steady_now()));
+    } else {
+      co_await progress_changed_.receive();
+    }
+  }
+}
 
 }  // namespace skerry::platform::etcd

@@ -1,11 +1,327 @@
 // SPDX-License-Identifier: Apache-2.0
-//
-// What members and tools ask besides joining.
 #include "platform/kafka/group/group.h"
 
 #include <algorithm>
+#include <ranges>
+#include <vector>
+
+#include "skerry/base/check.h"
 
 namespace skerry::platform::kafka {
+namespace {
+
+std::size_t metadata_bytes(const JoinCall& call) {
+  std::size_t bytes = call.client_id.size() + call.client_host.size();
+  for (const MemberProtocol& protocol : call.protocols) bytes += protocol.name.size() + protocol.metadata.size();
+  return bytes;
+}
+
+}  // namespace
+
+// ---- JoinGroup: admission, member ids, and whether a rebalance is needed
+
+void Group::join(const JoinCall& call, CallToken token, std::string_view fresh_id, GroupTime now,
+                 GroupEffects& effects) {
+  if (const ErrorCode error = check_join(call); error != ErrorCode::kNone) {
+    effects.joins.emplace_back(token, JoinAnswer::refused(error, call.member_id));
+    return;
+  }
+  const Joining joining{call, token, now, effects};
+  if (call.member_id.empty()) {
+    join_unknown(joining, fresh_id);
+  } else {
+    join_known(joining);
+  }
+}
+
+ErrorCode Group::check_join(const JoinCall& call) {
+  if (state_ == GroupState::kDead) return ErrorCode::kCoordinatorNotAvailable;
+  if (call.protocol_type.empty() || call.protocols.empty()) return ErrorCode::kInconsistentGroupProtocol;
+  if (call.protocols.size() > kMaxMemberProtocols) return ErrorCode::kInvalidRequest;
+
+  GroupMember* member = call.member_id.empty() && call.instance_id ? members_.find_static(*call.instance_id)
+                                                                   : members_.find(call.member_id);
+  // An id that was given out belongs to a dynamic member.
+  const bool announced = !call.instance_id && pending_.contains(call.member_id);
+  if (!call.member_id.empty() && !announced) {
+    if (const ErrorCode error = check_member(call.member_id, call.instance_id); error != ErrorCode::kNone) return error;
+  }
+  if (member == nullptr && members_.size() >= options_.max_members) return ErrorCode::kGroupMaxSizeReached;
+  if (!members_.empty() && (protocol_type_ != call.protocol_type || !members_.all_support_one_of(call.protocols)))
+    return ErrorCode::kInconsistentGroupProtocol;
+  const std::size_t replaced = member == nullptr ? 0 : member->metadata_bytes();
+  if (members_.metadata_bytes() - replaced + metadata_bytes(call) > options_.max_metadata_bytes)
+    return ErrorCode::kMessageTooLarge;
+  return ErrorCode::kNone;
+}
+
+void Group::join_unknown(const Joining& joining, std::string_view fresh_id) {
+  const JoinCall& call = joining.call;
+  std::string id = call.instance_id.value_or(call.client_id);
+  id.append("-").append(fresh_id);
+  if (call.instance_id) {
+    if (GroupMember* member = members_.find_static(*call.instance_id)) {
+      rejoin_static(joining, *member, std::move(id));
+    } else {
+      add_member(joining, std::move(id));
+    }
+  } else if (call.requires_known_member_id) {
+    announce(joining, std::move(id));
+  } else {
+    add_member(joining, std::move(id));
+  }
+}
+
+void Group::announce(const Joining& joining, std::string id) {
+  const auto session = joining.call.session_timeout;
+  const GroupTime wait_until = joining.now + std::min(session, options_.max_pending_member_wait);
+  pending_.add(id, joining.now + session, wait_until, options_.max_pending_members);
+  wake_by(wait_until);
+  joining.effects.joins.emplace_back(joining.token, JoinAnswer::refused(ErrorCode::kMemberIdRequired, std::move(id)));
+}
+
+void Group::join_known(const Joining& joining) {
+  const JoinCall& call = joining.call;
+  if (pending_.remove(call.member_id)) {
+    add_member(joining, call.member_id);
+    return;
+  }
+  GroupMember& member = *members_.find(call.member_id);
+  const bool same = member.protocols == call.protocols;
+  switch (state_) {
+    case GroupState::kPreparingRebalance:
+      update_member(joining, member);
+      wait_for_generation(joining, member);
+      begin_generation_if_all_joined(joining.now, joining.effects);
+      break;
+    case GroupState::kCompletingRebalance:
+    case GroupState::kStable:
+      // The same again is a client that missed the answer. From the leader of a stable group it is the wish for a
+      // rebalance: topics may have changed without a change of metadata.
+      if (same && !(state_ == GroupState::kStable && members_.is_leader(member.id))) {
+        begin_session(member, joining.now);
+        joining.effects.joins.emplace_back(joining.token, generation_for(member));
+        break;
+      }
+      update_member(joining, member);
+      wait_for_generation(joining, member);
+      rebalance(joining.now, joining.effects);
+      break;
+    case GroupState::kEmpty:
+    case GroupState::kDead:
+      SKERRY_CHECK(false, "a group with a member is neither empty nor dead");
+  }
+}
+
+void Group::add_member(const Joining& joining, std::string id) {
+  if (members_.empty()) protocol_type_ = joining.call.protocol_type;
+  GroupMember fresh;
+  fresh.id = std::move(id);
+  fresh.instance_id = joining.call.instance_id;
+  GroupMember& member = members_.add(std::move(fresh));
+  update_member(joining, member);
+  wait_for_generation(joining, member);
+  if (state_ == GroupState::kPreparingRebalance) {
+    joined_during_delay_ = true;
+    begin_generation_if_all_joined(joining.now, joining.effects);
+  } else {
+    rebalance(joining.now, joining.effects);
+  }
+}
+
+// KIP-345: a static member that comes back without its member id is the same member after a restart. Whoever still uses
+// the old id is a second client with the same instance id and is fenced off.
+void Group::rejoin_static(const Joining& joining, GroupMember& old, std::string new_id) {
+  answer_join(old, JoinAnswer::refused(ErrorCode::kFencedInstanceId, old.id), joining.effects);
+  answer_sync(old, SyncAnswer::refused(ErrorCode::kFencedInstanceId), joining.effects);
+  const std::string old_leader = members_.leader();
+  GroupMember& member = members_.rename(std::string(old.id), std::move(new_id));
+  update_member(joining, member);
+
+  if (state_ == GroupState::kStable && members_.choose_protocol() == protocol_) {
+    JoinAnswer answer = generation_for(member);
+    if (joining.call.supports_skip_assignment) {
+      answer.skip_assignment = members_.is_leader(member.id);
+    } else {
+      // A client that cannot be told to skip the assignment must not find itself the leader: nobody would get what it
+      // assigns, as the group is stable.
+      answer.leader = old_leader;
+      answer.members.clear();
+    }
+    begin_session(member, joining.now);
+    joining.effects.joins.emplace_back(joining.token, std::move(answer));
+    return;
+  }
+  wait_for_generation(joining, member);
+  if (state_ == GroupState::kPreparingRebalance) {
+    begin_generation_if_all_joined(joining.now, joining.effects);
+  } else {
+    // While a rebalance completes, the leader may be assigning to the old id.
+    rebalance(joining.now, joining.effects);
+  }
+}
+
+void Group::update_member(const Joining& joining, GroupMember& member) {
+  const JoinCall& call = joining.call;
+  member.client_id = call.client_id;
+  member.client_host = call.client_host;
+  member.session_timeout = call.session_timeout;
+  const bool given = call.rebalance_timeout >= call.rebalance_timeout.zero();
+  member.rebalance_timeout = std::max(given ? call.rebalance_timeout : call.session_timeout, kMinRebalanceTimeout);
+  member.protocols = call.protocols;
+}
+
+void Group::wait_for_generation(const Joining& joining, GroupMember& member) {
+  // The client has asked again, on another connection: this is the call it looks at.
+  answer_join(member, JoinAnswer::refused(ErrorCode::kRebalanceInProgress, member.id), joining.effects);
+  member.join_call = joining.token;
+  member.joined = true;
+  begin_session(member, joining.now);
+}
+
+JoinAnswer Group::generation_for(const GroupMember& member) const {
+  JoinAnswer answer;
+  answer.generation = generation_;
+  answer.protocol_type = protocol_type_;
+  answer.protocol = protocol_;
+  answer.leader = members_.leader();
+  answer.member_id = member.id;
+  if (members_.is_leader(member.id)) {
+    for (const auto& [id, each] : members_)
+      answer.members.push_back({id, each.instance_id, std::string(each.metadata(protocol_.value_or("")))});
+  }
+  return answer;
+}
+
+// ---- rebalances and timeouts
+
+void Group::rebalance(GroupTime now, GroupEffects& effects) {
+  for (auto& [id, member] : members_) {
+    member.must_sync = false;
+    member.assignment.clear();
+    if (member.sync_call == kNoCall) continue;
+    answer_sync(member, SyncAnswer::refused(ErrorCode::kRebalanceInProgress), effects);
+    begin_session(member, now);
+  }
+  sync_ends_ = kNever;
+  initial_ = state_ == GroupState::kEmpty && options_.initial_rebalance_delay.count() > 0;
+  state_ = GroupState::kPreparingRebalance;
+  const auto limit = members_.rebalance_timeout();
+  if (initial_) {
+    joined_during_delay_ = false;
+    join_ends_ = now + options_.initial_rebalance_delay;
+    initial_ends_ = std::max(join_ends_, now + limit);
+  } else {
+    join_ends_ = now + limit;
+  }
+  wake_by(join_ends_);
+  begin_generation_if_all_joined(now, effects);
+}
+
+void Group::begin_generation_if_all_joined(GroupTime now, GroupEffects& effects) {
+  if (state_ != GroupState::kPreparingRebalance || initial_) return;
+  const bool complete = members_.empty() || (members_.all_joined() && !pending_.worth_waiting_for(now));
+  if (complete) begin_generation(now, effects);
+}
+
+void Group::end_initial_delay(GroupTime now, GroupEffects& effects) {
+  if (joined_during_delay_ && now < initial_ends_) {
+    joined_during_delay_ = false;
+    join_ends_ = std::min(now + options_.initial_rebalance_delay, initial_ends_);
+    return;
+  }
+  begin_generation(now, effects);
+}
+
+void Group::begin_generation(GroupTime now, GroupEffects& effects) {
+  std::vector<std::string> missing;
+  for (const auto& [id, member] : members_)
+    if (!member.joined && !member.instance_id) missing.push_back(id);
+  for (const std::string& id : missing) remove_member(id, effects);
+  if (members_.empty()) {
+    become_empty(now);
+    return;
+  }
+  if (!members_.elect_leader()) {
+    // Only static members that are away: their sessions decide.
+    initial_ = false;
+    join_ends_ = now + members_.rebalance_timeout();
+    wake_by(join_ends_);
+    return;
+  }
+  ++generation_;
+  protocol_ = members_.choose_protocol();
+  state_ = GroupState::kCompletingRebalance;
+  join_ends_ = kNever;
+  sync_ends_ = now + members_.rebalance_timeout();
+  wake_by(sync_ends_);
+  for (auto& [id, member] : members_) {
+    // A static member that is away stays in the group, and its session goes on.
+    if (!std::exchange(member.joined, false)) continue;
+    member.is_new = false;
+    member.must_sync = true;
+    if (member.join_call == kNoCall) continue;
+    answer_join(member, generation_for(member), effects);
+    begin_session(member, now);
+  }
+}
+
+void Group::become_empty(GroupTime now) {
+  ++generation_;
+  protocol_.reset();
+  state_ = GroupState::kEmpty;
+  join_ends_ = kNever;
+  sync_ends_ = kNever;
+  empty_since_ = now;
+}
+
+void Group::remove_member(const std::string& member_id, GroupEffects& effects) {
+  GroupMember& member = *members_.find(member_id);
+  answer_join(member, JoinAnswer::refused(ErrorCode::kUnknownMemberId, {}), effects);
+  answer_sync(member, SyncAnswer::refused(ErrorCode::kUnknownMemberId), effects);
+  members_.remove(std::string(member_id));
+}
+
+void Group::members_left(GroupTime now, GroupEffects& effects) {
+  if (state_ == GroupState::kPreparingRebalance) {
+    begin_generation_if_all_joined(now, effects);
+  } else {
+    rebalance(now, effects);
+  }
+}
+
+bool Group::remove_overdue(GroupTime now, GroupEffects& effects) {
+  const bool syncs_are_over = sync_ends_ <= now;
+  if (syncs_are_over) sync_ends_ = kNever;
+  std::vector<std::string> overdue;
+  for (const auto& [id, member] : members_)
+    if (member.session_ends <= now || (syncs_are_over && member.must_sync)) overdue.push_back(id);
+  for (const std::string& id : overdue) remove_member(id, effects);
+  return !overdue.empty();
+}
+
+void Group::tick(GroupTime now, GroupEffects& effects) {
+  pending_.expire(now);
+  if (remove_overdue(now, effects)) members_left(now, effects);
+  if (state_ == GroupState::kPreparingRebalance) {
+    if (join_ends_ > now) {
+      begin_generation_if_all_joined(now, effects);
+    } else if (initial_) {
+      end_initial_delay(now, effects);
+    } else {
+      begin_generation(now, effects);
+    }
+  }
+  wake_at_ = next_deadline(now);
+}
+
+GroupTime Group::next_deadline(GroupTime now) const {
+  GroupTime next = std::min({join_ends_, sync_ends_, pending_.next_change(now)});
+  for (const auto& [id, member] : members_) next = std::min(next, member.session_ends);
+  return next;
+}
+
+// ---- member validation
 
 ErrorCode Group::check_member(std::string_view member_id, const std::optional<std::string>& instance_id) {
   if (instance_id) {

@@ -83,7 +83,7 @@ class Group {
     GroupEffects& effects;
   };
 
-  // Joining: group_join.cc.
+  // Joining.
   ErrorCode check_join(const JoinCall& call);
   void join_unknown(const Joining& joining, std::string_view fresh_id);
   void join_known(const Joining& joining);
@@ -94,7 +94,7 @@ class Group {
   void wait_for_generation(const Joining& joining, GroupMember& member);
   JoinAnswer generation_for(const GroupMember& member) const;
 
-  // Rebalances: group_rebalance.cc.
+  // Rebalances.
   void rebalance(GroupTime now, GroupEffects& effects);
   void begin_generation_if_all_joined(GroupTime now, GroupEffects& effects);
   void begin_generation(GroupTime now, GroupEffects& effects);

@@ -5,10 +5,9 @@ skerry_proto_library(skerry_platform_kafka_log_storage
 
 skerry_library(platform_kafka_log
   SRCS
-    active_segment.cc append_watch.cc batch_reader.cc commit.cc commit_queue.cc durable_log.cc durable_log_cleaning.cc
-    durable_log_recovery.cc entry.cc log_state.cc log_state_check.cc log_state_checkpoint.cc log_store.cc
-    log_store_maintenance.cc log_store_read.cc offset_table.cc partition_log.cc producer_table.cc rewriting.cc
-    segment_file.cc segment_index.cc topic_config.cc write_planner.cc
+    active_segment.cc append_watch.cc batch_reader.cc commit.cc commit_queue.cc durable_log.cc entry.cc log_state.cc
+    log_store.cc offset_table.cc partition_log.cc producer_table.cc rewriting.cc segment_file.cc segment_index.cc
+    topic_config.cc write_planner.cc
   DEPS skerry::async skerry::base skerry::disk skerry::platform_kafka_errors skerry::telemetry
        skerry_platform_kafka_log_storage
   TESTS

@@ -4,16 +4,28 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cstdint>
+#include <limits>
+#include <string>
+#include <utility>
 
 #include "platform/kafka/log/errors.h"
-#include "platform/kafka/log/log_files.h"
 #include "platform/kafka/log/write_planner.h"
 #include "skerry/base/check.h"
+#include "skerry/base/ids.h"
 
 namespace skerry::platform::kafka::log {
 namespace {
 
 using storage::Entry;
+using End = disk::SegmentScan::End;
+
+// LogOptions::segment_bytes counts up to this: positions in a segment have 32 bits.
+constexpr std::uint64_t kMaxSegmentBytes = std::uint64_t{1} << 30;
+
+// Producer ids of a store begin at a random place, so that a producer that outlives a store is not taken for one of the
+// next.
+ProducerId first_producer_id() { return static_cast<ProducerId>(random_below(std::uint64_t{1} << 40)) << 16; }
 
 // A checkpoint is at most this part of what a segment holds.
 constexpr std::uint64_t kLeastCheckpointRatio = 4;
@@ -29,12 +41,156 @@ Error for_clients(const Error& error) {
                      error.message());
 }
 
+// What an entry takes in a segment besides its batch: its length and its head.
+constexpr std::uint64_t kEntryOverheadBytes = 4 + kBatchHeadBytes;
+
 }  // namespace
 
 DurableLog::DurableLog(disk::Disk& disk, std::string directory, LogOptions options)
     : disk_(disk), directory_(std::move(directory)), options_(std::move(options)), state_(options_) {}
 
 DurableLog::~DurableLog() = default;
+
+// ---- recovery
+//
+// Opening scans the newest segment: its checkpoint restores the state at the start of the segment, and its other
+// entries are applied one by one. For closed segments, only the run tables of the index files are read.
+
+Result<std::unique_ptr<DurableLog>> DurableLog::open(disk::Disk& disk, std::string directory, LogOptions options) {
+  std::unique_ptr<DurableLog> log(new DurableLog(disk, std::move(directory), std::move(options)));
+  if (auto made = disk.create_directories(log->directory_); !made) return fail(std::move(made));
+  if (auto recovered = log->recover(); !recovered) return fail(std::move(recovered));
+  log->active_file_ = log->active_->reader();
+  log->active_bytes_ = log->active_->bytes();
+  log->active_checkpoint_bytes_ = log->active_->checkpoint_bytes();
+  log->keep_reserve();
+  return log;
+}
+
+Result<> DurableLog::recover() {
+  std::vector<SealedSegment> segments;
+  if (auto found = find_segments(segments); !found) return found;
+  std::ranges::sort(segments, {}, &SealedSegment::first);
+  for (const SealedSegment& segment : segments) sealed_.push_back(std::make_shared<const SealedSegment>(segment));
+  // The newest one may be what a crash left of beginning it. Then the one before is the newest.
+  for (int attempt = 0; attempt < 2 && !sealed_.empty(); ++attempt) {
+    const SealedSegment newest = *sealed_.back();
+    sealed_.pop_back();
+    auto recovered = recover_from(newest);
+    if (!recovered) return fail(std::move(recovered));
+    if (*recovered) return {};
+    if (auto removed = disk_.remove(newest.log_path); !removed) return removed;
+  }
+  if (!sealed_.empty()) return fail(damaged_segment(*sealed_.back(), "it is not the newest segment, which is missing"));
+  return begin_store();
+}
+
+Result<> DurableLog::find_segments(std::vector<SealedSegment>& segments) {
+  auto names = disk_.list(directory_);
+  if (!names) return fail(std::move(names));
+  std::vector<SealedSegment> found;
+  for (const std::string& name : *names) {
+    if (is_leftover_name(name))
+      if (auto removed = disk_.remove(directory_ + "/" + name); !removed) return removed;
+    auto segment = parse_log_name(directory_, name);
+    if (!segment) continue;
+    auto size = disk_.size(segment->log_path);
+    if (!size) return fail(std::move(size));
+    segment->bytes = *size;
+    found.push_back(*std::move(segment));
+  }
+  for (const SealedSegment& segment : found) {
+    const auto supersedes = [&](const SealedSegment& other) { return is_superseded_by(segment, other); };
+    if (std::ranges::none_of(found, supersedes)) {
+      segments.push_back(segment);
+    } else if (auto removed = disk_.remove(segment.log_path); !removed) {
+      return removed;
+    }
+  }
+  // An index alone is of no use; what removed its segment was cut off.
+  for (const std::string& name : *names) {
+    if (!is_index_name(name)) continue;
+    const std::string path = directory_ + "/" + name;
+    if (std::ranges::find(segments, path, &SealedSegment::index_path) != segments.end()) continue;
+    if (auto removed = disk_.remove(path); !removed) return removed;
+  }
+  return {};
+}
+
+// False when the segment was never begun for good.
+Result<bool> DurableLog::recover_from(SealedSegment newest) {
+  auto bytes = disk_.read(newest.log_path, 0, std::numeric_limits<std::size_t>::max());
+  if (!bytes) return fail(std::move(bytes));
+  SegmentIndexBuilder index;
+  std::optional<std::uint64_t> checkpoint_end;
+  auto scan = scan_segment_file(*bytes, newest, [&](const auto& entry, std::uint32_t position) -> Result<> {
+    if (!checkpoint_end) {
+      const auto* first = std::get_if<Entry>(&entry);
+      if (first == nullptr || !first->has_checkpoint())
+        return fail(damaged_segment(newest, "it is not the newest segment, which is missing"));
+      checkpoint_end = position + 1 + first->ByteSizeLong();
+      active_in_page_cache_ = first->checkpoint().in_page_cache();
+      state_.restore(first->checkpoint());
+      return attach_sealed();
+    }
+    const auto* batch = std::get_if<BatchEntry>(&entry);
+    if (batch == nullptr) {
+      state_.apply(std::get<Entry>(entry));
+      return {};
+    }
+    const BatchLocation location = location_of(batch->head, position, batch->batch.size());
+    if (state_.apply(batch->head, location) && index.add(batch->head.partition, location)) return {};
+    return fail(damaged_segment(newest, "batches are out of order"));
+  });
+  if (!scan) return fail(std::move(scan));
+  // Without syncs a power loss leaves anything behind the checkpoint; with them, only the last write can be cut off.
+  const bool may_be_cut = checkpoint_end && active_in_page_cache_;
+  if (scan->end == End::kCorrupt && !may_be_cut) return fail(damaged_segment(newest, scan->problem));
+  if (!checkpoint_end) return false;
+  if (auto complete = check_complete(); !complete) return fail(std::move(complete));
+  auto active =
+      ActiveSegment::reopen(disk_, std::move(newest), *scan, std::move(index), *checkpoint_end, options_.durability);
+  if (!active) return fail(std::move(active));
+  active_ = *std::move(active);
+  if (auto synced = disk_.sync_directory(directory_); !synced) return fail(std::move(synced));
+  return true;
+}
+
+Result<> DurableLog::attach_sealed() {
+  for (const SegmentPointer& segment : sealed_) {
+    auto runs = load_runs(disk_, *segment);
+    if (!runs) return fail(std::move(runs));
+    for (const RunSummary& run : *runs)
+      if (PartitionLog* partition = state_.find(run.partition)) partition->attach({segment, run});
+  }
+  return {};
+}
+
+Result<> DurableLog::check_complete() {
+  Result<> complete;
+  state_.for_each_partition([&](const PartitionKey& key, PartitionLog& partition) {
+    if (auto checked = partition.check_complete(); complete && !checked) complete = fail(missing(key, checked.error()));
+  });
+  return complete;
+}
+
+Error DurableLog::missing(const PartitionKey& key, const Error& error) const {
+  return Error::data_loss(
+      "the log in {} is damaged: of topic {}, partition {}, {}: a segment file is not there any more; restore the data "
+      "directory from a backup",
+      directory_, state_.find_topic(key.topic)->topic.name, key.partition, error.message());
+}
+
+Result<> DurableLog::begin_store() {
+  state_.begin_producer_ids(first_producer_id());
+  active_in_page_cache_ = options_.durability == Durability::kPageCache;
+  auto active = ActiveSegment::create(disk_, directory_, 1, encode_checkpoint(), options_.durability, write_broken_);
+  if (!active) return fail(std::move(active));
+  active_ = *std::move(active);
+  return {};
+}
+
+// ---- planning writes
 
 WritePlan DurableLog::prepare(Commits commits, Timestamp now) const {
   WritePlan plan;
@@ -138,6 +294,95 @@ std::uint64_t DurableLog::size_bytes() const {
   std::uint64_t bytes = active_bytes_;
   for (const SegmentPointer& segment : sealed_) bytes += segment->bytes;
   return bytes;
+}
+
+// ---- retention and reclaiming space
+
+std::optional<storage::Entry> DurableLog::retention(Timestamp now) const {
+  storage::Entry entry;
+  auto& starts = *entry.mutable_set_log_starts();
+  for (const auto& [name, topic] : state_.topics()) {
+    for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
+      const PartitionLog& partition = topic.partitions[i];
+      const Offset start = partition.retention_start(topic.config, now);
+      if (start <= partition.log_start()) continue;
+      auto& change = *starts.add_starts();
+      change.set_topic_id(topic.topic.id);
+      change.set_partition(static_cast<std::int32_t>(i));
+      change.set_offset(start);
+    }
+  }
+  if (starts.starts_size() == 0) return std::nullopt;
+  return entry;
+}
+
+CleaningPlan DurableLog::plan_cleaning() {
+  CleaningPlan plan{.removed = std::exchange(doomed_, {})};
+  std::unordered_map<const SealedSegment*, std::uint64_t> live_bytes;
+  state_.for_each_partition([&](const PartitionKey&, const PartitionLog& partition) {
+    for (const Run& run : partition.runs())
+      live_bytes[run.segment.get()] += run.summary.bytes + run.summary.batches * kEntryOverheadBytes;
+  });
+  std::erase_if(sealed_, [&](const SegmentPointer& segment) {
+    if (live_bytes.contains(segment.get())) return false;
+    plan.removed.push_back(segment);
+    return true;
+  });
+  std::vector<SegmentUse> uses;
+  for (const SegmentPointer& segment : sealed_) uses.push_back({segment->bytes, live_bytes[segment.get()]});
+  const auto range = choose_rewriting(uses, std::min(options_.segment_bytes, kMaxSegmentBytes));
+  if (!range) return plan;
+  for (std::size_t i = range->begin; i < range->end; ++i) plan.rewritten.push_back(sealed_[i]);
+  state_.for_each_partition([&](const PartitionKey& key, const PartitionLog& partition) {
+    plan.log_starts.emplace(key, partition.log_start());
+  });
+  return plan;
+}
+
+Result<> DurableLog::clean(CleaningPlan& plan) {
+  keep_reserve();
+  // A file that cannot be removed does not keep others from being rewritten.
+  Result<> removed;
+  if (!plan.removed.empty()) removed = remove_segments(disk_, directory_, plan.removed);
+  if (removed) plan.removed.clear();
+  if (plan.rewritten.empty()) return removed;
+  const auto lives = [&](const PartitionKey& partition, Offset last_offset) {
+    const auto start = plan.log_starts.find(partition);
+    return start != plan.log_starts.end() && last_offset >= start->second;
+  };
+  auto fresh = rewrite_segments(disk_, directory_, plan.rewritten, lives);
+  if (!fresh) return fail(std::move(fresh));
+  plan.fresh = *std::move(fresh);
+  return removed;
+}
+
+bool DurableLog::finish_cleaning(CleaningPlan& plan) {
+  doomed_ = std::move(plan.removed);
+  if (!plan.fresh) return false;
+  std::unordered_map<PartitionKey, const RunSummary*, PartitionKeyHash> runs;
+  for (const RunSummary& run : plan.fresh->runs) runs.emplace(run.partition, &run);
+  state_.for_each_partition([&](const PartitionKey& key, PartitionLog& partition) {
+    const auto run = runs.find(key);
+    std::optional<Run> fresh;
+    if (run != runs.end()) fresh = Run{plan.fresh->segment, *run->second};
+    partition.replace(plan.rewritten, std::move(fresh));
+  });
+  // They are neighbours, and only the newest end of the list has changed meanwhile.
+  const auto place = std::ranges::find(sealed_, plan.rewritten.front());
+  *place = plan.fresh->segment;
+  sealed_.erase(place + 1, place + static_cast<std::ptrdiff_t>(plan.rewritten.size()));
+  doomed_.insert(doomed_.end(), plan.rewritten.begin(), plan.rewritten.end());
+  return true;
+}
+
+void DurableLog::keep_reserve() {
+  const std::string path = reserve_path(directory_);
+  const auto size = disk_.size(path);
+  if (size && *size >= options_.reserve_bytes) return;
+  if (size) std::ignore = disk_.remove(path);
+  auto file = disk_.create(path);
+  // On a full disk there is none, until the next time.
+  if (file && !(*file)->reserve(options_.reserve_bytes)) std::ignore = disk_.remove(path);
 }
 
 }  // namespace skerry::platform::kafka::log

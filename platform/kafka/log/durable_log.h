@@ -28,6 +28,9 @@
 
 namespace skerry::platform::kafka::log {
 
+/// A file of LogOptions::reserve_bytes bytes, removed when the disk has no room for an entry that frees space.
+inline std::string reserve_path(const std::string& directory) { return directory + "/reserve"; }
+
 struct CleaningPlan {
   std::vector<SegmentPointer> removed;    // nothing in them lives; after clean() those whose files are still there
   std::vector<SegmentPointer> rewritten;  // neighbours that become one

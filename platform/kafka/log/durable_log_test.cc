@@ -6,7 +6,6 @@
 #include <gtest/gtest.h>
 
 #include "platform/kafka/log/errors.h"
-#include "platform/kafka/log/log_files.h"
 #include "platform/kafka/testing/log_fixture.h"
 
 namespace skerry::platform::kafka::log {

@@ -15,6 +15,75 @@ TopicConfigs configs_from(const google::protobuf::Map<std::string, std::string>&
   return {configs.begin(), configs.end()};
 }
 
+// Kafka's rule for names, org.apache.kafka.common.internals.Topic.
+constexpr std::size_t kMaxTopicNameBytes = 249;
+
+bool legal_topic_name(const std::string& name) {
+  const auto legal = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
+           c == '-';
+  };
+  return !name.empty() && name.size() <= kMaxTopicNameBytes && name != "." && name != ".." &&
+         std::ranges::all_of(name, legal);
+}
+
+std::unexpected<Error> refuse(ErrorCode error, std::string message) {
+  return fail(make_kafka_error(error, std::move(message)));
+}
+
+void add_topic_to(storage::Checkpoint& checkpoint, const TopicState& state) {
+  storage::CheckpointTopic& entry = *checkpoint.add_topics();
+  storage::CreateTopic& topic = *entry.mutable_topic();
+  topic.set_name(state.topic.name);
+  topic.set_id(state.topic.id);
+  topic.set_partitions(state.topic.partitions);
+  topic.mutable_configs()->insert(state.topic.configs.begin(), state.topic.configs.end());
+  for (const PartitionLog& partition : state.partitions) {
+    entry.add_log_starts(partition.log_start());
+    entry.add_next_offsets(partition.next_offset());
+  }
+}
+
+void add_group_to(storage::Checkpoint& checkpoint, const std::string& name, const OffsetTable::Group& group) {
+  storage::CheckpointGroup& entry = *checkpoint.add_groups();
+  entry.set_active_at(to_milliseconds(group.active_at));
+  entry.mutable_offsets()->set_group(name);
+  for (const auto& [partition, committed] : group.offsets) {
+    storage::Offset& offset = *entry.mutable_offsets()->add_offsets();
+    offset.set_topic(partition.topic);
+    offset.set_partition(partition.partition);
+    offset.set_offset(committed.offset);
+    offset.set_leader_epoch(committed.leader_epoch);
+    offset.set_metadata(committed.metadata);
+    offset.set_committed_at(to_milliseconds(committed.committed_at));
+  }
+}
+
+void add_producer_to(storage::Checkpoint& checkpoint, const ProducerKey& key, const ProducerState& state) {
+  storage::CheckpointProducer& entry = *checkpoint.add_producers();
+  entry.set_producer_id(key.producer_id);
+  entry.set_topic_id(key.partition.topic);
+  entry.set_partition(key.partition.partition);
+  entry.set_epoch(state.epoch);
+  entry.set_used_at(to_milliseconds(state.used_at));
+  entry.set_forgotten_records(state.forgotten_records);
+  for (const auto& batch : state.batches) {
+    entry.add_first_sequences(batch.first_sequence);
+    entry.add_last_sequences(batch.last_sequence);
+    entry.add_base_offsets(batch.base_offset);
+  }
+}
+
+ProducerState producer_from(const storage::CheckpointProducer& entry) {
+  ProducerState state;
+  state.epoch = static_cast<std::int16_t>(entry.epoch());
+  state.used_at = from_milliseconds(entry.used_at());
+  state.forgotten_records = entry.forgotten_records();
+  for (int i = 0; i < entry.first_sequences_size(); ++i)
+    state.batches.push_back({entry.first_sequences(i), entry.last_sequences(i), entry.base_offsets(i)});
+  return state;
+}
+
 }  // namespace
 
 LogState::LogState(const LogOptions& options) : options_(options), producers_(options.limits.max_producers) {}
@@ -182,6 +251,152 @@ std::vector<PartitionKey> LogState::move_log_starts(const storage::SetLogStarts&
     keys.push_back(key);
   }
   return keys;
+}
+
+// ---- validating changes
+
+Result<> LogState::check(Entry& entry) const {
+  switch (entry.change_case()) {
+    case Entry::kCreateTopic:
+      return check_create(*entry.mutable_create_topic());
+    case Entry::kDeleteTopic:
+      if (auto topic = existing(entry.delete_topic().name()); !topic) return fail(std::move(topic));
+      return {};
+    case Entry::kSetPartitions:
+      return check_partitions(entry.set_partitions());
+    case Entry::kSetConfigs: {
+      if (auto topic = existing(entry.set_configs().name()); !topic) return fail(std::move(topic));
+      const auto& configs = entry.set_configs().configs();
+      if (auto config = parse_configs({configs.begin(), configs.end()}, options_.defaults); !config)
+        return fail(std::move(config));
+      return {};
+    }
+    case Entry::kSetLogStarts:
+      return check_starts(*entry.mutable_set_log_starts());
+    case Entry::kCommitOffsets:
+      return check_offsets(entry.commit_offsets());
+    case Entry::kDeleteOffsets:
+      if (offsets_.find(entry.delete_offsets().group()) == nullptr)
+        return refuse(ErrorCode::kGroupIdNotFound,
+                      fmt::format("group {} has no committed offsets", entry.delete_offsets().group()));
+      return {};
+    case Entry::kDeleteGroups:
+      for (const auto& group : entry.delete_groups().groups())
+        if (offsets_.find(group) == nullptr)
+          return refuse(ErrorCode::kGroupIdNotFound, fmt::format("group {} has no committed offsets", group));
+      return {};
+    default:
+      return {};
+  }
+}
+
+Result<> LogState::check_spec(const TopicSpec& spec) const {
+  if (!legal_topic_name(spec.name))
+    return refuse(ErrorCode::kInvalidTopicException,
+                  fmt::format("a topic's name has 1 to {} letters, digits, '.', '_' and '-', and is not '.' or '..'",
+                              kMaxTopicNameBytes));
+  if (spec.partitions < 1) return refuse(ErrorCode::kInvalidPartitions, "a topic has at least one partition");
+  if (auto config = parse_configs(spec.configs, options_.defaults); !config) return fail(std::move(config));
+  if (find_topic(spec.name) != nullptr)
+    return refuse(ErrorCode::kTopicAlreadyExists, fmt::format("topic {} exists", spec.name));
+  if (topics_.size() >= options_.limits.max_topics)
+    return refuse(ErrorCode::kPolicyViolation,
+                  fmt::format("there are {} topics, which is the limit; delete some first", topics_.size()));
+  if (static_cast<std::size_t>(spec.partitions) + partition_count_ > options_.limits.max_partitions)
+    return refuse(ErrorCode::kPolicyViolation, fmt::format("with {} more there would be more than {} partitions",
+                                                           spec.partitions, options_.limits.max_partitions));
+  return {};
+}
+
+Result<> LogState::check_create(storage::CreateTopic& create) const {
+  create.set_id(next_topic_id_);
+  return check_spec({.name = create.name(),
+                     .partitions = create.partitions(),
+                     .configs = {create.configs().begin(), create.configs().end()}});
+}
+
+Result<> LogState::check_partitions(const storage::SetPartitions& change) const {
+  auto topic = existing(change.name());
+  if (!topic) return fail(std::move(topic));
+  const std::int32_t now = (*topic)->topic.partitions;
+  if (change.partitions() <= now)
+    return refuse(ErrorCode::kInvalidPartitions,
+                  fmt::format("topic {} has {} partitions already; it can only get more", change.name(), now));
+  if (partition_count_ + static_cast<std::size_t>(change.partitions() - now) > options_.limits.max_partitions)
+    return refuse(ErrorCode::kPolicyViolation,
+                  fmt::format("there would be more than {} partitions", options_.limits.max_partitions));
+  return {};
+}
+
+Result<> LogState::check_starts(storage::SetLogStarts& change) const {
+  for (auto& start : *change.mutable_starts()) {
+    const PartitionLog* partition = find({start.topic_id(), start.partition()});
+    if (partition == nullptr) return refuse(ErrorCode::kUnknownTopicOrPartition, "there is no such partition any more");
+    if (start.offset() == -1) start.set_offset(partition->next_offset());
+    if (start.offset() < 0 || start.offset() > partition->next_offset())
+      return refuse(ErrorCode::kOffsetOutOfRange, fmt::format("offset {} is not between 0 and the high watermark {}",
+                                                              start.offset(), partition->next_offset()));
+  }
+  return {};
+}
+
+Result<> LogState::check_offsets(const storage::CommitOffsets& change) const {
+  const OffsetTable::Group* group = offsets_.find(change.group());
+  std::size_t bytes = 0;
+  for (const auto& offset : change.offsets()) {
+    const TopicPartition partition{offset.topic(), offset.partition()};
+    if (auto key = key_of(partition); !key) return fail(std::move(key));
+    if (offset.metadata().size() > kMaxOffsetMetadataBytes)
+      return refuse(ErrorCode::kInvalidRequest,
+                    fmt::format("an offset's metadata has at most {} bytes", kMaxOffsetMetadataBytes));
+    if (group != nullptr && group->offsets.contains(partition)) continue;
+    bytes += OffsetTable::bytes_of(change.group(), partition, offset.metadata().size());
+  }
+  const LogLimits& limits = options_.limits;
+  // A group that only moves its offsets on is not held up by a limit.
+  if (bytes == 0) return {};
+  const bool too_many_groups = group == nullptr && offsets_.groups().size() >= limits.max_groups;
+  if (too_many_groups || offsets_.bytes() + bytes > limits.max_offset_bytes ||
+      offsets_.size() + static_cast<std::size_t>(change.offsets_size()) > limits.max_offsets)
+    return refuse(ErrorCode::kPolicyViolation,
+                  "the store keeps no more committed offsets; delete groups that are not used any more");
+  return {};
+}
+
+// ---- checkpoints: the state as the first entry of a segment
+
+storage::Checkpoint LogState::checkpoint() const {
+  storage::Checkpoint checkpoint;
+  checkpoint.set_next_topic_id(next_topic_id_);
+  checkpoint.set_next_producer_id(next_producer_id_);
+  checkpoint.set_forgotten_producers_up_to(producers_.forgotten_up_to());
+  for (const auto& [name, topic] : topics_) add_topic_to(checkpoint, topic);
+  for (const auto& [name, group] : offsets_.groups()) add_group_to(checkpoint, name, group);
+  producers_.for_each(
+      [&](const ProducerKey& key, const ProducerState& state) { add_producer_to(checkpoint, key, state); });
+  return checkpoint;
+}
+
+void LogState::restore(const storage::Checkpoint& checkpoint) {
+  SKERRY_CHECK(topics_.empty() && producers_.size() == 0, "a state is restored once");
+  for (const auto& entry : checkpoint.topics()) {
+    add_topic(entry.topic());
+    TopicState* topic = find_mutable(entry.topic().name());
+    SKERRY_CHECK(
+        entry.log_starts_size() == topic->topic.partitions && entry.next_offsets_size() == topic->topic.partitions,
+        "a checkpoint, whose checksum is good, says of each partition where it is");
+    for (int i = 0; i < entry.log_starts_size(); ++i)
+      topic->partitions[static_cast<std::size_t>(i)] = PartitionLog(entry.log_starts(i), entry.next_offsets(i));
+  }
+  for (const auto& group : checkpoint.groups()) {
+    for (const auto& offset : group.offsets().offsets()) commit_offset(group.offsets().group(), offset);
+    offsets_.touch(group.offsets().group(), from_milliseconds(group.active_at()));
+  }
+  for (const auto& entry : checkpoint.producers())
+    producers_.restore({entry.producer_id(), {entry.topic_id(), entry.partition()}}, producer_from(entry));
+  producers_.restore_forgotten_up_to(checkpoint.forgotten_producers_up_to());
+  next_topic_id_ = checkpoint.next_topic_id();
+  next_producer_id_ = checkpoint.next_producer_id();
 }
 
 }  // namespace skerry::platform::kafka::log

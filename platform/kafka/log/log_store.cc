@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/kafka/log/log_store.h"
 
+#include <algorithm>
+
 #include "platform/kafka/log/batch_reader.h"
 #include "platform/kafka/log/commit_queue.h"
 #include "platform/kafka/log/durable_log.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform::kafka::log {
 namespace {
@@ -25,6 +29,26 @@ constexpr ProducerId kReservedProducerIds = 1000;
 void fill(google::protobuf::Map<std::string, std::string>& to, const TopicConfigs& from) {
   to.insert(from.begin(), from.end());
 }
+
+// How often a read is decided again because its segment went away meanwhile. Each time stands for a round of cleaning
+// that finished within it.
+constexpr int kMaxReadAttempts = 5;
+
+std::size_t total_bytes(std::span<const BatchLocation> batches) {
+  std::size_t bytes = 0;
+  for (const BatchLocation& batch : batches) bytes += batch.size;
+  return bytes;
+}
+
+// A file that stays missing was taken away by somebody else.
+Error gone(const Error& error) {
+  if (error.code() != Code::kNotFound) return error;
+  return Error::data_loss("a segment of the log is missing: {}; restore the data directory from a backup",
+                          error.message());
+}
+
+// A group with members is noted as active when this part of the retention time has gone by since the last note.
+constexpr int kTouchesPerRetention = 8;
 
 }  // namespace
 
@@ -311,6 +335,270 @@ LogStore::Counts LogStore::counts() const {
           .queued_bytes = queued_bytes,
           .commits = commits_,
           .entries = entries_};
+}
+
+// ---- reading
+//
+// A read is planned under the lock, one step at a time: a run of a closed segment, or batches of the newest segment.
+// The bytes are read without the lock. If the segment is rewritten or removed in between, its file is missing and the
+// step is planned again.
+
+struct LogStore::ReadStep {
+  Offset offset = 0;
+  Offset high_watermark = 0;
+  Offset log_start_offset = 0;
+  std::optional<Run> run;  // else the batches of the newest segment, in `file`
+  std::vector<BatchLocation> batches;
+  FilePointer file;
+  // Set by read_step: the offset after what was read, the same as before when nothing fitted.
+  Offset next_offset = 0;
+};
+
+Result<LogStore::ReadStep> LogStore::plan_read(const PartitionKey& key, Offset offset, std::size_t max_bytes,
+                                               bool at_least_one) const {
+  std::lock_guard lock(mutex_);
+  const PartitionLog* found = log_->state().find(key);
+  if (found == nullptr) return fail(kafka_error(ErrorCode::kUnknownTopicOrPartition, "the topic was deleted"));
+  const PartitionLog& partition = *found;
+  if (offset < partition.log_start() || offset > partition.next_offset())
+    return fail(kafka_error(ErrorCode::kOffsetOutOfRange, "offset {} is not between {} and {}", offset,
+                            partition.log_start(), partition.next_offset()));
+  ReadStep step{.offset = offset,
+                .high_watermark = partition.next_offset(),
+                .log_start_offset = partition.log_start(),
+                .next_offset = offset};
+  if (const Run* run = partition.run_with(offset)) {
+    step.run = *run;
+  } else {
+    const auto chosen = choose_batches(partition.recent_from(offset), offset, max_bytes, at_least_one);
+    step.batches.assign(chosen.begin(), chosen.end());
+    step.file = log_->active_file();
+  }
+  return step;
+}
+
+Task<> LogStore::read_step(ReadStep& step, std::size_t max_bytes, bool at_least_one, std::string& out) const {
+  std::span<const BatchLocation> chosen = step.batches;
+  BatchLocations in_run;
+  if (step.run) {
+    in_run = reader_->cached_batches(*step.run);
+    step.file = reader_->cached_file(*step.run->segment);
+    if (!in_run || !step.file) {
+      co_await blocking([&]() -> Result<> {
+        auto file = reader_->file(*step.run->segment);
+        if (!file) return fail(std::move(file));
+        auto batches = reader_->batches(*step.run);
+        if (!batches) return fail(std::move(batches));
+        step.file = *std::move(file);
+        in_run = *std::move(batches);
+        return {};
+      });
+    }
+    chosen = choose_batches(*in_run, step.offset, max_bytes, at_least_one);
+  }
+  if (chosen.empty()) co_return;
+  const bool small = total_bytes(chosen) <= kMaxInlineReadBytes;
+  if (!small || !read_cached_batches(*step.file, chosen, out))
+    co_await blocking([&] { return read_batches(*step.file, chosen, out); });
+  step.next_offset = chosen.back().last_offset() + 1;
+}
+
+Task<Slice> LogStore::read(ReadRequest request) const {
+  // Once, so that a topic that is made again under the name meanwhile is not taken for this one.
+  const PartitionKey key = co_await key_of(request.partition);
+  Slice slice;
+  Offset offset = request.offset;
+  int attempts = 0;
+  while (true) {
+    const std::size_t left = request.max_bytes - std::min(request.max_bytes, slice.records.size());
+    const bool at_least_one = request.at_least_one && slice.records.empty();
+    auto step = plan_read(key, offset, left, at_least_one);
+    // What has been read stays good when the rest went away meanwhile.
+    if (!step && !slice.records.empty()) break;
+    if (!step) co_await Error(step.error());
+    slice.high_watermark = step->high_watermark;
+    slice.log_start_offset = step->log_start_offset;
+    if (offset == step->high_watermark) break;
+    const auto read = co_await read_step(*step, left, at_least_one, slice.records).result();
+    if (!read && read.error().code() == Code::kNotFound && ++attempts < kMaxReadAttempts) continue;
+    if (!read && slice.records.empty()) co_await gone(read.error());
+    if (!read || step->next_offset == offset) break;
+    offset = step->next_offset;
+    if (slice.records.size() >= request.max_bytes) break;
+  }
+  co_return slice;
+}
+
+std::optional<PartitionState> LogStore::state(const TopicPartition& partition) const {
+  std::lock_guard lock(mutex_);
+  const auto key = log_->state().key_of(partition);
+  if (!key) return std::nullopt;
+  const PartitionLog& found = *log_->state().find(*key);
+  return PartitionState{
+      .log_start_offset = found.log_start(), .high_watermark = found.next_offset(), .bytes = found.bytes()};
+}
+
+std::uint64_t LogStore::available(const TopicPartition& partition, Offset offset, std::uint64_t limit) const {
+  std::lock_guard lock(mutex_);
+  const auto key = log_->state().key_of(partition);
+  return key ? log_->state().find(*key)->bytes_from(offset, limit) : 0;
+}
+
+AppendWatch LogStore::watch(std::span<const TopicPartition> partitions) const {
+  std::vector<PartitionKey> keys;
+  {
+    std::lock_guard lock(mutex_);
+    for (const TopicPartition& partition : partitions)
+      if (auto key = log_->state().key_of(partition)) keys.push_back(*key);
+  }
+  return watches_.watch(std::move(keys));
+}
+
+// ---- by time
+
+struct LogStore::TimeQuery {
+  // Which closed segments may have it, in order, and what the newest one has.
+  std::vector<Run> runs;
+  std::optional<OffsetAndTimestamp> recent;
+  Offset log_start = 0;
+  // Batches that end before it are not wanted.
+  Offset from = 0;
+};
+
+Result<LogStore::TimeQuery> LogStore::plan_query(const TopicPartition& partition, Timestamp time, Offset from) const {
+  std::lock_guard lock(mutex_);
+  auto key = log_->state().key_of(partition);
+  if (!key) return fail(std::move(key));
+  const PartitionLog& found = *log_->state().find(*key);
+  TimeQuery query{.log_start = found.log_start(), .from = std::max(from, found.log_start())};
+  for (const Run& run : found.runs())
+    if (run.summary.max_timestamp >= time && run.summary.last_offset >= query.from) query.runs.push_back(run);
+  for (const BatchLocation& batch : found.recent_from(query.from)) {
+    if (batch.max_timestamp < time) continue;
+    query.recent = {.offset = std::max(batch.base_offset, query.log_start), .timestamp = batch.max_timestamp};
+    break;
+  }
+  return query;
+}
+
+Task<std::optional<OffsetAndTimestamp>> LogStore::find_by_time(TopicPartition partition, Timestamp time,
+                                                               Offset from) const {
+  for (int attempt = 1;; ++attempt) {
+    const TimeQuery query = co_await plan_query(partition, time, from);
+    if (query.runs.empty()) co_return query.recent;
+    auto found = co_await blocking([&]() -> Result<std::optional<OffsetAndTimestamp>> {
+                   for (const Run& run : query.runs) {
+                     auto batches = reader_->batches(run);
+                     if (!batches) return fail(std::move(batches));
+                     for (const BatchLocation& batch : **batches)
+                       if (batch.max_timestamp >= time && batch.last_offset() >= query.from)
+                         return OffsetAndTimestamp{std::max(batch.base_offset, query.log_start), batch.max_timestamp};
+                   }
+                   return query.recent;
+                 }).result();
+    if (!found && found.error().code() == Code::kNotFound && attempt < kMaxReadAttempts) continue;
+    if (!found) co_await gone(found.error());
+    co_return *std::move(found);
+  }
+}
+
+Task<std::optional<OffsetAndTimestamp>> LogStore::find_newest(TopicPartition partition) const {
+  // The newest there is, whatever the batches' order.
+  const TimeQuery all = co_await plan_query(partition, Timestamp::min(), 0);
+  std::optional<Timestamp> newest = newest_recent(partition);
+  for (const Run& run : all.runs)
+    newest = std::max(newest.value_or(run.summary.max_timestamp), run.summary.max_timestamp);
+  if (!newest) co_return std::nullopt;
+  co_return co_await find_by_time(std::move(partition), *newest);
+}
+
+std::optional<Timestamp> LogStore::newest_recent(const TopicPartition& partition) const {
+  std::lock_guard lock(mutex_);
+  const auto key = log_->state().key_of(partition);
+  if (!key) return std::nullopt;
+  const auto recent = log_->state().find(*key)->recent();
+  const auto newest = std::ranges::max_element(recent, {}, &BatchLocation::max_timestamp);
+  if (newest == recent.end()) return std::nullopt;
+  return newest->max_timestamp;
+}
+
+// ---- periodic maintenance
+//
+// A round that fails, for example on a full disk, is retried at the next interval.
+
+Task<> LogStore::run_maintenance() {
+  while (true) {
+    co_await sleep(options_.maintenance_interval);
+    if (auto maintained = co_await maintain().result(); !maintained)
+      skerry::log::warning("log maintenance failed; it is tried again", {{"error", maintained.error().message()}});
+  }
+}
+
+Task<> LogStore::maintain() {
+  auto guard = co_await maintenance_lock_.lock();
+  const auto retained = co_await apply_retention().result();
+  const auto expired = co_await expire_offsets().result();
+  {
+    std::lock_guard lock(mutex_);
+    log_->forget_idle_producers(now() - options_.producer_retention);
+  }
+  co_await clean_segments();
+  co_await Result<>(retained);
+  co_await Result<>(expired);
+}
+
+Task<> LogStore::apply_retention() {
+  std::optional<storage::Entry> entry;
+  {
+    std::lock_guard lock(mutex_);
+    entry = log_->retention(now());
+  }
+  if (entry) co_await commit(*std::move(entry));
+}
+
+Task<> LogStore::expire_offsets() {
+  const Timestamp time = now();
+  std::vector<std::string> quiet;
+  {
+    std::lock_guard lock(mutex_);
+    quiet = log_->state().offsets().idle_since(time - options_.offsets_retention / kTouchesPerRetention);
+  }
+  storage::Entry touched;
+  storage::Entry expired;
+  for (const std::string& group : quiet) {
+    if (group_is_active_ && group_is_active_(group)) {
+      touched.mutable_touch_groups()->add_groups(group);
+      continue;
+    }
+    std::lock_guard lock(mutex_);
+    const OffsetTable::Group* found = log_->state().offsets().find(group);
+    if (found != nullptr && found->active_at < time - options_.offsets_retention)
+      expired.mutable_delete_groups()->add_groups(group);
+  }
+  if (touched.has_touch_groups()) {
+    touched.mutable_touch_groups()->set_active_at(to_milliseconds(time));
+    co_await commit(std::move(touched));
+  }
+  if (expired.has_delete_groups()) co_await commit(std::move(expired));
+}
+
+Task<> LogStore::clean_segments() {
+  while (true) {
+    CleaningPlan plan;
+    {
+      std::lock_guard lock(mutex_);
+      plan = log_->plan_cleaning();
+    }
+    for (const SegmentPointer& segment : plan.removed) reader_->forget(*segment);
+    const Result<> cleaned = co_await blocking([this, &plan] { return log_->clean(plan); }).result();
+    bool more = false;
+    {
+      std::lock_guard lock(mutex_);
+      more = log_->finish_cleaning(plan);
+    }
+    co_await Result<>(cleaned);
+    if (!more) co_return;
+  }
 }
 
 }  // namespace skerry::platform::kafka::log

@@ -199,7 +199,7 @@ class LogStore {
   Task<> clean_segments();
   Task<Topic> topic_after_change(std::string name) const;
 
-  // Where a read goes on; see log_store_read.cc.
+  // The next step of a read.
   struct ReadStep;
   Result<ReadStep> plan_read(const PartitionKey& key, Offset offset, std::size_t max_bytes, bool at_least_one) const;
   Task<> read_step(ReadStep& step, std::size_t max_bytes, bool at_least_one, std::string& out) const;

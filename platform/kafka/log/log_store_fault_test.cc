@@ -3,7 +3,7 @@
 // Full disks, disks that fail, stores that stop.
 #include <gtest/gtest.h>
 
-#include "platform/kafka/log/log_files.h"
+#include "platform/kafka/log/durable_log.h"
 #include "platform/kafka/testing/log_fixture.h"
 
 namespace skerry::platform::kafka::log {
