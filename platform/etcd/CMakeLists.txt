@@ -37,6 +37,7 @@ skerry_library(platform_etcd
     storage/snapshot_source_test.cc
     watch/watch_hub_model_test.cc watch/watch_hub_test.cc watch/watcher_index_test.cc
   TEST_DEPS skerry::net_testing skerry::sim skerry_grpc_services_proto)
+skerry_header_samples(platform_etcd SRC header_samples.cc)
 
 skerry_fuzzer(etcd_database SRC backup/database_fuzzer.cc DEPS skerry::platform_etcd
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/etcd_database)

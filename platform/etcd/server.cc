@@ -4,7 +4,10 @@
 #include <limits>
 
 #include "platform/etcd/api/health_pages.h"
+#include "platform/etcd/api/json_gateway.h"
 #include "platform/etcd/api/services.h"
+#include "platform/etcd/engine/engine.h"
+#include "platform/etcd/engine/engine_metrics.h"
 #include "platform/etcd/protocol/version.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
@@ -35,7 +38,8 @@ Server::Server(disk::DirectoryLock lock, ServerOptions options)
     : lock_(std::move(lock)),
       options_(std::move(options)),
       grpc_({.receive_message_bytes_max = kReceiveBytes}),
-      json_gateway_([this](http::Request call) { return grpc_.handle(std::move(call)); }) {}
+      json_gateway_(
+          std::make_unique<JsonGateway>([this](http::Request call) { return grpc_.handle(std::move(call)); })) {}
 
 Server::~Server() = default;
 
@@ -94,7 +98,7 @@ http::Handler Server::handler() {
 
 Task<http::Response> Server::handle_page(http::Request request) {
   const std::string_view path = request.path();
-  if (JsonGateway::accepts(path)) co_return co_await json_gateway_.handle(std::move(request));
+  if (JsonGateway::accepts(path)) co_return co_await json_gateway_->handle(std::move(request));
   if (request.method != "GET" && request.method != "HEAD") co_return http::not_found(request);
   if (auto health = health_page(*engine_, request)) co_return *std::move(health);
   if (path == "/version") {

@@ -1,24 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Server: the etcd v3 API on a port. gRPC over HTTP/2, with grpc.health.v1.Health, and over plain HTTP the same API as
-// JSON under /v3/, /health, /version and /metrics on the same port. One process at a time has the data directory.
+// The embedded etcd server. One port serves the etcd v3 API and grpc.health.v1.Health over gRPC, the same API as JSON
+// under /v3/, and /health, /version and /metrics. Only one process at a time can use a data directory.
 //
 //   auto server = co_await etcd::Server::open({.data_directory = ".skerry/etcd", .listen = address});
-//   scope.go([&] { return server->run(); });
-//   fmt::print("{}\n", server->url());
-//   ...
-//   co_await server->stop(10s);           // run() ends
+//   co_await with_scope([&](Scope& scope) -> Task<> {
+//     scope.go([&] { return server->run(); });
+//     fmt::print("{}\n", server->url());
+//     co_await stop_requested.wait();
+//     co_await server->stop(10s);  // makes run() return
+//   });
 //
-// Loopback without authentication or encryption: whoever reaches the port may do everything.
+// Authentication and encryption are off by default, so any client that reaches the port has full access. Listen on the
+// loopback interface unless you enable them.
 #pragma once
 
 #include <chrono>
 #include <memory>
 #include <string>
 
-#include "platform/etcd/api/json_gateway.h"
-#include "platform/etcd/engine/engine.h"
-#include "platform/etcd/engine/engine_metrics.h"
+#include "platform/etcd/engine_options.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/disk/posix_disk.h"
@@ -26,42 +27,51 @@
 #include "skerry/grpc/server.h"
 #include "skerry/http/server.h"
 #include "skerry/net/address.h"
+#include "skerry/net/tls.h"
+#include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::etcd {
 
+class Engine;
+class EngineMetrics;
+class JsonGateway;
+
 struct ServerOptions {
-  /// Made when it is not there.
+  /// Created if it does not exist.
   std::string data_directory;
-  /// Port 0: the system chooses one.
+  /// With port 0, the system chooses a free port; see Server::address().
   net::Address listen;
-  /// The member's name in `member list`.
+  /// The name that `etcdctl member list` shows.
   std::string name = "default";
-  /// Null: no encryption.
+  /// Null disables TLS.
   std::shared_ptr<net::TlsServer> tls = nullptr;
   EngineOptions engine = {};
 };
 
 class Server {
  public:
-  /// Takes the data directory, rebuilds the state and listens; requests are answered from then on, writes once run() is
-  /// running. Errors: FailedPrecondition when another process has the directory or the port is taken, DataLoss when
-  /// what is in it is damaged.
+  /// Locks the data directory, recovers the stored state and starts listening. Reads are served from then on; writes
+  /// wait for run(). Fails with FAILED_PRECONDITION if another process holds the directory or the port is in use, and
+  /// with DATA_LOSS if the stored data is damaged.
   static Task<std::unique_ptr<Server>> open(ServerOptions options);
-  /// Precondition: stopped, or the runtime has ended.
+  /// Precondition: stop() has completed, or the runtime has ended.
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  /// Runs until stop() has done its work or the task is cancelled. Once.
+  /// Commits writes and does background work until stop() completes or the task is cancelled. Call it once. The
+  /// server must outlive the task.
   Task<> run();
 
-  /// Stops in good order: takes no more connections, ends watches and other streams with Unavailable "server stopped",
-  /// finishes calls that are under way, after `limit` cancels those that are left, and then ends run().
+  /// Shuts down gracefully: stops accepting connections, ends watches and other streams with UNAVAILABLE "server
+  /// stopped", waits up to `limit` for calls in flight, cancels the remaining ones, and then makes run() return.
   Task<> stop(std::chrono::nanoseconds limit);
 
+  /// The address that the server listens on, with the actual port.
   const net::Address& address() const { return address_; }
-  /// "http://127.0.0.1:2379", or "https://..." with TLS.
+  /// The client URL, such as "http://127.0.0.1:2379", or "https://..." with TLS.
   std::string url() const;
+  /// The store behind the API, for this module's tests. Valid as long as the server.
   Engine& engine() { return *engine_; }
 
  private:
@@ -70,7 +80,7 @@ class Server {
   http::Handler handler();
   Task<http::Response> handle_page(http::Request request);
 
-  disk::DirectoryLock lock_;  // first: held until everything else is gone
+  disk::DirectoryLock lock_;  // declared first, so that it is released last
   const ServerOptions options_;
   disk::PosixDisk disk_;
   net::Address address_;
@@ -79,7 +89,7 @@ class Server {
   std::unique_ptr<EngineMetrics> engine_metrics_;
   std::shared_ptr<grpc::HealthStatuses> health_statuses_ = std::make_shared<grpc::HealthStatuses>();
   grpc::Server grpc_;
-  JsonGateway json_gateway_;
+  std::unique_ptr<JsonGateway> json_gateway_;
   std::unique_ptr<http::Server> http_;
   skerry::Event stopped_;
 };

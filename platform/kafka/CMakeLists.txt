@@ -29,6 +29,7 @@ skerry_library(platform_kafka
     protocol/wire_test.cc
     testing/group_simulation.cc
   TEST_DEPS PkgConfig::lz4 PkgConfig::snappy PkgConfig::zstd ZLIB::ZLIB)
+skerry_header_samples(platform_kafka SRC header_samples.cc)
 
 skerry_fuzzer(kafka_request SRC protocol/request_fuzzer.cc DEPS skerry::platform_kafka
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/kafka_request)

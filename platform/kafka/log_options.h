@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a log store can be told, and the limits of everything that grows in it.
+// Retention, durability and size limits of the broker's log, passed as ServerOptions::log. They are plain values that
+// the server copies when it opens.
 //
-//   LogOptions options{.defaults = {.retention = std::chrono::hours(24)}};
+//   kafka::log::LogOptions options{.defaults = {.retention = std::chrono::hours(24)}};
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
-
-#include "platform/kafka/log/types.h"
 
 namespace skerry::platform::kafka::log {
 
@@ -74,7 +74,7 @@ struct LogOptions {
   /// Time between two rounds of retention and cleaning.
   std::chrono::milliseconds maintenance_interval = std::chrono::seconds(30);
   /// The time of day, for retention; the system's when empty.
-  std::function<Timestamp()> clock = nullptr;
+  std::function<std::chrono::sys_time<std::chrono::milliseconds>()> clock = nullptr;
 };
 
 }  // namespace skerry::platform::kafka::log

@@ -3,7 +3,12 @@
 
 #include <utility>
 
+#include "platform/kafka/broker/acceptor.h"
+#include "platform/kafka/broker/broker.h"
+#include "platform/kafka/broker/broker_metrics.h"
 #include "platform/kafka/broker/connection.h"
+#include "platform/kafka/group/group_coordinator.h"
+#include "platform/kafka/log/log_store.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/base/defer.h"
@@ -37,15 +42,15 @@ Result<std::string> cluster_id(disk::Disk& disk, const std::string& directory) {
 Server::Server(disk::DirectoryLock lock, ServerOptions options)
     : lock_(std::move(lock)),
       options_(std::move(options)),
-      groups_(options_.groups),
-      acceptor_(
+      groups_(std::make_unique<GroupCoordinator>(options_.groups)),
+      acceptor_(std::make_unique<Acceptor>(
           [this](std::unique_ptr<net::Stream> stream, Event& draining) -> Task<> {
             broker_->metrics.connection_opened();
             const Defer closed([this] { broker_->metrics.connection_closed(); });
             Connection connection(*broker_, std::move(stream));
             co_await connection.run(draining);
           },
-          options_.tls) {}
+          options_.tls)) {}
 
 Server::~Server() = default;
 
@@ -57,7 +62,7 @@ Task<std::unique_ptr<Server>> Server::open(ServerOptions options) {
   });
   std::unique_ptr<Server> server(new Server(std::move(lock), std::move(options)));
   co_await server->open_broker();
-  server->address_ = co_await server->acceptor_.listen(server->options_.listen);
+  server->address_ = co_await server->acceptor_->listen(server->options_.listen);
   co_return std::move(server);
 }
 
@@ -66,9 +71,9 @@ Task<> Server::open_broker() {
   std::string id = co_await blocking([this, directory] { return cluster_id(disk_, directory); });
   store_ = co_await log::LogStore::open(disk_, directory + "/log", options_.log);
   telemetry::Metrics& metrics = options_.metrics != nullptr ? *options_.metrics : no_metrics_;
-  metrics_ = std::make_unique<BrokerMetrics>(metrics, *store_, groups_);
+  metrics_ = std::make_unique<BrokerMetrics>(metrics, *store_, *groups_);
   broker_ = std::unique_ptr<Broker>(new Broker{.store = *store_,
-                                               .groups = groups_,
+                                               .groups = *groups_,
                                                .options = {.default_partitions = options_.default_partitions,
                                                            .auto_create_topics = options_.auto_create_topics,
                                                            .advertise = options_.advertise,
@@ -80,7 +85,7 @@ Task<> Server::open_broker() {
 std::string Server::url() const { return address_.to_string(); }
 
 bool Server::has_members(const std::string& group) {
-  const GroupState state = groups_.state(group);
+  const GroupState state = groups_->state(group);
   return state != GroupState::kDead && state != GroupState::kEmpty;
 }
 
@@ -89,7 +94,7 @@ Task<> Server::run() {
   Result<> ended =
       co_await with_scope([&](Scope& scope) -> Task<> {
         scope.go([&] { return store_->run([this](const std::string& group) { return has_members(group); }); });
-        scope.go([&] { return groups_.run(); });
+        scope.go([&] { return groups_->run(); });
         co_await stopped_.wait();
         in_order = true;
         scope.cancel();
@@ -98,8 +103,8 @@ Task<> Server::run() {
 }
 
 Task<> Server::stop(std::chrono::nanoseconds limit) {
-  groups_.stop();
-  co_await acceptor_.stop(limit);
+  groups_->stop();
+  co_await acceptor_->stop(limit);
   stopped_.set();
 }
 

@@ -1,78 +1,88 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Server: the Kafka protocol on a port, over one durable log. One process at a time has the data directory.
+// The embedded Kafka broker: serves the Kafka protocol on one port, backed by one durable log. Only one process at a
+// time can use a data directory.
 //
 //   auto server = co_await kafka::Server::open({.data_directory = ".skerry/kafka", .listen = address});
-//   scope.go([&] { return server->run(); });
-//   fmt::print("{}\n", server->url());
-//   ...
-//   co_await server->stop(10s);           // run() ends
+//   co_await with_scope([&](Scope& scope) -> Task<> {
+//     scope.go([&] { return server->run(); });
+//     fmt::print("{}\n", server->url());
+//     co_await stop_requested.wait();
+//     co_await server->stop(10s);  // makes run() return
+//   });
 //
-// An acknowledged record is on the disk, unless ServerOptions::durability says otherwise. Loopback without
-// authentication or encryption: whoever reaches the port may do everything.
+// An acknowledged record is on disk, unless LogOptions::durability relaxes that. The broker is meant for the loopback
+// interface: by default it has no authentication or encryption, so any client that reaches the port has full access.
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 
-#include "platform/kafka/broker/acceptor.h"
-#include "platform/kafka/broker/broker.h"
-#include "platform/kafka/broker/broker_metrics.h"
-#include "platform/kafka/group/group_coordinator.h"
 #include "platform/kafka/group_options.h"
-#include "platform/kafka/log/log_store.h"
 #include "platform/kafka/log_options.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/net/address.h"
+#include "skerry/net/tls.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::kafka {
 
+class Acceptor;
+struct Broker;
+class BrokerMetrics;
+class GroupCoordinator;
+namespace log {
+class LogStore;
+}
+
 struct ServerOptions {
-  /// Made when it is not there.
+  /// Created if it does not exist.
   std::string data_directory;
-  /// Port 0: the system chooses one.
+  /// With port 0, the system chooses a free port; see Server::address().
   net::Address listen;
-  /// Where clients are told to connect. None: the IP address that the asking client has connected to.
+  /// The address advertised to clients. If unset, each client is given the IP address that it connected to.
   std::optional<net::HostPort> advertise = std::nullopt;
-  /// Null: no encryption.
+  /// Null disables TLS.
   std::shared_ptr<net::TlsServer> tls = nullptr;
-  /// Topics come into being when they are asked for or written to, with so many partitions.
+  /// Creates a missing topic when a client requests its metadata or produces to it.
   bool auto_create_topics = true;
+  /// The default partition count for new topics.
   std::int32_t default_partitions = 1;
-  /// Retention and limits: `log.defaults` are those of topics for which nothing was set.
+  /// Retention and limits. `log.defaults` applies to topics without settings of their own.
   log::LogOptions log = {};
-  /// With Kafka's defaults a group that begins waits 3 s for more members; initial_rebalance_delay 0 spares a developer
-  /// that.
+  /// By default, as in Kafka, a new group waits 3 s for more members. Set initial_rebalance_delay to 0 in development.
   GroupOptions groups = {};
-  /// Where the metrics go; null: nowhere. Outlives the server.
+  /// Receives the broker's metrics; null disables them. Must outlive the server.
   telemetry::Metrics* metrics = nullptr;
 };
 
 class Server {
  public:
-  /// Takes the data directory, recovers the log and listens; requests are answered from then on, those that write once
-  /// run() is running. Errors: FailedPrecondition when another process has the directory or the port is taken, DataLoss
-  /// when what is in it is damaged.
+  /// Locks the data directory, recovers the stored state and starts listening. Reads are served from then on; writes
+  /// wait for run(). Fails with FAILED_PRECONDITION if another process holds the directory or the port is in use, and
+  /// with DATA_LOSS if the stored data is damaged.
   static Task<std::unique_ptr<Server>> open(ServerOptions options);
-  /// Precondition: stopped, or the runtime has ended.
+  /// Precondition: stop() has completed, or the runtime has ended.
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  /// Runs until stop() has done its work or the task is cancelled. Once.
+  /// Commits writes and does background work until stop() completes or the task is cancelled. Call it once. The
+  /// server must outlive the task.
   Task<> run();
 
-  /// Stops in good order: takes no more connections and requests, answers members that wait for their group, finishes
-  /// what is under way, after `limit` closes the connections that are left, and then ends run().
+  /// Shuts down gracefully: stops accepting connections and requests, responds to members that wait for their group,
+  /// waits up to `limit` for requests in flight, closes the remaining connections, and then makes run() return.
   Task<> stop(std::chrono::nanoseconds limit);
 
+  /// The address that the server listens on, with the actual port.
   const net::Address& address() const { return address_; }
-  /// "127.0.0.1:9092": what clients take as bootstrap.servers.
+  /// The value for a client's bootstrap.servers, such as "127.0.0.1:9092".
   std::string url() const;
 
  private:
@@ -80,16 +90,16 @@ class Server {
   Task<> open_broker();
   bool has_members(const std::string& group);
 
-  disk::DirectoryLock lock_;  // first: held until everything else is gone
+  disk::DirectoryLock lock_;  // declared first, so that it is released last
   const ServerOptions options_;
   disk::PosixDisk disk_;
   net::Address address_;
   std::unique_ptr<log::LogStore> store_;
-  GroupCoordinator groups_;
+  std::unique_ptr<GroupCoordinator> groups_;
   telemetry::Metrics no_metrics_{{.enabled = false}};
   std::unique_ptr<BrokerMetrics> metrics_;
   std::unique_ptr<Broker> broker_;
-  Acceptor acceptor_;
+  std::unique_ptr<Acceptor> acceptor_;
   Event stopped_;
 };
 

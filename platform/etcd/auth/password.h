@@ -3,7 +3,7 @@
 // Passwords as bcrypt hashes, the form in which etcd keeps them: a hash made by either is understood by the other. Both
 // functions compute for tens of milliseconds, on purpose: call them through blocking().
 //
-//   std::string hash = co_await blocking([&] { return hash_password(password, kBcryptCost); });
+//   std::string hash = co_await blocking([&] { return hash_password(password, options.bcrypt_cost); });
 #pragma once
 
 #include <cstddef>
@@ -13,8 +13,7 @@
 
 namespace skerry::platform::etcd {
 
-/// The work is doubled with each step. The default and the bounds are etcd's.
-inline constexpr int kBcryptCost = 10;
+/// etcd's bounds for the cost. Each step doubles the work.
 inline constexpr int kMinBcryptCost = 4;
 inline constexpr int kMaxBcryptCost = 31;
 /// What bcrypt takes.

@@ -16,11 +16,10 @@
 #include <unordered_map>
 
 #include "platform/etcd/auth/secret.h"
+#include "platform/etcd/engine_options.h"
 
 namespace skerry::platform::etcd {
 
-/// etcd's default.
-inline constexpr std::chrono::seconds kTokenTimeToLive{300};
 /// One more, and the token that has not been used for longest is dropped.
 inline constexpr std::size_t kMaxTokens = 100'000;
 

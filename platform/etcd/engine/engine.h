@@ -30,6 +30,7 @@
 #include "platform/etcd/auth/token_table.h"
 #include "platform/etcd/backup/bolt_file.h"
 #include "platform/etcd/engine/committer.h"
+#include "platform/etcd/engine_options.h"
 #include "platform/etcd/mvcc/compaction_policy.h"
 #include "platform/etcd/protocol/request_check.h"
 #include "platform/etcd/state/state_machine.h"
@@ -40,23 +41,6 @@
 #include "skerry/resilience/bulkhead.h"
 
 namespace skerry::platform::etcd {
-
-struct EngineOptions {
-  /// Larger requests are refused.
-  std::size_t max_request_bytes = std::size_t{1536} << 10;
-  int max_txn_operations = kMaxTxnOperations;
-  /// Bytes of all versions at which the alarm NOSPACE is raised, as etcd does at this size of its database.
-  std::size_t quota_bytes = std::size_t{2} << 30;
-  /// A write that is not durable by then fails with Unavailable; it may still become durable.
-  std::chrono::milliseconds write_timeout{7'000};
-  CompactionPolicy compaction;
-  WatchLimits watch;
-  LogLimits log;
-  /// How long a client's token is good after it was last used.
-  std::chrono::seconds token_time_to_live = kTokenTimeToLive;
-  /// How much work it is to try a password: see password.h.
-  int bcrypt_cost = kBcryptCost;
-};
 
 /// Keys that a range looks at before writes get their turn.
 inline constexpr std::size_t kRangeStep = 2'000;

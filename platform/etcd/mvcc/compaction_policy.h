@@ -9,16 +9,10 @@
 #include <cstddef>
 #include <optional>
 
+#include "platform/etcd/engine_options.h"
 #include "platform/etcd/mvcc/mvcc_store.h"
 
 namespace skerry::platform::etcd {
-
-struct CompactionPolicy {
-  /// Revisions of history at which the older half is compacted. 0: history is not bounded by revisions.
-  Revision max_revisions = 100'000;
-  /// Bytes of versions that are not live, at which the older half of the revisions is compacted. 0: not bounded.
-  std::size_t max_history_bytes = std::size_t{256} << 20;
-};
 
 /// The revision to compact at now, if any. What is left afterwards is at least half of what the policy allows, so that
 /// compactions are rare.

@@ -12,13 +12,10 @@
 
 #include "proto/etcd/kv.pb.h"
 
+#include "platform/etcd/engine_options.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::etcd {
-
-/// Operations in any one list of a transaction (compares, success, failure). A nested transaction has what its parent's
-/// longest list leaves over, which bounds the depth as well.
-inline constexpr int kMaxTxnOperations = 128;
 
 Result<> check(const etcdserverpb::RangeRequest& request);
 Result<> check(const etcdserverpb::PutRequest& request);

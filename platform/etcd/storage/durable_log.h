@@ -17,19 +17,13 @@
 #include <span>
 #include <string>
 
+#include "platform/etcd/engine_options.h"
 #include "platform/etcd/state/state_machine.h"
 #include "platform/etcd/storage/snapshot_file.h"
 #include "skerry/disk/disk.h"
 #include "skerry/disk/wal.h"
 
 namespace skerry::platform::etcd {
-
-struct LogLimits {
-  std::uint64_t max_segment_bytes = disk::kMaxSegmentBytes;
-  /// A snapshot is wanted when the log has grown by this much since the last one, and by as much as the last one holds:
-  /// so the disk holds at most a few times the state, and writing snapshots costs at most as much as writing the log.
-  std::uint64_t min_bytes_between_snapshots = std::uint64_t{64} << 20;
-};
 
 class DurableLog {
  public:

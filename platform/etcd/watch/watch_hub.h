@@ -35,26 +35,13 @@
 
 #include "proto/etcd/watch.pb.h"
 
+#include "platform/etcd/engine_options.h"
 #include "platform/etcd/mvcc/key_value.h"
 #include "platform/etcd/mvcc/mvcc_store.h"
 #include "platform/etcd/watch/watch_output.h"
 #include "platform/etcd/watch/watcher_index.h"
 
 namespace skerry::platform::etcd {
-
-struct WatchLimits {
-  /// Events queued for a stream before its watchers wait until it is read.
-  std::size_t max_queued_bytes = std::size_t{4} << 20;
-  /// Events of several revisions are put into one response up to this size.
-  std::size_t max_response_bytes = std::size_t{1} << 20;
-  /// Watchers and changes that one step of catch_up looks at.
-  std::size_t max_watchers_per_step = 512;
-  std::size_t max_events_per_step = 1000;
-  std::size_t max_watchers_per_stream = 100'000;
-  /// How often a watcher that asked for progress is told of it when it gets no events; up to a tenth is added at
-  /// random.
-  std::chrono::milliseconds progress_interval = std::chrono::minutes(10);
-};
 
 class WatchHub {
  public:

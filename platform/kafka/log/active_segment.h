@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "platform/kafka/log/segment_file.h"
+#include "platform/kafka/log/types.h"
 #include "platform/kafka/log_options.h"
 #include "skerry/disk/disk.h"
 

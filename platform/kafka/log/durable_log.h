@@ -22,6 +22,7 @@
 #include "platform/kafka/log/commit.h"
 #include "platform/kafka/log/log_state.h"
 #include "platform/kafka/log/rewriting.h"
+#include "platform/kafka/log/types.h"
 #include "platform/kafka/log_options.h"
 #include "skerry/base/result.h"
 #include "skerry/disk/disk.h"

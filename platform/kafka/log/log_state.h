@@ -23,6 +23,7 @@
 #include "platform/kafka/log/producer_table.h"
 #include "platform/kafka/log/storage.pb.h"
 #include "platform/kafka/log/topic_config.h"
+#include "platform/kafka/log/types.h"
 #include "platform/kafka/log_options.h"
 #include "skerry/base/result.h"
 

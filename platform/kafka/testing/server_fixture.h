@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "platform/kafka/broker/broker.h"
 #include "platform/kafka/protocol/messages.h"
 #include "platform/kafka/protocol/records.h"
 #include "platform/kafka/server.h"
