@@ -108,7 +108,7 @@ TEST(SnapshotFile, a_crash_at_any_change_leaves_the_old_or_the_new_snapshot_whol
   int seen_new = 0;
   for (int crash_at = 0; crash_at < 15; ++crash_at) {
     for (std::uint32_t seed = 0; seed < 20; ++seed) {
-      SCOPED_TRACE(testing::Message() << "crash at " << crash_at << ", seed " << seed);
+      SCOPED_TRACE(::testing::Message() << "crash at " << crash_at << ", seed " << seed);
       disk::MemoryDisk disk;
       ASSERT_TRUE(write_snapshot(disk, 10, {"old"}));
       disk.crash_after(crash_at);

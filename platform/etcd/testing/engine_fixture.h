@@ -18,6 +18,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::etcd {
 
@@ -55,14 +56,6 @@ inline etcdserverpb::RangeRequest range_request(const std::string& key) {
   return request;
 }
 
-/// Waits until the condition holds; the test fails when it does not within 20 seconds.
-template <class Condition>
-Task<> eventually(Condition condition) {
-  const auto limit = steady_now() + std::chrono::seconds(20);
-  while (!condition()) {
-    if (steady_now() > limit) co_await Error::deadline_exceeded("the condition never held");
-    co_await sleep(std::chrono::milliseconds(2));
-  }
-}
+using skerry::testing::eventually;
 
 }  // namespace skerry::platform::etcd

@@ -13,9 +13,12 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/ids.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::kafka {
 namespace {
+
+using skerry::testing::eventually;
 
 // Short sessions are allowed here: these tests wait for real time.
 constexpr GroupOptions kQuick{.initial_rebalance_delay = 0ms, .min_session_timeout = 1ms};
@@ -36,12 +39,6 @@ Result<> run_groups(unsigned workers, GroupOptions options, Body body) {
   });
 }
 
-/// Lets other tasks run until the condition holds.
-template <class Condition>
-Task<> until(Condition condition) {
-  while (!condition()) co_await sleep(1ms);
-}
-
 SyncCall assign_to(const JoinAnswer& joined) {
   SyncCall call = sync_call(joined.member_id, joined.generation);
   for (const JoinedMember& member : joined.members)
@@ -60,7 +57,7 @@ TEST(GroupCoordinator, calls_wait_for_each_other_across_workers) {
         follower = co_await groups.join(join_call({.client = "b"}));
         assigned = co_await groups.sync(assign_to(follower));
       });
-      co_await until([&] { return groups.counts().waiting_calls == 1; });
+      co_await eventually([&] { return groups.counts().waiting_calls == 1; });
       EXPECT_EQ(groups.heartbeat({"g", alone.generation, alone.member_id, {}}), ErrorCode::kRebalanceInProgress);
       leader = co_await groups.join(join_call({.member_id = alone.member_id}));
       EXPECT_EQ((co_await groups.sync(assign_to(leader))).assignment, "of " + leader.member_id);
@@ -92,12 +89,12 @@ TEST(GroupCoordinator, the_timer_ends_the_initial_delay) {
 
 TEST(GroupCoordinator, the_timer_is_woken_when_an_earlier_time_comes_up) {
   const Result<> outcome = run_groups(2, kQuick, [](GroupCoordinator& groups) -> Task<> {
-    co_await until([&] { return groups.counts().looks >= 1; });
+    co_await eventually([&] { return groups.counts().looks >= 1; });
     co_await groups.join(join_call({.session = 30min, .rebalance = 30min, .group = "slow"}));
     // From here on it sleeps for half an hour.
-    co_await until([&] { return groups.counts().looks > 1; });
+    co_await eventually([&] { return groups.counts().looks > 1; });
     co_await groups.join(join_call({.session = 20ms, .group = "quick"}));
-    co_await until([&] { return groups.state("quick") == GroupState::kEmpty; });
+    co_await eventually([&] { return groups.state("quick") == GroupState::kEmpty; });
     EXPECT_EQ(groups.describe("slow").members.size(), 1U);
   });
   EXPECT_TRUE(outcome) << outcome.error().to_string();
@@ -112,7 +109,7 @@ TEST(GroupCoordinator, a_cancelled_call_waits_no_longer_and_its_member_stays_unt
     EXPECT_FALSE(lost);
     EXPECT_EQ(groups.counts().waiting_calls, 0U);
     EXPECT_EQ(groups.counts().members, 2U);
-    co_await until([&] { return groups.counts().members == 1; });
+    co_await eventually([&] { return groups.counts().members == 1; });
     const JoinAnswer again = co_await groups.join(join_call({.member_id = first.member_id}));
     EXPECT_EQ(again.error, ErrorCode::kNone) << "the answer to the lost call went nowhere";
   });
@@ -126,7 +123,7 @@ TEST(GroupCoordinator, stopping_answers_waiting_calls_and_refuses_later_ones) {
     co_await with_scope([&](Scope& scope) -> Task<> {
       const JoinAnswer member = co_await groups.join(join_call({}));
       scope.go([&]() -> Task<> { joining = co_await groups.join(join_call({})); });
-      co_await until([&] { return groups.counts().waiting_calls == 1; });
+      co_await eventually([&] { return groups.counts().waiting_calls == 1; });
       // In another group: a follower whose leader does not assign.
       const std::string leader = (co_await groups.join(join_call({.group = "other"}))).member_id;
       scope.go_on(Runtime::current().worker(1), [&]() -> Task<> {
@@ -135,9 +132,9 @@ TEST(GroupCoordinator, stopping_answers_waiting_calls_and_refuses_later_ones) {
         call.group = "other";
         syncing = co_await groups.sync(std::move(call));
       });
-      co_await until([&] { return groups.counts().waiting_calls == 2; });
+      co_await eventually([&] { return groups.counts().waiting_calls == 2; });
       co_await groups.join(join_call({.member_id = leader, .group = "other"}));
-      co_await until([&] {
+      co_await eventually([&] {
         return groups.state("other") == GroupState::kCompletingRebalance && groups.counts().waiting_calls == 2;
       });
       groups.stop();
@@ -325,7 +322,7 @@ TEST(GroupCoordinator, many_consumers_on_several_workers_end_up_with_one_assignm
     co_await with_scope([&](Scope& scope) -> Task<> {
       for (std::size_t i = 0; i < consumers.size(); ++i)
         scope.go_on(Runtime::current().worker(i % 4), [consumer = consumers[i].get()] { return consumer->run(); });
-      co_await until([&] { return all_settled() && groups.state("g") == GroupState::kStable; });
+      co_await eventually([&] { return all_settled() && groups.state("g") == GroupState::kStable; });
       done = true;
     });
     EXPECT_EQ(groups.counts().waiting_calls, 0U);

@@ -3,7 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
+
 #include "platform/kafka/testing/log_fixture.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::kafka::log {
 namespace {
@@ -49,7 +52,8 @@ TEST(AppendWatch, wakes_whoever_waits_on_any_worker) {
                                 ++woken;
                               });
                             }
-                            while (ready < 100) co_await yield();
+                            co_await skerry::testing::eventually([&] { return ready >= 100; },
+                                                                 {.poll_interval = std::chrono::milliseconds(0)});
                             watches.wake({1, 0});
                             co_return;
                           }));
