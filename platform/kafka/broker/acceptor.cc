@@ -9,6 +9,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/net/listener.h"
 #include "skerry/telemetry/log.h"
@@ -17,8 +18,6 @@ namespace skerry::platform::kafka {
 namespace {
 
 using Opened = Channel<Result<>>;
-
-Task<> wait_for(Event* event) { co_await event->wait(); }
 
 // The connections of one worker.
 struct OpenConnections {
@@ -89,7 +88,7 @@ Task<> Acceptor::Impl::serve_connections(std::unique_ptr<net::Listener> listener
   co_await with_scope([&](Scope& connections) -> Task<> {
     (void)co_await accept_until_stopped(connections, listener.get(), &open).result();
     listener.reset();
-    (void)co_await with_deadline(stop_deadline_, wait_for(&open.none)).result();
+    (void)co_await with_deadline(stop_deadline_, open.none.wait()).result();
     connections.cancel();
   });
 }

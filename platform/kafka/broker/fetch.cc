@@ -53,14 +53,12 @@ bool is_due(const Broker& broker, const std::vector<Wanted>& wanted, std::int64_
   return bytes >= enough;
 }
 
-Task<> wait_for_append(log::AppendWatch* watch) { co_await watch->wait(); }
-
 Task<> wait_until_due(Broker& broker, std::vector<Wanted> wanted, std::int64_t min_bytes, Clock::time_point deadline) {
   std::vector<log::TopicPartition> partitions;
   for (const Wanted& one : wanted) partitions.push_back(one.partition);
   log::AppendWatch watch = broker.store.watch(partitions);
   while (!is_due(broker, wanted, min_bytes) && steady_now() < deadline) {
-    (void)co_await with_deadline(deadline, wait_for_append(&watch)).result();
+    (void)co_await with_deadline(deadline, watch.wait()).result();
     watch.reset();
   }
 }
