@@ -19,7 +19,7 @@ Result<std::string_view> without_checksum(std::string_view file) {
   Sha256 sum;
   sum.add(pages);
   if (sum.finish() != file.substr(pages.size()))
-    return fail(Error::data_loss("the snapshot is damaged: its checksum is that of something else"));
+    return fail(Error::data_loss("the snapshot is damaged: checksum mismatch"));
   return pages;
 }
 
@@ -44,7 +44,8 @@ Result<RestoredDatabase> restore_database(disk::Disk& disk, const std::string& d
   const auto there = disk.list(directory);
   if (!there) return fail(there.error());
   if (!there->empty())
-    return fail(Error::failed_precondition("{} holds data already: restore into an empty directory", directory));
+    return fail(
+        Error::failed_precondition("data directory {} is not empty; restore into an empty directory", directory));
   StateMachine machine;
   if (auto imported = import_database(*database, machine, {}); !imported) return fail(std::move(imported));
   if (auto written = write_snapshot(disk, directory, machine); !written) return fail(std::move(written));

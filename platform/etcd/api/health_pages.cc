@@ -9,7 +9,7 @@
 namespace skerry::platform::etcd {
 namespace {
 
-constexpr std::string_view kLogBroken = "the log cannot be written until the next start";
+constexpr std::string_view kLogBroken = "the log cannot be written until the server is restarted";
 
 struct HealthCheck {
   std::string_view name;

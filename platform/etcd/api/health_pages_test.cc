@@ -26,7 +26,7 @@ TEST(HealthPages, a_log_that_cannot_be_written_asks_for_a_restart) {
     EXPECT_EQ(page_of(engine, "/livez"), "200 ok\n");
     disk.fail_syncs(1);
     EXPECT_FALSE(co_await engine.put(put_request("a", "1")).result());
-    const std::string why = "the log cannot be written until the next start";
+    const std::string why = "the log cannot be written until the server is restarted";
     EXPECT_EQ(page_of(engine, "/health"), "503 {\"health\":\"false\",\"reason\":\"" + why + "\"}");
     EXPECT_EQ(page_of(engine, "/livez"), "503 [-]log failed: " + why + "\n[+]serializable_read ok\n");
     EXPECT_EQ(page_of(engine, "/readyz/log"), "503 [-]log failed: " + why + "\n");

@@ -165,7 +165,7 @@ Result<std::string> json_of(std::string_view bytes, const MethodDescriptor& meth
   std::string json;
   if (!message->ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) ||
       !google::protobuf::util::MessageToJsonString(*message, &json, options).ok())
-    return fail(Error::internal("an answer has no form in JSON"));
+    return fail(Error::internal("cannot encode the response as JSON"));
   return json;
 }
 
@@ -247,7 +247,7 @@ Task<http::Response> JsonGateway::handle(http::Request request) {
   if (method == nullptr) co_return http::not_found(request);
   if (request.method != "POST") co_return http::method_not_allowed(request, {"POST"});
   if (is_from_another_site(request))
-    co_return error_answer(Error::permission_denied("pages of other sites may not use this server"));
+    co_return error_answer(Error::permission_denied("cross-origin requests are not allowed"));
   const std::string text = co_await request.body.read_all(kMaxBodyBytes);
   Result<std::string> frames = frames_of(text, *method);
   if (!frames) co_return error_answer(frames.error());

@@ -112,7 +112,7 @@ Result<> AuthStore::dispatch(const AuthCommand& command) {
     case AuthCommand::COMMAND_NOT_SET:
       break;
   }
-  return fail(Error::unimplemented("a command of a newer version of the log"));
+  return fail(Error::unimplemented("unknown auth command in the log: it was written by a newer version"));
 }
 
 // Changes a record in its place; the count of bytes stays right.

@@ -32,16 +32,17 @@ std::string crypt(const std::string& password, const std::string& setting) {
 
 Result<std::string> hash_password(const std::string& password, int cost) {
   if (!fits_bcrypt(password)) {
-    return fail(Error::invalid_argument("a password has at most {} bytes, none of which is zero", kMaxPasswordBytes));
+    return fail(
+        Error::invalid_argument("invalid password: it must have at most {} bytes and no NUL byte", kMaxPasswordBytes));
   }
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> setting{};
   // Without given bytes the salt comes from the system.
   if (crypt_gensalt_rn("$2b$", static_cast<unsigned long>(std::clamp(cost, kMinBcryptCost, kMaxBcryptCost)), nullptr, 0,
                        setting.data(), setting.size()) == nullptr) {
-    return fail(system_error(errno, "cannot make a salt"));
+    return fail(system_error(errno, "cannot generate a password salt"));
   }
   std::string hash = crypt(password, setting.data());
-  if (hash.empty()) return fail(Error::internal("the C library has no bcrypt"));
+  if (hash.empty()) return fail(Error::internal("cannot hash the password: libcrypt does not support bcrypt"));
   return hash;
 }
 

@@ -242,7 +242,7 @@ Result<BoltReader> BoltReader::open(std::string_view file) {
     if (second && (!newest || second->transaction > newest->transaction)) newest = second;
     if (newest) break;
   }
-  if (!newest) return fail(Error::data_loss("this is no database file of etcd, or its beginning is damaged"));
+  if (!newest) return fail(Error::data_loss("the file is not an etcd database, or its header is damaged"));
   BoltReader reader;
   reader.file_ = file;
   reader.page_bytes_ = newest->page_bytes;
@@ -251,7 +251,7 @@ Result<BoltReader> BoltReader::open(std::string_view file) {
 }
 
 Result<std::string_view> BoltReader::page(std::uint64_t id) const {
-  if (id >= file_.size() / page_bytes_) return damaged("it refers to a page beyond its end");
+  if (id >= file_.size() / page_bytes_) return damaged("a page reference points past the end of the file");
   const std::string_view from = file_.substr(id * page_bytes_);
   std::string_view rest = from.substr(sizeof(std::uint64_t) + 2 * sizeof(std::uint16_t));
   const std::size_t pages = std::size_t{take_integer<std::uint32_t>(rest)} + 1;
@@ -259,15 +259,15 @@ Result<std::string_view> BoltReader::page(std::uint64_t id) const {
 }
 
 Result<> BoltReader::visit_page(std::string_view page, Walk& walk, int depth) const {
-  if (page.size() < kPageHeadBytes) return damaged("a page is cut off");
+  if (page.size() < kPageHeadBytes) return damaged("truncated page");
   std::string_view rest = page.substr(sizeof(std::uint64_t));
   const auto kind = take_integer<std::uint16_t>(rest);
   const std::size_t elements = take_integer<std::uint16_t>(rest);
-  if (kind != kLeaf && kind != kBranch) return damaged("a page of a tree is none");
-  if (depth == kMaxDepth || walk.pages_left-- == 0) return damaged("a tree has no end");
+  if (kind != kLeaf && kind != kBranch) return damaged("a tree page is neither a leaf nor a branch");
+  if (depth == kMaxDepth || walk.pages_left-- == 0) return damaged("a tree is too deep or contains a cycle");
   for (std::size_t i = 0; i < elements; ++i) {
     const std::optional<Element> element = Element::read(page, i, kind == kLeaf);
-    if (!element) return damaged("an entry reaches beyond its page");
+    if (!element) return damaged("an entry extends past the end of its page");
     if (kind == kBranch) {
       const Result<std::string_view> below = this->page(element->page);
       if (!below) return fail(below.error());
@@ -280,7 +280,7 @@ Result<> BoltReader::visit_page(std::string_view page, Walk& walk, int depth) co
 }
 
 Result<> BoltReader::visit_bucket(std::string_view header, const Visit& visit) const {
-  if (header.size() < kBucketHeadBytes) return damaged("a bucket is none");
+  if (header.size() < kBucketHeadBytes) return damaged("truncated bucket header");
   std::string_view rest = header;
   const auto root = take_integer<std::uint64_t>(rest);
   // A small bucket is kept in its entry.

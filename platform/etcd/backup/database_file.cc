@@ -140,7 +140,7 @@ std::vector<BoltBucket> DatabaseExport::buckets() && {
 namespace {
 
 std::unexpected<Error> impossible(std::string_view what) {
-  return fail(Error::data_loss("the database holds {}", what));
+  return fail(Error::data_loss("the database file contains {}", what));
 }
 
 class DatabaseImport {
@@ -170,7 +170,7 @@ class DatabaseImport {
 
   Result<> take_alarm(std::string_view key, std::string_view) {
     if (!head_.add_alarms()->ParseFromArray(key.data(), static_cast<int>(key.size())))
-      return impossible("an alarm that is none");
+      return impossible("an invalid alarm");
     return {};
   }
 
@@ -182,26 +182,26 @@ class DatabaseImport {
 
   Result<> take_role(std::string_view, std::string_view value) {
     if (!auth_.add_roles()->ParseFromArray(value.data(), static_cast<int>(value.size())))
-      return impossible("a role that is none");
+      return impossible("an invalid role");
     return {};
   }
 
   Result<> take_user(std::string_view, std::string_view value) {
     if (!auth_.add_users()->ParseFromArray(value.data(), static_cast<int>(value.size())))
-      return impossible("a user that is none");
+      return impossible("an invalid user");
     return {};
   }
 
   Result<> take_lease(std::string_view, std::string_view value) {
     if (!leases_.add_leases()->ParseFromArray(value.data(), static_cast<int>(value.size())))
-      return impossible("a lease that is none");
+      return impossible("an invalid lease");
     return {};
   }
 
   Result<> take_version(std::string_view key, std::string_view value) {
     mvccpb::KeyValue message;
     if (key.size() < kRevisionBytes || !message.ParseFromArray(value.data(), static_cast<int>(value.size())))
-      return impossible("a version of a key that is none");
+      return impossible("an invalid key version");
     KeyValue kv{.key = message.key(), .mod_revision = static_cast<Revision>(from_big_endian(key))};
     kv.sub_revision = static_cast<std::int32_t>(from_big_endian(key.substr(9)));
     if (key.size() == kRevisionBytes) {

@@ -18,7 +18,7 @@ struct Sha256::State {
 
 Sha256::Sha256() : state_(std::make_unique<State>()) {
   const bool begun = EVP_DigestInit_ex(state_->context, EVP_sha256(), nullptr) == 1;
-  SKERRY_CHECK(begun, "OpenSSL has no SHA-256");
+  SKERRY_CHECK(begun, "cannot initialize SHA-256 in OpenSSL");
 }
 
 Sha256::~Sha256() = default;

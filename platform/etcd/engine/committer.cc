@@ -111,7 +111,7 @@ Task<> Committer::commit_batch(Batch batch) {
 
 void Committer::settle(Batch& batch) {
   for (auto& proposal : batch) {
-    SKERRY_CHECK(proposal->outcome.has_value(), "an entry was not applied");
+    SKERRY_CHECK(proposal->outcome.has_value(), "a committed entry was not applied");
     proposal->done.set();
   }
 }

@@ -35,7 +35,8 @@ constexpr std::size_t kTokenBytes = 16;
 // Not by random_u64, which is not for secrets.
 std::string new_token() {
   std::array<char, kTokenBytes> bytes{};
-  SKERRY_CHECK(getrandom(bytes.data(), bytes.size(), 0) == kTokenBytes, "so few bytes are always given whole");
+  SKERRY_CHECK(getrandom(bytes.data(), bytes.size(), 0) == kTokenBytes,
+               "getrandom() failed to fill an authentication token");
   return hex_encode({bytes.data(), bytes.size()});
 }
 

@@ -93,7 +93,7 @@ void MvccStore::append_version(Versions& versions, KeyValuePointer kv) {
 }
 
 std::vector<Event> MvccStore::history(Revision from, std::size_t max_events) const {
-  SKERRY_CHECK(from >= compact_revision_, "compacted history was asked for");
+  SKERRY_CHECK(from >= compact_revision_, "cannot read compacted history");
   const auto revision_of = [](const Change& change) { return change.event.kv->mod_revision; };
   auto next = std::ranges::lower_bound(history_, from, {}, revision_of);
   std::vector<Event> events;
@@ -249,7 +249,7 @@ Result<> MvccStore::finish_restore(Revision revision, Revision compact_revision)
   const auto order = [](const Place& place) { return std::pair(place.revision, place.sub_revision); };
   std::ranges::sort(places, {}, order);
   if (std::ranges::adjacent_find(places, {}, order) != places.end())
-    return fail(Error::data_loss("two restored changes claim the same revision"));
+    return fail(Error::data_loss("two restored changes have the same revision"));
   for (const Place& place : places) {
     const Versions& versions = place.key->second;
     KeyValuePointer previous;
@@ -266,7 +266,7 @@ Result<> MvccStore::finish_restore(Revision revision, Revision compact_revision)
 // ---- Write
 
 MvccStore::Write::Write(MvccStore& store) : store_(store) {
-  SKERRY_CHECK(!store.writing_, "two writes at a time");
+  SKERRY_CHECK(!store.writing_, "another write is already in progress");
   store.writing_ = true;
 }
 

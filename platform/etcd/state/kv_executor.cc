@@ -188,7 +188,7 @@ Result<> KvExecutor::find_more(const RangeRequest& request, std::size_t max_keys
 
 bool KvExecutor::holds(const Compare& compare) const {
   auto found = store_.range(range_of(compare), {});
-  SKERRY_CHECK(found.has_value(), "the newest revision can always be read");
+  SKERRY_CHECK(found.has_value(), "the current revision must be readable");
   if (found->kvs.empty()) {
     // No value equals or differs from that of a key that is not there; its numbers are 0.
     return compare.target() != Compare::VALUE && compare_one(compare, KeyValue());
@@ -261,7 +261,7 @@ void KvExecutor::run(const RequestOp& operation, const Branches& branches, std::
     case RequestOp::kRequestRange: {
       const RangeRequest& request = operation.request_range();
       auto found = store_.range(range_of(request), options_of(request));
-      SKERRY_CHECK(found.has_value(), "the revision was validated");
+      SKERRY_CHECK(found.has_value(), "a validated revision must be readable");
       *response.mutable_response_range() = to_response(request, {*std::move(found), write.revision()});
       break;
     }

@@ -82,7 +82,7 @@ std::vector<LeaseId> LeaseTable::ids() const {
 
 void LeaseTable::attach(LeaseId id, std::string_view key) {
   auto it = leases_.find(id);
-  SKERRY_CHECK(it != leases_.end(), "a key was attached to a lease that is not there");
+  SKERRY_CHECK(it != leases_.end(), "cannot attach a key to an unknown lease");
   it->second.keys.emplace(key);
 }
 

@@ -91,7 +91,7 @@ Result<StateMachine::Response> StateMachine::dispatch(const Entry& entry, Time n
     case Entry::COMMAND_NOT_SET:
       break;
   }
-  return fail(Error::unimplemented("an entry of a newer version of the log"));
+  return fail(Error::unimplemented("unknown log entry: it was written by a newer version"));
 }
 
 Result<StateMachine::Response> StateMachine::apply_put(const etcdserverpb::PutRequest& request,
@@ -173,17 +173,18 @@ void StateMachine::restore_head(const storage::SnapshotHead& head) {
 Result<> StateMachine::restore_leases(const storage::SnapshotLeases& leases, Time now) {
   for (const auto& lease : leases.leases()) {
     if (auto granted = leases_.grant(lease.id(), std::chrono::seconds(lease.time_to_live_seconds()), now); !granted)
-      return fail(Error::data_loss("a snapshot holds an impossible lease").caused_by(std::move(granted).error()));
+      return fail(Error::data_loss("the snapshot contains an invalid lease").caused_by(std::move(granted).error()));
     leases_.set_checkpoint(lease.id(), std::chrono::seconds(lease.remaining_seconds()));
   }
   return {};
 }
 
 Result<> StateMachine::restore_key(std::vector<KeyValue> versions) {
-  if (versions.empty()) return fail(Error::data_loss("a snapshot holds a key without versions"));
+  if (versions.empty()) return fail(Error::data_loss("the snapshot contains a key without versions"));
   const KeyValue& newest = versions.back();
   if (newest.lease != kNoLease) {
-    if (!leases_.contains(newest.lease)) return fail(Error::data_loss("a snapshot holds a key without its lease"));
+    if (!leases_.contains(newest.lease))
+      return fail(Error::data_loss("the snapshot contains a key whose lease is missing"));
     leases_.attach(newest.lease, newest.key);
   }
   return store_.add_restored(std::move(versions));

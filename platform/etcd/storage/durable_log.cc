@@ -21,7 +21,7 @@ std::uint64_t random_member_id() {
 Result<> parse_entry(std::uint64_t index, std::string_view bytes, storage::Entry& entry) {
   if (!entry.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) ||
       entry.command_case() == storage::Entry::COMMAND_NOT_SET)
-    return fail(Error::data_loss("entry {} of the log is not understood: it was written by a newer version", index));
+    return fail(Error::data_loss("cannot decode log entry {}: it was written by a newer version", index));
   return {};
 }
 
@@ -59,7 +59,8 @@ Result<std::uint64_t> DurableLog::restore(StateMachine& machine, StateMachine::T
     return sink.add(chunk);
   });
   if (!index || *index == 0) return index;
-  if (sink.index() != *index) return fail(Error::data_loss("the snapshot is of another entry than its name says"));
+  if (sink.index() != *index)
+    return fail(Error::data_loss("the log index in the snapshot does not match its file name"));
   if (auto finished = sink.finish(); !finished) return fail(std::move(finished));
   return index;
 }

@@ -79,7 +79,7 @@ class SnapshotReader {
   Result<> read(const VisitChunk& visit) {
     auto header = take(kSnapshotHeaderBytes);
     if (!header) return fail(std::move(header));
-    if (*header != snapshot_header(index_)) return fail(damaged("its header is wrong"));
+    if (*header != snapshot_header(index_)) return fail(damaged("invalid header"));
     for (std::uint64_t number = 0;; ++number) {
       auto head = take(kSnapshotChunkHeadBytes);
       if (!head) return fail(std::move(head));
@@ -87,10 +87,10 @@ class SnapshotReader {
       const auto length = take_integer<std::uint32_t>(fields);
       const auto checksum = take_integer<std::uint32_t>(fields);
       if (length == kSnapshotEnd) return finish(number, checksum);
-      if (length == 0 || length > kMaxSnapshotChunkBytes) return fail(damaged("a chunk has an impossible length"));
+      if (length == 0 || length > kMaxSnapshotChunkBytes) return fail(damaged("invalid chunk length"));
       auto chunk = take(length);
       if (!chunk) return fail(std::move(chunk));
-      if (chunk_checksum(number, *chunk) != checksum) return fail(damaged("a checksum is wrong"));
+      if (chunk_checksum(number, *chunk) != checksum) return fail(damaged("chunk checksum mismatch"));
       if (auto visited = visit(*chunk); !visited) return visited;
     }
   }
@@ -98,24 +98,24 @@ class SnapshotReader {
  private:
   Error damaged(std::string_view problem) const {
     return Error::data_loss(
-        "the snapshot {} is damaged near byte {}: {}; the store does not start without it, restore the data directory "
-        "from a backup",
+        "the snapshot {} is damaged near byte {}: {}; the server cannot start without it, so restore the data "
+        "directory from a backup",
         path_, offset_, problem);
   }
 
   Result<std::string> take(std::size_t bytes) {
     auto taken = disk_.read(path_, offset_, bytes);
     if (!taken) return taken;
-    if (taken->size() != bytes) return fail(damaged("it ends too early"));
+    if (taken->size() != bytes) return fail(damaged("unexpected end of file"));
     offset_ += bytes;
     return taken;
   }
 
   Result<> finish(std::uint64_t chunks, std::uint32_t checksum) {
-    if (end_checksum(chunks, index_) != checksum) return fail(damaged("its end is wrong"));
+    if (end_checksum(chunks, index_) != checksum) return fail(damaged("trailer checksum mismatch"));
     auto size = disk_.size(path_);
     if (!size) return fail(std::move(size));
-    if (*size != offset_) return fail(damaged("something follows its end"));
+    if (*size != offset_) return fail(damaged("unexpected data after the trailer"));
     return {};
   }
 
@@ -147,7 +147,8 @@ Result<> SnapshotWriter::append(std::string_view bytes) {
 }
 
 Result<> SnapshotWriter::add(std::string_view chunk) {
-  SKERRY_CHECK(!chunk.empty() && chunk.size() <= kMaxSnapshotChunkBytes, "a snapshot chunk of an impossible size");
+  SKERRY_CHECK(!chunk.empty() && chunk.size() <= kMaxSnapshotChunkBytes,
+               "a snapshot chunk is empty or exceeds kMaxSnapshotChunkBytes");
   std::string head;
   append_integer(head, static_cast<std::uint32_t>(chunk.size()));
   append_integer(head, chunk_checksum(chunks_++, chunk));

@@ -104,7 +104,7 @@ Result<> SnapshotSink::add(std::string_view bytes) {
   if (!chunk.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(Error::data_loss("a snapshot chunk cannot be parsed"));
   if (chunk.has_head()) {
-    if (has_head_) return fail(Error::data_loss("a snapshot has two heads"));
+    if (has_head_) return fail(Error::data_loss("the snapshot has a duplicate header chunk"));
     has_head_ = true;
     index_ = chunk.head().index();
     revision_ = chunk.head().revision();
@@ -112,13 +112,13 @@ Result<> SnapshotSink::add(std::string_view bytes) {
     machine_.restore_head(chunk.head());
     return {};
   }
-  if (!has_head_) return fail(Error::data_loss("a snapshot has no head"));
+  if (!has_head_) return fail(Error::data_loss("the snapshot has no header chunk"));
   if (chunk.has_leases()) return machine_.restore_leases(chunk.leases(), now_);
   if (chunk.has_auth()) {
     machine_.restore_auth(chunk.auth());
     return {};
   }
-  if (!chunk.has_keys()) return fail(Error::data_loss("a snapshot chunk is of a newer version"));
+  if (!chunk.has_keys()) return fail(Error::data_loss("unknown snapshot chunk: it was written by a newer version"));
   for (storage::SnapshotKey& key : *chunk.mutable_keys()->mutable_keys())
     if (auto added = add_key(key); !added) return added;
   return {};
@@ -142,7 +142,7 @@ Result<> SnapshotSink::add_key(storage::SnapshotKey& key) {
 Result<> SnapshotSink::finish_key() { return machine_.restore_key(std::exchange(versions_, {})); }
 
 Result<> SnapshotSink::finish() {
-  if (!has_head_) return fail(Error::data_loss("a snapshot is empty"));
+  if (!has_head_) return fail(Error::data_loss("the snapshot is empty"));
   if (!versions_.empty())
     if (auto finished = finish_key(); !finished) return finished;
   return machine_.finish_restore(revision_, compact_revision_);

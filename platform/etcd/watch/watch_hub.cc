@@ -179,7 +179,8 @@ WatchHub::Batch WatchHub::make_batch(std::shared_ptr<const std::vector<Event>> e
 
 void WatchHub::publish(std::span<const Event> events) {
   if (events.empty() || synced_.size() == 0) return;
-  SKERRY_CHECK(events.back().kv->mod_revision == store_.revision(), "events are published with their revision");
+  SKERRY_CHECK(events.back().kv->mod_revision == store_.revision(),
+               "published events must end at the store's current revision");
   // Whole revisions, as many as one response takes.
   std::size_t begin = 0;
   std::size_t bytes = 0;

@@ -46,7 +46,7 @@ class WatcherIndex {
 
   /// Precondition: the watcher is in no index.
   void insert(W& watcher) {
-    SKERRY_CHECK(watcher.slot.group == nullptr, "a watcher is in one index at a time");
+    SKERRY_CHECK(watcher.slot.group == nullptr, "the watcher is already in an index");
     Group& group =
         watcher.range.kind == KeyRange::Kind::kSingle ? single_group(watcher.range) : range_group(watcher.range);
     watcher.slot = {&group, group.members.size()};

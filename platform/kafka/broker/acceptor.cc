@@ -134,7 +134,7 @@ Task<> Acceptor::Impl::serve_one(std::unique_ptr<net::Stream> stream, OpenConnec
     (void)co_await serve_(std::move(stream), stopping_).result();
   } catch (const std::exception& panic) {
     // A bug in serving one client ends that client's connection and no other.
-    skerry::log::error("serving a connection panicked", {{"panic", panic.what()}});
+    skerry::log::error("panic while serving a Kafka connection", {{"panic", panic.what()}});
   }
 }
 

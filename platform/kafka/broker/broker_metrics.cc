@@ -4,11 +4,11 @@
 namespace skerry::platform::kafka {
 
 BrokerMetrics::BrokerMetrics(telemetry::Metrics& metrics, const log::LogStore& store, GroupCoordinator& groups)
-    : requests_(metrics.counters("kafka_network_requestmetrics_requests_total", "Requests answered", {"request"})),
-      request_time_(metrics.histograms("kafka_network_requestmetrics_totaltime_seconds",
-                                       "Time from a request to its answer, waiting for records and members included",
-                                       {"request"})),
-      errors_(metrics.counters("kafka_network_requestmetrics_errors_total", "Errors answered", {"error"})),
+    : requests_(metrics.counters("kafka_network_requestmetrics_requests_total", "Requests handled", {"request"})),
+      request_time_(metrics.histograms(
+          "kafka_network_requestmetrics_totaltime_seconds",
+          "Seconds from request to response, including waits for records and group members", {"request"})),
+      errors_(metrics.counters("kafka_network_requestmetrics_errors_total", "Errors returned to clients", {"error"})),
       records_in_(metrics.counters("kafka_server_brokertopicmetrics_messagesin_total", "Records produced", {"topic"})),
       bytes_in_(metrics.counters("kafka_server_brokertopicmetrics_bytesin_total", "Bytes produced", {"topic"})),
       bytes_out_(metrics.counters("kafka_server_brokertopicmetrics_bytesout_total", "Bytes fetched", {"topic"})),
@@ -29,15 +29,17 @@ void BrokerMetrics::add_store(telemetry::Metrics& metrics, const log::LogStore& 
   };
   gauge("kafka_controller_globaltopiccount", "Topics", [](const Counts& c) { return c.topics; });
   gauge("kafka_controller_globalpartitioncount", "Partitions", [](const Counts& c) { return c.partitions; });
-  gauge("kafka_log_size_bytes", "The log on disk", [](const Counts& c) { return c.log_bytes; });
-  gauge("kafka_log_segments", "Segments of the log", [](const Counts& c) { return c.segments; });
-  gauge("kafka_log_queued_bytes", "Bytes that wait for the disk", [](const Counts& c) { return c.queued_bytes; });
-  gauge("kafka_log_idempotent_producers", "Producers whose sequences are remembered, in each partition",
+  gauge("kafka_log_size_bytes", "Bytes of the log on disk", [](const Counts& c) { return c.log_bytes; });
+  gauge("kafka_log_segments", "Number of log segments", [](const Counts& c) { return c.segments; });
+  gauge("kafka_log_queued_bytes", "Bytes waiting to be written to disk",
+        [](const Counts& c) { return c.queued_bytes; });
+  gauge("kafka_log_idempotent_producers",
+        "Idempotent producers with tracked sequence numbers, counted once per partition",
         [](const Counts& c) { return c.producers; });
-  counter("kafka_log_syncs_total", "Syncs of the log", [](const Counts& c) { return c.commits; });
-  counter("kafka_log_entries_total", "Entries made durable by them", [](const Counts& c) { return c.entries; });
-  callbacks_.push_back(metrics.gauge_callback("kafka_log_writable", "Whether writes can be expected to work", {},
-                                              [&store] { return store.writable() ? 1.0 : 0.0; }));
+  counter("kafka_log_syncs_total", "Disk syncs of the log", [](const Counts& c) { return c.commits; });
+  counter("kafka_log_entries_total", "Log entries made durable", [](const Counts& c) { return c.entries; });
+  callbacks_.push_back(metrics.gauge_callback("kafka_log_writable", "Whether the log is writable (1) or has failed (0)",
+                                              {}, [&store] { return store.writable() ? 1.0 : 0.0; }));
 }
 
 void BrokerMetrics::add_groups(telemetry::Metrics& metrics, GroupCoordinator& groups) {
@@ -46,11 +48,12 @@ void BrokerMetrics::add_groups(telemetry::Metrics& metrics, GroupCoordinator& gr
     callbacks_.push_back(
         metrics.gauge_callback(name, help, {}, [&groups, read] { return static_cast<double>(read(groups.counts())); }));
   };
-  gauge("kafka_coordinator_group_numgroups", "Groups in memory", [](const Counts& c) { return c.groups; });
-  gauge("kafka_coordinator_group_members", "Members of groups", [](const Counts& c) { return c.members; });
-  gauge("kafka_coordinator_group_waiting_calls", "Calls that wait for their group to be complete",
+  gauge("kafka_coordinator_group_numgroups", "Consumer groups in memory", [](const Counts& c) { return c.groups; });
+  gauge("kafka_coordinator_group_members", "Members of all consumer groups", [](const Counts& c) { return c.members; });
+  gauge("kafka_coordinator_group_waiting_calls", "JoinGroup and SyncGroup requests waiting for a rebalance",
         [](const Counts& c) { return c.waiting_calls; });
-  callbacks_.push_back(metrics.counter_callback("kafka_coordinator_group_rebalances_total", "Generations begun", {},
+  callbacks_.push_back(metrics.counter_callback("kafka_coordinator_group_rebalances_total",
+                                                "Consumer group generations started", {},
                                                 [&groups] { return static_cast<double>(groups.counts().rebalances); }));
 }
 

@@ -77,7 +77,7 @@ Task<protocol::DescribeClusterResponse> handle(Broker& broker, Caller caller,
   response.endpoint_type = request.endpoint_type;
   if (request.endpoint_type != kBrokerEndpoint) {
     response.error_code = ErrorCode::kMismatchedEndpointType;
-    response.error_message = "this is a broker";
+    response.error_message = "unsupported endpoint type: this is a broker endpoint";
     co_return response;
   }
   response.brokers.push_back({.broker_id = kNodeId, .host = address.host, .port = address.port});

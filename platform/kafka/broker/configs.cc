@@ -60,7 +60,8 @@ Result<std::vector<Config>> describe(const Broker& broker, const DescribeConfigs
   switch (resource.type) {
     case ResourceType::kTopic: {
       const std::optional<log::Topic> topic = broker.store.topic(resource.name);
-      if (!topic) return fail(kafka_error(ErrorCode::kUnknownTopicOrPartition, "there is no topic {}", resource.name));
+      if (!topic)
+        return fail(kafka_error(ErrorCode::kUnknownTopicOrPartition, "topic {} does not exist", resource.name));
       for (const log::ConfigEntry& entry : log::describe_configs(topic->configs, broker.options.topic_defaults))
         configs.push_back(topic_config(entry, with_synonyms));
       break;
@@ -69,11 +70,12 @@ Result<std::vector<Config>> describe(const Broker& broker, const DescribeConfigs
       // An empty name asks for what was set for all brokers while they run: nothing can be.
       if (resource.name.empty()) return configs;
       if (resource.name != std::to_string(kNodeId))
-        return fail(kafka_error(ErrorCode::kInvalidRequest, "the one broker is {}", kNodeId));
+        return fail(kafka_error(ErrorCode::kInvalidRequest, "unknown broker: the only broker id is {}", kNodeId));
       configs = broker_configs(broker.options);
       break;
     default:
-      return fail(kafka_error(ErrorCode::kInvalidRequest, "only topics and brokers have configurations"));
+      return fail(kafka_error(ErrorCode::kInvalidRequest,
+                              "unsupported resource type: only topics and brokers have configurations"));
   }
   if (resource.keys) {
     std::erase_if(configs, [&](const Config& config) {
@@ -87,10 +89,10 @@ Result<std::vector<Config>> describe(const Broker& broker, const DescribeConfigs
 Result<log::Topic> alterable(const Broker& broker, ResourceType type, const std::string& name) {
   if (type != ResourceType::kTopic) {
     return fail(kafka_error(ErrorCode::kInvalidRequest,
-                            "only the configurations of topics can be changed while the broker runs"));
+                            "only topic configurations can be changed while the broker is running"));
   }
   std::optional<log::Topic> topic = broker.store.topic(name);
-  if (!topic) return fail(kafka_error(ErrorCode::kUnknownTopicOrPartition, "there is no topic {}", name));
+  if (!topic) return fail(kafka_error(ErrorCode::kUnknownTopicOrPartition, "topic {} does not exist", name));
   return *std::move(topic);
 }
 
@@ -115,7 +117,7 @@ Task<> change_some(Broker& broker, IncrementalAlterConfigsRequest::Resource reso
     } else if (config.operation == ConfigOperation::kSet && config.value) {
       configs[config.name] = *config.value;
     } else {
-      co_await kafka_error(ErrorCode::kInvalidConfig, "{} can be set to a value and deleted, and nothing else",
+      co_await kafka_error(ErrorCode::kInvalidConfig, "invalid operation on {}: use SET with a value, or DELETE",
                            config.name);
     }
   }

@@ -43,7 +43,8 @@ Task<> Connection::run(Event& draining) {
                            scope.cancel();
                          }).result();
   if (!ended && ended.error().code() != Code::kCancelled)
-    skerry::log::debug("a connection was closed", {{"client", client_host_}, {"reason", ended.error().to_string()}});
+    skerry::log::debug("Kafka connection closed after an error",
+                       {{"client", client_host_}, {"reason", ended.error().to_string()}});
 }
 
 // ---- requests

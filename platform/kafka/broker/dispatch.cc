@@ -56,9 +56,9 @@ Error refused_silently(const ProduceResponse& response) {
   for (const ProduceResponse::Topic& topic : response.topics)
     for (const ProduceResponse::Partition& partition : topic.partitions)
       if (partition.error_code != ErrorCode::kNone)
-        return protocol::kafka_error(partition.error_code, "records for {} without acknowledgement were refused: {}",
+        return protocol::kafka_error(partition.error_code, "records produced to topic {} with acks=0 were rejected: {}",
                                      topic.name, partition.error_message.value_or(""));
-  return Error::internal("nothing was refused");
+  return Error::internal("the Produce response contains no partition error");
 }
 
 bool has_error(const ProduceResponse& response) {
@@ -136,11 +136,11 @@ Result<std::unique_ptr<Incoming>> Incoming::read(std::string frame) {
 Task<Begun> begin_request(Broker& broker, Caller caller, std::unique_ptr<Incoming> incoming) {
   const protocol::RequestHead& head = incoming->head;
   const Api* api = protocol::find_api(head.key);
-  if (api == nullptr) co_return Error::unimplemented("there is no request {}", head.key);
+  if (api == nullptr) co_return Error::unimplemented("unsupported API key {}", head.key);
   if (!api->serves(head.version)) {
     if (api->key == ApiKey::kApiVersions) co_return Begun{.response = unknown_api_versions(head.correlation_id)};
-    co_return Error::unimplemented("{} is answered in versions {} to {}, not {}", api->name, api->first_version,
-                                   api->last_version, head.version);
+    co_return Error::unimplemented("{} supports versions {} to {}, but the request has version {}", api->name,
+                                   api->first_version, api->last_version, head.version);
   }
   const auto index = static_cast<std::size_t>(api - protocol::apis().data());
   co_return co_await kRoutes[index](broker, std::move(caller), std::move(incoming));

@@ -41,8 +41,9 @@ Result<> FrameReader::take_length() {
   protocol::Reader reader(std::string_view(buffer_.data() + begin_, protocol::kFrameLengthBytes));
   const auto length = reader.integer<std::int32_t>();
   if (length < 0 || length > max_frame_bytes_) {
-    return fail(Error::invalid_argument("a message of {} bytes; at most {} are taken: is this a client of Kafka?",
-                                        length, max_frame_bytes_));
+    return fail(Error::invalid_argument(
+        "invalid message size of {} bytes (the limit is {}); check that the client uses the Kafka protocol", length,
+        max_frame_bytes_));
   }
   begin_ += protocol::kFrameLengthBytes;
   length_ = static_cast<std::size_t>(length);

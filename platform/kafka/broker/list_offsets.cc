@@ -68,11 +68,11 @@ Task<log::OffsetAndTimestamp> find_offset(Broker& broker, log::TopicPartition pa
                                           ListOffsetsRequest::Partition wanted) {
   const std::optional<log::PartitionState> state = broker.store.state(partition);
   if (!state) {
-    co_return protocol::kafka_error(ErrorCode::kUnknownTopicOrPartition, "there is no partition {} of {}",
+    co_return protocol::kafka_error(ErrorCode::kUnknownTopicOrPartition, "partition {} of topic {} does not exist",
                                     partition.partition, partition.topic);
   }
   if (const ErrorCode epoch = check_leader_epoch(wanted.current_leader_epoch); epoch != ErrorCode::kNone)
-    co_return protocol::kafka_error(epoch, "the leader epoch is {}", log::kLeaderEpoch);
+    co_return protocol::kafka_error(epoch, "leader epoch mismatch: the current epoch is {}", log::kLeaderEpoch);
   log::OffsetAndTimestamp end = nothing_found();
   switch (wanted.timestamp) {
     case protocol::kLatestOffset:
@@ -91,7 +91,8 @@ Task<log::OffsetAndTimestamp> find_offset(Broker& broker, log::TopicPartition pa
     }
     default: {
       if (wanted.timestamp < 0)
-        co_return protocol::kafka_error(ErrorCode::kInvalidRequest, "no offset is at time {}", wanted.timestamp);
+        co_return protocol::kafka_error(ErrorCode::kInvalidRequest, "invalid ListOffsets timestamp {}",
+                                        wanted.timestamp);
       const log::Timestamp time{std::chrono::milliseconds(wanted.timestamp)};
       const auto found = co_await broker.store.find_by_time(partition, time);
       co_return co_await find_record(broker, partition, found, wanted.timestamp);

@@ -36,7 +36,8 @@ Task<MetadataResponse::Topic> describe_wanted(Broker& broker, std::string name, 
 Task<log::Topic> find_or_create_topic(Broker& broker, std::string name) {
   if (auto topic = broker.store.topic(name)) co_return *std::move(topic);
   if (!broker.options.auto_create_topics)
-    co_return protocol::kafka_error(ErrorCode::kUnknownTopicOrPartition, "there is no topic {}; create it first", name);
+    co_return protocol::kafka_error(ErrorCode::kUnknownTopicOrPartition, "topic {} does not exist; create it first",
+                                    name);
   Result<log::Topic> made =
       co_await broker.store.create_topic({.name = name, .partitions = broker.options.default_partitions, .configs = {}})
           .result();

@@ -17,9 +17,10 @@ using protocol::RecordBatch;
 // The request as a whole.
 Result<> check_request(const ProduceRequest& request, std::int16_t version) {
   if (version < protocol::kFirstServedProduceVersion)
-    return fail(kafka_error(ErrorCode::kUnsupportedVersion, "use a client of Kafka 0.11 or later"));
+    return fail(kafka_error(ErrorCode::kUnsupportedVersion,
+                            "unsupported Produce version; use a client for Kafka 0.11 or later"));
   if (request.acks < -1 || request.acks > 1)
-    return fail(kafka_error(ErrorCode::kInvalidRequiredAcks, "acks is 0, 1 or -1 (all)"));
+    return fail(kafka_error(ErrorCode::kInvalidRequiredAcks, "acks must be 0, 1 or -1 (all)"));
   if (request.transactional_id) {
     return fail(kafka_error(ErrorCode::kTransactionalIdAuthorizationFailed,
                             "transactions are not supported; produce without a transactional id"));
@@ -29,11 +30,13 @@ Result<> check_request(const ProduceRequest& request, std::int16_t version) {
 
 // Since Kafka 0.11 a partition has one batch in a request (KIP-98: so that its sequence can be checked).
 Result<log::Batch> check_batch(std::optional<protocol::Bytes>&& records) {
-  if (!records) return fail(kafka_error(ErrorCode::kInvalidRecord, "there are no records"));
+  if (!records)
+    return fail(kafka_error(ErrorCode::kInvalidRecord, "the request contains no records for this partition"));
   Result<RecordBatch> batch = RecordBatch::parse(records->value);
   if (!batch) return fail(std::move(batch));
   if (batch->size() != records->value.size())
-    return fail(kafka_error(ErrorCode::kInvalidRecord, "a partition takes one record batch in a request"));
+    return fail(
+        kafka_error(ErrorCode::kInvalidRecord, "a request must contain exactly one record batch per partition"));
   if (Result<> valid = batch->validate(); !valid) return fail(std::move(valid));
   if (batch->is_transactional()) return fail(kafka_error(ErrorCode::kInvalidRecord, "transactions are not supported"));
   log::Batch out{.producer_id = batch->producer_id(),

@@ -24,14 +24,15 @@ Result<std::int32_t> count_assigned(const std::vector<CreateTopicsRequest::Assig
   std::set<std::int32_t> indexes;
   for (const CreateTopicsRequest::Assignment& assignment : assignments) {
     if (assignment.broker_ids != std::vector{kNodeId}) {
-      return fail(kafka_error(ErrorCode::kInvalidReplicaAssignment, "every partition is assigned to the one broker, {}",
-                              kNodeId));
+      return fail(kafka_error(ErrorCode::kInvalidReplicaAssignment,
+                              "every partition must be assigned to broker {}, the only broker", kNodeId));
     }
     indexes.insert(assignment.partition_index);
   }
   const auto count = static_cast<std::int32_t>(assignments.size());
   if (indexes.size() != assignments.size() || *indexes.begin() != 0 || *indexes.rbegin() != count - 1)
-    return fail(kafka_error(ErrorCode::kInvalidReplicaAssignment, "partitions are numbered from 0 without gaps"));
+    return fail(
+        kafka_error(ErrorCode::kInvalidReplicaAssignment, "assigned partitions must be numbered from 0 without gaps"));
   return count;
 }
 
@@ -39,17 +40,19 @@ Result<std::int32_t> partitions_of(const CreateTopicsRequest::Topic& topic, std:
   if (!topic.assignments.empty()) {
     if (topic.partitions != kBrokerDefault || topic.replication_factor != kBrokerDefault) {
       return fail(
-          kafka_error(ErrorCode::kInvalidRequest, "give an assignment of partitions or their number, not both"));
+          kafka_error(ErrorCode::kInvalidRequest,
+                      "specify either a replica assignment or a partition count and replication factor, not both"));
     }
     return count_assigned(topic.assignments);
   }
   if (topic.replication_factor != kBrokerDefault && topic.replication_factor != kReplicationFactor) {
     return fail(kafka_error(ErrorCode::kInvalidReplicationFactor,
-                            "the replication factor is 1, as there is one broker, not {}", topic.replication_factor));
+                            "invalid replication factor {}: there is only one broker, so use 1",
+                            topic.replication_factor));
   }
   const std::int32_t wanted = topic.partitions == kBrokerDefault ? default_partitions : topic.partitions;
   if (wanted < 1 || wanted > kMaxPartitionsPerTopic) {
-    return fail(kafka_error(ErrorCode::kInvalidPartitions, "a topic has 1 to {} partitions, not {}",
+    return fail(kafka_error(ErrorCode::kInvalidPartitions, "the partition count must be between 1 and {}, not {}",
                             kMaxPartitionsPerTopic, wanted));
   }
   return wanted;
@@ -98,18 +101,19 @@ void refuse(Broker& broker, Answer& answer, const Error& error) {
 // Only of how many partitions there are to be is a broker of one node asked; where they are is not a question.
 Task<> add_partitions(Broker& broker, protocol::CreatePartitionsRequest::Topic wanted, bool validate_only) {
   const std::optional<log::Topic> topic = broker.store.topic(wanted.name);
-  if (!topic) co_await kafka_error(ErrorCode::kUnknownTopicOrPartition, "there is no topic {}", wanted.name);
+  if (!topic) co_await kafka_error(ErrorCode::kUnknownTopicOrPartition, "topic {} does not exist", wanted.name);
   if (wanted.count <= topic->partitions || wanted.count > kMaxPartitionsPerTopic) {
-    co_await kafka_error(
-        ErrorCode::kInvalidPartitions, "topic {} has {} partitions, and can have up to {} more, not {}", wanted.name,
-        topic->partitions, kMaxPartitionsPerTopic - topic->partitions, wanted.count - topic->partitions);
+    co_await kafka_error(ErrorCode::kInvalidPartitions,
+                         "topic {} has {} partitions; the count must increase, by at most {}, but the request adds {}",
+                         wanted.name, topic->partitions, kMaxPartitionsPerTopic - topic->partitions,
+                         wanted.count - topic->partitions);
   }
   if (wanted.assignments) {
     const bool all_here = std::ranges::all_of(
         *wanted.assignments, [](const auto& assignment) { return assignment.broker_ids == std::vector{kNodeId}; });
     if (!all_here || wanted.assignments->size() != static_cast<std::size_t>(wanted.count - topic->partitions)) {
-      co_await kafka_error(ErrorCode::kInvalidReplicaAssignment, "an assignment names broker {} for each new partition",
-                           kNodeId);
+      co_await kafka_error(ErrorCode::kInvalidReplicaAssignment,
+                           "the assignment must name broker {} for each new partition", kNodeId);
     }
   }
   if (!validate_only) co_await broker.store.set_partitions(wanted.name, wanted.count);
@@ -125,7 +129,7 @@ Task<CreateTopicsResponse> handle(Broker& broker, Caller, CreateTopicsRequest re
     CreateTopicsResponse::Topic& answer = response.topics.emplace_back();
     answer.name = topic.name;
     if (mentioned[topic.name] > 1) {
-      refuse(broker, answer, kafka_error(ErrorCode::kInvalidRequest, "topic {} is named twice", topic.name));
+      refuse(broker, answer, kafka_error(ErrorCode::kInvalidRequest, "duplicate topic {} in the request", topic.name));
       continue;
     }
     Result<log::TopicSpec> spec = spec_of(topic, broker.options.default_partitions);

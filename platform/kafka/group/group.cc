@@ -109,7 +109,7 @@ void Group::join_known(const Joining& joining) {
       break;
     case GroupState::kEmpty:
     case GroupState::kDead:
-      SKERRY_CHECK(false, "a group with a member is neither empty nor dead");
+      SKERRY_CHECK(false, "a group with members cannot be Empty or Dead");
   }
 }
 

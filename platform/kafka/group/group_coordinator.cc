@@ -55,7 +55,7 @@ class GroupCoordinator::Waiting {
 GroupCoordinator::GroupCoordinator(GroupOptions options) : table_(options) {}
 
 GroupCoordinator::~GroupCoordinator() {
-  SKERRY_CHECK(joins_.empty() && syncs_.empty(), "no call waits when the coordinator goes");
+  SKERRY_CHECK(joins_.empty() && syncs_.empty(), "GroupCoordinator destroyed while calls are still waiting");
 }
 
 Task<JoinAnswer> GroupCoordinator::join(JoinCall call) {

@@ -32,17 +32,17 @@ GroupMember* GroupMembers::find_static(std::string_view instance_id) {
 GroupMember& GroupMembers::add(GroupMember member) {
   if (member.instance_id) {
     const bool fresh = ids_by_instance_.emplace(*member.instance_id, member.id).second;
-    SKERRY_CHECK(fresh, "an instance id belongs to one member");
+    SKERRY_CHECK(fresh, "duplicate group instance id");
   }
   if (members_.empty()) leader_ = member.id;
   const auto [place, added] = members_.try_emplace(member.id, std::move(member));
-  SKERRY_CHECK(added, "a member is added once");
+  SKERRY_CHECK(added, "duplicate member id");
   return place->second;
 }
 
 void GroupMembers::remove(const std::string& id) {
   const auto found = members_.find(id);
-  SKERRY_CHECK(found != members_.end(), "a member that is removed is in the group");
+  SKERRY_CHECK(found != members_.end(), "cannot remove an unknown member");
   if (found->second.instance_id) ids_by_instance_.erase(*found->second.instance_id);
   const bool led = leader_ == found->first;
   members_.erase(found);
@@ -51,13 +51,13 @@ void GroupMembers::remove(const std::string& id) {
 
 GroupMember& GroupMembers::rename(const std::string& old_id, std::string new_id) {
   auto node = members_.extract(old_id);
-  SKERRY_CHECK(!node.empty(), "a member that is renamed is in the group");
+  SKERRY_CHECK(!node.empty(), "cannot rename an unknown member");
   if (leader_ == node.key()) leader_ = new_id;
   node.mapped().id = new_id;
   if (node.mapped().instance_id) ids_by_instance_[*node.mapped().instance_id] = new_id;
   node.key() = std::move(new_id);
   const auto inserted = members_.insert(std::move(node));
-  SKERRY_CHECK(inserted.inserted, "a new member id is unique");
+  SKERRY_CHECK(inserted.inserted, "the new member id is already in use");
   return inserted.position->second;
 }
 
@@ -93,7 +93,7 @@ std::string GroupMembers::choose_protocol() const {
   std::vector<std::pair<std::string_view, std::size_t>> votes;
   for (const MemberProtocol& protocol : members_.at(leader_).protocols)
     if (all_support(protocol.name)) votes.emplace_back(protocol.name, 0);
-  SKERRY_CHECK(!votes.empty(), "every member that was let in knows a protocol of all");
+  SKERRY_CHECK(!votes.empty(), "the group's members have no protocol in common");
   for (const auto& [id, member] : members_) {
     for (const MemberProtocol& protocol : member.protocols) {
       const auto candidate = std::ranges::find(votes, protocol.name, &std::pair<std::string_view, std::size_t>::first);

@@ -82,7 +82,7 @@ Result<> ActiveSegment::open_reader() {
 }
 
 Result<std::vector<BatchLocation>> ActiveSegment::write(std::span<const StoredEntry> entries) {
-  if (broken_) return fail(Error::internal("the log failed earlier and takes no more entries"));
+  if (broken_) return fail(Error::internal("the log rejects new entries after an earlier write failure"));
   frame_.clear();
   disk::FrameBuilder frame(frame_, next_entry_);
   std::vector<BatchLocation> locations;
@@ -101,7 +101,7 @@ Result<std::vector<BatchLocation>> ActiveSegment::write(std::span<const StoredEn
   auto location = locations.begin();
   for (const StoredEntry& entry : entries)
     if (entry.batch_head)
-      SKERRY_CHECK(index_.add(entry.batch_head->partition, *location++), "batches are written in the order of offsets");
+      SKERRY_CHECK(index_.add(entry.batch_head->partition, *location++), "batches must be written in offset order");
   return locations;
 }
 

@@ -28,7 +28,9 @@ AppendWatch::~AppendWatch() {
   }
 }
 
-AppendWatches::~AppendWatches() { SKERRY_CHECK(watches_.empty(), "watches end before what they watch"); }
+AppendWatches::~AppendWatches() {
+  SKERRY_CHECK(watches_.empty(), "AppendWatches destroyed while watches are still registered");
+}
 
 void AppendWatches::wake(const PartitionKey& partition) {
   std::lock_guard lock(mutex_);

@@ -57,8 +57,8 @@ Result<> close_ranks(std::span<const BatchLocation> batches, std::string& out, s
     if (!is_there(batch, std::string_view(out).substr(from, batch.size))) {
       out.resize(place);
       return fail(
-          Error::data_loss("the batch at offset {} is not where it should be: the log is damaged; restore "
-                           "the data directory from a backup",
+          Error::data_loss("the log is damaged: the batch at offset {} is not at its indexed position; restore the "
+                           "data directory from a backup",
                            batch.base_offset));
     }
     if (from != place) std::memmove(out.data() + place, out.data() + from, batch.size);
@@ -106,7 +106,7 @@ bool read_cached_batches(const disk::Reader& file, std::span<const BatchLocation
   const std::size_t before = out.size();
   const auto read = [&](std::uint64_t at, std::span<char> piece) -> Result<> {
     if (file.read_cached(at, piece)) return {};
-    return fail(Error::unavailable("not in memory"));
+    return fail(Error::unavailable("the data is not in the page cache"));
   };
   if (read_pieces(batches, out, read)) return true;
   out.resize(before);

@@ -23,7 +23,7 @@ Commits CommitQueue::add(std::vector<Change> changes) {
     if (stopped_ || full) {
       commit->outcome.emplace(
           fail(stopped_ ? stopping()
-                        : kafka_error(ErrorCode::kRequestTimedOut, "too much waits for the disk: try again later")));
+                        : kafka_error(ErrorCode::kRequestTimedOut, "the disk write queue is full: try again later")));
       commit->done.set();
       continue;
     }

@@ -37,7 +37,7 @@ Error for_clients(const Error& error) {
                        "the disk is full ({}): free space on it, or delete records "
                        "or topics",
                        error.message());
-  return kafka_error(ErrorCode::kKafkaStorageError, "the log cannot be written until the broker is started again: {}",
+  return kafka_error(ErrorCode::kKafkaStorageError, "the log cannot be written until the broker is restarted: {}",
                      error.message());
 }
 
@@ -81,7 +81,7 @@ Result<> DurableLog::recover() {
     if (*recovered) return {};
     if (auto removed = disk_.remove(newest.log_path); !removed) return removed;
   }
-  if (!sealed_.empty()) return fail(damaged_segment(*sealed_.back(), "it is not the newest segment, which is missing"));
+  if (!sealed_.empty()) return fail(damaged_segment(*sealed_.back(), "a newer segment is missing"));
   return begin_store();
 }
 
@@ -127,7 +127,7 @@ Result<bool> DurableLog::recover_from(SealedSegment newest) {
     if (!checkpoint_end) {
       const auto* first = std::get_if<Entry>(&entry);
       if (first == nullptr || !first->has_checkpoint())
-        return fail(damaged_segment(newest, "it is not the newest segment, which is missing"));
+        return fail(damaged_segment(newest, "a newer segment is missing"));
       checkpoint_end = position + 1 + first->ByteSizeLong();
       active_in_page_cache_ = first->checkpoint().in_page_cache();
       state_.restore(first->checkpoint());
@@ -176,8 +176,8 @@ Result<> DurableLog::check_complete() {
 
 Error DurableLog::missing(const PartitionKey& key, const Error& error) const {
   return Error::data_loss(
-      "the log in {} is damaged: of topic {}, partition {}, {}: a segment file is not there any more; restore the data "
-      "directory from a backup",
+      "the log in {} is damaged: in topic {}, partition {}, {} because a segment file no longer exists; restore the "
+      "data directory from a backup",
       directory_, state_.find_topic(key.topic)->topic.name, key.partition, error.message());
 }
 
@@ -231,7 +231,7 @@ void DurableLog::write(WritePlan& plan) {
 }
 
 Result<> DurableLog::begin_segment(WritePlan& plan) {
-  if (write_broken_ || active_->broken()) return fail(Error::internal("it failed earlier"));
+  if (write_broken_ || active_->broken()) return fail(Error::internal("an earlier write failed"));
   // From now on it counts as whole.
   if (auto synced = active_->sync(); !synced) return synced;
   auto fresh = ActiveSegment::create(disk_, directory_, active_->number() + 1, *plan.checkpoint, options_.durability,
@@ -243,7 +243,7 @@ Result<> DurableLog::begin_segment(WritePlan& plan) {
 }
 
 Result<> DurableLog::write_entries(WritePlan& plan) {
-  if (write_broken_) return fail(Error::internal("it failed earlier"));
+  if (write_broken_) return fail(Error::internal("an earlier write failed"));
   auto locations = active_->write(plan.entries);
   if (!locations) return fail(std::move(locations));
   plan.locations = *std::move(locations);
@@ -275,7 +275,7 @@ void DurableLog::apply(WritePlan& plan, std::vector<PartitionKey>& changed) {
   for (std::size_t i = 0; i < plan.entries.size(); ++i) {
     const StoredEntry& stored = plan.entries[i];
     if (stored.batch_head) {
-      SKERRY_CHECK(state_.apply(*stored.batch_head, *location++), "a batch goes where it was planned to go");
+      SKERRY_CHECK(state_.apply(*stored.batch_head, *location++), "a written batch must apply at its planned offset");
       if (changed.empty() || changed.back() != stored.batch_head->partition)
         changed.push_back(stored.batch_head->partition);
     } else {

@@ -40,7 +40,7 @@ std::string encode_batch_head(const BatchHead& head) {
 
 std::string encode_entry(const storage::Entry& entry) {
   std::string out(1, kMessageKind);
-  SKERRY_CHECK(entry.AppendToString(&out), "a message that is made here can be encoded");
+  SKERRY_CHECK(entry.AppendToString(&out), "cannot serialize a log entry");
   return out;
 }
 
@@ -50,11 +50,11 @@ Result<std::variant<BatchEntry, storage::Entry>> decode_entry(std::string_view b
     bytes.remove_prefix(1);
     if (!entry.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) ||
         entry.change_case() == storage::Entry::CHANGE_NOT_SET)
-      return fail(Error::data_loss("an entry is not understood: it was written by a newer version"));
+      return fail(Error::data_loss("cannot decode a log entry: it was written by a newer version"));
     return entry;
   }
   if (!bytes.starts_with(kBatchKind) || bytes.size() < kBatchHeadBytes + kRecordBatchHeadBytes)
-    return fail(Error::data_loss("an entry is not understood: it was written by a newer version"));
+    return fail(Error::data_loss("cannot decode a log entry: it was written by a newer version"));
   bytes.remove_prefix(1);
   BatchEntry entry;
   BatchHead& head = entry.head;
@@ -67,13 +67,13 @@ Result<std::variant<BatchEntry, storage::Entry>> decode_entry(std::string_view b
   head.producer_id = take_signed(bytes);
   head.producer_epoch = static_cast<std::int16_t>(take_integer<std::uint16_t>(bytes));
   head.base_sequence = static_cast<std::int32_t>(take_integer<std::uint32_t>(bytes));
-  if (!plausible(head)) return fail(Error::data_loss("the head of a batch makes no sense"));
+  if (!plausible(head)) return fail(Error::data_loss("invalid batch header in a log entry"));
   entry.batch = bytes;
   return entry;
 }
 
 void place_batch(std::string& batch, Offset base_offset) {
-  SKERRY_CHECK(batch.size() >= kRecordBatchHeadBytes, "a batch has a whole head");
+  SKERRY_CHECK(batch.size() >= kRecordBatchHeadBytes, "the batch is shorter than its header");
   // Kafka's integers are big endian.
   for (int i = 0; i < 8; ++i)
     batch[static_cast<std::size_t>(i)] = static_cast<char>(static_cast<std::uint64_t>(base_offset) >> (56 - 8 * i));
@@ -82,7 +82,7 @@ void place_batch(std::string& batch, Offset base_offset) {
 }
 
 Offset placed_at(std::string_view batch) {
-  SKERRY_CHECK(batch.size() >= kRecordBatchHeadBytes, "a batch has a whole head");
+  SKERRY_CHECK(batch.size() >= kRecordBatchHeadBytes, "the batch is shorter than its header");
   std::uint64_t offset = 0;
   for (std::size_t i = 0; i < 8; ++i) offset = offset << 8 | static_cast<unsigned char>(batch[i]);
   return static_cast<Offset>(offset);

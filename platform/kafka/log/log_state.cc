@@ -128,7 +128,7 @@ Result<PartitionKey> LogState::key_of(const TopicPartition& partition) const {
 
 Result<const TopicState*> LogState::existing(const std::string& name) const {
   const TopicState* topic = find_topic(name);
-  if (topic == nullptr) return fail(kafka_error(ErrorCode::kUnknownTopicOrPartition, "there is no topic {}", name));
+  if (topic == nullptr) return fail(kafka_error(ErrorCode::kUnknownTopicOrPartition, "topic {} does not exist", name));
   return topic;
 }
 
@@ -196,7 +196,7 @@ std::vector<PartitionKey> LogState::apply(const Entry& entry) {
 Result<> LogState::apply(const BatchHead& head, const BatchLocation& location) {
   PartitionLog* partition = find(head.partition);
   if (partition == nullptr || head.base_offset != partition->next_offset())
-    return fail(Error::data_loss("a batch at offset {} does not follow what is before it", head.base_offset));
+    return fail(Error::data_loss("the batch at offset {} does not follow the previous batch", head.base_offset));
   partition->append(location);
   if (head.producer_id != kNoProducerId) producers_.record({head.producer_id, head.partition}, head);
   return {};
@@ -292,18 +292,19 @@ Result<> LogState::check(Entry& entry) const {
 
 Result<> LogState::check_spec(const TopicSpec& spec) const {
   if (!legal_topic_name(spec.name))
-    return refuse(ErrorCode::kInvalidTopicException,
-                  fmt::format("a topic's name has 1 to {} letters, digits, '.', '_' and '-', and is not '.' or '..'",
-                              kMaxTopicNameBytes));
-  if (spec.partitions < 1) return refuse(ErrorCode::kInvalidPartitions, "a topic has at least one partition");
+    return refuse(
+        ErrorCode::kInvalidTopicException,
+        fmt::format("invalid topic name: use 1 to {} letters, digits, '.', '_' or '-'; '.' and '..' are not allowed",
+                    kMaxTopicNameBytes));
+  if (spec.partitions < 1) return refuse(ErrorCode::kInvalidPartitions, "a topic must have at least one partition");
   if (auto config = parse_configs(spec.configs, options_.defaults); !config) return fail(std::move(config));
   if (find_topic(spec.name) != nullptr)
-    return refuse(ErrorCode::kTopicAlreadyExists, fmt::format("topic {} exists", spec.name));
+    return refuse(ErrorCode::kTopicAlreadyExists, fmt::format("topic {} already exists", spec.name));
   if (topics_.size() >= options_.limits.max_topics)
     return refuse(ErrorCode::kPolicyViolation,
-                  fmt::format("there are {} topics, which is the limit; delete some first", topics_.size()));
+                  fmt::format("the limit of {} topics has been reached; delete unused topics", topics_.size()));
   if (static_cast<std::size_t>(spec.partitions) + partition_count_ > options_.limits.max_partitions)
-    return refuse(ErrorCode::kPolicyViolation, fmt::format("with {} more there would be more than {} partitions",
+    return refuse(ErrorCode::kPolicyViolation, fmt::format("adding {} partitions would exceed the broker's limit of {}",
                                                            spec.partitions, options_.limits.max_partitions));
   return {};
 }
@@ -321,17 +322,18 @@ Result<> LogState::check_partitions(const storage::SetPartitions& change) const 
   const std::int32_t now = (*topic)->topic.partitions;
   if (change.partitions() <= now)
     return refuse(ErrorCode::kInvalidPartitions,
-                  fmt::format("topic {} has {} partitions already; it can only get more", change.name(), now));
+                  fmt::format("topic {} already has {} partitions; the count can only increase", change.name(), now));
   if (partition_count_ + static_cast<std::size_t>(change.partitions() - now) > options_.limits.max_partitions)
-    return refuse(ErrorCode::kPolicyViolation,
-                  fmt::format("there would be more than {} partitions", options_.limits.max_partitions));
+    return refuse(
+        ErrorCode::kPolicyViolation,
+        fmt::format("the request would exceed the broker's limit of {} partitions", options_.limits.max_partitions));
   return {};
 }
 
 Result<> LogState::check_starts(storage::SetLogStarts& change) const {
   for (auto& start : *change.mutable_starts()) {
     const PartitionLog* partition = find({start.topic_id(), start.partition()});
-    if (partition == nullptr) return refuse(ErrorCode::kUnknownTopicOrPartition, "there is no such partition any more");
+    if (partition == nullptr) return refuse(ErrorCode::kUnknownTopicOrPartition, "the partition no longer exists");
     if (start.offset() == -1) start.set_offset(partition->next_offset());
     if (start.offset() < 0 || start.offset() > partition->next_offset())
       return refuse(ErrorCode::kOffsetOutOfRange, fmt::format("offset {} is not between 0 and the high watermark {}",
@@ -348,7 +350,7 @@ Result<> LogState::check_offsets(const storage::CommitOffsets& change) const {
     if (auto key = key_of(partition); !key) return fail(std::move(key));
     if (offset.metadata().size() > kMaxOffsetMetadataBytes)
       return refuse(ErrorCode::kInvalidRequest,
-                    fmt::format("an offset's metadata has at most {} bytes", kMaxOffsetMetadataBytes));
+                    fmt::format("offset metadata exceeds the limit of {} bytes", kMaxOffsetMetadataBytes));
     if (group != nullptr && group->offsets.contains(partition)) continue;
     bytes += OffsetTable::bytes_of(change.group(), partition, offset.metadata().size());
   }
@@ -359,7 +361,7 @@ Result<> LogState::check_offsets(const storage::CommitOffsets& change) const {
   if (too_many_groups || offsets_.bytes() + bytes > limits.max_offset_bytes ||
       offsets_.size() + static_cast<std::size_t>(change.offsets_size()) > limits.max_offsets)
     return refuse(ErrorCode::kPolicyViolation,
-                  "the store keeps no more committed offsets; delete groups that are not used any more");
+                  "the limit on committed offsets has been reached; delete unused consumer groups");
   return {};
 }
 
@@ -378,13 +380,13 @@ storage::Checkpoint LogState::checkpoint() const {
 }
 
 void LogState::restore(const storage::Checkpoint& checkpoint) {
-  SKERRY_CHECK(topics_.empty() && producers_.size() == 0, "a state is restored once");
+  SKERRY_CHECK(topics_.empty() && producers_.size() == 0, "restore() requires an empty LogState");
   for (const auto& entry : checkpoint.topics()) {
     add_topic(entry.topic());
     TopicState* topic = find_mutable(entry.topic().name());
     SKERRY_CHECK(
         entry.log_starts_size() == topic->topic.partitions && entry.next_offsets_size() == topic->topic.partitions,
-        "a checkpoint, whose checksum is good, says of each partition where it is");
+        "a checkpoint must contain the offsets of every partition");
     for (int i = 0; i < entry.log_starts_size(); ++i)
       topic->partitions[static_cast<std::size_t>(i)] = PartitionLog(entry.log_starts(i), entry.next_offsets(i));
   }

@@ -530,7 +530,8 @@ Task<> LogStore::run_maintenance() {
   while (true) {
     co_await sleep(options_.maintenance_interval);
     if (auto maintained = co_await maintain().result(); !maintained)
-      skerry::log::warning("log maintenance failed; it is tried again", {{"error", maintained.error().message()}});
+      skerry::log::warning("log maintenance failed; retrying at the next interval",
+                           {{"error", maintained.error().message()}});
   }
 }
 

@@ -15,7 +15,7 @@ Error missing_records(Offset first, Offset last) {
 }  // namespace
 
 void PartitionLog::append(const BatchLocation& batch) {
-  SKERRY_CHECK(batch.base_offset == next_offset_, "a batch begins where the last one ended");
+  SKERRY_CHECK(batch.base_offset == next_offset_, "a batch must start at the partition's next offset");
   recent_.push_back(batch);
   next_offset_ = batch.last_offset() + 1;
   bytes_ += batch.size;

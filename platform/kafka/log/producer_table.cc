@@ -100,7 +100,7 @@ void ProducerTable::forget_topic(TopicId topic) {
 }
 
 void ProducerTable::restore(const ProducerKey& key, ProducerState state) {
-  SKERRY_CHECK(!producers_.contains(key), "a producer is restored once");
+  SKERRY_CHECK(!producers_.contains(key), "duplicate producer in a checkpoint");
   producers_.emplace(key, order_.insert(order_.end(), Entry{key, std::move(state)}));
 }
 

@@ -24,7 +24,8 @@ class BatchWriter {
     const std::size_t position = written_ + frame_->add(head, entry.batch) + head.size();
     if (!index_.add(entry.head.partition,
                     location_of(entry.head, static_cast<std::uint32_t>(position), entry.batch.size())))
-      return fail(Error::data_loss("offset {} does not follow the one before", entry.head.base_offset));
+      return fail(
+          Error::data_loss("the batch at offset {} does not follow the previous batch", entry.head.base_offset));
     ++next_entry_;
     return frame_->payload_bytes() < kRewrittenFrameBytes ? Result<>() : flush();
   }

@@ -140,14 +140,14 @@ Result<std::vector<BatchLocation>> load_batches(disk::Disk& disk, const Run& run
   if (!builder) return fail(std::move(builder));
   const auto* batches = builder->find(summary.partition);
   if (batches == nullptr || batches->back().last_offset() != summary.last_offset)
-    return fail(damaged_segment(*run.segment, "records that its index names are not there"));
+    return fail(damaged_segment(*run.segment, "records listed in the index are missing"));
   return *batches;
 }
 
 Error damaged_segment(const SealedSegment& segment, const std::string& problem) {
   return Error::data_loss(
-      "the log is damaged, {}: {}. Records that were acknowledged may be lost; restore the data directory from a "
-      "backup, or, to go on without what is in this directory, move it away",
+      "the log is damaged: {}: {}. Acknowledged records may be lost; restore the data directory from a backup, or move "
+      "the directory away to start without its data",
       segment.log_path, problem);
 }
 

@@ -112,7 +112,7 @@ Result<> check_number(const NumberConfig& allowed, std::string_view value) {
 Result<> check_kept(const NumberConfig& allowed, std::string_view value) {
   if (allowed.type == Type::kBoolean) {
     if (value == "true" || value == "false") return {};
-    return fail(invalid(fmt::format("{}={} is neither true nor false", allowed.name, value)));
+    return fail(invalid(fmt::format("{}={} is invalid; use true or false", allowed.name, value)));
   }
   if (allowed.type != Type::kDouble) return check_number(allowed, value);
   const auto number = parse_number<double>(value);
@@ -125,13 +125,14 @@ Result<> check_kept(const NumberConfig& allowed, std::string_view value) {
 Result<> parse_one(const std::string& name, const std::string& value, EffectiveConfig& config) {
   if (auto fixed = std::ranges::find(kFixedConfigs, name, &FixedConfig::name); fixed != kFixedConfigs.end()) {
     if (value == fixed->value) return {};
-    return fail(invalid(fmt::format("{}={} is not supported; the one value is {}", name, value, fixed->value)));
+    return fail(
+        invalid(fmt::format("{}={} is not supported; the only supported value is {}", name, value, fixed->value)));
   }
   const auto name_of = [](const KeptConfig& kept) { return kept.allowed.name; };
   if (auto kept = std::ranges::find(kKeptConfigs, name, name_of); kept != kKeptConfigs.end())
     return check_kept(kept->allowed, value);
   const auto known = std::ranges::find(kNumberConfigs, name, &NumberConfig::name);
-  if (known == kNumberConfigs.end()) return fail(invalid(fmt::format("there is no topic configuration {}", name)));
+  if (known == kNumberConfigs.end()) return fail(invalid(fmt::format("unknown topic configuration {}", name)));
   if (auto checked = check_number(*known, value); !checked) return checked;
   apply(config, name, *parse_number(value));
   return {};

@@ -50,7 +50,7 @@ const Api* find_api(std::int16_t key) {
 
 const Api& api_of(ApiKey key) {
   const Api* api = find_api(static_cast<std::int16_t>(key));
-  SKERRY_CHECK(api != nullptr, "every key of the enumeration is in the table");
+  SKERRY_CHECK(api != nullptr, "the ApiKey is missing from the API table");
   return *api;
 }
 

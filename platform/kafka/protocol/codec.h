@@ -143,7 +143,7 @@ class Decoder {
     if (!is_flexible_) return reader_.integer<Classic>();
     const std::uint32_t compact = reader_.unsigned_varint();
     if (compact > static_cast<std::uint32_t>(std::numeric_limits<std::int32_t>::max())) {
-      reader_.fail("a length is more than what follows");
+      reader_.fail("a length exceeds the remaining bytes");
       return 0;
     }
     return static_cast<std::int32_t>(compact) - 1;
@@ -153,9 +153,9 @@ class Decoder {
   template <class T>
   void read_elements(std::vector<T>& elements, std::int32_t count) {
     if (count < 0 || static_cast<std::size_t>(count) > reader_.remaining())
-      reader_.fail("an array has more elements than there are bytes, or a negative number of them");
+      reader_.fail("an array length is negative or exceeds the remaining bytes");
     for (std::int32_t i = 0; i < count && !reader_.failed(); ++i) {
-      if (++elements_ > kMaxElements) return reader_.fail("its arrays have too many elements");
+      if (++elements_ > kMaxElements) return reader_.fail("too many array elements");
       read(elements.emplace_back());
     }
   }

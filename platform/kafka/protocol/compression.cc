@@ -21,12 +21,11 @@ constexpr std::size_t kPieceBytes = std::size_t{64} << 10;
 using Piece = std::array<char, kPieceBytes>;
 
 Error corrupt(std::string_view codec) {
-  return kafka_error(ErrorCode::kCorruptMessage, "the records are not {}, or are cut off", codec);
+  return kafka_error(ErrorCode::kCorruptMessage, "cannot decompress the records: invalid or truncated {} data", codec);
 }
 
 Error too_large(std::size_t max_bytes) {
-  return kafka_error(ErrorCode::kMessageTooLarge, "the records are larger than {} bytes when they are expanded",
-                     max_bytes);
+  return kafka_error(ErrorCode::kMessageTooLarge, "the decompressed records exceed the limit of {} bytes", max_bytes);
 }
 
 Result<> add(std::string& out, std::string_view piece, std::size_t max_bytes) {
@@ -38,7 +37,7 @@ Result<> add(std::string& out, std::string_view piece, std::size_t max_bytes) {
 Result<std::string> from_gzip(std::string_view bytes, std::size_t max_bytes) {
   constexpr int kGzipWindow = MAX_WBITS + 16;
   z_stream stream{};
-  if (inflateInit2(&stream, kGzipWindow) != Z_OK) return fail(Error::internal("zlib has no memory"));
+  if (inflateInit2(&stream, kGzipWindow) != Z_OK) return fail(Error::internal("cannot initialize zlib: out of memory"));
   const Defer end([&] { inflateEnd(&stream); });
   // zlib's type has no const; it does not write there.
   stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));
@@ -77,7 +76,7 @@ Result<std::string> from_zstd(std::string_view bytes, std::size_t max_bytes) {
 Result<std::string> from_lz4(std::string_view bytes, std::size_t max_bytes) {
   LZ4F_dctx* made = nullptr;
   if (LZ4F_isError(LZ4F_createDecompressionContext(&made, LZ4F_VERSION)) != 0)
-    return fail(Error::internal("lz4 has no memory"));
+    return fail(Error::internal("cannot initialize lz4: out of memory"));
   const std::unique_ptr<LZ4F_dctx, decltype(&LZ4F_freeDecompressionContext)> context(made,
                                                                                      &LZ4F_freeDecompressionContext);
   std::string out;
@@ -143,8 +142,8 @@ Result<std::string> decompress(Compression compression, std::string_view bytes, 
     case Compression::kZstd:
       return from_zstd(bytes, max_bytes);
   }
-  return fail(
-      kafka_error(ErrorCode::kUnsupportedCompressionType, "there is no codec {}", static_cast<int>(compression)));
+  return fail(kafka_error(ErrorCode::kUnsupportedCompressionType, "unknown compression codec {}",
+                          static_cast<int>(compression)));
 }
 
 }  // namespace skerry::platform::kafka::protocol

@@ -54,33 +54,35 @@ std::int32_t advance_sequence(std::int32_t sequence, std::int32_t count) {
 }
 
 Result<RecordBatch> RecordBatch::parse(std::string_view bytes) {
-  if (bytes.size() <= kMagicAt) return fail(kafka_error(ErrorCode::kCorruptMessage, "the record batch is cut off"));
+  if (bytes.size() <= kMagicAt) return fail(kafka_error(ErrorCode::kCorruptMessage, "the record batch is truncated"));
   // In the formats before this one the byte is at the same place.
   const auto magic = number_at<std::int8_t>(bytes, kMagicAt);
   if (magic != kMagic) {
     return fail(kafka_error(ErrorCode::kUnsupportedForMessageFormat,
-                            "record format {} is not supported: use a client of Kafka 0.11 or later", magic));
+                            "record format {} is not supported; use a client for Kafka 0.11 or later", magic));
   }
   const auto length = number_at<std::int32_t>(bytes, kLengthAt);
   if (length < static_cast<std::int32_t>(kRecordBatchHeaderBytes - kRecordBatchLengthEnd))
-    return fail(kafka_error(ErrorCode::kCorruptMessage, "a record batch has the length {}", length));
+    return fail(kafka_error(ErrorCode::kCorruptMessage, "invalid record batch length {}", length));
   const std::size_t size = kRecordBatchLengthEnd + static_cast<std::size_t>(length);
-  if (bytes.size() < size) return fail(kafka_error(ErrorCode::kCorruptMessage, "the record batch is cut off"));
+  if (bytes.size() < size) return fail(kafka_error(ErrorCode::kCorruptMessage, "the record batch is truncated"));
   return RecordBatch(bytes.substr(0, size));
 }
 
 Result<> RecordBatch::validate() const {
   if (checksum() != crc32c(bytes_.substr(kAttributesAt)))
-    return fail(kafka_error(ErrorCode::kCorruptMessage, "the checksum of a record batch is wrong"));
+    return fail(kafka_error(ErrorCode::kCorruptMessage, "record batch checksum mismatch"));
   if (record_count() < 1 || last_offset_delta() != record_count() - 1) {
-    return fail(kafka_error(ErrorCode::kInvalidRecord, "a record batch of {} records takes offsets up to {}",
-                            record_count(), last_offset_delta()));
+    return fail(kafka_error(ErrorCode::kInvalidRecord,
+                            "invalid record batch: {} records with a last offset delta of {}", record_count(),
+                            last_offset_delta()));
   }
   if (is_control()) return fail(kafka_error(ErrorCode::kInvalidRecord, "a producer may not write control batches"));
   if (is_idempotent() && (producer_id() < 0 || producer_epoch() < 0 || base_sequence() < 0))
     return fail(kafka_error(ErrorCode::kInvalidRecord, "an idempotent batch needs a producer epoch and a sequence"));
   if (compression_number() > static_cast<std::uint8_t>(Compression::kZstd))
-    return fail(kafka_error(ErrorCode::kUnsupportedCompressionType, "there is no codec {}", compression_number()));
+    return fail(
+        kafka_error(ErrorCode::kUnsupportedCompressionType, "unknown compression codec {}", compression_number()));
   return compression() == Compression::kNone ? check_records(*this) : Result<>();
 }
 
@@ -99,7 +101,8 @@ std::int32_t RecordBatch::base_sequence() const { return number_at<std::int32_t>
 std::int32_t RecordBatch::record_count() const { return number_at<std::int32_t>(bytes_, kRecordCountAt); }
 
 void assign(std::string& bytes, std::int64_t base_offset, std::int32_t leader_epoch, std::size_t offset_in_bytes) {
-  SKERRY_CHECK(bytes.size() >= offset_in_bytes + kRecordBatchHeaderBytes, "a whole batch is there");
+  SKERRY_CHECK(bytes.size() >= offset_in_bytes + kRecordBatchHeaderBytes,
+               "the buffer must contain a complete batch header");
   put_number(bytes, offset_in_bytes + kBaseOffsetAt, base_offset);
   put_number(bytes, offset_in_bytes + kLeaderEpochAt, leader_epoch);
 }

@@ -61,7 +61,7 @@ void write_record(Writer& out, const NewRecord& record, std::int64_t timestamp_d
 }  // namespace
 
 RecordReader::RecordReader(const RecordBatch& batch) : RecordReader(batch, batch.records()) {
-  SKERRY_CHECK(batch.compression() == Compression::kNone, "the records are not compressed");
+  SKERRY_CHECK(batch.compression() == Compression::kNone, "RecordReader requires uncompressed records");
 }
 
 RecordReader::RecordReader(const RecordBatch& batch, std::string_view records)
@@ -112,7 +112,7 @@ std::vector<RecordHeader> headers_of(const RecordView& record) {
 }
 
 std::string write_batch(std::span<const NewRecord> records, const BatchFields& fields) {
-  SKERRY_CHECK(!records.empty(), "a batch has records");
+  SKERRY_CHECK(!records.empty(), "a batch must contain at least one record");
   const std::int64_t base_timestamp = records.front().timestamp;
   std::string covered;
   Writer writer(covered);
@@ -140,7 +140,7 @@ std::string write_batch(std::span<const NewRecord> records, const BatchFields& f
 
 Result<std::vector<NewRecord>> read_records(const RecordBatch& batch) {
   if (batch.compression() != Compression::kNone)
-    return fail(kafka_error(ErrorCode::kUnsupportedCompressionType, "the batch is compressed"));
+    return fail(kafka_error(ErrorCode::kUnsupportedCompressionType, "cannot read records from a compressed batch"));
   std::vector<NewRecord> records;
   RecordReader reader(batch);
   while (const std::optional<RecordView> view = reader.next())

@@ -5,11 +5,11 @@ namespace skerry::platform::kafka::protocol {
 
 std::string_view Reader::bytes(std::int64_t count) {
   if (count < 0) {
-    fail("a length is negative where none may be");
+    fail("unexpected negative length");
     return {};
   }
   if (static_cast<std::uint64_t>(count) > rest_.size()) {
-    fail("a length is more than what follows");
+    fail("a length exceeds the remaining bytes");
     return {};
   }
   const std::string_view taken = rest_.substr(0, static_cast<std::size_t>(count));
@@ -36,7 +36,7 @@ Result<> Reader::status() const {
 
 Result<> Reader::finish() const {
   if (!failed() && !rest_.empty())
-    return skerry::fail(Error::invalid_argument("malformed message: {} bytes are left at its end", rest_.size()));
+    return skerry::fail(Error::invalid_argument("malformed message: {} trailing bytes", rest_.size()));
   return status();
 }
 
@@ -44,7 +44,7 @@ std::uint64_t Reader::long_varint_of(unsigned bits) {
   std::uint64_t value = 0;
   for (unsigned shift = 0; shift < bits; shift += 7) {
     if (rest_.empty()) {
-      fail("it ends within a number");
+      fail("truncated integer");
       return 0;
     }
     const auto next = static_cast<unsigned char>(rest_.front());
@@ -55,7 +55,7 @@ std::uint64_t Reader::long_varint_of(unsigned bits) {
     value |= static_cast<std::uint64_t>(next & 0x7f) << shift;
     if ((next & 0x80) == 0) return value;
   }
-  fail("a number is too long");
+  fail("a varint is too long");
   return 0;
 }
 

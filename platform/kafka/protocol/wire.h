@@ -32,7 +32,7 @@ class Reader {
   template <std::signed_integral T>
   T integer() {
     if (rest_.size() < sizeof(T)) {
-      fail("it ends within a number");
+      fail("truncated integer");
       return 0;
     }
     std::make_unsigned_t<T> value = 0;

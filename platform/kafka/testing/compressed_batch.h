@@ -30,7 +30,7 @@ inline std::string gzipped(std::string_view bytes) {
   stream.avail_in = static_cast<uInt>(bytes.size());
   stream.next_out = reinterpret_cast<Bytef*>(out.data());
   stream.avail_out = static_cast<uInt>(out.size());
-  SKERRY_CHECK(deflate(&stream, Z_FINISH) == Z_STREAM_END, "there is room for all");
+  SKERRY_CHECK(deflate(&stream, Z_FINISH) == Z_STREAM_END, "the compression buffer is too small");
   out.resize(stream.total_out);
   deflateEnd(&stream);
   return out;

@@ -42,7 +42,7 @@ class TestClient {
     if (!frame) co_return Error::unavailable("the server has closed the connection");
     const protocol::ResponseHead head = co_await protocol::read_response_head(*frame, Response::kKey, version);
     if (head.correlation_id != ++last_received_)
-      co_return Error::internal("response {} came in the place of {}", head.correlation_id, last_received_);
+      co_return Error::internal("received response {}, expected {}", head.correlation_id, last_received_);
     co_return co_await protocol::decode<Response>(head.body, version);
   }
 
@@ -55,7 +55,7 @@ class TestClient {
   /// Waits until the server closes without sending anything more.
   Task<> receive_end() {
     const Result<std::optional<std::string>> frame = co_await frames_.next().result();
-    if (frame && frame->has_value()) co_await Error::internal("the server answers");
+    if (frame && frame->has_value()) co_await Error::internal("unexpected response from the server");
   }
 
  private:
