@@ -1,4 +1,4 @@
-# What the server writes to its disk is made of these messages.
+# The on-disk format of log entries and snapshots.
 skerry_proto_library(skerry_platform_etcd_storage
   ROOT ${PROJECT_SOURCE_DIR}
   PROTOS storage.proto

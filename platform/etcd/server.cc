@@ -15,9 +15,9 @@
 namespace skerry::platform::etcd {
 namespace {
 
-// What etcd's server takes in one message: a request of the largest size, and what is around it.
+// etcd's receive limit: the largest request plus overhead.
 constexpr std::size_t kReceiveBytes = (std::size_t{1536} + 512) << 10;
-// Clients keep a connection for as long as they live, and many calls open on it: a watch or a keep-alive each.
+// Clients keep one connection for their lifetime, with an open call for each watch or keep-alive.
 constexpr std::chrono::hours kIdleTimeout{2};
 constexpr std::uint32_t kMaxStreams = 1'000'000;
 
@@ -26,7 +26,7 @@ http::ServerOptions http_options(std::shared_ptr<net::TlsServer> tls) {
   options.tls = std::move(tls);
   options.http2.max_concurrent_streams = kMaxStreams;
   options.idle_timeout = kIdleTimeout;
-  // A stream of requests has no end to its size; each message has.
+  // Request streams are unbounded; the size limit applies per message.
   options.max_body_bytes = std::numeric_limits<std::uint64_t>::max();
   options.body_timeout = std::chrono::hours(24 * 365);
   return options;
@@ -54,7 +54,7 @@ Task<std::unique_ptr<Server>> Server::open(ServerOptions options) {
   server->engine_metrics_ = std::make_unique<EngineMetrics>(*server->engine_, server->metrics_);
   server->http_ = std::make_unique<http::Server>(server->handler(), http_options(server->options_.tls));
   server->serve_over_grpc();
-  // Nobody asks for the address of a port that the system is yet to choose.
+  // With a fixed port, a request may need the address before listen() returns. With port 0, no client knows it yet.
   server->address_ = server->options_.listen;
   const net::Address bound = co_await server->http_->listen(server->options_.listen);
   if (server->options_.listen.port() == 0) server->address_ = bound;
@@ -88,7 +88,7 @@ Task<> Server::stop(std::chrono::nanoseconds limit) {
   stopped_.set();
 }
 
-// ---- what is not gRPC
+// ---- plain HTTP
 
 http::Handler Server::handler() {
   return [this](http::Request&& request) {

@@ -1,5 +1,5 @@
 # The Kafka protocol over one durable log. protocol/ and the state machine of group/ are pure.
-# What all its parts refuse with.
+# The error codes are a separate library, because log/ uses them too.
 skerry_library(platform_kafka_errors
   SRCS protocol/error_code.cc protocol/errors.cc
   DEPS skerry::base

@@ -13,49 +13,50 @@
 
 namespace skerry::platform::kafka::log {
 
-/// What a topic has unless something was set for it, as Kafka's brokers have it.
+/// Defaults for topics without settings of their own. The values match Kafka's.
 struct TopicDefaults {
-  /// retention.ms: records older than this go. Negative: they stay.
+  /// retention.ms: older records are deleted. A negative value means no limit.
   std::chrono::milliseconds retention = std::chrono::days(7);
-  /// retention.bytes: a partition may lose its oldest records when the rest is at least this large. Negative: it does
-  /// not.
+  /// retention.bytes: a partition's oldest records may be deleted as long as at least this many bytes remain. A
+  /// negative value means no limit.
   std::int64_t retention_bytes = -1;
-  /// max.message.bytes: the largest batch.
+  /// max.message.bytes: the maximum size of a record batch.
   std::int32_t max_message_bytes = 1'048'588;
 };
 
-/// More is refused with kPolicyViolation. Together they keep a checkpoint well below disk::kMaxFrameBytes.
+/// A request that would exceed a limit fails with POLICY_VIOLATION. Together the limits keep a checkpoint well below
+/// disk::kMaxFrameBytes.
 struct LogLimits {
   std::size_t max_topics = 10'000;
-  /// Of all topics together.
+  /// The total over all topics.
   std::size_t max_partitions = 20'000;
   std::size_t max_groups = 10'000;
-  /// Committed offsets of all groups, by number and by bytes with their names and metadata.
+  /// The number of committed offsets over all groups, and their size including names and metadata.
   std::size_t max_offsets = 100'000;
   std::size_t max_offset_bytes = std::size_t{16} << 20;
-  /// Producers with idempotence state, counted in each partition. A new one takes the place of the one that has been
-  /// idle for longest, if that was for min_producer_idle; else it is refused.
+  /// Idempotent producers, counted once per partition. At the limit, a new producer evicts the longest-idle one if that
+  /// one has been idle for min_producer_idle; otherwise the new producer is rejected.
   std::size_t max_producers = 50'000;
   std::chrono::milliseconds min_producer_idle = std::chrono::hours(1);
 };
 
-/// A topic's max.message.bytes can be set up to this.
+/// The upper bound for a topic's max.message.bytes.
 inline constexpr std::int32_t kMaxBatchBytes = 32 << 20;
-/// Length of a committed offset's metadata (Kafka's offset.metadata.max.bytes).
+/// The maximum size of a committed offset's metadata (Kafka's offset.metadata.max.bytes).
 inline constexpr std::size_t kMaxOffsetMetadataBytes = 4096;
-/// Entries that wait for the disk, by number and by bytes; more are refused.
+/// The number and size of entries that may wait for the disk; further entries are rejected.
 inline constexpr std::size_t kMaxQueuedEntries = 50'000;
 inline constexpr std::size_t kMaxQueuedBytes = std::size_t{256} << 20;
-/// Bytes of entries in one sync; more wait for the next. One batch may be larger.
+/// The maximum size of one sync; further entries wait for the next. A single batch may be larger.
 inline constexpr std::size_t kMaxCommitBytes = std::size_t{8} << 20;
-/// Index of closed segments kept in memory to be looked into; what is not there is read from their index files.
+/// The size of the cache for indexes of closed segments. A cache miss reads the index file.
 inline constexpr std::size_t kMaxIndexCacheBytes = std::size_t{32} << 20;
 
 enum class Durability {
-  /// A change is on the medium when its call returns.
+  /// A change is synced to disk before it is acknowledged.
   kFsync,
-  /// A change is in the page cache when its call returns: it survives the end of the process, and is lost with the
-  /// power. What Kafka does by default.
+  /// A change is acknowledged once it is in the page cache, as Kafka does by default. It survives a process crash but
+  /// not a power failure.
   kPageCache,
 };
 
@@ -63,9 +64,9 @@ struct LogOptions {
   TopicDefaults defaults = {};
   LogLimits limits = {};
   Durability durability = Durability::kFsync;
-  /// A segment that is larger is closed, and the next entries begin a new one.
+  /// A segment that exceeds this size is closed, and the next entries start a new one.
   std::uint64_t segment_bytes = std::uint64_t{64} << 20;
-  /// Space that is held back so that records can be deleted when the disk is full.
+  /// Disk space reserved so that records can still be deleted when the disk is full.
   std::uint64_t reserve_bytes = std::uint64_t{1} << 20;
   /// How long the offsets of a group without members are kept (Kafka's offsets.retention.minutes).
   std::chrono::milliseconds offsets_retention = std::chrono::days(7);
@@ -73,7 +74,7 @@ struct LogOptions {
   std::chrono::milliseconds producer_retention = std::chrono::days(1);
   /// Time between two rounds of retention and cleaning.
   std::chrono::milliseconds maintenance_interval = std::chrono::seconds(30);
-  /// The time of day, for retention; the system's when empty.
+  /// The wall clock for retention. If empty, the system clock is used.
   std::function<std::chrono::sys_time<std::chrono::milliseconds>()> clock = nullptr;
 };
 

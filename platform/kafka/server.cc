@@ -20,7 +20,7 @@ namespace {
 constexpr std::string_view kClusterIdFile = "/cluster_id";
 constexpr std::size_t kMaxClusterIdBytes = 64;
 
-// The id that this data has had since it began, so that a client sees whether it talks to what it knew before.
+// Returns the data directory's permanent cluster id, which lets clients detect that the cluster was replaced.
 Result<std::string> cluster_id(disk::Disk& disk, const std::string& directory) {
   const std::string path = directory + std::string(kClusterIdFile);
   Result<std::string> known = disk.read(path, 0, kMaxClusterIdBytes);

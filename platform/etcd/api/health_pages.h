@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What tells over plain HTTP whether the server works, as etcd does. /health fails while any alarm is raised. /livez
-// and /readyz are for whoever starts and stops processes: /livez fails when a restart would help, /readyz when requests
-// should go elsewhere. `?exclude=NAME` leaves out an alarm or a check, `?verbose` lists the checks, and /readyz/NAME is
-// one check alone.
+// etcd-compatible HTTP health checks. /health fails while any alarm is raised. /livez and /readyz are for
+// orchestrators: /livez fails when a restart would help, /readyz when traffic should go elsewhere. `?exclude=NAME`
+// skips an alarm or a check, `?verbose` lists the checks, and /readyz/NAME runs a single check.
 #pragma once
 
 #include <optional>

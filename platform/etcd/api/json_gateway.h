@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// JsonGateway: the etcd v3 API for those who speak JSON and not gRPC, under /v3/ as etcd has it (grpc-gateway): a POST
-// with the request's message, keys and values in base64, 64-bit numbers as strings.
+// JsonGateway serves the etcd v3 API as JSON under /v3/, like etcd's grpc-gateway. Clients POST the request message,
+// with keys and values in base64 and 64-bit integers as strings.
 //
 //   curl http://127.0.0.1:2379/v3/kv/put -d '{"key": "Zm9v", "value": "YmFy"}'
 //
-// Each request is made a gRPC call and handed to the server's own handler in this process, so that limits, permissions
-// and errors are the same. A stream is answered line by line: {"result": {...}}, and {"error": {...}} when it fails.
+// Each request becomes an in-process call to the server's gRPC handler, so limits, permissions and errors are the same.
+// A stream returns one line per message, {"result": {...}}, and {"error": {...}} if it fails.
 #pragma once
 
 #include <string_view>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RangePieces: the answer to a range in several responses, for KV.RangeStream. What was found is shared with the store,
-// so that only the piece under way is in memory as a message, however long the range is. Together the pieces are what
-// Range answers; header, count and `more` come with the last one.
+// RangePieces splits a range result into several responses for KV.RangeStream. The result shares its versions with the
+// store, so only the current piece exists as a message, however large the range is. Together the pieces equal the Range
+// response; the last piece carries the header, the count and `more`.
 //
 //   RangePieces pieces(request, found);
 //   while (std::optional<etcdserverpb::RangeResponse> piece = pieces.next()) co_await send(*std::move(piece));

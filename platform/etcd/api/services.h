@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The services of the etcd v3 API over an engine: what connects the messages of the wire with Engine. Each is a thin
-// adapter; the rules are in the engine and below.
+// The gRPC services of the etcd v3 API. Each is a thin adapter between wire messages and Engine; the rules are in the
+// engine and the layers below it.
 //
 //   for (auto& service : make_services(engine, identity)) grpc_server.add(std::move(service));
 #pragma once

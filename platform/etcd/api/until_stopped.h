@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// until_stopped: runs a task that may wait for ever, and ends it when the server stops.
+// until_stopped runs a task that may wait indefinitely, and ends the task when the server stops.
 //
 //   co_await until_stopped(engine, lock(engine, request));
 #pragma once

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// AccessCheck: whether a caller may do all that a request asks for: every key that it reads, compares, changes or gets
-// back, in transactions whichever way they go, and every key that hangs on a lease it uses. Pure.
+// AccessCheck decides whether a caller is authorized for a whole request: every key that the request reads, compares,
+// changes or returns, in both branches of a transaction, and every key attached to a lease that it uses. Pure.
 //
 //   if (auto allowed = AccessCheck(auth, leases, caller).check(request); !allowed) return fail(std::move(allowed));
 //

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// AuthStore: users, their roles, and what these may do with which keys. A part of the replicated state: it changes by
-// the commands of the log alone. Pure: passwords come in as hashes.
+// AuthStore holds users, their roles and the roles' key permissions. It is part of the replicated state and changes
+// only through log commands. Pure: passwords arrive as hashes.
 //
 //   if (auto applied = auth.apply(command); !applied) return fail(std::move(applied));
 //   if (auto allowed = auth.check_keys(caller, AuthStore::Access::kRead, range); !allowed) ...
 //
-// Every change of users and roles raises the revision; a caller whose name was found out at an older one is refused,
-// and asks again. Rules and errors: etcd API reference, "Auth", and etcd's "Role-based access control".
+// Every change to users or roles increments the auth revision. A caller identified at an older revision is rejected and
+// retries. Rules and errors: etcd API reference, "Auth", and etcd's "Role-based access control".
 #pragma once
 
 #include <cstddef>

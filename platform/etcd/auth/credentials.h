@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Credentials: what the client of the running gRPC call has shown of itself: the token that it got when it logged in,
-// or the common name in its certificate. It travels with the task's context, so that a lock or an election, which makes
-// several requests for its client, makes them in that client's name.
+// Credentials identify the client of the current gRPC call, by its login token or the common name of its certificate.
+// They travel in the task's context, so the requests that a lock or an election makes run on behalf of that client.
 #pragma once
 
 #include <string_view>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// KeySet: the keys that somebody may read, or write: any number of ranges, merged where they touch, so that one look-up
-// answers whether a whole range is in it. Pure.
+// KeySet holds the keys that a user may read or write. Adjacent and overlapping ranges are merged, so one lookup
+// decides whether the set contains a whole range. Pure.
 //
 //   KeySet readable;
 //   readable.add(KeyRange::prefix("/shop/"));

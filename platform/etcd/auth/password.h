@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Passwords as bcrypt hashes, the form in which etcd keeps them: a hash made by either is understood by the other. Both
-// functions compute for tens of milliseconds, on purpose: call them through blocking().
+// bcrypt password hashes, interchangeable with etcd's. Both functions deliberately take tens of milliseconds of CPU
+// time, so call them through blocking().
 //
 //   std::string hash = co_await blocking([&] { return hash_password(password, options.bcrypt_cost); });
 #pragma once

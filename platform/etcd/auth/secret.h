@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Comparing what a client shows with a secret: the time it takes says nothing of where the two differ, so that nobody
-// finds a secret out piece by piece.
+// Constant-time comparison of client input with a secret. The duration does not reveal where the two differ, which
+// prevents timing attacks.
 #pragma once
 
 #include <cstddef>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TokenTable: which token stands for which user. A token lives as long as it is used: each look-up gives it its whole
-// time again. Tokens are no part of the replicated state, and are gone when the server ends: clients log in again when
-// theirs is refused. Pure: tokens and the time come from the caller.
+// TokenTable maps authentication tokens to users. Each lookup resets the token's TTL. Tokens are not part of the
+// replicated state and do not survive a restart; a client logs in again when its token is rejected. Pure: the caller
+// supplies tokens and the time.
 //
 //   tokens.add(token, "alice", now);
 //   if (const std::string* user = tokens.find(token, now)) ...

@@ -13,12 +13,12 @@ namespace {
 
 using namespace bolt;
 
-// Before the trees: two metas, the free list, and the bucket of buckets.
+// The trees follow two meta pages, the free list and the root bucket.
 constexpr std::uint64_t kFreeListPage = 2;
 constexpr std::uint64_t kRootPage = 3;
 constexpr std::uint64_t kFirstTreePage = 4;
 
-/// A page of a tree while elements are added.
+/// Builds one tree page.
 class PageBuilder {
  public:
   explicit PageBuilder(std::uint16_t kind) : kind_(kind) {}
@@ -36,7 +36,7 @@ class PageBuilder {
     data_ += key;
   }
 
-  /// Appends the page, and gives how many places it takes: a large entry has more than one.
+  /// Appends the page and returns the number of page slots used; a large entry needs several.
   std::uint64_t write(std::uint64_t id, std::string& out) const {
     const std::uint64_t pages = (size_bytes() + kBoltPageBytes - 1) / kBoltPageBytes;
     const std::size_t end = out.size() + pages * kBoltPageBytes;
@@ -87,7 +87,7 @@ void write_meta(std::uint64_t transaction, std::uint64_t pages, std::string& out
   out.resize(end);
 }
 
-// Far more than a file of any size has.
+// Far deeper than any valid tree.
 constexpr int kMaxDepth = 32;
 constexpr std::size_t kMaxPageBytes = 65536;
 
@@ -154,14 +154,14 @@ void BoltPages::add_leaf(std::string& out) {
   next_page_ += page.write(next_page_, out);
 }
 
-// One level above the pages that have none, until there is one page: the root.
+// Adds levels of branch pages until only the root remains.
 void BoltPages::add_branches(std::string& out) {
   while (level_.size() > 1) {
     std::vector<Child> above;
     for (std::size_t i = 0; i < level_.size();) {
       above.push_back({level_[i].first_key, next_page_});
       PageBuilder page(kBranch);
-      // Two at least, or a tree of long keys would never end.
+      // Take at least two children, or a tree with long keys would never converge to a root.
       for (int children = 0; i < level_.size() && (children < 2 || page.has_room(level_[i].first_key.size())); ++i) {
         page.add_branch(level_[i].first_key, level_[i].page);
         ++children;
@@ -210,7 +210,7 @@ struct BoltReader::Element {
   std::string_view key;
   std::string_view value;
 
-  /// The element at an index of a page, which has that many.
+  /// Reads element `index`, which must be below the page's element count.
   static std::optional<Element> read(std::string_view page, std::size_t index, bool is_leaf) {
     const std::size_t at = kPageHeadBytes + index * kElementBytes;
     if (page.size() < at + kElementBytes) return std::nullopt;
@@ -228,14 +228,14 @@ struct BoltReader::Element {
   }
 };
 
-// Each page of a tree is met once. In a damaged file pages may refer to each other in circles.
+// Limits the pages visited: a valid tree reaches each page once, but a damaged file may contain cycles.
 struct BoltReader::Walk {
   const Visit& visit;
   std::size_t pages_left;
 };
 
 Result<BoltReader> BoltReader::open(std::string_view file) {
-  // The second meta is one page further, and the first one, which says how long a page is, may be the damaged one.
+  // The second meta page follows the first. If the first is damaged, the page size is unknown, so try each size.
   std::optional<Meta> newest = read_meta(file, 0);
   for (std::size_t page = newest ? newest->page_bytes : 1024; page <= kMaxPageBytes; page *= 2) {
     const std::optional<Meta> second = read_meta(file, page);
@@ -283,7 +283,7 @@ Result<> BoltReader::visit_bucket(std::string_view header, const Visit& visit) c
   if (header.size() < kBucketHeadBytes) return damaged("truncated bucket header");
   std::string_view rest = header;
   const auto root = take_integer<std::uint64_t>(rest);
-  // A small bucket is kept in its entry.
+  // A small bucket is stored inline in its entry.
   Walk walk{visit, file_.size() / page_bytes_};
   if (root == 0) return visit_page(header.substr(kBucketHeadBytes), walk, 0);
   const Result<std::string_view> first = page(root);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The file format of bbolt (https://github.com/etcd-io/bbolt), in which etcd keeps its store and hands out snapshots:
-// named buckets of keys and values in B+ trees of pages. BoltWriter gives such a file from front to back, without
-// another file and without holding it; BoltReader finds the entries of one. Pure.
+// The bbolt file format (https://github.com/etcd-io/bbolt), which etcd uses for its store and snapshots: named buckets
+// of keys and values in B+ trees of pages. BoltWriter streams such a file from start to end, without a temporary file
+// or an in-memory copy; BoltReader iterates over the entries of a file. Pure.
 //
 //   BoltWriter writer({{.name = "key", .size = 3, .entry = [&](std::size_t i) { return entries[i]; }}});
 //   std::string pages;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Numbers of bbolt's file format, for its writer and its reader. Integers are little endian.
+// Constants and layout of the bbolt file format. Integers are little-endian.
 //
 //   page     id u64, kind u16, elements u16, further pages that belong to it u32; then the elements
 //   leaf     flags u32, offset of the key from here u32, its size u32, the value's size u32; the value follows the key

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The state as etcd's own database file, and back: what `etcdctl snapshot save` writes and `etcdctl snapshot restore`
-// takes, so that a store moves to a real etcd and from there to here with its revisions, history and leases. Pure.
+// Converts the state to and from etcd's database file, which `etcdctl snapshot save` writes and `etcdctl snapshot
+// restore` reads. A store can thus migrate to or from a real etcd with its revisions, history and leases. Pure.
 //
 //   DatabaseExport database;
 //   SnapshotSource source(machine, index);

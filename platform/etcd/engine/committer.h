@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Committer: takes entries from many tasks, makes them durable, has them applied in the order of the log, and only then
-// gives each task its answer. Group commit: while one sync runs, entries queue; the next sync takes all of them. Nobody
-// sleeps to collect more, so a lone write waits for one sync and a thousand at once wait for two.
+// Committer collects entries from many tasks, makes them durable, applies them in log order, and only then returns each
+// task's response. It uses group commit: entries queue up during one sync, and the next sync covers them all. There is
+// no batching delay, so a single write waits for one sync and a thousand concurrent writes wait for two.
 //
 //   Committer committer(std::move(log), [&](Committer::Batch& batch) { apply(batch); });
 //   scope.go([&] { return committer.run(); });
@@ -10,8 +10,8 @@
 //   co_await committer.commit(proposal);
 //   use(proposal->response());
 //
-// After an error of the disk the entries of that batch fail. When nobody can know what is on the medium (DurableLog),
-// so do all later ones: reads go on, writes do not.
+// A disk error fails the entries of its batch. If the error leaves the disk contents unknown (see DurableLog), all
+// later writes fail too; reads continue.
 #pragma once
 
 #include <atomic>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Locks and elections on the server, for clients that do not bring their own recipe (v3lockpb, v3electionpb). Both are
-// the same: whoever wants something puts a key under its lease, and the one with the lowest create revision has it; the
-// others wait for those before them to go. Key: NAME "/" and the lease's id in hexadecimal, as the clients' recipes use
-// it, so that both kinds of client stand in one queue.
+// Server-side locks and elections (v3lockpb, v3electionpb), for clients without their own recipe. Both work alike: each
+// contender puts a key under its lease, the key with the lowest create revision wins, and the others wait until all
+// earlier keys are deleted. As in the client recipes, the key is NAME "/" followed by the lease id in hexadecimal, so
+// both kinds of client share one queue.
 //
 //   v3lockpb::LockResponse held = co_await lock(engine, request);     // waits for its turn
 //
-// A wait that is cancelled leaves the queue. The engine outlives all of this.
+// A cancelled wait leaves the queue. The engine must outlive all of these tasks.
 #pragma once
 
 #include <functional>

@@ -32,7 +32,7 @@ etcdserverpb::ResponseHeader& header_of(auto& response) { return *response.mutab
 
 constexpr std::size_t kTokenBytes = 16;
 
-// Not by random_u64, which is not for secrets.
+// random_u64 is not cryptographically secure.
 std::string new_token() {
   std::array<char, kTokenBytes> bytes{};
   SKERRY_CHECK(getrandom(bytes.data(), bytes.size(), 0) == kTokenBytes,
@@ -44,7 +44,7 @@ std::string new_token() {
 constexpr std::size_t kMaxRevocations = 500;
 // Leases that are checkpointed in one entry.
 constexpr std::size_t kMaxCheckpoints = 1000;
-// Changes given back in one step of compaction, under the lock.
+// Changes freed in one compaction step, under the lock.
 constexpr std::size_t kCompactStep = 2000;
 
 }  // namespace
@@ -66,7 +66,7 @@ Task<std::unique_ptr<Engine>> Engine::open(disk::Disk& disk, std::string directo
   co_return std::move(engine);
 }
 
-// ---- what all requests share
+// ---- common request handling
 
 void Engine::fill_ids(etcdserverpb::ResponseHeader& header) const {
   header.set_cluster_id(start_.cluster_id());
@@ -97,7 +97,7 @@ Task<Response> Engine::commit(std::shared_ptr<Committer::Proposal> proposal) {
   co_return std::move(message);
 }
 
-// Looked at before an entry is logged: so that the quota bounds the log as well.
+// Checked before an entry is logged, so that the quota also bounds the log.
 bool Engine::has_room(std::size_t more_bytes) {
   std::lock_guard lock(mutex_);
   return machine_.store().size_bytes() + more_bytes <= options_.quota_bytes;
@@ -136,7 +136,7 @@ Task<FoundRange> Engine::find(const etcdserverpb::RangeRequest* request) {
     co_await yield();
     Result<> more = find_more(*request, kRangeStep, found);
     if (!more && more.error() == errors::compacted() && request->revision() <= 0) {
-      // Whoever asks for the newest state gets it, in the worst case at once.
+      // A read of the latest state must not fail because of a compaction: retry it in a single step.
       found = {};
       more = find_more(*request, 0, found);
     }
@@ -268,7 +268,7 @@ Task<etcdserverpb::LeaseKeepAliveResponse> Engine::lease_keep_alive(etcdserverpb
   co_return std::move(response);
 }
 
-// Whoever comes first revokes it; the other finds it gone.
+// Races with the expiry loop, so the lease may already be revoked.
 Task<> Engine::revoke_ended(LeaseId lease) {
   Entry entry;
   entry.mutable_lease_revoke()->set_id(lease);
@@ -314,7 +314,7 @@ Task<etcdserverpb::ResponseHeader> Engine::change_auth(storage::AuthCommand comm
   co_await check_size(command);
   Entry entry;
   *entry.mutable_auth() = std::move(command);
-  // First, so that nobody else has passwords hashed.
+  // Authorize first, so that unauthorized clients cannot trigger expensive hashing.
   co_await authorize(entry);
   *entry.mutable_auth() = co_await without_password(std::move(*entry.mutable_auth()));
   co_return co_await commit<etcdserverpb::ResponseHeader>(std::move(entry));
@@ -383,7 +383,7 @@ Task<etcdserverpb::HashKVResponse> Engine::hash(etcdserverpb::HashKVRequest requ
     }
     co_await yield();
   }
-  // Clients know -1 as "never compacted".
+  // Clients interpret -1 as "never compacted".
   if (response.compact_revision() == 0) response.set_compact_revision(-1);
   *response.mutable_header() = header();
   response.set_hash(hash);
@@ -443,7 +443,7 @@ Task<std::unique_ptr<BoltWriter>> Engine::export_database() {
       co_await yield();
     }
   }
-  // What was gathered shares its versions with the store, so compaction may go on.
+  // The export shares ownership of its versions, so compaction can resume.
   co_return co_await blocking([&] { return std::make_unique<BoltWriter>(std::move(database).buckets()); });
 }
 
@@ -482,7 +482,7 @@ Result<> Engine::require_root() {
   return read_auth([](const AuthStore& auth, const storage::Caller& caller) { return auth.check_root(caller); });
 }
 
-// What was applied of users and roles: tokens whose user is gone or has a new password are worth nothing any more.
+// Runs after an auth command is applied. Deleting a user or changing a password invalidates that user's tokens.
 void Engine::follow_auth(const storage::AuthCommand& command) {
   auth_enabled_.store(machine_.auth().enabled(), std::memory_order_release);
   if (command.has_disable()) tokens_.clear();
@@ -492,7 +492,7 @@ void Engine::follow_auth(const storage::AuthCommand& command) {
 
 // ---- passwords
 
-// As the API has a hash: in base64.
+// Returns the hash in base64, as the API represents it.
 Task<std::string> Engine::hashed(std::string password) {
   const auto hash = [&] { return blocking([&] { return hash_password(password, options_.bcrypt_cost); }); };
   co_return base64_encode(co_await passwords_(hash));
@@ -506,7 +506,7 @@ Task<storage::AuthCommand> Engine::without_password(storage::AuthCommand command
   }
   if (command.has_user_change_password()) {
     auto& request = *command.mutable_user_change_password();
-    // Without a password the request may bring a hash.
+    // A request without a password may carry a hash instead.
     if (!request.password().empty()) request.set_hashedpassword(co_await hashed(request.password()));
     request.clear_password();
   }
@@ -523,7 +523,7 @@ Result<Engine::KnownPassword> Engine::password_of(const std::string& user) {
   return KnownPassword{.hash = known->password_hash(), .auth_revision = auth.revision()};
 }
 
-// A wrong name takes as long as a wrong password, so that nobody finds out which names there are.
+// An unknown user takes as long as a wrong password, which prevents user enumeration.
 Task<bool> Engine::is_password(std::string password, std::string hash) {
   co_return co_await passwords_([&] {
     return blocking([&] {
@@ -534,7 +534,7 @@ Task<bool> Engine::is_password(std::string password, std::string hash) {
   });
 }
 
-// Nothing when users or roles have changed since that revision.
+// Returns nullopt if users or roles have changed since `auth_revision`.
 std::optional<std::string> Engine::assign_token(const std::string& user, std::uint64_t auth_revision) {
   std::string token = new_token();
   std::lock_guard lock(mutex_);
@@ -548,7 +548,7 @@ Task<std::string> Engine::authenticate(std::string user, std::string password) {
     const KnownPassword known = co_await password_of(user);
     if (!co_await is_password(password, known.hash)) co_await errors::auth_failed();
     if (auto token = assign_token(user, known.auth_revision)) co_return *std::move(token);
-    // Perhaps it was this user's password that changed.
+    // This user's password may have changed; check again.
   }
 }
 
@@ -612,7 +612,7 @@ Task<> Engine::run_leases() {
 }
 
 Task<> Engine::revoke_due(std::vector<LeaseId> due) {
-  // All at once, so that they share a sync. One that fails is reported due again later.
+  // Revoke concurrently to share one sync. A lease whose revocation fails becomes due again later.
   co_await with_scope([&](Scope& scope) -> Task<> {
     for (const LeaseId id : due) {
       scope.go([this, id]() -> Task<> {
@@ -625,7 +625,7 @@ Task<> Engine::revoke_due(std::vector<LeaseId> due) {
   });
 }
 
-// Under the mutex, so that the log has them before the renewals that take them back.
+// Called under the mutex, so that checkpoints are logged before the renewals that clear them.
 void Engine::write_checkpoints(const std::vector<LeaseTable::Checkpoint>& checkpoints) {
   if (checkpoints.empty()) return;
   Entry entry;
@@ -634,7 +634,7 @@ void Engine::write_checkpoints(const std::vector<LeaseTable::Checkpoint>& checkp
     lease.set_id(id);
     lease.set_remaining_seconds(remaining.count());
   }
-  // Without them the leases have more time after a restart, not less.
+  // Losing a checkpoint is safe: the lease gets more time after a restart, never less.
   committer_->submit(std::move(entry));
 }
 
@@ -648,7 +648,7 @@ Task<> Engine::run_compaction() {
     while (pending) {
       {
         std::lock_guard lock(mutex_);
-        // Pinned: whoever holds the pin wakes this loop when it lets go.
+        // While pinned, do nothing; releasing a pin wakes this loop.
         pending = pins_ == 0 && machine_.compact_step(kCompactStep);
         if (!machine_.store().compaction_pending()) compacted_.set();
         due = compaction_due(machine_.store(), options_.compaction);
@@ -658,14 +658,14 @@ Task<> Engine::run_compaction() {
     if (!due) continue;
     Entry entry;
     entry.mutable_compaction()->set_revision(*due);
-    // Refused when a client has compacted further meanwhile.
+    // Fails if a client has compacted further in the meantime.
     std::ignore = co_await committer_->commit(Committer::propose(std::move(entry))).result();
   }
 }
 
 // ---- snapshots
 
-// Called between batches, when the state is the one after the last entry of the log.
+// Called between batches, when the state reflects the last log entry.
 void Engine::begin_snapshot(std::shared_ptr<SnapshotWriter> writer) {
   std::lock_guard lock(mutex_);
   const std::uint64_t index = writer->index();

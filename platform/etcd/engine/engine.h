@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Engine: the store as tasks see it, without a network. Requests of the etcd v3 API go in on any worker; answers come
-// out with whole headers, writes only after they are durable. It owns the one state machine and its mutex, which is
-// held for the time of a look-up or of applying one batch and never over a suspension.
+// Engine is the store's coroutine interface, without networking. It accepts etcd v3 requests on any worker and returns
+// responses with complete headers; a write returns only once it is durable. The engine owns the state machine and its
+// mutex, which is held for one lookup or one batch and never across a suspension.
 //
 //   auto engine = co_await Engine::open(disk, "data", {});
 //   scope.go([&] { return engine->run(); });
 //   etcdserverpb::PutResponse response = co_await engine->put(request);
 //
-// One member, always its own leader: what was applied is what every reader sees, so every read is linearizable.
+// The only member is always the leader and every reader sees the applied state, so every read is linearizable.
 //
-// While authentication is on, each request may do what the client of the running gRPC call may (credentials.h); what
-// the server does by itself is never refused. Off, it costs a request one look at a flag.
+// With authentication enabled, a request has the permissions of the client of the current gRPC call
+// (auth/credentials.h); the server's own operations are never denied. With it disabled, the cost is one flag check per
+// request.
 #pragma once
 
 #include <atomic>

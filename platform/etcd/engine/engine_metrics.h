@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// EngineMetrics: an engine's counts under the names that etcd's dashboards and alerts look for.
+// EngineMetrics exports an engine's counters under the names that etcd dashboards and alerts expect.
 #pragma once
 
 #include <vector>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WatchSession: one Watch call's share of the hub. One task puts requests in, another takes out what is to be sent.
+// WatchSession connects one Watch call to the hub. One task submits requests while another takes the responses.
 //
 //   auto session = engine.watch();
 //   session->create(request);
 //   WatchOutput output = co_await session->next();
 //
-// The engine outlives the session; destroying it ends its watchers.
+// The engine must outlive the session. Destroying the session removes its watchers.
 #pragma once
 
 #include "platform/etcd/engine/engine.h"

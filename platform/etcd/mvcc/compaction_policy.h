@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CompactionPolicy: how much history the server keeps on its own. Clients may compact more; without them, history and
-// the memory it takes stay within these bounds. Pure.
+// Decides when the server compacts automatically, so that the history and its memory stay within the CompactionPolicy
+// even if no client compacts. Pure.
 //
 //   if (auto revision = compaction_due(machine.store(), policy)) propose_compaction(*revision);
 #pragma once
@@ -14,10 +14,10 @@
 
 namespace skerry::platform::etcd {
 
-/// The revision to compact at now, if any. What is left afterwards is at least half of what the policy allows, so that
-/// compactions are rare.
+/// Returns the revision to compact at now, if any. At least half of what the policy allows is kept, and compactions are
+/// rare.
 inline std::optional<Revision> compaction_due(const MvccStore& store, const CompactionPolicy& policy) {
-  // One at a time: the bytes of the last one may not be given back yet.
+  // Compact one at a time: the previous compaction may not have freed its memory yet.
   if (store.compaction_pending()) return std::nullopt;
   const Revision kept = store.revision() - store.compact_revision();
   const std::size_t history_bytes = store.size_bytes() - store.live_size_bytes();

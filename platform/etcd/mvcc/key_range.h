@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// KeyRange: the set of keys that a request of the etcd v3 API names by `key` and `range_end`. Keys are bytes and are
-// ordered as unsigned bytes. One thing to know: a `range_end` of one zero byte means "no end", not the key "\0".
+// KeyRange is the set of keys that an etcd v3 request selects with `key` and `range_end`. Keys are ordered as unsigned
+// bytes. A `range_end` of one zero byte means "no upper bound", not the key "\0".
 //
 //   KeyRange all_services = KeyRange::from_request("/services/", "/services0");
 //   if (all_services.contains(key)) ...

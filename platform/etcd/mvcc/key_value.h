@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// KeyValue: one version of one key, immutable once it is in the store and shared by everything that refers to it (the
-// index, the history, answers and queued watch events), so that nothing is copied until an answer is encoded.
+// KeyValue is one version of one key. Once stored, it is immutable and shared by the index, the history, responses and
+// queued watch events, so nothing is copied until a response is encoded.
 #pragma once
 
 #include <cstddef>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// MvccStore: every version of every key since the last compaction, in memory, ordered by key and, as history, by
-// revision. It is a pure data structure: no I/O, no clock, no locking. A revision is one atomic set of changes; a fresh
-// store is at revision 1 and the first write makes revision 2. Memory is in proportion to the live data plus the
-// history since the last compaction.
+// MvccStore keeps every version of every key since the last compaction in memory, indexed by key and by revision. It is
+// a pure data structure without I/O, clock or locking. A revision is one atomic set of changes; a new store is at
+// revision 1, and the first write creates revision 2. Memory use is proportional to the live data plus the history
+// since the last compaction.
 //
 //   MvccStore store;
 //   MvccStore::Write write(store);

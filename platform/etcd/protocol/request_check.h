@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What can be said about a KV request from the request alone: empty keys, contradicting options, too many operations, a
-// key changed twice in one transaction. Done before a request is logged, so that what is logged can be executed. Pure.
+// Stateless validation of KV requests: empty keys, conflicting options, too many operations, duplicate keys in a
+// transaction. It runs before a request is logged, so that every logged request can be executed. Pure.
 //
 //   if (auto valid = check(request); !valid) return fail(std::move(valid));
 //

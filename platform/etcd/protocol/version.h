@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The versions of etcd whose API this server speaks: clients decide by it what they may use (Kubernetes asks for
-// progress notifications from 3.5.13 on).
+// The etcd versions that this server reports. Clients use them to detect features; Kubernetes, for example, requests
+// progress notifications from 3.5.13 on.
 #pragma once
 
 #include <string_view>

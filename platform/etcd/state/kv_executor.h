@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// KvExecutor: runs checked KV requests (request_check.h) on the store and the leases. A request that changes something
-// first validates all it depends on (leases and keys that must exist, revisions that must be readable) and only then
-// begins, so that it happens wholly or not at all. Pure; deterministic, so that replaying a log gives the same store.
+// KvExecutor runs validated KV requests (protocol/request_check.h) against the store and the leases. Writes are atomic:
+// a request checks all its preconditions (leases and keys exist, revisions are readable) before it changes anything.
+// Pure and deterministic, so replaying a log produces the same store.
 //
 //   std::vector<Event> events;
 //   Result<etcdserverpb::TxnResponse> response = executor.txn(request, events);
 //
-// Answers carry header.revision; the other fields of the header are the server's.
+// Responses carry header.revision; the server fills in the rest of the header.
 #pragma once
 
 #include <vector>

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LeaseTable: which leases exist, when each ends, and which keys hang on it. Pure: the time comes in as an argument,
-// the ids whose time is over go out, and whoever owns the table revokes them through the log (so that an expiry is a
-// write like any other). A lease therefore lives until it is revoked; its time being over only makes it due.
+// LeaseTable tracks leases, their expiry times and their attached keys. Pure: it takes the time as an argument and
+// returns the expired ids, which its owner revokes through the log, so an expiry is an ordinary write. A lease
+// therefore exists until it is revoked; expiry only makes it due.
 //
 //   LeaseTable leases;
 //   leases.grant(7, 10s, now);
 //   leases.attach(7, "/services/a");
 //   for (LeaseId id : leases.take_due(now + 10s, 16)) propose_revoke(id);
 //
-// A lease whose time has run for long is checkpointed: what is left of it goes through the log, and is what it has
-// after a restart. A renewal takes that back through the log before its client learns of it, so no lease ends early.
+// A long-running lease is checkpointed: its remaining TTL is logged and applies after a restart. A renewal clears the
+// checkpoint through the log before the client gets its response, so no lease expires early.
 //
 // Rules: etcd API reference, "Lease API".
 #pragma once

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// StateMachine: the whole state of the server, and the one way in which it changes: applying log entries in order.
-// Keys, leases and alarms are the same wherever the same entries were applied; when a lease ends is not part of that
-// and is counted from the time at which its entry is applied. Pure: no I/O, no clock, no locks.
+// StateMachine holds the server's whole state, which changes only by applying log entries in order. The same entries
+// always produce the same keys, leases and alarms. Lease expiry times are the exception: they count from when the entry
+// is applied. Pure: no I/O, clock or locks.
 //
 //   StateMachine machine;
 //   StateMachine::Applied applied = machine.apply(entry, now);
 //   if (applied.response) answer(std::get<PutResponse>(*applied.response));
 //   hub.publish(applied.events);
 //
-// Reads look at the newest state that was applied, which is on the disk by then.
+// Reads see the latest applied state, which is already durable.
 #pragma once
 
 #include <cstdint>

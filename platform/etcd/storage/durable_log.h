@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DurableLog: the state machine's memory of itself. Opening it rebuilds the machine from the newest snapshot and the
-// log entries after it; appending makes entries durable before they are applied; a snapshot now and then lets the log
-// forget what is in it.
+// DurableLog persists the state machine. Opening rebuilds the machine from the newest snapshot and the log entries
+// after it. Appending makes entries durable before they are applied. Periodic snapshots allow the log to be truncated.
 //
 //   StateMachine machine;
 //   auto log = DurableLog::open(disk, "data", machine, now);
 //   (*log)->append(entries);                    // durable; now apply them
 //   if ((*log)->wants_snapshot()) take_snapshot(**log);
 //
-// All calls block on the disk; one thread at a time. The disk and the machine outlive the log.
+// All calls block on the disk. Not thread-safe. The disk and the machine must outlive the log.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Snapshot files: the whole state after one log entry, as a row of chunks whose contents are the caller's. A snapshot
-// is written under another name and gets its own only when all of it is on the medium, so there is never half a
-// snapshot: one that does not check out is damaged, and is refused.
+// A snapshot file holds the whole state after one log entry, as a sequence of chunks that the caller defines. It is
+// written under a temporary name and renamed once it is durable, so a snapshot is never partial: a file that fails
+// verification is damaged and is rejected.
 //
 //   auto writer = SnapshotWriter::begin(disk, "data", 1000);
 //   (*writer)->add(chunk);

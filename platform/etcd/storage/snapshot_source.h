@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SnapshotSource and SnapshotSink: the state as chunks of a snapshot, and back. The source shows the state as it was
-// when the source was made, in steps, while the state goes on changing; so nobody waits for a whole snapshot. One
-// condition: no compact_step while a source is in use, since it would drop what the source has yet to show.
+// SnapshotSource and SnapshotSink convert the state to and from snapshot chunks. The source produces, in steps, the
+// state as of its creation while writes continue, so no request waits for a whole snapshot. Do not call compact_step
+// while a source is in use: it would drop versions that the source still needs.
 //
 //   SnapshotSource source(machine, index);
 //   while (auto step = source.next()) write(step->encode());   // next() under the lock, encode() without it

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: an engine that runs while a body uses it, in a runtime of two workers.
+// Test fixture: runs an engine alongside a test body, in a runtime with two workers.
 //
 //   run_engine(disk, {}, [](Engine& engine) -> Task<> { co_await engine.put(...); });
 #pragma once
@@ -22,7 +22,7 @@
 
 namespace skerry::platform::etcd {
 
-/// Opens an engine on the directory, runs it beside body(engine), and stops it. Gives the body's failure.
+/// Opens an engine on the directory, runs it alongside body(engine), and stops it. Returns the body's error.
 template <class Body>
 Task<> use_engine(disk::Disk& disk, std::string directory, EngineOptions options, Body body) {
   auto engine = co_await Engine::open(disk, std::move(directory), options);

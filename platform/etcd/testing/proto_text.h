@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: requests and answers as protobuf text, which is shorter to read than a row of setters.
+// Test support: requests and responses in protobuf text format, which is easier to read than a series of setters.
 #pragma once
 
 #include <google/protobuf/text_format.h>

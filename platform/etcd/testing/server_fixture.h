@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: a server on a free port of the loopback, with a real directory, in a runtime of two workers.
+// Test fixture: a server on a free loopback port, with a real directory, in a runtime with two workers.
 //
 //   run_server(options_in(directory.path()), [](Server& server) -> Task<> { ... server.url() ... });
 #pragma once

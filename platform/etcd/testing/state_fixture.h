@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: random entries, and a description of a whole state that is equal exactly when the states are.
+// Test support: random log entries, and a dump of the whole state. Two dumps are equal exactly when the states are.
 #pragma once
 
 #include <fmt/core.h>

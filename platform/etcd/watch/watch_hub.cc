@@ -14,7 +14,7 @@ namespace {
 using etcdserverpb::WatchCreateRequest;
 
 KeyRange watched_range(const WatchCreateRequest& request) {
-  // For a watch alone, an empty key is the smallest one.
+  // Only in a watch does an empty key mean the smallest key.
   const std::string_view key = request.key().empty() ? std::string_view("\0", 1) : std::string_view(request.key());
   return KeyRange::from_request(key, request.range_end());
 }
@@ -63,7 +63,7 @@ std::optional<WatchOutput> WatchHub::take(StreamId id) {
   WatchOutput output = std::move(stream.queue.front());
   stream.queue.pop_front();
   stream.queued_bytes -= output.events_bytes;
-  // Half empty, not almost full: so that a slow reader's watchers are brought up in pieces worth the work.
+  // Wait until the queue is half empty, so that a slow reader's watchers catch up in reasonably large steps.
   if (!stream.blocked.empty() && stream.queued_bytes <= limits_.max_queued_bytes / 2) {
     for (Watcher* watcher : stream.blocked) watcher->state = State::kUnsynced;
     unsynced_.splice(unsynced_.end(), stream.blocked);
@@ -181,7 +181,7 @@ void WatchHub::publish(std::span<const Event> events) {
   if (events.empty() || synced_.size() == 0) return;
   SKERRY_CHECK(events.back().kv->mod_revision == store_.revision(),
                "published events must end at the store's current revision");
-  // Whole revisions, as many as one response takes.
+  // Publish as many whole revisions at a time as fit in one response.
   std::size_t begin = 0;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < events.size(); ++i) {
@@ -211,8 +211,8 @@ void WatchHub::publish_together(std::span<const Event> events) {
   }
   for (Index::Group* group : groups) {
     const Batch batch = make_batch(std::exchange(group->batch, nullptr));
-    // A watcher that cannot take the batch leaves the group, so the members are walked from the end; the group itself
-    // goes with its last member, so it is not looked at after that.
+    // Iterate backwards, because a watcher that cannot take the batch leaves the group. The group is destroyed with its
+    // last member and must not be accessed afterwards.
     for (std::size_t i = group->members.size(); i-- > 0;) deliver(*group->members[i], batch, first, last);
   }
 }
@@ -308,7 +308,7 @@ struct WatchHub::CatchUp {
   struct Pending {
     std::shared_ptr<std::vector<Event>> events;
     std::size_t bytes = 0;
-    bool stopped = false;  // the stream is full: next_revision is where it goes on later
+    bool stopped = false;  // the stream is full: the watcher resumes at next_revision
   };
   std::unordered_map<Watcher*, Pending> watchers;
 };

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WatchHub: who watches what, and what each of them is to be sent. Pure: requests, events and the time come in; what is
-// to be sent comes out of a queue for each stream (one client connection's Watch call, with any number of watchers).
+// WatchHub tracks watchers and routes events to them. Pure: it takes requests, events and the time, and fills one
+// output queue per stream. A stream is one Watch call, with any number of watchers.
 //
-// A watcher is synced when it has been given everything up to the current revision: then it is found by the keys that
-// change (WatcherIndex), and nothing is scanned for it. A watcher that starts in the past, or whose stream's queue is
-// full, is unsynced: it is brought up from the store's history by catch_up, in bounded steps shared by many watchers.
-// So a slow reader costs one bounded queue, loses nothing, and holds up nobody else.
+// A watcher is synced once it has received everything up to the current revision. Synced watchers are looked up by
+// changed key (WatcherIndex), without scanning. A watcher that starts in the past, or whose stream's queue is full, is
+// unsynced: catch_up feeds it from the store's history, in bounded steps that many watchers share. A slow reader thus
+// costs one bounded queue, loses no events and does not delay other readers.
 //
 //   WatchHub hub(store, {});
 //   auto stream = hub.open_stream([] { wake_the_sender(); });
@@ -15,8 +15,8 @@
 //   while (hub.catch_up_pending()) hub.catch_up();     // a step at a time
 //   while (auto output = hub.take(stream)) send(*output);
 //
-// Guarantees (etcd API guarantees, "Watch APIs"): each watcher gets the events of its range from its start revision on,
-// in order, each once, a revision never in parts; nothing before its `created`, nothing after its `canceled`.
+// Guarantees (etcd API guarantees, "Watch APIs"): a watcher receives the events of its range from its start revision
+// on, in order and exactly once. A revision is never split. Nothing arrives before `created` or after `canceled`.
 #pragma once
 
 #include <chrono>

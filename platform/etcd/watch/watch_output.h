@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WatchOutput: one thing to tell a watcher, before it is encoded. It shares the versions it refers to, so that a queue
-// of them costs little and encoding happens outside the store's lock. An event that goes to many is encoded once.
+// WatchOutput is a watch response before encoding. It shares key versions with the store, so queues are cheap and
+// encoding happens outside the store's lock. An event for many watchers is encoded once.
 //
 //   for (WatchMessage& message : to_messages(output, kMaxWatchResponseBytes))
 //     co_await responses.send_merged(std::move(message.response), message.events);

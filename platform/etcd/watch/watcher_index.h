@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WatcherIndex: finds the watchers whose range contains a key, in time in proportion to those found (and the logarithm
-// of the number of ranges). Watchers of the same range share one group. Single keys are in a hash table, ranges in a
-// treap in which every node knows how far the ranges below it reach.
+// WatcherIndex finds the watchers whose range contains a key, in time proportional to the number of matches and the
+// logarithm of the number of ranges. Watchers of the same range share a group. Single keys are in a hash table; ranges
+// are in a treap whose nodes store the largest range end of their subtree.
 //
 //   WatcherIndex<Watcher> index;
 //   index.insert(watcher);                         // uses watcher.range and watcher.slot

@@ -22,7 +22,7 @@ using Opened = Channel<Result<>>;
 // The connections of one worker.
 struct OpenConnections {
   std::size_t count = 0;
-  /// Set while there are none.
+  /// Set while no connection is open.
   Event none;
 };
 
@@ -68,7 +68,7 @@ Task<net::Address> Acceptor::Impl::listen(net::Address address) {
 }
 
 Task<> Acceptor::Impl::serve_worker(std::shared_ptr<Impl> self, net::ListenAddress bound, Opened opened) {
-  // On every way out, cancellation too, the one who stops must not wait for ever.
+  // Signal on every exit path, including cancellation, so that stop() cannot hang.
   struct Done {
     Impl* impl;
     ~Done() {
@@ -103,7 +103,7 @@ Task<> Acceptor::Impl::accept_until_stopped(Scope& connections, net::Listener* l
 
 Task<> Acceptor::Impl::accept_all(Scope& connections, net::Listener* listener, OpenConnections* open) {
   for (;;) {
-    // A connection that fails while it is accepted concerns nobody else.
+    // A failure to accept one connection does not affect the others.
     Result<std::unique_ptr<net::Stream>> stream = co_await listener->accept().result();
     if (!stream) {
       co_await yield();
@@ -133,7 +133,7 @@ Task<> Acceptor::Impl::serve_one(std::unique_ptr<net::Stream> stream, OpenConnec
   try {
     (void)co_await serve_(std::move(stream), stopping_).result();
   } catch (const std::exception& panic) {
-    // A bug in serving one client ends that client's connection and no other.
+    // A panic while serving a client closes only that client's connection.
     skerry::log::error("panic while serving a Kafka connection", {{"panic", panic.what()}});
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Acceptor: takes connections on one port, on every worker, and serves each in a task of its own on the worker that
-// took it.
+// Acceptor accepts connections on one port, on every worker, and serves each connection in its own task on the
+// accepting worker.
 //
 //   Acceptor acceptor([&](std::unique_ptr<net::Stream> stream, Event& draining) { return serve(...); });
 //   net::Address address = co_await acceptor.listen(address);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Broker: what the handlers of all requests share: the log, the groups, the settings and the metrics. It is one node:
-// it leads every partition and coordinates every group. The one thing to know: handlers run on every worker at once,
-// and whatever they share is safe for that.
+// Broker holds what all request handlers share: the log, the groups, the settings and the metrics. As the only node, it
+// leads every partition and coordinates every group. Handlers run concurrently on all workers, so everything they share
+// is thread-safe.
 //
 //   Broker broker(store, groups, {.auto_create_topics = true}, "cluster-id", metrics);
 //   MetadataResponse response = co_await handle(broker, caller, MetadataRequest());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// BrokerMetrics: what the broker counts, under the names that Kafka's JMX metrics have in Prometheus, where there is
-// one.
+// BrokerMetrics exports the broker's metrics, under the Prometheus names of Kafka's JMX metrics where those exist.
 #pragma once
 
 #include <chrono>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Connection: one client's connection. Requests are begun in their order and answered in their order; a Produce that
-// waits for the disk, a Fetch that waits for records and a JoinGroup that waits for others hold up the answers behind
-// them, but not the work on them.
+// Connection serves one client. Requests are started in order, and responses are sent in the same order. A waiting
+// request (Produce for the disk, Fetch for records, JoinGroup for other members) delays later responses, but not the
+// processing of later requests.
 //
 //   Connection connection(broker, std::move(stream));
-//   co_await connection.run(draining);       // until the client closes, or sends what is no request
+//   co_await connection.run(draining);       // until the client closes, or sends an invalid request
 //
 // Everything stays on the worker that accepted the connection.
 #pragma once

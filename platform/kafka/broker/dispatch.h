@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// From the frame of a request to the frame of its response. A connection answers in the order of requests, and work on
-// them is done in that order too, up to where a request only waits: for its batches to be durable, for records to come,
-// for the members of its group. `begin_request` does the part that has to be done in order and gives the rest as a
-// task.
+// Turns a request frame into a response frame. A connection responds in request order, and also processes each request
+// in order until the request only has to wait: for durability, for records or for group members. `begin_request` does
+// the ordered part and returns the rest as a task.
 //
 //   Begun begun = co_await begin_request(broker, caller, std::move(incoming));
 //   std::string frame = begun.rest ? co_await std::move(*begun.rest) : std::move(begun.response);

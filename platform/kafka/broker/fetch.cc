@@ -40,8 +40,7 @@ std::vector<Wanted> wanted_of(const FetchRequest& request) {
   return all;
 }
 
-// Whether the answer can be given now: enough bytes are there, or a partition has an error to tell, or there is nothing
-// to wait for.
+// Whether to respond now: enough bytes are available, a partition has an error, or there is nothing to wait for.
 bool is_due(const Broker& broker, const std::vector<Wanted>& wanted, std::int64_t min_bytes) {
   if (wanted.empty()) return true;
   const auto enough = static_cast<std::uint64_t>(std::max<std::int64_t>(min_bytes, 0));
@@ -63,7 +62,7 @@ Task<> wait_until_due(Broker& broker, std::vector<Wanted> wanted, std::int64_t m
   }
 }
 
-// Reads one partition into its place; gives the bytes read.
+// Reads one partition into the response and returns the number of bytes read.
 Task<std::size_t> read_partition(Broker& broker, Wanted wanted, std::int64_t budget, bool at_least_one,
                                  FetchResponse::Partition* place) {
   place->index = wanted.fetch.index;
@@ -99,7 +98,7 @@ Task<FetchResponse> handle(Broker& broker, Caller, FetchRequest request) {
 
   FetchResponse response;
   std::int64_t budget = std::min<std::int64_t>(request.max_bytes, kMaxFetchBytes);
-  // A consumer gets on even when a batch is larger than what it asks for (KIP-74).
+  // A consumer makes progress even if a batch exceeds its fetch size (KIP-74).
   bool at_least_one = true;
   for (const FetchRequest::Topic& topic : request.topics) {
     FetchResponse::Topic& answer = response.topics.emplace_back();

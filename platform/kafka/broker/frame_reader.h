@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// FrameReader: the length-prefixed frames of a connection. Memory follows what has arrived and not what a length
-// promises.
+// FrameReader reads length-prefixed frames from a connection. Its memory grows with the bytes received, not with the
+// declared length.
 //
 //   FrameReader frames(*stream);
 //   while (std::optional<std::string> frame = co_await frames.next()) handle(std::move(*frame));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The handlers: one for each request of the protocol. What goes wrong in operation is in the response, with the
-// protocol's error code where the version has a place for it. Each may run on any worker, and beside any other.
+// One handler per request type. Operational failures are reported in the response, with a Kafka error code if the
+// version has a field for it. Handlers may run concurrently on any worker.
 //
 //   FetchResponse response = co_await handle(broker, caller, std::move(request));
 //

@@ -41,7 +41,7 @@ ErrorCode Group::check_join(const JoinCall& call) {
 
   GroupMember* member = call.member_id.empty() && call.instance_id ? members_.find_static(*call.instance_id)
                                                                    : members_.find(call.member_id);
-  // An id that was given out belongs to a dynamic member.
+  // A pending id always belongs to a dynamic member.
   const bool announced = !call.instance_id && pending_.contains(call.member_id);
   if (!call.member_id.empty() && !announced) {
     if (const ErrorCode error = check_member(call.member_id, call.instance_id); error != ErrorCode::kNone) return error;
@@ -96,8 +96,8 @@ void Group::join_known(const Joining& joining) {
       break;
     case GroupState::kCompletingRebalance:
     case GroupState::kStable:
-      // The same again is a client that missed the answer. From the leader of a stable group it is the wish for a
-      // rebalance: topics may have changed without a change of metadata.
+      // An identical request means that the client missed the response. From the leader of a stable group, however, it
+      // requests a rebalance: topics may have changed even though the metadata has not.
       if (same && !(state_ == GroupState::kStable && members_.is_leader(member.id))) {
         begin_session(member, joining.now);
         joining.effects.joins.emplace_back(joining.token, generation_for(member));
@@ -129,8 +129,8 @@ void Group::add_member(const Joining& joining, std::string id) {
   }
 }
 
-// KIP-345: a static member that comes back without its member id is the same member after a restart. Whoever still uses
-// the old id is a second client with the same instance id and is fenced off.
+// KIP-345: a static member that joins without its member id has restarted. A client that still uses the old id is a
+// duplicate with the same instance id and is fenced.
 void Group::rejoin_static(const Joining& joining, GroupMember& old, std::string new_id) {
   answer_join(old, JoinAnswer::refused(ErrorCode::kFencedInstanceId, old.id), joining.effects);
   answer_sync(old, SyncAnswer::refused(ErrorCode::kFencedInstanceId), joining.effects);
@@ -143,8 +143,8 @@ void Group::rejoin_static(const Joining& joining, GroupMember& old, std::string 
     if (joining.call.supports_skip_assignment) {
       answer.skip_assignment = members_.is_leader(member.id);
     } else {
-      // A client that cannot be told to skip the assignment must not find itself the leader: nobody would get what it
-      // assigns, as the group is stable.
+      // A client without skip_assignment support must not learn that it is the leader: the group is stable, so its
+      // assignment would never be distributed.
       answer.leader = old_leader;
       answer.members.clear();
     }
@@ -172,7 +172,7 @@ void Group::update_member(const Joining& joining, GroupMember& member) {
 }
 
 void Group::wait_for_generation(const Joining& joining, GroupMember& member) {
-  // The client has asked again, on another connection: this is the call it looks at.
+  // The client retried on another connection; the new call replaces the old one.
   answer_join(member, JoinAnswer::refused(ErrorCode::kRebalanceInProgress, member.id), joining.effects);
   member.join_call = joining.token;
   member.joined = true;
@@ -243,7 +243,7 @@ void Group::begin_generation(GroupTime now, GroupEffects& effects) {
     return;
   }
   if (!members_.elect_leader()) {
-    // Only static members that are away: their sessions decide.
+    // Only absent static members remain: wait until they rejoin or their sessions expire.
     initial_ = false;
     join_ends_ = now + members_.rebalance_timeout();
     wake_by(join_ends_);
@@ -256,7 +256,7 @@ void Group::begin_generation(GroupTime now, GroupEffects& effects) {
   sync_ends_ = now + members_.rebalance_timeout();
   wake_by(sync_ends_);
   for (auto& [id, member] : members_) {
-    // A static member that is away stays in the group, and its session goes on.
+    // An absent static member stays in the group, and its session keeps running.
     if (!std::exchange(member.joined, false)) continue;
     member.is_new = false;
     member.must_sync = true;
@@ -358,7 +358,7 @@ void Group::sync(const SyncCall& call, CallToken token, GroupTime now, GroupEffe
     effects.syncs.emplace_back(token, assignment_of(member));
     return;
   }
-  // The client has asked again, on another connection: this is the call it looks at.
+  // The client retried on another connection; the new call replaces the old one.
   answer_sync(member, SyncAnswer::refused(ErrorCode::kRebalanceInProgress), effects);
   member.sync_call = token;
   begin_session(member, now);
@@ -402,8 +402,8 @@ ErrorCode Group::check_commit(const MemberCall& sender, GroupTime now) {
   if (const ErrorCode error = check_member(sender.member_id, sender.instance_id); error != ErrorCode::kNone)
     return error;
   if (sender.generation != generation_) return ErrorCode::kIllegalGeneration;
-  // It has been told the new generation and does not own its partitions yet. While a rebalance is still prepared, it
-  // owns those of its generation, and a commit is what it should do before it gives them up.
+  // In CompletingRebalance the member knows the new generation but owns no partitions yet. In PreparingRebalance it
+  // still owns its partitions, and should commit before it releases them.
   if (state_ == GroupState::kCompletingRebalance) return ErrorCode::kRebalanceInProgress;
   begin_session(*members_.find(sender.member_id), now);
   return ErrorCode::kNone;
@@ -430,7 +430,7 @@ LeaveAnswer Group::leave(const LeaveCall& call, GroupTime now, GroupEffects& eff
 ErrorCode Group::leave_one(const LeavingMember& leaving, bool& left, GroupEffects& effects) {
   std::string id = leaving.member_id;
   if (id.empty() && leaving.instance_id) {
-    // A tool removes a static member by the name that people gave it.
+    // Admin tools remove a static member by its instance id.
     if (const GroupMember* member = members_.find_static(*leaving.instance_id)) id = member->id;
   }
   if (pending_.remove(id)) return ErrorCode::kNone;
@@ -440,7 +440,7 @@ ErrorCode Group::leave_one(const LeavingMember& leaving, bool& left, GroupEffect
   return ErrorCode::kNone;
 }
 
-// ---- tools, and the end
+// ---- administration and shutdown
 
 DescribedGroup Group::describe() const {
   DescribedGroup group;
@@ -492,7 +492,7 @@ void Group::answer_sync(GroupMember& member, SyncAnswer answer, GroupEffects& ef
   effects.syncs.emplace_back(std::exchange(member.sync_call, kNoCall), std::move(answer));
 }
 
-// A client that waits for its answer sends no heartbeats; the rebalance has a deadline of its own.
+// A client sends no heartbeats while it waits for a response; the rebalance has its own deadline.
 void Group::begin_session(GroupMember& member, GroupTime now) {
   const bool waits = member.join_call != kNoCall || member.sync_call != kNoCall;
   if (!waits) {

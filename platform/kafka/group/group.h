@@ -1,22 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Group: one consumer group of the classic protocol as a pure state machine. Time comes in as an argument; answers to
-// calls that had to wait go out as effects, known by the token of their call.
+// Group is one consumer group of the classic protocol, as a pure state machine. The time is an argument; responses to
+// waiting calls are returned as effects, identified by the call's token.
 //
 //   Group group("orders", options);
 //   group.join(call, 1, random_id(), now, effects);
 //   group.tick(group.wake_at(), effects);            // effects.joins now holds the answer to call 1
 //
-// Empty -> PreparingRebalance: calls of JoinGroup wait until every member has joined again or the rebalance timeout is
-// over; who has not joined by then is out, except static members -> CompletingRebalance: a generation has begun, its
-// leader divides the partitions, calls of SyncGroup wait for that -> Stable, until a member comes, goes, or wants a
-// rebalance; -> Empty when the last one is gone.
+// A group moves from Empty to PreparingRebalance, where JoinGroup calls wait until every member has rejoined or the
+// rebalance timeout expires; missing members are then removed, unless they are static. In CompletingRebalance a new
+// generation has started, and SyncGroup calls wait for the leader's assignment. The group is then Stable until a member
+// joins, leaves or requests a rebalance, and becomes Empty when the last member leaves.
 //
 // Invariants:
-//  1. A call waits in JoinGroup only while a rebalance is prepared, in SyncGroup only while it is completed; both
-//  states
-//     have a deadline, so no call waits for ever.
-//  2. The generation never goes back, and grows with each rebalance.
+//  1. JoinGroup waits only in PreparingRebalance, and SyncGroup only in CompletingRebalance. Both states have a
+//     deadline, so no call waits forever.
+//  2. The generation never decreases, and increases with each rebalance.
 //  3. wake_at() is not after the next time at which tick() has something to do.
 //
 // Source: Kafka protocol guide; KIP-62, KIP-134, KIP-345, KIP-394, KIP-814.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What members of consumer groups ask and are answered: the fields of JoinGroup, SyncGroup, Heartbeat, LeaveGroup,
-// OffsetCommit, DescribeGroups and ListGroups that matter to a group, without their wire form. Every answer carries
-// Kafka's error code. All are values.
+// Consumer group requests and responses as plain values, independent of the wire format: the relevant fields of
+// JoinGroup, SyncGroup, Heartbeat, LeaveGroup, OffsetCommit, DescribeGroups and ListGroups. Every response carries a
+// Kafka error code.
 //
 // Source: Kafka protocol guide; KIP-62 (rebalance timeout), KIP-345 (static members), KIP-394 (known member ids),
 // KIP-559 (protocol in SyncGroup), KIP-814 (skipped assignment).

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// GroupCoordinator: the consumer groups of a broker as tasks see them. It owns the one GroupTable and its mutex, which
-// is held for the time of one step and never over a suspension; calls of JoinGroup and SyncGroup wait here until their
-// group answers them. Membership is in memory alone: after a restart of the broker the members are told that they are
-// unknown and join again. Committed offsets are the log's.
+// GroupCoordinator is the coroutine interface to the broker's consumer groups. It owns the GroupTable and its mutex,
+// which is held for one step and never across a suspension. JoinGroup and SyncGroup calls wait here until their group
+// responds. Membership is kept only in memory: after a broker restart, members are reported as unknown and rejoin.
+// Committed offsets are stored in the log.
 //
 //   GroupCoordinator groups({.initial_rebalance_delay = 0ms});
 //   scope.go([&] { return groups.run(); });
 //   JoinAnswer answer = co_await groups.join(call);     // any worker
 //   groups.check_commit(sender, [&] { pending = store.begin_commit_offsets(...); });
 //
-// Refusals are answers with Kafka's error code; a task fails by its own cancellation alone.
+// A rejection is a response with a Kafka error code; a task fails only if it is cancelled.
 #pragma once
 
 #include <cstdint>

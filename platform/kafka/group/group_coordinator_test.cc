@@ -87,11 +87,11 @@ TEST(GroupCoordinator, the_timer_ends_the_initial_delay) {
   EXPECT_TRUE(outcome);
 }
 
-TEST(GroupCoordinator, the_timer_is_woken_when_an_earlier_time_comes_up) {
+TEST(GroupCoordinator, the_timer_is_woken_by_an_earlier_deadline) {
   const Result<> outcome = run_groups(2, kQuick, [](GroupCoordinator& groups) -> Task<> {
     co_await eventually([&] { return groups.counts().looks >= 1; });
     co_await groups.join(join_call({.session = 30min, .rebalance = 30min, .group = "slow"}));
-    // From here on it sleeps for half an hour.
+    // The timer now sleeps for half an hour.
     co_await eventually([&] { return groups.counts().looks > 1; });
     co_await groups.join(join_call({.session = 20ms, .group = "quick"}));
     co_await eventually([&] { return groups.state("quick") == GroupState::kEmpty; });
@@ -155,9 +155,9 @@ TEST(GroupCoordinator, stopping_answers_waiting_calls_and_refuses_later_ones) {
   EXPECT_EQ(syncing.error, ErrorCode::kNotCoordinator);
 }
 
-// ---- what is stored at the moment of an answer
+// ---- storing atomically with a group check
 
-/// One consumer that rebalances all the time, and a worker that commits for it with what it knows of the generation.
+/// A consumer that rebalances continuously, and a worker that commits with the last generation it has seen.
 class Committer {
  public:
   explicit Committer(GroupCoordinator& groups) : groups_(groups) {}
@@ -188,7 +188,7 @@ class Committer {
  private:
   static constexpr int kCommitRounds = 100;
 
-  // `patience` is how long it gives the next generation to begin, and to be stored, before it stores its own.
+  // `patience` is how long this commit waits for the next generation to start and be stored first.
   bool commit(int patience) {
     const std::int32_t generation = generation_;
     const auto store = [&] {
@@ -206,7 +206,7 @@ class Committer {
   std::atomic<bool> done_ = false;
   std::atomic<int> others_ = 0;  // commits of the other worker
   std::atomic<std::size_t> stored_count_ = 0;
-  // Nothing guards it but the promise that what is done at once is done alone.
+  // Unsynchronized on purpose: the coordinator must run the callbacks one at a time.
   std::vector<std::int32_t> stored_;
 };
 
@@ -223,7 +223,7 @@ TEST(GroupCoordinator, commits_are_stored_in_the_order_of_the_generations) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(GroupCoordinator, offsets_are_forgotten_at_once_with_a_group_and_only_while_nobody_is_in_it) {
+TEST(GroupCoordinator, deletes_offsets_atomically_with_a_group_and_only_if_it_is_empty) {
   const Result<> outcome = run_groups(1, kQuick, [](GroupCoordinator& groups) -> Task<> {
     int forgotten = 0;
     const auto forget = [&] { ++forgotten; };
@@ -268,7 +268,7 @@ class Consumer {
 
   const std::string& member_id() const { return member_id_; }
   const std::string& assignment() const { return assignment_; }
-  /// Any worker: the generation in which it has an assignment and no wish for another one.
+  /// Thread-safe. The generation in which the consumer has an assignment and does not intend to rejoin.
   std::int32_t settled() const { return settled_; }
 
  private:

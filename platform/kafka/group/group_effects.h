@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// GroupEffects: what a step of a group does to the outside: answers to calls of JoinGroup and SyncGroup. Each call is
-// known by a token that its caller chose; it is answered in the same step or waits and is answered in a later one,
-// once.
+// GroupEffects is the output of one step of a group: responses to JoinGroup and SyncGroup calls. The caller identifies
+// each call by a token. A call gets exactly one response, in the same step or a later one.
 //
 //   GroupEffects effects;
 //   group.join(call, token, fresh_id, now, effects);

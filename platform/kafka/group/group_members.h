@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// GroupMembers: who is in a consumer group, which protocols all of them know, and who leads. A part of Group, which
-// says when members come and go; this table keeps what follows from that in order.
+// GroupMembers tracks a consumer group's members, their common protocols and the leader. Group decides when members
+// join and leave; this table keeps the derived state consistent.
 //
 //   members.add(std::move(member));
 //   if (members.elect_leader()) protocol = members.choose_protocol();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// GroupTable: all consumer groups of a broker, and when the next of them has something to do. Pure like Group: time and
-// fresh ids come in, answers of calls that had to wait go out.
+// GroupTable holds all consumer groups of a broker and tracks their earliest deadline. Like Group, it is pure: it takes
+// the time and fresh ids, and returns the responses to waiting calls.
 //
 //   GroupTable groups(options);
 //   groups.join(call, token, random_id(), now, effects);

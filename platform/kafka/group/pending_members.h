@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// PendingMembers: member ids that were given out and that nobody has joined with yet (KIP-394). An id stays valid for
-// the session timeout of the call that got it; a rebalance waits for its owner only for a shorter while, because
-// clients ask more than once and forget the first id.
+// PendingMembers holds member ids that were issued but not yet used to join (KIP-394). An id stays valid for the
+// session timeout of the request that obtained it. A rebalance waits less long for the id's owner, because clients
+// retry and abandon their first id.
 #pragma once
 
 #include <algorithm>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ActiveSegment: the newest segment, the one that is written to. Entries that are written together are durable
-// together, with one sync, when write() returns.
+// ActiveSegment is the newest segment, which receives all writes. The entries of one write() share one sync and are
+// durable when it returns.
 //
 //   auto segment = ActiveSegment::create(disk, "data", 1, checkpoint, Durability::kFsync);
 //   Result<std::vector<BatchLocation>> written = (*segment)->write(entries);
 //   SealedRuns sealed = (*segment)->seal();               // when the next one is there
 //
-// All calls block; one thread at a time, but for reader().
+// All calls block. Not thread-safe, except for reader().
 #pragma once
 
 #include <memory>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// AppendWatch: how a long poll waits for records. A watch is in the list of each of its partitions, so an append wakes
-// only who waits for that partition, and a watch on nothing that happens costs nothing.
+// AppendWatch lets a long poll wait for records. A watch registers with each of its partitions, so an append wakes only
+// that partition's waiters and an idle watch costs nothing.
 //
 //   AppendWatch watch = store.watch(partitions);
 //   while (bytes_available() < min_bytes) {       // look after the watch was made: nothing is missed

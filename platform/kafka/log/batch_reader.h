@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// BatchReader: batches from the segments' files. What is likely to be needed again is kept open and in memory, within
-// bounds: files of closed segments, and the indexes of runs that were looked into.
+// BatchReader reads batches from segment files. It keeps bounded caches of file handles for closed segments and of
+// recently used run indexes.
 //
-//   auto batches = reader.batches(run);                              // where they lie; blocks
+//   auto batches = reader.batches(run);                              // batch locations; blocks
 //   auto chosen = choose_batches(**batches, offset, max_bytes, true);
 //   read_batches(*file, chosen, records);                            // blocks; read_cached_batches does not
 //
-// Any thread.
+// Thread-safe.
 #pragma once
 
 #include <memory>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Changes on their way to the disk, and what becomes of those that go there together.
+// Changes waiting to be written, and the plan and outcome of writing several of them together.
 #pragma once
 
 #include <memory>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CommitQueue: changes on their way to the disk. Whoever writes takes all that waits, up to a size, and makes it
-// durable with one sync; what comes meanwhile is the next batch. Nobody sleeps to collect more, so a lone change waits
-// for one sync and a thousand at once wait for two.
+// CommitQueue holds changes waiting to be written. The writer takes everything queued, up to a size limit, and makes it
+// durable with one sync; changes that arrive meanwhile form the next batch. There is no batching delay, so a single
+// change waits for one sync and a thousand concurrent changes wait for two.
 //
 //   auto commit = queue.add(change);               // any thread
 //   co_await commit->done.wait();

@@ -20,17 +20,16 @@ namespace {
 using storage::Entry;
 using End = disk::SegmentScan::End;
 
-// LogOptions::segment_bytes counts up to this: positions in a segment have 32 bits.
+// The cap on LogOptions::segment_bytes: positions within a segment are 32-bit.
 constexpr std::uint64_t kMaxSegmentBytes = std::uint64_t{1} << 30;
 
-// Producer ids of a store begin at a random place, so that a producer that outlives a store is not taken for one of the
-// next.
+// Producer ids start at a random value, so that a producer from a previous store is not mistaken for a new one.
 ProducerId first_producer_id() { return static_cast<ProducerId>(random_below(std::uint64_t{1} << 40)) << 16; }
 
-// A checkpoint is at most this part of what a segment holds.
+// A segment holds at least this many times the size of its checkpoint before it is closed.
 constexpr std::uint64_t kLeastCheckpointRatio = 4;
 
-// What clients are told when the disk fails: to try again, which helps when it was full.
+// Converts a disk error to a retriable Kafka error. Retrying helps if the disk was full.
 Error for_clients(const Error& error) {
   if (error.code() == Code::kResourceExhausted)
     return kafka_error(ErrorCode::kKafkaStorageError,
@@ -41,7 +40,7 @@ Error for_clients(const Error& error) {
                      error.message());
 }
 
-// What an entry takes in a segment besides its batch: its length and its head.
+// The size of an entry's length prefix and batch header.
 constexpr std::uint64_t kEntryOverheadBytes = 4 + kBatchHeadBytes;
 
 }  // namespace
@@ -72,7 +71,7 @@ Result<> DurableLog::recover() {
   if (auto found = find_segments(segments); !found) return found;
   std::ranges::sort(segments, {}, &SealedSegment::first);
   for (const SealedSegment& segment : segments) sealed_.push_back(std::make_shared<const SealedSegment>(segment));
-  // The newest one may be what a crash left of beginning it. Then the one before is the newest.
+  // A crash may have interrupted the creation of the newest segment; if so, fall back to the previous one.
   for (int attempt = 0; attempt < 2 && !sealed_.empty(); ++attempt) {
     const SealedSegment newest = *sealed_.back();
     sealed_.pop_back();
@@ -107,7 +106,7 @@ Result<> DurableLog::find_segments(std::vector<SealedSegment>& segments) {
       return removed;
     }
   }
-  // An index alone is of no use; what removed its segment was cut off.
+  // Remove orphaned index files, left by an interrupted segment removal.
   for (const std::string& name : *names) {
     if (!is_index_name(name)) continue;
     const std::string path = directory_ + "/" + name;
@@ -117,7 +116,7 @@ Result<> DurableLog::find_segments(std::vector<SealedSegment>& segments) {
   return {};
 }
 
-// False when the segment was never begun for good.
+// Returns false if the segment has no complete checkpoint.
 Result<bool> DurableLog::recover_from(SealedSegment newest) {
   auto bytes = disk_.read(newest.log_path, 0, std::numeric_limits<std::size_t>::max());
   if (!bytes) return fail(std::move(bytes));
@@ -143,7 +142,8 @@ Result<bool> DurableLog::recover_from(SealedSegment newest) {
     return fail(damaged_segment(newest, "batches are out of order"));
   });
   if (!scan) return fail(std::move(scan));
-  // Without syncs a power loss leaves anything behind the checkpoint; with them, only the last write can be cut off.
+  // Without syncs, a power failure can corrupt anything after the checkpoint; with syncs, only the last write can be
+  // torn.
   const bool may_be_cut = checkpoint_end && active_in_page_cache_;
   if (scan->end == End::kCorrupt && !may_be_cut) return fail(damaged_segment(newest, scan->problem));
   if (!checkpoint_end) return false;
@@ -221,7 +221,7 @@ void DurableLog::write(WritePlan& plan) {
   if (plan.entries.empty()) return;
   if (plan.checkpoint) {
     plan.written = begin_segment(plan);
-    // What frees space goes on in the old segment when there is none for a new one.
+    // If there is no room for a new segment, entries that free space go to the old one.
     const bool full = !plan.written && plan.written.error().code() == Code::kResourceExhausted;
     if (!plan.written && !(full && plan.frees_space)) return;
   }
@@ -232,7 +232,7 @@ void DurableLog::write(WritePlan& plan) {
 
 Result<> DurableLog::begin_segment(WritePlan& plan) {
   if (write_broken_ || active_->broken()) return fail(Error::internal("an earlier write failed"));
-  // From now on it counts as whole.
+  // Recovery assumes that a closed segment is complete.
   if (auto synced = active_->sync(); !synced) return synced;
   auto fresh = ActiveSegment::create(disk_, directory_, active_->number() + 1, *plan.checkpoint, options_.durability,
                                      write_broken_);
@@ -264,7 +264,7 @@ std::vector<PartitionKey> DurableLog::finish(WritePlan& plan) {
     apply(plan, changed);
     return changed;
   }
-  // Also those that would have repeated a batch of this plan; one that repeats an older batch may be sent again.
+  // Duplicates fail too: the original may be part of this plan, and a duplicate of an older batch is safe to resend.
   for (const auto& commit : plan.commits)
     if (*commit->outcome) commit->outcome.emplace(fail(for_clients(plan.written.error())));
   return changed;
@@ -341,7 +341,7 @@ CleaningPlan DurableLog::plan_cleaning() {
 
 Result<> DurableLog::clean(CleaningPlan& plan) {
   keep_reserve();
-  // A file that cannot be removed does not keep others from being rewritten.
+  // A failed removal does not prevent other segments from being rewritten.
   Result<> removed;
   if (!plan.removed.empty()) removed = remove_segments(disk_, directory_, plan.removed);
   if (removed) plan.removed.clear();
@@ -367,7 +367,7 @@ bool DurableLog::finish_cleaning(CleaningPlan& plan) {
     if (run != runs.end()) fresh = Run{plan.fresh->segment, *run->second};
     partition.replace(plan.rewritten, std::move(fresh));
   });
-  // They are neighbours, and only the newest end of the list has changed meanwhile.
+  // The rewritten segments are adjacent, and the list has only been appended to since planning.
   const auto place = std::ranges::find(sealed_, plan.rewritten.front());
   *place = plan.fresh->segment;
   sealed_.erase(place + 1, place + static_cast<std::ptrdiff_t>(plan.rewritten.size()));
@@ -381,7 +381,7 @@ void DurableLog::keep_reserve() {
   if (size && *size >= options_.reserve_bytes) return;
   if (size) std::ignore = disk_.remove(path);
   auto file = disk_.create(path);
-  // On a full disk there is none, until the next time.
+  // On a full disk, go without a reserve until the next attempt.
   if (file && !(*file)->reserve(options_.reserve_bytes)) std::ignore = disk_.remove(path);
 }
 

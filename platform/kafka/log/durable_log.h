@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DurableLog: the log as one thing: the state, the newest segment, the closed ones. What takes long is done in three
-// steps, so that whoever shares the state among tasks holds a lock for the short ones alone:
+// DurableLog combines the state, the active segment and the closed segments. Slow operations have three steps, so that
+// a caller that shares the state between tasks holds its lock only for the short ones:
 //
-//   WritePlan plan = log.prepare(commits, now);        // locked: what is refused is decided here, offsets are given
+//   WritePlan plan = log.prepare(commits, now);        // locked: validates changes and assigns offsets
 //   log.write(plan);                                   // blocks on the disk, touches no state
-//   std::vector<PartitionKey> changed = log.finish(plan);   // locked: what is durable is applied, outcomes are set
+//   std::vector<PartitionKey> changed = log.finish(plan);   // locked: applies durable changes, sets outcomes
 //
-// One plan at a time. Cleaning goes the same way, beside it. Reading is up to the caller, with what state() knows and a
-// BatchReader.
+// Only one write plan may be in progress. Cleaning follows the same pattern and may run concurrently. To read, use
+// state() and a BatchReader.
 #pragma once
 
 #include <memory>

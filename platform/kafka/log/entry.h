@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The bytes of one entry of the log: a batch of records behind a head that says all the log needs to know of it, so
-// that rebuilding an index parses no records; or a storage::Entry message. Pure; decoding accepts any bytes.
+// The encoding of a log entry: either a storage::Entry message, or a record batch preceded by a header. The header
+// holds all that the log needs, so rebuilding an index parses no records. Pure; decoding is safe on arbitrary input.
 //
 //   std::string head = encode_batch_head(batch_head);          // the batch's bytes follow
 //   auto entry = decode_entry(bytes);
 //   if (auto* batch = std::get_if<BatchEntry>(&*entry)) ...
 //
-// First byte 1: the head, integers little endian, then the RecordBatch. First byte 2: the message.
+// If the first byte is 1, the header (little-endian) and the RecordBatch follow. If it is 2, the message follows.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The log refuses as all parts of the broker do (protocol/errors.h), with the protocol's codes, under these names.
+// Imports the Kafka error helpers (protocol/errors.h) into the log's namespace.
 #pragma once
 
 #include "platform/kafka/protocol/errors.h"

@@ -139,7 +139,7 @@ void LogState::for_each_partition(const std::function<void(const PartitionKey&, 
 }
 
 EffectiveConfig LogState::effective(const TopicConfigs& configs) const {
-  // They were checked when they were set; where the rules have become stricter since, the defaults are the safe choice.
+  // The configs were validated when they were set. If the rules have since become stricter, fall back to the defaults.
   auto config = parse_configs(configs, options_.defaults);
   return config ? *config : parse_configs({}, options_.defaults).value();
 }
@@ -186,7 +186,7 @@ std::vector<PartitionKey> LogState::apply(const Entry& entry) {
       for (const auto& group : entry.touch_groups().groups())
         offsets_.touch(group, from_milliseconds(entry.touch_groups().active_at()));
       return {};
-    case Entry::kCheckpoint:  // of the state as it is; only the first one that is read says something new
+    case Entry::kCheckpoint:  // repeats the current state; only the first one read during recovery matters
     case Entry::CHANGE_NOT_SET:
       return {};
   }
@@ -355,7 +355,7 @@ Result<> LogState::check_offsets(const storage::CommitOffsets& change) const {
     bytes += OffsetTable::bytes_of(change.group(), partition, offset.metadata().size());
   }
   const LogLimits& limits = options_.limits;
-  // A group that only moves its offsets on is not held up by a limit.
+  // The limits do not apply to updates of existing offsets.
   if (bytes == 0) return {};
   const bool too_many_groups = group == nullptr && offsets_.groups().size() >= limits.max_groups;
   if (too_many_groups || offsets_.bytes() + bytes > limits.max_offset_bytes ||

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LogState: everything that the log says, as it is after its last durable entry: topics, where their batches lie,
-// producers, committed offsets. The same entries in the same order give the same state, at start-up as in operation.
-// Pure, and not locked.
+// LogState is the state after the last durable entry: topics, batch locations, producers and committed offsets. The
+// same entries in the same order produce the same state, during recovery and in normal operation. Pure; not
+// thread-safe.
 //
 //   LogState state(options);
-//   if (auto allowed = state.check(entry); !allowed) ...   // may complete the entry: ids are given here
+//   if (auto allowed = state.check(entry); !allowed) ...   // may complete the entry: assigns ids
 //   state.apply(entry);                                    // once it is durable
-//   storage::Checkpoint checkpoint = state.checkpoint();   // all of it but where batches lie
+//   storage::Checkpoint checkpoint = state.checkpoint();   // everything except batch locations
 #pragma once
 
 #include <map>

@@ -20,18 +20,17 @@ namespace {
 
 using storage::Entry;
 
-// What is being written is finished and answered also when the store stops; as long as a disk may take.
+// A write in progress completes and is acknowledged even during shutdown. The timeout allows for a very slow disk.
 constexpr std::chrono::hours kLongestCommit{1};
 
-// Ids that one entry reserves.
+// The number of producer ids that one log entry reserves.
 constexpr ProducerId kReservedProducerIds = 1000;
 
 void fill(google::protobuf::Map<std::string, std::string>& to, const TopicConfigs& from) {
   to.insert(from.begin(), from.end());
 }
 
-// How often a read is decided again because its segment went away meanwhile. Each time stands for a round of cleaning
-// that finished within it.
+// Attempts for a read whose segment disappears. Each retry means that a cleaning round finished during the read.
 constexpr int kMaxReadAttempts = 5;
 
 std::size_t total_bytes(std::span<const BatchLocation> batches) {
@@ -40,14 +39,14 @@ std::size_t total_bytes(std::span<const BatchLocation> batches) {
   return bytes;
 }
 
-// A file that stays missing was taken away by somebody else.
+// A file that is still missing after the retries was deleted externally.
 Error gone(const Error& error) {
   if (error.code() != Code::kNotFound) return error;
   return Error::data_loss("a segment of the log is missing: {}; restore the data directory from a backup",
                           error.message());
 }
 
-// A group with members is noted as active when this part of the retention time has gone by since the last note.
+// How many times per retention period a group with members is recorded as active.
 constexpr int kTouchesPerRetention = 8;
 
 }  // namespace
@@ -118,7 +117,7 @@ Task<> LogStore::commit_next() {
   }
   if (!plan.entries.empty()) {
     Result<> ran = co_await blocking([this, &plan] { log_->write(plan); }).result();
-    // The pool has too much to do: nothing was written, and who waits is told so.
+    // The blocking pool is overloaded: nothing was written, so fail the waiting callers.
     if (!ran) plan.written = std::move(ran);
   }
   std::vector<PartitionKey> changed;
@@ -350,7 +349,7 @@ struct LogStore::ReadStep {
   std::optional<Run> run;  // else the batches of the newest segment, in `file`
   std::vector<BatchLocation> batches;
   FilePointer file;
-  // Set by read_step: the offset after what was read, the same as before when nothing fitted.
+  // Set by read_step: the offset after the last batch read; unchanged if no batch fitted.
   Offset next_offset = 0;
 };
 
@@ -404,7 +403,7 @@ Task<> LogStore::read_step(ReadStep& step, std::size_t max_bytes, bool at_least_
 }
 
 Task<Slice> LogStore::read(ReadRequest request) const {
-  // Once, so that a topic that is made again under the name meanwhile is not taken for this one.
+  // Resolve the name once, so that a topic re-created during the read is not mistaken for this one.
   const PartitionKey key = co_await key_of(request.partition);
   Slice slice;
   Offset offset = request.offset;
@@ -413,7 +412,7 @@ Task<Slice> LogStore::read(ReadRequest request) const {
     const std::size_t left = request.max_bytes - std::min(request.max_bytes, slice.records.size());
     const bool at_least_one = request.at_least_one && slice.records.empty();
     auto step = plan_read(key, offset, left, at_least_one);
-    // What has been read stays good when the rest went away meanwhile.
+    // Return the records read so far, even if the rest has been deleted.
     if (!step && !slice.records.empty()) break;
     if (!step) co_await Error(step.error());
     slice.high_watermark = step->high_watermark;
@@ -457,11 +456,11 @@ AppendWatch LogStore::watch(std::span<const TopicPartition> partitions) const {
 // ---- by time
 
 struct LogStore::TimeQuery {
-  // Which closed segments may have it, in order, and what the newest one has.
+  // The candidate runs of closed segments, in order, and the match in the active segment.
   std::vector<Run> runs;
   std::optional<OffsetAndTimestamp> recent;
   Offset log_start = 0;
-  // Batches that end before it are not wanted.
+  // Batches that end before this offset are skipped.
   Offset from = 0;
 };
 
@@ -503,7 +502,7 @@ Task<std::optional<OffsetAndTimestamp>> LogStore::find_by_time(TopicPartition pa
 }
 
 Task<std::optional<OffsetAndTimestamp>> LogStore::find_newest(TopicPartition partition) const {
-  // The newest there is, whatever the batches' order.
+  // Find the largest timestamp; batches need not be in timestamp order.
   const TimeQuery all = co_await plan_query(partition, Timestamp::min(), 0);
   std::optional<Timestamp> newest = newest_recent(partition);
   for (const Run& run : all.runs)

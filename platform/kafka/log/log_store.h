@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LogStore: the broker's memory. All partitions of all topics, the topics themselves, committed offsets and producer
-// ids are entries of one durable log, so that whatever waits is made durable with one fdatasync (group commit; nobody
-// sleeps to collect more). The one thing to know: a call that changes something returns when the change is on the disk,
-// and readers never see what is not.
+// LogStore is the broker's storage. The records of all partitions, topic metadata, committed offsets and producer ids
+// share one durable log, so one fdatasync covers all pending changes (group commit, without a batching delay). A
+// mutating call returns once its change is on disk, and readers see only durable changes.
 //
 //   auto store = co_await LogStore::open(disk, ".skerry/kafka", {});
 //   scope.go([&] { return store->run([&](const std::string& group) { return groups.has_members(group); }); });
@@ -11,9 +10,9 @@
 //   Appended appended = co_await store->append({"orders", 0}, std::move(batch));
 //   Slice slice = co_await store->read({.partition = {"orders", 0}, .offset = 0, .max_bytes = 1 << 20});
 //
-// Errors carry the protocol's number (errors.h). A full disk fails changes with kKafkaStorageError, and they work again
-// when there is room. After a sync that failed nobody knows what is on the medium: from then on every change fails
-// until the store is opened again; reads go on. Every call may be made on any worker.
+// Errors carry a Kafka error code (errors.h). On a full disk, changes fail with kKafkaStorageError until space is
+// available. After a failed sync the disk contents are unknown, so every change fails until the store is reopened;
+// reads continue. Thread-safe: any worker may make any call.
 #pragma once
 
 #include <chrono>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LruCache: values by key up to a total weight; what was not asked for the longest goes first. Values are meant to be
-// shared pointers, which whoever has one keeps. Any thread.
+// LruCache is a thread-safe cache bounded by total weight that evicts the least recently used value. Values should be
+// shared pointers, so that they stay valid after eviction.
 //
 //   LruCache<std::string, std::shared_ptr<const Index>> cache(max_bytes);
 //   cache.put(path, index, index->bytes());

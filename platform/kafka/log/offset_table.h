@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OffsetTable: the offsets that consumer groups have committed, with when each group was last known to live. Pure.
+// OffsetTable holds each consumer group's committed offsets and the time when the group was last active. Pure.
 //
 //   offsets.commit("billing", {"orders", 0}, {.offset = 42, .committed_at = now});
 //   for (const std::string& group : offsets.expired(now - retention)) ...

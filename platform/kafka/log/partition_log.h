@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// PartitionLog: where the records of one partition are. Those in the newest segment are known batch by batch, those in
-// closed segments run by run (segment_index.h). Pure: it knows segments and reads none.
+// PartitionLog locates the records of one partition: per batch in the active segment, and per run in closed segments
+// (segment_index.h). Pure: it refers to segments but never reads them.
 //
 //   PartitionLog partition(0, 0);
 //   partition.append(location);                 // durable now; the high watermark moves

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ProducerTable: what makes producers idempotent. For each producer and partition it remembers the last five batches,
-// so that one which is sent again is recognised, and one that comes out of order is refused (KIP-98; five, since a
-// producer may have that many requests on their way). Pure.
+// ProducerTable implements idempotent producers (KIP-98). It remembers the last five batches per producer and
+// partition, because a producer may have five requests in flight, and uses them to detect duplicates and reject
+// out-of-order batches. Pure.
 //
 //   switch (producers.check(key, batch).kind) { case kNew: ... case kDuplicate: ... }
 //   producers.record(key, batch_head);                    // after it is durable
 //
-// Who is idle for longest is forgotten first, and may then go on with any sequence number. A producer that was never
-// seen in a partition begins with 0: so when the first of several batches on their way fails, the others do too, and
-// are sent again in order.
+// The longest-idle producer is evicted first and may then resume at any sequence number. A producer that is new to a
+// partition must start at 0, so if the first of several in-flight batches fails, the others fail too and are resent in
+// order.
 #pragma once
 
 #include <list>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Giving disk space back. All partitions share the segments, so a segment holds records that are long gone beside some
-// that must stay: one quiet topic would pin the space of all. Segments with much that is dead are written again with
-// what lives, neighbours together, so that their number stays small as well.
+// Reclaims disk space. All partitions share the segments, so a segment mixes deleted and live records, and one quiet
+// topic could pin the space of all. Segments with much dead data are rewritten with only their live batches. Adjacent
+// segments are merged, which also keeps the segment count low.
 //
 //   if (auto range = choose_rewriting(uses, segment_bytes)) rewrite_segments(disk, "data", segments_in(*range), lives);
 //

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The files of the log's segments: their names, what a scan finds in them, and the index file beside a closed one.
+// Segment files: naming, scanning, and the index file that accompanies a closed segment.
 //
 //   0000000000000007-0000000000000007-00000000.log      segment 7, as it was written
 //   0000000000000003-0000000000000006-00000002.log      what is left of segments 3 to 6, after a second rewriting
 //   0000000000000003-0000000000000006-00000002.index
 //
-// A segment is a write-ahead log segment (skerry/disk/wal_format.h) whose entries are numbered from its own number
-// times 2^32 on. As it is begun its first entry is a checkpoint; after rewriting it holds batches alone. No file but
-// the newest segment is ever changed: rewriting makes a new one, under a name that nothing else ever has. All calls
-// block.
+// A segment uses the write-ahead log format (skerry/disk/wal_format.h), with entries numbered from the segment number
+// times 2^32. A new segment starts with a checkpoint; a rewritten one holds only batches. Only the newest segment is
+// ever modified: rewriting creates a file under a unique name. All calls block.
 #pragma once
 
 #include <functional>

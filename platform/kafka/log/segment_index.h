@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Where the batches of a segment lie, by partition, and the bytes of the file that says so beside a closed segment. A
-// partition's batches in a segment are a run: consecutive offsets. The file begins with a table of its runs, which is
-// read when the store is opened; the batches of a run are read when somebody looks into it. Pure; decoding accepts any
-// bytes, and what was damaged is rebuilt from the segment.
+// The locations of a segment's batches by partition, and the format of a closed segment's index file. A partition's
+// batches in one segment form a run of consecutive offsets. The file starts with a table of runs, which is read when
+// the store opens; a run's batch locations are read on demand. Pure; decoding is safe on arbitrary input, and a damaged
+// index is rebuilt from the segment.
 //
 //   SegmentIndexBuilder builder;
 //   builder.add(partition, {.base_offset = 0, .last_offset_delta = 9, .position = 79, .size = 1000});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Signed numbers and times in the log's files, on the integers of skerry/base/byte_order.h.
+// Encodes signed integers and timestamps in the log's files, using skerry/base/byte_order.h.
 //
 //   append_signed(bytes, offset);
 //   Timestamp time = take_time(view);

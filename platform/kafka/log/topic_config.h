@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The configurations of a topic, by Kafka's names. Three of them do something: retention.ms, retention.bytes and
-// max.message.bytes. Some have the one value that describes what this store does, such as cleanup.policy "delete", and
-// are accepted with it. The rest of Kafka's tells how its brokers lay out their files: any value that Kafka would take
-// is kept and shown, since scripts and tools set them, and changes nothing here.
+// Topic configuration under Kafka's names. Three settings take effect: retention.ms, retention.bytes and
+// max.message.bytes. Some accept only the value that describes this store, such as cleanup.policy=delete. The rest tune
+// Kafka's file layout. Because scripts and tools set them, any value that Kafka accepts is stored and reported, but has
+// no effect.
 //
 //   for (const ConfigEntry& entry : describe_configs(topic.configs, options.defaults)) ...
 //   Result<EffectiveConfig> config = parse_configs({{"retention.ms", "60000"}}, options.defaults);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The values that go into and come out of the log store. All are plain, copyable and comparable.
+// The argument and result types of the log store. All are plain, copyable and comparable values.
 //
 //   TopicPartition partition{"orders", 3};
 //   Batch batch{.producer_id = 7, .producer_epoch = 0, .base_sequence = 0, .last_offset_delta = 9,

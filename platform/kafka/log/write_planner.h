@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// WritePlanner: decides on changes one after the other, each as if those before it had been applied: what is refused,
-// what repeats an earlier batch, which offset a new one gets. Pure.
+// WritePlanner validates changes in order, each as if the previous ones had been applied. It rejects invalid changes,
+// detects duplicate batches and assigns offsets. Pure.
 //
 //   WritePlan plan;
 //   WritePlanner planner(state, limits, now, plan);

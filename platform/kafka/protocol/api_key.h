@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The requests of the Kafka protocol that this broker answers, each with the versions it speaks. The one thing to know:
-// the version of a request decides its encoding. From its first "flexible" version on (KIP-482) a message has compact
-// lengths and tagged fields.
+// The Kafka APIs that this broker supports, with their version ranges. A request's version determines its encoding:
+// from the first "flexible" version on (KIP-482), a message has compact lengths and tagged fields.
 //
 //   if (const Api* api = find_api(key); api != nullptr && api->serves(version)) ...
 #pragma once

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The codec of the messages: a message lists its fields once, in their order on the wire and with the versions that
-// have them, and that list decodes and encodes it in every version.
+// The message codec. Each message lists its fields once, in wire order and with their version ranges; that list drives
+// both decoding and encoding in every version.
 //
 //   struct HeartbeatRequest {
 //     static constexpr ApiKey kKey = ApiKey::kHeartbeat;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What is inside a compressed batch. The broker passes compressed records on as they came; only to find a record by its
-// time does it look at them.
+// Decompresses record batches. The broker passes compressed records through unchanged, and decompresses them only to
+// find a record by timestamp.
 //
 //   std::string records = co_await decompress(batch.compression(), batch.records(), kMaxDecompressedBytes);
 //   RecordReader reader(batch, records);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The error codes of the Kafka protocol, with Kafka's numbers and names. Every answer to a client carries one of them
-// (0 stands for success), so this enum is what the parts of the broker tell each other about refused calls.
+// The error codes of the Kafka protocol, with Kafka's numbers and names. Every response carries one (0 means success),
+// so the broker also uses this enum internally to report rejected calls.
 //
 //   if (answer.error == ErrorCode::kRebalanceInProgress) log("refused: {}", error_name(answer.error));
 //

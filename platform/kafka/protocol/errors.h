@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How Kafka's error codes travel in an Error: the parts of the broker fail with `kafka_error`, and the handler that
-// answers asks `error_code_of`, which finds the nearest code for every other Error too.
+// Carries Kafka error codes in an Error. Components fail with `kafka_error`; the request handler calls `error_code_of`,
+// which also maps any other Error to the closest code.
 //
 //   co_await kafka_error(ErrorCode::kInvalidPartitions, "{} partitions are too many", count);
 //   ...

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Frames and headers: every message on a connection is a length, a header and a body. The header's own version follows
-// from the key and version of the request, which come first in it.
+// Frames and headers. Every message consists of a length, a header and a body. The header version is derived from the
+// request's API key and version, which are the header's first fields.
 //
 //   RequestHead head = co_await read_request_head(frame);        // a frame without its length
 //   Result<HeartbeatRequest> request = decode<HeartbeatRequest>(head.body, head.version);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// All messages: every request that is answered with its response, as a list of types. Who needs one message includes
-// its own file.
+// A type list of all supported requests and their responses. To use a single message, include its own header.
 #pragma once
 
 #include <tuple>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RecordBatch: a view of one record batch of format 2, the unit in which producers send, the log stores and consumers
-// fetch. The one thing to know: it is stored as it came. The broker writes only the base offset and the leader epoch
-// into it, which the checksum does not cover, so nothing is decompressed or computed again.
+// RecordBatch is a view of one record batch in format 2, the unit that producers send, the log stores and consumers
+// fetch. A batch is stored as received. The broker sets only the base offset and the leader epoch, which the checksum
+// does not cover, so nothing is decompressed or recomputed.
 //
 //   RecordBatch batch = co_await RecordBatch::parse(bytes);      // the first batch of the bytes
 //   co_await batch.validate();                                   // from a producer: checksum, counts

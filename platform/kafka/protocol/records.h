@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The records inside a batch: RecordReader walks those of a batch that is not compressed, write_batch makes a batch.
-// The broker itself only passes batches on; these are for validation, for tools, and for tests.
+// The records inside a batch: RecordReader iterates over an uncompressed batch, and write_batch builds one. The broker
+// only passes batches through; these are for validation, tools and tests.
 //
 //   RecordReader reader(batch);
 //   while (std::optional<RecordView> record = reader.next()) use(record->offset, record->key, record->value);

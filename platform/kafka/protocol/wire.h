@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reader and Writer: the primitive types of the Kafka protocol in bytes. Integers are big endian; varints are those of
-// protobuf, zigzag where they are signed. The one thing to know: a Reader that met something wrong stays failed and
-// gives zeros and empty views from then on, so that a decoder reads straight through and asks once at the end.
+// Reader and Writer decode and encode the Kafka protocol's primitive types. Integers are big-endian; varints are
+// protobuf's, zigzag-encoded if signed. Reader errors are sticky: after invalid input it returns zeros and empty views,
+// so a decoder can read straight through and check once at the end.
 //
 //   Reader reader(frame);
 //   const auto key = reader.integer<std::int16_t>();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: what a producer makes of records that it compresses, with the same libraries as Kafka's clients.
+// Test support: compresses records as a producer would, with the libraries that Kafka clients use.
 //
 //   std::string bytes = compressed("the records", Compression::kZstd);
 //   std::string batch = compressed_batch(records, Compression::kLz4);

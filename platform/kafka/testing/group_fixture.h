@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests of groups: a table of groups with a clock of its own, and clients that speak to it as consumers do.
+// Test fixture: a group table with its own clock, and clients that call it as consumers do.
 //
 //   Groups groups({.initial_rebalance_delay = 0ms});
 //   const CallToken call = groups.join({.client = "a"});

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: a world of consumers around one group, in virtual time and from a seed. Consumers behave as real clients
-// do (join, sync, heartbeat, commit, join again when told to); chaos starts, kills, pauses and disconnects them. The
-// broker's side of every step is checked: see GroupWatch.
+// A seeded simulation of one group's consumers in virtual time. Consumers behave like real clients (join, sync,
+// heartbeat, commit, rejoin on request) and are randomly started, killed, paused and disconnected. GroupWatch checks
+// the broker's side of every step.
 //
 //   GroupSimulation world(seed);
 //   world.run_with_chaos(10min);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: batches that look like record batches, a log driven step by step, and a store that runs beside a body.
+// Test fixtures: fake record batches, a log driven step by step, and a store that runs alongside a test body.
 //
 //   run_store(disk, {}, [](LogStore& store) -> Task<> { co_await store.append({"a", 0}, make_batch(3)); });
 #pragma once

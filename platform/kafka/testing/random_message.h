@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: RandomMessage fills the fields that a version of a message has, from a seed, so that what is decoded can
-// be compared with what was encoded.
+// Test support: RandomMessage fills the fields of one message version with seeded random values, for round-trip tests.
 //
 //   auto request = random_message<FetchRequest>(7, random);
 #pragma once

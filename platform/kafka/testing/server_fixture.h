@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: a server on a free port of the loopback, with a real directory, in a runtime of two workers, and the calls
-// that most tests need.
+// Test fixture: a server on a free loopback port, with a real directory, in a runtime with two workers, plus helpers
+// for common requests.
 //
 //   TemporaryDirectory directory;
 //   run_server(options_in(directory.path()), [](Server& server) -> Task<> {

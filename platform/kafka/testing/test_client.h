@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// For tests: a client of the Kafka protocol that does what it is told and nothing by itself, so that tests decide about
-// every version, order and mistake.
+// A minimal Kafka client for tests. It does nothing automatically, so tests control every version, the request order
+// and deliberate mistakes.
 //
 //   auto client = co_await TestClient::connect(server.address());
 //   auto response = co_await client->call<MetadataResponse>(MetadataRequest(), 9);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Is there an order in which one register could have done all these operations, one at a time, each between its
-// beginning and its end, with the answers that the clients got? (Linearizability, by search as Wing and Gong describe
-// it.) An operation whose answer never came may have been done at any time after its beginning, or never.
+// A linearizability checker for one register, using the search of Wing and Gong: is there a sequential order in which
+// each operation takes effect between its start and its end, and returns what the client saw? An operation without a
+// response may have taken effect at any time after its start, or never.
 //
 //   std::vector<RegisterOperation> history = {{.begin = 1, .end = 4, .writes = 7}, {.begin = 5, .end = 6, .sees = 7}};
 //   EXPECT_TRUE(is_linearizable(history));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ApiVersions: what a client asks first. Its answer has the oldest header in every version (KIP-511).
+// ApiVersions: a client's first request. The response always uses the oldest header version (KIP-511).
 #pragma once
 
 #include <cstdint>

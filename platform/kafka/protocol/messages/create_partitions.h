@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CreatePartitions: a topic gets more of them.
+// CreatePartitions: adds partitions to a topic.
 #pragma once
 
 #include <cstdint>

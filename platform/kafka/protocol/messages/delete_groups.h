@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DeleteGroups: groups without members, with their offsets.
+// DeleteGroups: deletes empty groups and their offsets.
 #pragma once
 
 #include <cstdint>

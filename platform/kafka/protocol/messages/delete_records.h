@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DeleteRecords: everything before an offset; -1 is the high watermark.
+// DeleteRecords: deletes the records before an offset; -1 means the high watermark.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DescribeCluster: which brokers there are.
+// DescribeCluster: lists the brokers.
 #pragma once
 
 #include <cstdint>

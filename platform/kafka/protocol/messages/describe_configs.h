@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DescribeConfigs: settings of topics and of the broker, each with where its value comes from.
+// DescribeConfigs: returns topic and broker settings, with the source of each value.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Fetch: batches of records from partitions, waiting for some when there are none. A fetch session (KIP-227) is
-// declined by answering with session 0.
+// Fetch: reads record batches from partitions, waiting if none are available. Session id 0 in the response declines a
+// fetch session (KIP-227).
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// FindCoordinator: the broker that keeps a group (key type 0) or a transactional id (1).
+// FindCoordinator: returns the coordinator of a group (key type 0) or of a transactional id (key type 1).
 #pragma once
 
 #include <cstdint>

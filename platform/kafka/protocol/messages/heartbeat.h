@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Heartbeat: a member is alive; the answer tells it to join again when the group rebalances.
+// Heartbeat: keeps a member's session alive. During a rebalance, the response tells the member to rejoin.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// JoinGroup: a consumer becomes a member; answered when all have joined. The leader's answer has everybody's metadata.
+// JoinGroup: adds a consumer to a group. The response is sent once all members have joined; the leader's response
+// includes every member's metadata.
 #pragma once
 
 #include <cstdint>

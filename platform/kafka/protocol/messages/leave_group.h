@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LeaveGroup: a member goes, from version 3 on several.
+// LeaveGroup: removes one member or, since version 3, several.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ListGroups: the groups there are, by state and type where asked.
+// ListGroups: lists groups, optionally filtered by state and type.
 #pragma once
 
 #include <cstdint>

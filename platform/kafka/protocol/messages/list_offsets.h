@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ListOffsets: the first offset, the next one, or the first one at a time.
+// ListOffsets: returns the earliest offset, the next offset, or the first offset at or after a timestamp.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Metadata: which brokers there are, which topics, and who leads their partitions.
+// Metadata: lists brokers, topics and partition leaders.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OffsetCommit: where a group's consumers go on. Generation -1 with an empty member commits from outside a group.
+// OffsetCommit: stores a group's positions. Generation -1 with an empty member id commits from outside the group.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OffsetFetch: the committed offsets of a group; from version 8 on of several.
+// OffsetFetch: returns the committed offsets of one group or, since version 8, several.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OffsetForLeaderEpoch: where the records of a leader's epoch end; consumers ask after a change of leader.
+// OffsetForLeaderEpoch: returns the end offset of a leader epoch. Consumers request it after a leader change.
 #pragma once
 
 #include <cstdint>

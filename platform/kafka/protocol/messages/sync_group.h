@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SyncGroup: the leader hands in the assignment, and every member gets its own.
+// SyncGroup: the leader submits the assignment, and each member receives its share.
 #pragma once
 
 #include <cstdint>
