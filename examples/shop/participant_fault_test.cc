@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "examples/shop/participant.h"
-#include "examples/shop/test_noting_participant.h"
+#include "examples/shop/testing/noting_participant.h"
 
 namespace shop {
 namespace {

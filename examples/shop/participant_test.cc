@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "examples/shop/test_noting_participant.h"
+#include "examples/shop/testing/noting_participant.h"
 
 namespace shop {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/collector.h"
 
-#include "platform/collector/otlp_decode.h"
+#include "platform/collector/otlp/otlp_decode.h"
 #include "skerry/async/blocking.h"
 
 namespace skerry::platform::collector {

@@ -16,9 +16,9 @@
 #include <memory>
 #include <vector>
 
-#include "platform/collector/otlp_receiver.h"
-#include "platform/collector/query_api.h"
-#include "platform/collector/trace_store.h"
+#include "platform/collector/otlp/otlp_receiver.h"
+#include "platform/collector/query/query_api.h"
+#include "platform/collector/store/trace_store.h"
 #include "skerry/async/task.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/server.h"

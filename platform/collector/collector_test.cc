@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "platform/collector/collector_fixture.h"
+#include "platform/collector/testing/collector_fixture.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/otlp/connect.h"

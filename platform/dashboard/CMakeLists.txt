@@ -1,8 +1,9 @@
 skerry_library(platform_dashboard
-  SRCS dashboard.cc etcd_registry.cc health.cc page.cc page_files.cc registry_view.cc response.cc trace_proxy.cc
+  SRCS dashboard.cc etcd_registry.cc api/health.cc api/registry_view.cc api/response.cc api/trace_proxy.cc page/page.cc
+       page/page_files.cc
   DEPS skerry::async skerry::base skerry::discovery skerry::etcd skerry::http skerry::telemetry
-  TESTS dashboard_test.cc etcd_registry_test.cc health_board_test.cc health_test.cc page_files_test.cc page_test.cc
-        registry_view_test.cc
+  TESTS dashboard_test.cc etcd_registry_test.cc api/health_board_test.cc api/health_test.cc api/registry_view_test.cc
+        page/page_files_test.cc page/page_test.cc
   TEST_DEPS skerry::disk)
 
 # The page, where it was built.

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "platform/dashboard/response.h"
+#include "platform/dashboard/api/response.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/check.h"
 #include "skerry/telemetry/telemetry.h"

@@ -27,10 +27,10 @@
 #include <memory>
 #include <string>
 
-#include "platform/dashboard/health.h"
-#include "platform/dashboard/page.h"
-#include "platform/dashboard/registry_view.h"
-#include "platform/dashboard/trace_proxy.h"
+#include "platform/dashboard/api/health.h"
+#include "platform/dashboard/api/registry_view.h"
+#include "platform/dashboard/api/trace_proxy.h"
+#include "platform/dashboard/page/page.h"
 #include "skerry/http/client.h"
 #include "skerry/http/message.h"
 #include "skerry/http/routes.h"

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "platform/dashboard/test_page.h"
+#include "platform/dashboard/testing/page.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sync.h"
 #include "skerry/discovery/instance.h"

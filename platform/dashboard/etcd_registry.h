@@ -8,7 +8,7 @@
 
 #include <memory>
 
-#include "platform/dashboard/registry_view.h"
+#include "platform/dashboard/api/registry_view.h"
 
 namespace skerry::etcd {
 class Client;

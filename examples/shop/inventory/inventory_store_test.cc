@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "examples/shop/inventory/stock.h"
-#include "examples/shop/test_shop.h"
+#include "examples/shop/testing/shop.h"
 
 #include "skerry/async/scope.h"
 

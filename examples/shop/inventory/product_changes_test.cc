@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "events.pb.h"
-#include "examples/shop/test_events.h"
+#include "examples/shop/testing/events.h"
 
 namespace shop {
 namespace {

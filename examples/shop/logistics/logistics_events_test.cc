@@ -5,7 +5,7 @@
 
 #include "examples/shop/logistics/logistics.h"
 #include "examples/shop/logistics/logistics_commands.h"
-#include "examples/shop/test_participant.h"
+#include "examples/shop/testing/participant.h"
 
 namespace shop {
 namespace {

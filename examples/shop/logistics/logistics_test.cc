@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "examples/shop/test_shop.h"
+#include "examples/shop/testing/shop.h"
 
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/local.h"

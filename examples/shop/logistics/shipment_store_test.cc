@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "examples/shop/test_shop.h"
+#include "examples/shop/testing/shop.h"
 
 namespace shop {
 namespace {

@@ -3,7 +3,7 @@
 // Orders on events when events come late, twice and in the wrong order, and when the service is started anew.
 #include <chrono>
 
-#include "examples/shop/order/test_events_flow.h"
+#include "examples/shop/testing/events_flow.h"
 
 namespace shop {
 namespace {

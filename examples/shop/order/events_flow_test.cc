@@ -3,7 +3,7 @@
 // Orders on events: the real service on brokers, with participants that answer as they are told.
 #include "examples/shop/order/events_flow.h"
 
-#include "examples/shop/order/test_events_flow.h"
+#include "examples/shop/testing/events_flow.h"
 
 namespace shop {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "examples/shop/order/test_orders.h"
+#include "examples/shop/testing/orders.h"
 
 #include "skerry/http/http_error.h"
 

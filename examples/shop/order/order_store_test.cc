@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "examples/shop/order/order_schema.h"
-#include "examples/shop/test_shop.h"
+#include "examples/shop/testing/shop.h"
 
 namespace shop {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "examples/shop/order/test_orders.h"
+#include "examples/shop/testing/orders.h"
 
 #include "skerry/async/scope.h"
 

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "examples/shop/order/test_orders.h"
+#include "examples/shop/testing/orders.h"
 
 #include "skerry/async/sync.h"
 

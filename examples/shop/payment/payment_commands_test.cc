@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "examples/shop/payment/payment_store.h"
-#include "examples/shop/test_participant.h"
+#include "examples/shop/testing/participant.h"
 
 namespace shop {
 namespace {

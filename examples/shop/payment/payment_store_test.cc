@@ -7,7 +7,7 @@
 #include <map>
 #include <random>
 
-#include "examples/shop/test_shop.h"
+#include "examples/shop/testing/shop.h"
 
 #include "skerry/async/scope.h"
 

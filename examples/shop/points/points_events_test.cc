@@ -5,7 +5,7 @@
 
 #include "examples/shop/points/points.h"
 #include "examples/shop/points/points_commands.h"
-#include "examples/shop/test_participant.h"
+#include "examples/shop/testing/participant.h"
 
 namespace shop {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <random>
 
-#include "examples/shop/test_shop.h"
+#include "examples/shop/testing/shop.h"
 
 #include "skerry/async/scope.h"
 

@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "examples/shop/test_shop.h"
+#include "examples/shop/testing/shop.h"
 
 #include "skerry/grpc/local.h"
 #include "skerry/grpc/server.h"
