@@ -11,7 +11,6 @@ skerry_library(platform_collector
     query/query_api.cc
     store/segment.cc
     store/segment_format.cc
-    store/service_calls.cc
     store/service_spans.cc
     store/span_index.cc
     store/stored_span.cc
