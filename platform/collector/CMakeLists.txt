@@ -33,6 +33,7 @@ skerry_library(platform_collector
     store/trace_search_test.cc
     store/trace_store_test.cc
   TEST_DEPS skerry::disk skerry::otlp)
+skerry_header_samples(platform_collector SRC header_samples.cc)
 
 skerry_fuzzer(otlp SRC otlp/otlp_fuzzer.cc DEPS skerry::platform_collector
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/otlp)

@@ -2,6 +2,9 @@
 #include "platform/collector/collector.h"
 
 #include "platform/collector/otlp/otlp_decode.h"
+#include "platform/collector/otlp/otlp_receiver.h"
+#include "platform/collector/query/query_api.h"
+#include "platform/collector/store/trace_store.h"
 #include "skerry/async/blocking.h"
 
 namespace skerry::platform::collector {
@@ -10,7 +13,7 @@ namespace {
 http::ServerOptions otlp_server_options(std::shared_ptr<net::TlsServer> tls) {
   http::ServerOptions options;
   options.tls = std::move(tls);
-  // More than is taken, so that what is a little too large is refused in the words of its protocol.
+  // Above the export limit, so that a slightly oversized request gets an OTLP error instead of a plain HTTP error.
   options.max_body_bytes = 2 * kMaxExportBytes;
   return options;
 }
@@ -26,12 +29,12 @@ Task<std::unique_ptr<Collector>> Collector::open(CollectorOptions options) {
 Collector::Collector(std::unique_ptr<TraceStore> store, CollectorOptions options)
     : options_(std::move(options)),
       store_(std::move(store)),
-      receiver_(*store_, options_.receiver),
-      query_api_(*store_),
-      otlp_server_([this](http::Request request) { return receiver_.handle(std::move(request)); },
+      receiver_(std::make_unique<OtlpReceiver>(*store_, options_.receiver)),
+      query_api_(std::make_unique<QueryApi>(*store_)),
+      otlp_server_([this](http::Request request) { return receiver_->handle(std::move(request)); },
                    otlp_server_options(options_.tls)),
       query_server_(query_routes_.handler(), {.tls = options_.tls}) {
-  query_api_.add_routes(query_routes_);
+  query_api_->add_routes(query_routes_);
   register_metrics(telemetry::current().metrics());
 }
 
@@ -63,7 +66,7 @@ void Collector::register_metrics(telemetry::Metrics& metrics) {
   spans("forgotten", &Statistics::forgotten_spans);
   metrics_.push_back(metrics.counter_callback("skerry_collector_refused_exports_total",
                                               "Export requests that were told to come back later", {},
-                                              [this] { return static_cast<double>(receiver_.refused()); }));
+                                              [this] { return static_cast<double>(receiver_->refused()); }));
   metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_spans", "Spans in the trace store", {},
                                             [this] { return static_cast<double>(store_->statistics().stored_spans); }));
   metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_bytes", "Size of the trace store's files", {},

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Collector: the server `skerry collector`: OTLP in over gRPC (4317) and HTTP (4318), traces kept on disk under quotas,
-// Jaeger's query API out (16686).
+// Collector is the server behind `skerry collector`. It receives OTLP traces over gRPC (port 4317) and HTTP (4318),
+// stores them on disk within quotas, and serves Jaeger's query API (16686). The collector does not trace its own
+// requests, because every export would then produce more spans to export.
 //
 //   std::unique_ptr<Collector> collector = co_await Collector::open({.data = "/var/lib/skerry/traces"});
-//   co_await collector->listen();
-//   ...
+//   CollectorEndpoints endpoints = co_await collector->listen();
+//   co_await shutdown.wait();
 //   co_await collector->stop(5s);
-//
-// What the collector itself does is not traced: exporting the spans of an export would have no end.
 #pragma once
 
 #include <chrono>
@@ -16,9 +15,7 @@
 #include <memory>
 #include <vector>
 
-#include "platform/collector/otlp/otlp_receiver.h"
-#include "platform/collector/query/query_api.h"
-#include "platform/collector/store/trace_store.h"
+#include "platform/collector/limits.h"
 #include "skerry/async/task.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/server.h"
@@ -27,10 +24,14 @@
 
 namespace skerry::platform::collector {
 
+class OtlpReceiver;
+class QueryApi;
+class TraceStore;
+
 struct CollectorOptions {
-  /// For all three ports; null: no encryption.
+  /// TLS settings for all three ports. Null means plaintext.
   std::shared_ptr<net::TlsServer> tls = nullptr;
-  /// The directory of the trace store.
+  /// The trace store's directory, which is created if necessary.
   std::filesystem::path data;
   net::Address otlp_grpc = *net::Address::from_ip("127.0.0.1", 4317);
   net::Address otlp_http = *net::Address::from_ip("127.0.0.1", 4318);
@@ -39,7 +40,7 @@ struct CollectorOptions {
   OtlpReceiverOptions receiver = {};
 };
 
-/// Where the collector listens: the addresses of the options, with the ports that the system chose for port 0.
+/// The bound addresses: those in the options, with port 0 replaced by the port that the system assigned.
 struct CollectorEndpoints {
   net::Address otlp_grpc;
   net::Address otlp_http;
@@ -48,22 +49,22 @@ struct CollectorEndpoints {
 
 class Collector {
  public:
-  /// Opens the store. Fails as TraceStore::open.
+  /// Opens the trace store on the blocking pool. Fails with FAILED_PRECONDITION if another process has the store open,
+  /// or with the I/O error.
   static Task<std::unique_ptr<Collector>> open(CollectorOptions options);
   Collector(std::unique_ptr<TraceStore> store, CollectorOptions options);
-  /// Precondition: stopped, or never listened.
+  /// Precondition: stop() has completed, or listen() was never called.
   ~Collector();
   Collector(const Collector&) = delete;
   Collector& operator=(const Collector&) = delete;
 
-  /// Listens on the three addresses. FAILED_PRECONDITION when a port is taken; what listens by then is to be stopped.
-  /// Both OTLP ports answer both of OTLP's protocols.
+  /// Listens on the three addresses; both OTLP ports accept gRPC and HTTP. Fails with FAILED_PRECONDITION if a port is
+  /// in use. Call stop() even then, to close the listeners that are already open.
   Task<CollectorEndpoints> listen();
-  /// Finishes the requests in flight, for at most `limit`.
+  /// Stops the OTLP server and then the query server. Each waits up to `limit` for its requests in flight.
   Task<> stop(std::chrono::nanoseconds limit);
 
-  /// For other servers that answer the same queries, such as the dashboard. Valid as long as the collector.
-  const QueryApi& query_api() const { return query_api_; }
+  /// The trace store, for this module's tests. Valid for the collector's lifetime.
   const TraceStore& store() const { return *store_; }
 
  private:
@@ -71,8 +72,8 @@ class Collector {
 
   const CollectorOptions options_;
   const std::unique_ptr<TraceStore> store_;
-  OtlpReceiver receiver_;
-  const QueryApi query_api_;
+  const std::unique_ptr<OtlpReceiver> receiver_;
+  const std::unique_ptr<const QueryApi> query_api_;
   http::Routes query_routes_;
   http::Server otlp_server_;
   http::Server query_server_;

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"

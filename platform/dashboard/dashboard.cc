@@ -3,7 +3,11 @@
 
 #include <utility>
 
+#include "platform/dashboard/api/health.h"
+#include "platform/dashboard/api/registry_view.h"
 #include "platform/dashboard/api/response.h"
+#include "platform/dashboard/api/trace_proxy.h"
+#include "platform/dashboard/page/page.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/check.h"
 #include "skerry/telemetry/telemetry.h"
@@ -19,12 +23,14 @@ Result<std::unique_ptr<Dashboard>> Dashboard::make(DashboardOptions options) {
 
 Dashboard::Dashboard(DashboardOptions options, http::Uri trace_query)
     : options_(std::move(options)),
-      page_(options_.page_directory),
-      traces_(client_, std::move(trace_query)),
-      health_(client_),
+      page_(std::make_unique<Page>(options_.page_directory)),
+      traces_(std::make_unique<TraceProxy>(client_, std::move(trace_query))),
+      health_(std::make_unique<HealthBoard>(client_)),
       server_(routes_.handler()) {
   add_routes();
 }
+
+Dashboard::~Dashboard() = default;
 
 void Dashboard::add_routes() {
   const auto add = [this](std::string_view pattern, http::Handler handler) {
@@ -32,28 +38,28 @@ void Dashboard::add_routes() {
     SKERRY_CHECK(added.has_value(), "a route of the dashboard's own is not valid");
   };
   const auto pass = [this](std::string path) {
-    return [this, path = std::move(path)](http::Request request) { return traces_.pass_on(std::move(request), path); };
+    return [this, path = std::move(path)](http::Request request) { return traces_->pass_on(std::move(request), path); };
   };
   add("/api/registry/services", [this](http::Request) { return registry_services(); });
   add("/api/services", pass("/api/services"));
   add("/api/operations", pass("/api/operations"));
   add("/api/dependencies", pass("/api/dependencies"));
   add("/api/traces", pass("/api/traces"));
-  // The variables are encoded again, so that what they hold stays one segment of the path.
+  // Path parameters are re-encoded so that each stays a single path segment.
   add("/api/services/{service}/operations", [this](http::Request request) {
     std::string path = "/api/services/" + http::percent_encode(request.param("service")) + "/operations";
-    return traces_.pass_on(std::move(request), std::move(path));
+    return traces_->pass_on(std::move(request), std::move(path));
   });
   const auto pass_id = [this](std::string path) {
     return [this, path = std::move(path)](http::Request request) {
       std::string target = path + http::percent_encode(request.param("id"));
-      return traces_.pass_on(std::move(request), std::move(target));
+      return traces_->pass_on(std::move(request), std::move(target));
     };
   };
   add("/api/traces/{id}", pass_id("/api/traces/"));
   add("/api/lineage/{id}", pass_id("/api/lineage/"));
   add("/api/{rest...}", [](http::Request request) -> Task<http::Response> { co_return http::not_found(request); });
-  add("/{path...}", [this](http::Request request) { return page_.serve(std::move(request)); });
+  add("/{path...}", [this](http::Request request) { return page_->serve(std::move(request)); });
 }
 
 Task<net::Address> Dashboard::listen(net::Address address) {
@@ -63,7 +69,7 @@ Task<net::Address> Dashboard::listen(net::Address address) {
 
 Task<> Dashboard::stop(std::chrono::nanoseconds limit) {
   co_await server_.stop(limit);
-  co_await health_.close();
+  co_await health_->close();
 }
 
 Task<http::Response> Dashboard::registry_services() {
@@ -74,7 +80,7 @@ Task<http::Response> Dashboard::registry_services() {
         .caused_by(std::move(entries).error());
   }
   RegistryView view = view_of(*entries);
-  if (options_.ask_health) view = co_await health_.fill(std::move(view));
+  if (options_.ask_health) view = co_await health_->fill(std::move(view));
   co_return current_json(to_json(view));
 }
 

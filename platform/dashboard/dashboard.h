@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Dashboard: the page and its API in `skerry dev`. It serves the built page, tells what is registered, and passes
-// Jaeger's query API, and the lineage of events beside it, through. The one thing to know: it sees the rest of the
-// platform through its ports alone, so it works as well before a real etcd and a real Jaeger, and it starts, and stays,
-// while they are away.
+// Dashboard serves the web UI of `skerry dev` and its API. It lists the registered services and proxies Jaeger's query
+// API and the event lineage API. It reaches the rest of the platform only over the network, so it also works with a
+// real etcd and a real Jaeger, and it starts and keeps running while they are down.
 //
 //   std::unique_ptr<Dashboard> dashboard =
 //       co_await Dashboard::make({.page_directory = find_page("/usr/bin/skerry"),
 //                                 .read_registry = read_etcd(etcd),
 //                                 .trace_query = "http://127.0.0.1:16686"});
 //   net::Address address = co_await dashboard->listen(co_await net::Address::from_ip("127.0.0.1", 8000));
-//   ...
+//   co_await shutdown.wait();
 //   co_await dashboard->stop(5s);
 //
-// What it answers, all to GET and HEAD:
-//   /api/registry/services                     registry_view.h
+// Routes (GET and HEAD):
+//   /api/registry/services                     the registered instances (api/registry_view.h)
 //   /api/services, /api/services/{service}/operations, /api/operations, /api/traces, /api/traces/{id},
-//   /api/dependencies, /api/lineage/{id}       as the trace query server does
-//   everything else outside of /api            the page
+//   /api/dependencies, /api/lineage/{id}       proxied to the trace query server
+//   any path outside /api                      the web UI
 //
-// What the dashboard itself does is not traced: a page that shows traces would fill the store with its own questions.
+// The dashboard does not trace its own requests, which would fill the trace store with the UI's queries.
 #pragma once
 
 #include <chrono>
@@ -27,44 +26,49 @@
 #include <memory>
 #include <string>
 
-#include "platform/dashboard/api/health.h"
-#include "platform/dashboard/api/registry_view.h"
-#include "platform/dashboard/api/trace_proxy.h"
-#include "platform/dashboard/page/page.h"
+#include "platform/dashboard/etcd_registry.h"
+#include "skerry/async/task.h"
+#include "skerry/base/result.h"
 #include "skerry/http/client.h"
 #include "skerry/http/message.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/server.h"
+#include "skerry/http/uri.h"
+#include "skerry/net/address.h"
 
 namespace skerry::platform::dashboard {
 
-/// How long the registry may take.
+class HealthBoard;
+class Page;
+class TraceProxy;
+
+/// Timeout for reading the registry.
 inline constexpr std::chrono::seconds kRegistryTimeout{5};
 
 struct DashboardOptions {
-  /// What `npm run build` made of web/ (see find_page); need not exist.
+  /// The output of `npm run build` in web/ (see find_page.h). The directory does not have to exist.
   std::filesystem::path page_directory;
-  /// See read_etcd in etcd_registry.h.
+  /// Required. See read_etcd() in etcd_registry.h.
   ReadRegistry read_registry;
-  /// The URL of a server of Jaeger's query API.
+  /// The URL of a server that implements Jaeger's query API.
   std::string trace_query;
-  /// Whether the instances are asked for their /ready.
+  /// Whether to probe each instance's /ready endpoint.
   bool ask_health = true;
 };
 
 class Dashboard {
  public:
-  /// INVALID_ARGUMENT for a trace_query that is no URL, and without a read_registry.
+  /// Creates a dashboard. Fails with INVALID_ARGUMENT if `trace_query` is not a URL or `read_registry` is empty.
   static Result<std::unique_ptr<Dashboard>> make(DashboardOptions options);
-  /// Precondition: stopped, or never listened, or the runtime has ended.
-  ~Dashboard() = default;
+  /// Precondition: stop() has completed, listen() was never called, or the runtime has ended.
+  ~Dashboard();
   Dashboard(const Dashboard&) = delete;
   Dashboard& operator=(const Dashboard&) = delete;
 
-  /// Listens on the address; gives it with the port that the system chose for port 0. FAILED_PRECONDITION when the port
-  /// is taken. May be called for several addresses.
+  /// Listens on `address` and returns the bound address, with port 0 replaced by the assigned port. Fails with
+  /// FAILED_PRECONDITION if the port is in use. May be called for several addresses.
   Task<net::Address> listen(net::Address address);
-  /// Finishes the requests in flight, for at most `limit`, and ends what the dashboard does beside them.
+  /// Waits up to `limit` for requests in flight, then stops the background health probes.
   Task<> stop(std::chrono::nanoseconds limit);
 
  private:
@@ -74,9 +78,9 @@ class Dashboard {
 
   const DashboardOptions options_;
   http::Client client_;
-  Page page_;
-  TraceProxy traces_;
-  HealthBoard health_;
+  const std::unique_ptr<Page> page_;
+  const std::unique_ptr<TraceProxy> traces_;
+  const std::unique_ptr<HealthBoard> health_;
   http::Routes routes_;
   http::Server server_;
 };

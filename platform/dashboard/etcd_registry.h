@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The registry as the dashboard reads it, from the server in the binary or from any etcd.
+// Reads the service registry for the dashboard, from the embedded etcd server or any other etcd.
 //
 //   std::shared_ptr<etcd::Client> client = co_await etcd::connect({.endpoints = {"http://127.0.0.1:2379"}});
-//   DashboardOptions options{.read_registry = read_etcd(client)};
+//   options.read_registry = read_etcd(client);
 #pragma once
 
+#include <functional>
 #include <memory>
+#include <string>
+#include <vector>
 
-#include "platform/dashboard/api/registry_view.h"
+#include "skerry/async/task.h"
 
 namespace skerry::etcd {
 class Client;
@@ -16,8 +19,17 @@ class Client;
 
 namespace skerry::platform::dashboard {
 
-/// Lists the instances of all namespaces at one revision. Asks at each call and keeps nothing: what is shown is what is
-/// registered, and while the registry is away the dashboard says so. Fails as etcd::Client::list.
+/// A key under discovery::kServicesRoot and its value.
+struct RegistryEntry {
+  std::string key;
+  std::string value;
+};
+
+/// Returns the current entries under discovery::kServicesRoot. Must be thread-safe: every worker calls it.
+using ReadRegistry = std::function<Task<std::vector<RegistryEntry>>()>;
+
+/// Returns a reader that lists the instances of all namespaces at one revision. The reader caches nothing, so the
+/// dashboard shows what is registered now and reports registry outages. Reads fail like etcd::Client::list().
 ReadRegistry read_etcd(std::shared_ptr<skerry::etcd::Client> client);
 
 }  // namespace skerry::platform::dashboard

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "platform/dashboard/api/registry_view.h"
 #include "skerry/async/runtime.h"
 #include "skerry/discovery/instance.h"
 #include "skerry/etcd/testing/fake_server.h"

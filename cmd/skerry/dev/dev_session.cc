@@ -10,7 +10,7 @@
 
 #include "cmd/skerry/this_program.h"
 
-#include "platform/dashboard/page/page_files.h"
+#include "platform/dashboard/find_page.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "platform/collector/otlp/otlp_decode.h"
+#include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
 #include "skerry/async/channel.h"
 #include "skerry/async/go.h"

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 
+#include "platform/collector/limits.h"
 #include "platform/collector/otlp/otlp_decode.h"
 #include "platform/collector/store/trace_store.h"
 #include "skerry/async/sync.h"
@@ -17,15 +18,6 @@
 #include "skerry/http/message.h"
 
 namespace skerry::platform::collector {
-
-/// Export requests that are read, decoded and stored at once. One more is told to come back later (503 with
-/// Retry-After, UNAVAILABLE), so that exporters that are faster than the disk cost bounded memory: they queue on their
-/// side.
-inline constexpr std::size_t kMaxExportsInProgress = 32;
-
-struct OtlpReceiverOptions {
-  std::size_t max_exports_in_progress = kMaxExportsInProgress;
-};
 
 class OtlpReceiver {
  public:

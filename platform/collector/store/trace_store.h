@@ -12,7 +12,6 @@
 // All members may be called on any thread; they read and write files, so a task calls them in blocking().
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -22,6 +21,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/collector/limits.h"
 #include "platform/collector/store/stored_span.h"
 #include "platform/collector/store/trace_query.h"
 #include "skerry/base/result.h"
@@ -39,15 +39,6 @@ using OtlpTraceRequest = opentelemetry::proto::collector::trace::v1::ExportTrace
 inline constexpr std::size_t kMaxSpansPerTrace = 20'000;
 /// Spans whose tags one search may compare, or that one dependency graph may take in.
 inline constexpr std::size_t kMaxSpansInspected = 200'000;
-
-struct TraceStoreOptions {
-  std::uint64_t service_quota_bytes = 32 * 1024 * 1024;
-  std::uint64_t total_quota_bytes = 128 * 1024 * 1024;
-  /// A new service past this number takes the place of the one that was silent longest, if that was silent for
-  /// `stale_after`; else its spans are refused.
-  std::size_t max_services = 256;
-  std::chrono::seconds stale_after = std::chrono::hours(1);
-};
 
 /// What became of one export request.
 struct AppendOutcome {

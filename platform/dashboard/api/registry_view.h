@@ -8,28 +8,19 @@
 #pragma once
 
 #include <cstddef>
-#include <functional>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "skerry/async/task.h"
+#include "platform/dashboard/etcd_registry.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::dashboard {
 
 /// More instances than this are not shown; they count as ignored.
 inline constexpr std::size_t kMaxShownInstances = 10'000;
-
-/// A key under kServicesRoot and its value.
-struct RegistryEntry {
-  std::string key;
-  std::string value;
-};
-
-/// Gives what is under discovery::kServicesRoot now. Called on every worker.
-using ReadRegistry = std::function<Task<std::vector<RegistryEntry>>()>;
 
 struct InstanceView {
   std::string id;

@@ -17,8 +17,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view kIndexName = "index.html";
-
 /// FNV-1a. The tag only has to differ when a build's output does; nobody gains by forging one for his own browser.
 std::string entity_tag_of(std::string_view bytes) {
   std::uint64_t hash = 0xcbf29ce484222325;
@@ -91,16 +89,6 @@ Result<PageFiles> load_page(const fs::path& directory) {
   }
   if (error) return fail(cannot_list(directory, error));
   return files;
-}
-
-fs::path find_page(const fs::path& program) {
-  const fs::path folder = program.parent_path();
-  fs::path installed = (folder / ".." / "share" / "skerry" / "dashboard").lexically_normal();
-  std::error_code error;
-  if (fs::is_regular_file(installed / kIndexName, error)) return installed;
-  const fs::path sources = (folder / ".." / ".." / "..").lexically_normal();
-  if (fs::is_regular_file(sources / "web" / "package.json", error)) return sources / "web" / "dist";
-  return installed;
 }
 
 std::string page_stamp(const fs::path& directory) {

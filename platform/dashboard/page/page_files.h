@@ -21,6 +21,8 @@ namespace skerry::platform::dashboard {
 inline constexpr std::size_t kMaxPageFiles = 500;
 inline constexpr std::size_t kMaxPageBytes = std::size_t{32} << 20;
 
+inline constexpr std::string_view kIndexName = "index.html";
+
 struct PageFile {
   std::string bytes;
   std::string_view content_type;
@@ -36,11 +38,6 @@ using PageFiles = std::map<std::string, PageFile, std::less<>>;
 /// The files below the directory, but for hidden ones. Links are skipped, wherever they lead. Blocks. NOT_FOUND where
 /// there is no index.html, RESOURCE_EXHAUSTED over the limits, UNAVAILABLE where a file cannot be read.
 Result<PageFiles> load_page(const std::filesystem::path& directory);
-
-/// Where the page is that belongs to a program, by the program's path: share/skerry/dashboard beside the bin/ that it
-/// was installed in, or web/dist of the sources that it was built from in build/PRESET/bin/. The page need not be
-/// there; the answer is then where it should be. Blocks.
-std::filesystem::path find_page(const std::filesystem::path& program);
 
 /// A value that differs when the page was built anew; empty where there is no page. Blocks.
 std::string page_stamp(const std::filesystem::path& directory);

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "platform/dashboard/find_page.h"
 #include "platform/dashboard/testing/page.h"
 
 namespace skerry::platform::dashboard {
