@@ -8,9 +8,9 @@
 #include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
 #include "skerry/async/blocking.h"
-#include "skerry/async/sleep.h"
 #include "skerry/otlp/connect.h"
 #include "skerry/otlp/exporter.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -54,14 +54,12 @@ class CollectorTest : public fixtures::CollectorFixture {
   // Waits until the query API has both spans of the trace, and checks them.
   Task<> expect_trace(std::string id) {
     boost::json::value traces;
-    for (;;) {
+    co_await skerry::testing::eventually([&]() -> Task<bool> {
       const Answer answer = co_await get("/api/traces/" + id);
-      if (answer.status == 200) {
-        traces = (co_await parse_json_value(answer.body)).at("data");
-        if (traces.at(0).at("spans").as_array().size() == 2) break;
-      }
-      co_await sleep(1ms);
-    }
+      if (answer.status != 200) co_return false;
+      traces = (co_await parse_json_value(answer.body)).at("data");
+      co_return traces.at(0).at("spans").as_array().size() == 2;
+    });
     const boost::json::value& trace = traces.at(0);
     const boost::json::value& outer = trace.at("spans").at(0);
     const boost::json::value& inner = trace.at("spans").at(1);
@@ -116,7 +114,8 @@ TEST_F(CollectorTest, what_ended_while_it_was_away_arrives_when_it_is_back) {
     const auto result = exporting.run([&]() -> Task<> {
       const auto exporter = co_await start_exporter(url);
       const std::string id = make_trace();
-      while (exported("skerry_otlp_failures_total") < failures_before + 2) co_await sleep(1ms);
+      co_await skerry::testing::eventually(
+          [&] { return exported("skerry_otlp_failures_total") >= failures_before + 2; });
       // The collector runs on a runtime of its own, as in another process.
       co_await blocking([&] { run([&]() -> Task<> { co_await expect_trace(id); }); });
       co_await exporter->stop(5s);

@@ -9,6 +9,7 @@
 #include "platform/dashboard/find_page.h"
 #include "skerry/async/sync.h"
 #include "skerry/etcd/client.h"
+#include "skerry/etcd/connect.h"
 
 namespace skerry::platform::dashboard {
 

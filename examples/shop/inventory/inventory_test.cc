@@ -6,9 +6,9 @@
 #include "examples/shop/testing/shop.h"
 
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/local.h"
+#include "skerry/testing/eventually.h"
 
 namespace shop {
 namespace {
@@ -153,10 +153,10 @@ TEST_F(InventoryTest, the_sweep_gives_back_what_was_held_for_an_order_that_never
     Product after;
     co_await skerry::with_scope([&](skerry::Scope& scope) -> Task<> {
       scope.go([&open]() -> Task<> { co_await open.inventory->sweep_expired(); });
-      while (after.stock() != before.stock()) {
-        co_await skerry::sleep(1ms);  // tidy: allow(sleep) between looks at the condition
+      co_await skerry::testing::eventually([&]() -> Task<bool> {
         after = co_await open.client->GetProduct(product_request("SKU-0001"));
-      }
+        co_return after.stock() == before.stock();
+      });
       scope.cancel();
     }).result();
     EXPECT_EQ(after.stock(), before.stock());

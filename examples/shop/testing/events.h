@@ -17,11 +17,13 @@
 #include "examples/shop/topic_names.h"
 
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/kafka/testing/cluster.h"
+#include "skerry/testing/eventually.h"
 
 namespace shop {
+
+using skerry::testing::eventually;
 
 /// Far above what anything that is waited for takes.
 inline constexpr std::chrono::minutes kTestLimit{2};
@@ -35,16 +37,6 @@ inline Topics new_topics(skerry::kafka::testing::Cluster& cluster, int partition
     *topic = cluster.new_topic(*topic, partitions);
   }
   return topics;
-}
-
-/// Ends when `condition`, a Task<bool>(), gives true.
-template <class F>
-skerry::Task<> eventually(F condition) {
-  for (;;) {
-    const bool met = co_await condition();
-    if (met) co_return;
-    co_await skerry::sleep(std::chrono::milliseconds(2));  // tidy: allow(sleep) between looks at the condition
-  }
 }
 
 /// Runs body(), a Task<>, beside the others, which are cancelled then.

@@ -21,8 +21,8 @@
 #include "examples/shop/user/users.h"
 
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/grpc/local.h"
+#include "skerry/testing/eventually.h"
 
 namespace shop {
 
@@ -105,18 +105,20 @@ class OrdersFixture : public ShopTest {
     co_return shop;
   }
 
-  /// Runs the recovery until nothing is unsettled and the books are as expected, at most some seconds.
+  /// Runs recovery until every order is settled and the books are as expected.
   static skerry::Task<> recover_until_books_are(TestShop shop, std::string user_id, std::string sku, Books expected) {
     Books books;
     bool recovered = false;
     co_await skerry::with_scope([&](skerry::Scope& scope) -> skerry::Task<> {
       scope.go([&shop]() -> skerry::Task<> { co_await shop.orders->recover(); });
-      for (int i = 0; i < 5'000 && !recovered; ++i) {
-        co_await skerry::sleep(std::chrono::milliseconds(1));  // tidy: allow(sleep) between looks at the condition
-        const std::vector<std::string> unsettled = co_await shop.store->unsettled("", 10);
-        books = co_await shop.books(user_id, sku);
-        recovered = unsettled.empty() && books == expected;
-      }
+      co_await skerry::testing::eventually(
+          [&]() -> skerry::Task<bool> {
+            const std::vector<std::string> unsettled = co_await shop.store->unsettled("", 10);
+            books = co_await shop.books(user_id, sku);
+            recovered = unsettled.empty() && books == expected;
+            co_return recovered;
+          },
+          {.timeout = std::chrono::seconds(10)});
       scope.cancel();
     }).result();
     EXPECT_TRUE(recovered);

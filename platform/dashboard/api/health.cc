@@ -70,8 +70,6 @@ std::string message_in(std::string_view body) {
   return shortened(message->as_string());
 }
 
-Task<> wait_for(std::shared_ptr<Event> event) { co_await event->wait(); }
-
 }  // namespace
 
 Health read_health(int status, std::string_view body) {
@@ -85,9 +83,9 @@ Health read_health(int status, std::string_view body) {
 }
 
 Task<RegistryView> HealthBoard::fill(RegistryView view) {
-  if (std::shared_ptr<Event> first_answers = look_after(addresses_of(view))) {
+  if (const std::shared_ptr<Event> first_answers = look_after(addresses_of(view))) {
     // The end of the time is no failure: what is not known by then, a later view shows.
-    (void)co_await with_timeout(kFirstHealthWait, wait_for(std::move(first_answers))).result();
+    (void)co_await with_timeout(kFirstHealthWait, first_answers->wait()).result();
   }
   const std::lock_guard lock(mutex_);
   for (ServiceView& service : view.services) {

@@ -11,6 +11,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/async/timeout.h"
 #include "skerry/http/server.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::dashboard {
 namespace {
@@ -34,13 +35,14 @@ RegistryView board_view(const std::vector<std::string>& addresses) {
   return view;
 }
 
-/// Fills the view until the instance's health is `wanted`; the test's time limit ends it where it never is.
+/// Refills the view until the instance's health is `wanted`.
 Task<> wait_for_health(HealthBoard& board, RegistryView view, std::size_t index, std::optional<std::string> wanted) {
-  for (;;) {
-    const RegistryView filled = co_await board.fill(view);
-    if (filled.services[0].instances[index].health == wanted) co_return;
-    co_await sleep(5ms);
-  }
+  co_await skerry::testing::eventually(
+      [&]() -> Task<bool> {
+        const RegistryView filled = co_await board.fill(view);
+        co_return filled.services[0].instances[index].health == wanted;
+      },
+      {.poll_interval = 5ms});
 }
 
 void run_board(std::function<Task<>()> body) {
