@@ -57,19 +57,20 @@ Task<> Collector::stop(std::chrono::nanoseconds limit) {
 void Collector::register_metrics(telemetry::Metrics& metrics) {
   using Statistics = TraceStoreStatistics;
   const auto spans = [&](std::string_view outcome, std::uint64_t Statistics::* member) {
-    metrics_.push_back(
-        metrics.counter_callback("skerry_collector_spans_total", "Spans by what became of them", {{"outcome", outcome}},
-                                 [this, member] { return static_cast<double>(store_->statistics().*member); }));
+    metrics_.push_back(metrics.counter_callback(
+        "skerry_collector_spans_total", "Spans by outcome: accepted, rejected or forgotten (evicted)",
+        {{"outcome", outcome}}, [this, member] { return static_cast<double>(store_->statistics().*member); }));
   };
   spans("accepted", &Statistics::accepted_spans);
   spans("rejected", &Statistics::rejected_spans);
   spans("forgotten", &Statistics::forgotten_spans);
   metrics_.push_back(metrics.counter_callback("skerry_collector_refused_exports_total",
-                                              "Export requests that were told to come back later", {},
+                                              "Export requests rejected because the collector was busy", {},
                                               [this] { return static_cast<double>(receiver_->refused()); }));
   metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_spans", "Spans in the trace store", {},
                                             [this] { return static_cast<double>(store_->statistics().stored_spans); }));
-  metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_bytes", "Size of the trace store's files", {},
+  metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_bytes",
+                                            "Size of the trace store on disk, in bytes", {},
                                             [this] { return static_cast<double>(store_->statistics().stored_bytes); }));
 }
 

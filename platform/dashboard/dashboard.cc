@@ -15,9 +15,9 @@
 namespace skerry::platform::dashboard {
 
 Result<std::unique_ptr<Dashboard>> Dashboard::make(DashboardOptions options) {
-  if (!options.read_registry) return fail(Error::invalid_argument("the dashboard has no registry to read"));
+  if (!options.read_registry) return fail(Error::invalid_argument("DashboardOptions::read_registry is required"));
   Result<http::Uri> trace_query = http::Uri::parse(options.trace_query);
-  if (!trace_query) return fail(std::move(trace_query).error().annotate("the trace query server's URL"));
+  if (!trace_query) return fail(std::move(trace_query).error().annotate("invalid trace query server URL"));
   return std::unique_ptr<Dashboard>(new Dashboard(std::move(options), *std::move(trace_query)));
 }
 
@@ -35,7 +35,7 @@ Dashboard::~Dashboard() = default;
 void Dashboard::add_routes() {
   const auto add = [this](std::string_view pattern, http::Handler handler) {
     const Result<> added = routes_.add("GET", pattern, std::move(handler));
-    SKERRY_CHECK(added.has_value(), "a route of the dashboard's own is not valid");
+    SKERRY_CHECK(added.has_value(), "invalid built-in dashboard route");
   };
   const auto pass = [this](std::string path) {
     return [this, path = std::move(path)](http::Request request) { return traces_->pass_on(std::move(request), path); };
@@ -76,7 +76,7 @@ Task<http::Response> Dashboard::registry_services() {
   Result<std::vector<RegistryEntry>> entries =
       co_await with_timeout(kRegistryTimeout, options_.read_registry()).result();
   if (!entries) {
-    co_return Error::unavailable("the registry cannot be read: {}", entries.error().message())
+    co_return Error::unavailable("cannot read the registry: {}", entries.error().message())
         .caused_by(std::move(entries).error());
   }
   RegistryView view = view_of(*entries);

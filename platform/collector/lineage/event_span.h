@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// EventSpan: what a span says about an event: that it was published, or that it was handled. Read from the attributes
-// of OpenTelemetry's conventions for messaging (https://opentelemetry.io/docs/specs/semconv/messaging/) and for
-// CloudEvents, and from those that the event SDK adds where the conventions have none:
+// EventSpan describes the publishing or handling of an event, as recorded in a span. It is read from the attributes of
+// OpenTelemetry's conventions for messaging (https://opentelemetry.io/docs/specs/semconv/messaging/) and CloudEvents,
+// plus those that the event SDK adds where no convention exists:
 //
 //   event           cloudevents.event_id, else messaging.message.id; cloudevents.event_source, cloudevents.event_type
 //   where           messaging.destination.name, messaging.kafka.message.key

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The traces that a flow of events went through, and FlowTrace: one of them as its lineage reads it.
+// Finds the traces that a flow of events passed through. FlowTrace is a view of one such trace for building a lineage.
 //
 //   const std::vector<StoredTrace> traces = traces_of_flow(store, id);    // blocking; empty: there is no such trace
 //   FlowTrace flow(traces.front());

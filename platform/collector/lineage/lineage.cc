@@ -190,7 +190,7 @@ std::string_view handling_outcome_name(HandlingOutcome outcome) {
 }
 
 Lineage lineage_of(const std::vector<StoredTrace>& traces) {
-  SKERRY_CHECK(!traces.empty(), "a lineage is of a trace");
+  SKERRY_CHECK(!traces.empty(), "lineage_of() requires at least one trace");
   LineageBuilder builder;
   for (const StoredTrace& trace : traces) builder.add(trace);
   return std::move(builder).build(traces.front().id);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lineage: which event caused which, drawn from the spans of a trace: what was published, who handled it, and what was
-// published while it was handled. Pure.
+// Lineage is the causal graph of events, derived from a trace's spans: which events were published, which services
+// handled them, and which events those handlers published. Pure.
 //
 //   const std::vector<StoredTrace> traces = traces_of_flow(store, id);       // flow_trace.h
 //   const std::string json = lineage_json(lineage_of(traces));               // lineage_json.h
 //
-// An event was caused by the one that its spans name as its cause (event_span.h); where they name none, by the one
-// whose handling is the nearest above the publishing span.
+// An event's cause is the event that its spans name (event_span.h). If they name none, the cause is the event whose
+// handler span is the nearest ancestor of the producer span.
 #pragma once
 
 #include <chrono>

@@ -87,7 +87,7 @@ TEST_F(LineageApi, a_trace_without_events_has_an_empty_lineage) {
 
 TEST_F(LineageApi, wrong_questions_are_answered_as_for_traces) {
   run([this]() -> Task<> {
-    co_await expect_error("xyz", 400, "trace id");
+    co_await expect_error("xyz", 400, "trace ID");
     co_await expect_error(trace_id(9).to_hex(), 404, "trace not found");
   });
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A lineage as the query API answers it, in the envelope of Jaeger's JSON. Times are microseconds since 1970, and what
-// is not known is null:
+// Serialises a lineage for the query API, in Jaeger's JSON envelope. Times are microseconds since the Unix epoch, and
+// unknown values are null:
 //
 //   {"data": {"trace_id", "truncated",
 //             "events": [{"id", "source", "type", "topic", "key", "correlation_id", "causation_id", "published_by",

@@ -43,11 +43,11 @@ Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncodin
   const google::protobuf::LogSilencer silencer;
   OtlpTraceRequest request;
   if (body.size() > kMaxExportBytes) {
-    return fail(Error::invalid_argument("the request is larger than {} bytes", kMaxExportBytes));
+    return fail(Error::invalid_argument("the request exceeds {} bytes; send smaller batches", kMaxExportBytes));
   }
   if (encoding == OtlpEncoding::kProtobuf) {
     if (!request.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
-      return fail(Error::invalid_argument("the body is no ExportTraceServiceRequest in protobuf"));
+      return fail(Error::invalid_argument("the request body is not a valid protobuf ExportTraceServiceRequest"));
     }
     return request;
   }
@@ -57,7 +57,7 @@ Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncodin
   const auto status = google::protobuf::util::JsonStringToMessage(
       google::protobuf::StringPiece(body.data(), body.size()), &request, options);
   if (!status.ok()) {
-    return fail(Error::invalid_argument("the body is no ExportTraceServiceRequest in JSON: {}",
+    return fail(Error::invalid_argument("the request body is not a valid JSON ExportTraceServiceRequest: {}",
                                         std::string(status.message().data(), status.message().size())));
   }
   repair_ids(request);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OTLP requests and answers as bytes: protobuf, as gRPC and HTTP carry them, and OTLP's JSON
-// (https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding), which is protobuf's JSON but for trace and span
-// ids, which are hexadecimal, and for enums, which are numbers. Pure functions.
+// Pure functions that decode OTLP requests and encode responses, in protobuf (gRPC and HTTP) and OTLP JSON
+// (https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding). OTLP JSON is protobuf JSON, except that trace and
+// span IDs are hexadecimal and enums are numbers.
 #pragma once
 
 #include <opentelemetry/proto/collector/trace/v1/trace_service.pb.h>

@@ -55,9 +55,10 @@ Result<std::string> decoded_body(std::string body, std::string_view content_enco
   Result<std::string> plain = grpc::decompress(*compression, body, kMaxExportBytes);
   if (plain) return plain;
   if (plain.error().code() == Code::kResourceExhausted) {
-    return fail(http::http_error(413, "the request is larger than {} bytes when decompressed", kMaxExportBytes));
+    return fail(
+        http::http_error(413, "the decompressed request exceeds {} bytes; send smaller batches", kMaxExportBytes));
   }
-  return fail(Error::invalid_argument("the body is not {}", content_encoding));
+  return fail(Error::invalid_argument("the request body is not valid {} data", content_encoding));
 }
 
 // On the blocking pool: all that follows once the body is here.
@@ -96,7 +97,7 @@ class OtlpReceiver::TraceReceiver final : public trace_v1::TraceService {
 
   Task<trace_v1::ExportTraceServiceResponse> Export(trace_v1::ExportTraceServiceRequest request) override {
     const Slot slot(receiver_);
-    if (!slot) co_return Error::unavailable("the collector is busy");
+    if (!slot) co_return Error::unavailable("the collector is busy; retry later");
     const AppendOutcome outcome =
         co_await blocking([&store = receiver_.store_, request = std::move(request)] { return store.append(request); });
     co_return trace_response(outcome);
@@ -128,7 +129,7 @@ Task<http::Response> OtlpReceiver::handle_http(http::Request request) {
   }
   const Slot slot(*this);
   if (!slot) {
-    http::Response busy = otlp_failure(Error::unavailable("the collector is busy"), *encoding);
+    http::Response busy = otlp_failure(Error::unavailable("the collector is busy; retry later"), *encoding);
     co_await busy.headers.add("retry-after", kRetryAfterSeconds);
     co_return std::move(busy);
   }

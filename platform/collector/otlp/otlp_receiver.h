@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OtlpReceiver: takes spans by OTLP over gRPC and over HTTP into the trace store. An answer of success means that the
-// spans survive the end of this process. Only traces are taken: the other signals' services are not there, which their
-// clients are told by UNIMPLEMENTED and 404.
+// OtlpReceiver accepts spans over OTLP/gRPC and OTLP/HTTP and writes them to the trace store. A successful response
+// means that the spans survive a process crash. Only traces are supported; other signals get UNIMPLEMENTED or 404.
 #pragma once
 
 #include <atomic>
@@ -24,10 +23,10 @@ class OtlpReceiver {
   /// `store` must outlive the receiver and every request.
   explicit OtlpReceiver(TraceStore& store, OtlpReceiverOptions options = {});
 
-  /// Answers gRPC and `POST /v1/traces`, whichever the request is, in protobuf or JSON, plain or gzipped.
+  /// Handles gRPC and `POST /v1/traces`, in protobuf or JSON, with or without gzip.
   Task<http::Response> handle(http::Request request);
 
-  /// Requests that were told to come back later. Any thread.
+  /// The number of requests rejected because the receiver was busy. Thread-safe.
   std::uint64_t refused() const { return refused_.load(std::memory_order_relaxed); }
 
  private:

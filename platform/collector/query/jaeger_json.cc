@@ -156,7 +156,7 @@ void write_trace(JsonWriter& json, const StoredTrace& trace) {
   processes.write(json);
   json.key("warnings");
   if (trace.truncated) {
-    json.begin_array().value("the trace has more spans than are shown").end_array();
+    json.begin_array().value("trace truncated: it exceeds the span limit").end_array();
   } else {
     json.null();
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The answers of Jaeger's HTTP query API (the JSON that Jaeger's page and its clients read), written from stored spans.
-// Every answer has the envelope {"data", "total", "limit", "offset", "errors"}. Pure functions.
+// Pure functions that serialise stored spans as responses of Jaeger's HTTP query API, which the Jaeger UI and clients
+// read. Every response has the envelope {"data", "total", "limit", "offset", "errors"}.
 #pragma once
 
 #include <string>

@@ -20,7 +20,7 @@ namespace {
 constexpr std::uint64_t kNanosPerMilli = 1'000'000;
 /// What Jaeger's page looks back at when it says nothing else.
 constexpr std::uint64_t kDependenciesLookbackMs = 7ULL * 24 * 3600 * 1000;
-constexpr std::string_view kBadTraceId = "a trace id has at most 32 hexadecimal digits and is not zero";
+constexpr std::string_view kBadTraceId = "invalid trace ID: expected 1 to 32 hexadecimal digits, not all zero";
 constexpr std::string_view kNoTrace = "trace not found";
 
 http::Response answer_error(int status, std::string_view message) {
@@ -84,7 +84,7 @@ void QueryApi::add_routes(http::Routes& routes) const {
   const auto add = [&](std::string_view pattern, Method method) {
     const Result<> added = routes.add(
         "GET", pattern, [this, method](http::Request request) { return (this->*method)(std::move(request)); });
-    SKERRY_CHECK(added.has_value(), "the route is there already");
+    SKERRY_CHECK(added.has_value(), "duplicate query API route");
   };
   add("/api/traces", &QueryApi::traces);
   add("/api/traces/{id}", &QueryApi::trace);
@@ -138,7 +138,7 @@ Task<http::Response> QueryApi::operations(http::Request request) const {
   const Result<http::Query> query = http::Query::parse(request.query());
   if (!query) co_return answer_error(query.error());
   const std::string service(query->get("service").value_or(""));
-  if (service.empty()) co_return answer_error(400, "parameter 'service': expected the name of a service");
+  if (service.empty()) co_return answer_error(400, "parameter 'service': expected a service name");
   co_return http::json(jaeger_operations(store_.operations(service), query->get("spanKind").value_or("")));
 }
 

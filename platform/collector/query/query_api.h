@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// QueryApi: Jaeger's HTTP query API over the trace store, for Jaeger's own page, for the dashboard and for scripts; and
-// the lineage of events beside it:
+// QueryApi serves Jaeger's HTTP query API from the trace store, for the Jaeger UI, the dashboard and scripts. It also
+// serves event lineage:
 //
 //   GET /api/traces/{id}                     one trace
 //   GET /api/traces?service=...              search (platform/collector/store/trace_query.h has the parameters)
@@ -11,7 +11,7 @@
 //   GET /api/operations?service=...&spanKind=...
 //   GET /api/dependencies?endTs=...&lookback=...      both in milliseconds
 //
-// Files are read on the blocking pool; the answers are in Jaeger's JSON, errors too.
+// Files are read on the blocking pool. Responses, including errors, use Jaeger's JSON format.
 #pragma once
 
 #include "platform/collector/store/trace_store.h"

@@ -104,7 +104,7 @@ TEST_F(QueryApiTest, shows_who_calls_whom) {
 
 TEST_F(QueryApiTest, wrong_questions_are_answered_in_jaegers_form) {
   run([this]() -> Task<> {
-    co_await expect_error("/api/traces/xyz", 400, "trace id");
+    co_await expect_error("/api/traces/xyz", 400, "trace ID");
     co_await expect_error("/api/traces/" + fixtures::trace_id(9).to_hex(), 404, "not found");
     co_await expect_error("/api/traces", 400, "service");
     co_await expect_error("/api/traces?service=order&limit=many", 400, "limit");

@@ -35,11 +35,11 @@ Result<std::unique_ptr<Segment>> Segment::open(std::filesystem::path path, std::
   UniqueFd file(::open(path.c_str(), O_RDWR | O_CLOEXEC));
   if (!file) return fail(system_error(errno, "opening " + path.string()));
   struct stat status{};
-  if (::fstat(file.get(), &status) != 0) return fail(system_error(errno, "looking at " + path.string()));
+  if (::fstat(file.get(), &status) != 0) return fail(system_error(errno, "reading the size of " + path.string()));
   const auto size = static_cast<std::size_t>(status.st_size);
   if (size == 0) return fail(Error::data_loss("{} is empty", path.string()));
   if (size > std::numeric_limits<std::uint32_t>::max()) {
-    return fail(Error::data_loss("{} is too long", path.string()));
+    return fail(Error::data_loss("{} exceeds the maximum segment size", path.string()));
   }
   void* mapped = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file.get(), 0);
   if (mapped == MAP_FAILED) return fail(system_error(errno, "reading " + path.string()));
@@ -66,7 +66,7 @@ Result<> Segment::load(std::string_view content) {
   // Records are found one after the other: behind a broken one nothing can be read, and what is appended next must
   // follow the last good one.
   if (torn_bytes_ > 0 && ::ftruncate(file_.get(), static_cast<off_t>(at)) != 0) {
-    return fail(system_error(errno, "cutting the torn end off " + path_.string()));
+    return fail(system_error(errno, "truncating the incomplete tail of " + path_.string()));
   }
   return {};
 }
@@ -127,7 +127,7 @@ Result<> Segment::write(std::string_view bytes) {
       Error error = system_error(count < 0 ? errno : EIO, "writing " + path_.string());
       // Should this fail too, then the next append overwrites the part, or the next start cuts it off.
       if (::ftruncate(file_.get(), static_cast<off_t>(bytes_)) != 0)
-        error = std::move(error).annotate("and cutting back");
+        error = std::move(error).annotate("truncating the partial write also failed");
       return fail(std::move(error));
     }
     at += static_cast<std::uint64_t>(count);

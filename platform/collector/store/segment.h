@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Segment: one append-only file with spans of one service, and its index. The trace store's unit of forgetting: space
-// is freed by deleting whole files. What was appended survives the end of the process, however it ends, because it is
-// in the system's cache by then; it is not synced, so a machine that loses power may lose the last spans. A torn tail
-// is cut off when the file is opened again.
+// Segment is one append-only file of a service's spans, plus its index. It is the unit of eviction: the trace store
+// frees space by deleting whole files. Appended data is in the page cache and survives a process crash. It is not
+// synced, so a power failure may lose the latest spans. A torn tail is truncated when the file is reopened.
 //
-// Not thread-safe. The format is in platform/collector/store/segment_format.h.
+// Not thread-safe. See segment_format.h for the file format.
 #pragma once
 
 #include <chrono>

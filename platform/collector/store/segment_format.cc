@@ -72,17 +72,17 @@ std::string encode_segment_header(std::string_view service) {
 
 Result<SegmentHeader> decode_segment_header(std::string_view file) {
   constexpr std::size_t kFixed = kMagic.size() + 8;
-  if (file.size() < kFixed || !file.starts_with(kMagic)) return fail(Error::data_loss("not a file of spans"));
+  if (file.size() < kFixed || !file.starts_with(kMagic)) return fail(Error::data_loss("not a span segment file"));
   Reader reader(file.substr(kMagic.size()));
   const auto version = reader.number<std::uint32_t>();
   const auto length = reader.number<std::uint32_t>();
-  if (version != kSegmentVersion) return fail(Error::data_loss("version {} of the file is not known", version));
+  if (version != kSegmentVersion) return fail(Error::data_loss("unsupported segment file version {}", version));
   if (length > kMaxServiceBytes || file.size() < kFixed + length + 4) {
-    return fail(Error::data_loss("the file's header is cut off"));
+    return fail(Error::data_loss("truncated segment header"));
   }
   const std::string_view service = reader.take(length);
   if (reader.number<std::uint32_t>() != crc32c(file.substr(0, kFixed + length))) {
-    return fail(Error::data_loss("the file's header does not match its checksum"));
+    return fail(Error::data_loss("segment header checksum mismatch"));
   }
   return SegmentHeader{std::string(service), kFixed + length + 4};
 }

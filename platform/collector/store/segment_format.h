@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The format of the trace store's files, as pure functions over bytes. All numbers are little-endian.
+// The trace store's file format, as pure functions over bytes. All numbers are little-endian.
 //
 //   file    = header record*
 //   header  = "SKERRYSP" version:u32 length:u32 service-name crc32c:u32          (crc over all before it)
@@ -8,8 +8,9 @@
 //   payload = 1 ResourceSpans                     an origin: OTLP's message with a resource and one scope, no spans
 //           | 2 origin:u32 trace:16 span:8 parent:8 start:u64 duration:u64 flags:u8 length:u16 name Span
 //
-// An origin's number is its place among the origins of the file, from 0. A span's fixed part is what the index needs,
-// so that a start reads no protobuf; what stands there is left out of the message behind it. Times are in nanoseconds.
+// An origin's number is its zero-based position among the file's origins. The fixed part of a span record holds
+// everything that the index needs, so startup parses no protobuf; those fields are omitted from the message that
+// follows. Times are in nanoseconds.
 #pragma once
 
 #include <cstdint>

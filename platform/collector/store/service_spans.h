@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ServiceSpans: the files of one service, oldest first; the last one is appended to. A part of the trace store, which
-// does the locking.
+// ServiceSpans holds one service's segments, oldest first, and appends to the last one. TraceStore does the locking.
 #pragma once
 
 #include <deque>

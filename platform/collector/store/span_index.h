@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SpanIndex: what the trace store keeps in memory about the spans of one file: some 60 bytes each, in the order of the
-// file, chained by trace. Names of operations are held once. Filled from the fixed part of the records; pure.
+// SpanIndex is the in-memory index of one segment: about 60 bytes per span, in file order and chained by trace.
+// Operation names are interned. It is built from the fixed part of each record and does no I/O.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// StoredSpan: a span as the collector keeps it: OTLP's own message, and where it came from. What the trace store writes
-// and its queries answer.
+// StoredSpan is an OTLP span message together with its origin. The trace store writes it and queries return it.
 #pragma once
 
 #include <opentelemetry/proto/resource/v1/resource.pb.h>

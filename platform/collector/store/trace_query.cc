@@ -58,7 +58,7 @@ class RequestReader {
     }
     if (!request_.ids.empty()) return std::move(request_);
     TraceQuery& query = request_.query;
-    if (query.service.empty()) return fail(bad_parameter("service", "", "the name of a service"));
+    if (query.service.empty()) return fail(bad_parameter("service", "", "a service name"));
     if (!has_start_) {
       const std::uint64_t end = std::min(query.start_to, now_);
       query.start_from = end > lookback_ ? end - lookback_ : 0;
@@ -101,7 +101,7 @@ class RequestReader {
   static Result<> take_time(const std::string& name, const std::string& value, std::uint64_t& place) {
     const std::optional<std::uint64_t> micros = parse_number(value);
     if (!micros || *micros > std::numeric_limits<std::uint64_t>::max() / kNanosPerMicro) {
-      return fail(bad_parameter(name, value, "microseconds since 1970"));
+      return fail(bad_parameter(name, value, "microseconds since the Unix epoch"));
     }
     // The last microsecond is meant as a whole.
     place = *micros * kNanosPerMicro;
@@ -118,7 +118,7 @@ class RequestReader {
 
   Result<> take_limit(const std::string& value) {
     const std::optional<std::uint64_t> limit = parse_number(value);
-    if (!limit || *limit == 0) return fail(bad_parameter("limit", value, "a number from 1"));
+    if (!limit || *limit == 0) return fail(bad_parameter("limit", value, "a positive integer"));
     request_.query.limit = std::min<std::uint64_t>(*limit, kMaxTracesPerQuery);
     return {};
   }

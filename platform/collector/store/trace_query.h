@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What can be asked of the trace store, and its reading from the query string of Jaeger's HTTP API.
+// Trace store queries, and their parser for the query strings of Jaeger's HTTP API.
 #pragma once
 
 #include <cstdint>

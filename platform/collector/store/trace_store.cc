@@ -22,12 +22,12 @@ namespace skerry::platform::collector {
 namespace {
 
 constexpr std::string_view kSuffix = ".spans";
-/// A service's quota is spread over this many files, one of which goes at a time.
+/// A service's quota is spread over this many segments, which are evicted one at a time.
 constexpr std::uint64_t kSegmentsPerQuota = 8;
 constexpr std::uint64_t kMinSegmentBytes = 16 * 1024;
 constexpr std::uint64_t kMaxSegmentBytes = 4 * 1024 * 1024;
 
-// The number in a file's name, or nullopt for a file that is none of ours.
+// The segment number in a file name, or nullopt if the file is not a segment.
 std::optional<std::uint64_t> number_of(const std::filesystem::path& path) {
   const std::string name = path.filename().string();
   if (!name.ends_with(kSuffix)) return std::nullopt;
@@ -38,13 +38,13 @@ std::optional<std::uint64_t> number_of(const std::filesystem::path& path) {
   return number;
 }
 
-// A span by the hash of its trace and its own id, with its service's place in the list of services.
+// A span, identified by its trace hash and span ID, with the index of its service.
 struct CallNode {
   std::uint64_t id;
   std::uint32_t service;
 };
 
-// Ids are random, so their combination may be as simple as this.
+// IDs are random, so a simple combination is enough.
 std::uint64_t node_id(std::uint64_t trace, std::uint64_t span) { return trace * 0x9E3779B97F4A7C15U ^ span; }
 
 }  // namespace
@@ -64,7 +64,7 @@ TraceStore::~TraceStore() = default;
 Result<std::unique_ptr<TraceStore>> TraceStore::open(std::filesystem::path directory, TraceStoreOptions options) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
-  if (error) return fail(system_error(error.value(), "making " + directory.string()));
+  if (error) return fail(system_error(error.value(), "creating " + directory.string()));
   const std::filesystem::path lock_path = directory / "LOCK";
   UniqueFd lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!lock) return fail(system_error(errno, "opening " + lock_path.string()));
@@ -90,7 +90,7 @@ Result<> TraceStore::load() {
     Result<std::unique_ptr<Segment>> segment = Segment::open(path, number);
     if (!segment) {
       if (segment.error().code() != Code::kDataLoss) return fail(std::move(segment));
-      // The process ended before the header was written, or the disk lost it: there is nothing to find here.
+      // The header was never written or was lost, so the file holds no usable spans.
       statistics_.torn_bytes += std::filesystem::file_size(path, error);
       std::filesystem::remove(path, error);
       continue;
@@ -131,7 +131,7 @@ TraceStore::Batch TraceStore::sort_spans(const OtlpTraceRequest& request, Append
         }
         const std::optional<SpanKey> key = key_of(*span);
         if (!key) {
-          reject(1, "a span's trace_id needs 16 bytes and its span_id 8, not all of them zero");
+          reject(1, "invalid span: trace_id must be 16 bytes and span_id 8 bytes, and neither may be all zeros");
         } else if (span->ByteSizeLong() > kMaxRecordBytes / 2) {
           reject(1, "a span is too large");
         } else {
@@ -152,7 +152,7 @@ Result<AppendOutcome> TraceStore::append(const OtlpTraceRequest& request) {
     ServiceSpans* service = service_for(name);
     if (service == nullptr) {
       outcome.rejected += items.size();
-      if (outcome.message.empty()) outcome.message = "there are too many services";
+      if (outcome.message.empty()) outcome.message = "too many services in the trace store";
       continue;
     }
     appended = append_to(*service, batch, name);
@@ -184,7 +184,7 @@ bool TraceStore::make_room_for_service() {
   return true;
 }
 
-// In portions, so that neither a file nor a quota is exceeded by more than one of them.
+// Appends in chunks, so that a segment or quota is never exceeded by more than one chunk.
 Result<> TraceStore::append_to(ServiceSpans& service, const Batch& batch, const std::string& name) {
   const std::uint64_t segment_bytes =
       std::clamp(options_.service_quota_bytes / kSegmentsPerQuota, kMinSegmentBytes, kMaxSegmentBytes);
@@ -222,8 +222,8 @@ void TraceStore::forget_empty_services() {
   std::erase_if(services_, [](const auto& service) { return service.second->empty(); });
 }
 
-// A service's own quota leaves it the file that is appended to. The total may take even that, when it is smaller than
-// one file for each service.
+// The per-service quota never evicts the active segment. The total quota can, if it is smaller than one segment per
+// service.
 void TraceStore::keep_quotas() {
   for (const auto& [name, service] : services_) {
     while (service->bytes() > options_.service_quota_bytes && service->segments().size() > 1) forget_oldest(*service);
@@ -243,7 +243,7 @@ std::optional<StoredTrace> TraceStore::find(const telemetry::TraceId& id) const 
 
 std::optional<StoredTrace> TraceStore::find_locked(const telemetry::TraceId& id) const {
   StoredTrace trace{.id = id, .spans = {}};
-  // A client that got no answer sends its spans again: the same id and kind from the same service is the same span.
+  // A client that gets no response resends its spans, so deduplicate by span ID, kind and service.
   std::set<std::tuple<std::string, int, std::string>> seen;
   for (const auto& [name, service] : services_) {
     for (const auto& segment : service->segments()) {
@@ -260,7 +260,7 @@ std::optional<StoredTrace> TraceStore::find_locked(const telemetry::TraceId& id)
     }
   }
   if (trace.spans.empty()) return std::nullopt;
-  // Of spans that started at once the one without a parent comes first.
+  // Among spans with the same start time, a root span comes first.
   std::ranges::sort(trace.spans, {}, [](const StoredSpan& stored) {
     return std::tuple(stored.span.start_time_unix_nano(), !stored.span.parent_span_id().empty(),
                       std::string_view(stored.span.span_id()));

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TraceStore: the spans of many services on disk, with an index in memory that is rebuilt at the start. It never grows
-// past its quotas: each service has its own, so that a noisy one forgets its own old traces and never another's; where
-// the services together exceed the total, the one that takes most forgets first. What was appended survives the end of
-// the process (a file that was torn by it is cut back to its last whole span).
+// TraceStore keeps the spans of many services on disk, with an in-memory index that is rebuilt at startup. It stays
+// within its quotas. Each service has its own, so a noisy service evicts only its own old traces; when the total quota
+// is exceeded, eviction starts with the largest service. Appended spans survive a process crash, and a torn file is
+// truncated to its last complete span.
 //
-//   Result<std::unique_ptr<TraceStore>> store = TraceStore::open(directory, {});
-//   store->append(request);                                   // an OTLP export request
+//   std::unique_ptr<TraceStore> store = co_await TraceStore::open(directory, {});
+//   Result<AppendOutcome> outcome = store->append(request);   // an OTLP export request
 //   std::optional<StoredTrace> trace = store->find(id);
 //
-// All members may be called on any thread; they read and write files, so a task calls them in blocking().
+// Thread-safe. The member functions block on file I/O, so tasks must call them through blocking().
 #pragma once
 
 #include <cstdint>
@@ -37,19 +37,19 @@ class ServiceSpans;
 using OtlpTraceRequest = opentelemetry::proto::collector::trace::v1::ExportTraceServiceRequest;
 
 inline constexpr std::size_t kMaxSpansPerTrace = 20'000;
-/// Spans whose tags one search may compare, or that one dependency graph may take in.
+/// The maximum number of spans that one search or one dependency graph inspects.
 inline constexpr std::size_t kMaxSpansInspected = 200'000;
 
-/// What became of one export request.
+/// The outcome of one export request.
 struct AppendOutcome {
   std::size_t accepted = 0;
-  /// Spans that no retry would make acceptable: broken ids, too large, too many services.
+  /// Spans rejected permanently: invalid IDs, too large, or too many services.
   std::size_t rejected = 0;
-  /// Why, for the first rejected one.
+  /// The reason for the first rejection.
   std::string message;
 };
 
-/// Counters since the start, and sizes.
+/// Counters since startup, and current sizes.
 struct TraceStoreStatistics {
   std::uint64_t accepted_spans = 0;
   std::uint64_t rejected_spans = 0;
@@ -62,14 +62,13 @@ struct TraceStoreStatistics {
 
 class TraceStore {
  public:
-  /// Opens the store in `directory`, which is made where it does not exist. FAILED_PRECONDITION when another process
-  /// has it open.
+  /// Opens the store, creating `directory` if necessary. Fails with FAILED_PRECONDITION if another process has it open.
   static Result<std::unique_ptr<TraceStore>> open(std::filesystem::path directory, TraceStoreOptions options);
   ~TraceStore();
   TraceStore(const TraceStore&) = delete;
   TraceStore& operator=(const TraceStore&) = delete;
 
-  /// Stores the spans of an export request. Fails only where the disk does; a part may have been stored by then.
+  /// Stores the spans of an export request. Fails only on an I/O error, possibly after storing some spans.
   Result<AppendOutcome> append(const OtlpTraceRequest& request);
 
   std::optional<StoredTrace> find(const telemetry::TraceId& id) const;
@@ -79,7 +78,7 @@ class TraceStore {
   std::vector<std::string> services() const;
   /// Sorted, without duplicates. Empty for an unknown service.
   std::vector<Operation> operations(std::string_view service) const;
-  /// Who called whom how often, among the spans that started in [from, to) (nanoseconds since 1970).
+  /// Call counts between services, for spans that started in [from, to) (nanoseconds since the Unix epoch).
   std::vector<ServiceCall> service_calls(std::uint64_t from, std::uint64_t to) const;
   TraceStoreStatistics statistics() const;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CollectorFixture: a collector that listens on free ports, a client of it, and a runtime for both; its data outlives
-// each run, so that a test may start it again.
+// CollectorFixture runs a collector on free ports, with an HTTP client and a runtime. The data directory outlives each
+// run, so a test can restart the collector.
 #pragma once
 
 #include <boost/json/value.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of lineages share: the spans of events, as the event SDK describes them.
+// Builders for lineage tests: producer and consumer spans as the event SDK records them.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the collector's tests share: spans that are quickly made, and a directory that is gone afterwards.
+// Test support for the collector: span builders and a temporary directory.
 #pragma once
 
 #include <opentelemetry/proto/collector/trace/v1/trace_service.pb.h>

@@ -16,7 +16,7 @@
 namespace skerry::platform::dashboard {
 namespace {
 
-/// At most kMaxHealthDetailBytes, without a part of a character at the end.
+/// Truncates to kMaxHealthDetailBytes at a character boundary.
 std::string shortened(std::string_view text) {
   if (text.size() <= kMaxHealthDetailBytes) return std::string(text);
   std::size_t bytes = kMaxHealthDetailBytes;
@@ -30,7 +30,7 @@ struct ReadyAnswer {
 };
 
 Task<ReadyAnswer> get_ready(http::Client& client, std::string address) {
-  // Anyone may register: what is no address must not become another part of the URL.
+  // Any client can register an instance, so an invalid address must not inject other URL components.
   const net::HostPort target = co_await net::HostPort::parse(address);
   http::Response response = co_await client.get("http://" + target.to_string() + "/ready");
   std::string body = co_await response.body.read_all(kMaxHealthBodyBytes);
@@ -47,7 +47,7 @@ const std::string& asked_address(const InstanceView& instance) {
   return instance.admin_address.empty() ? instance.address : instance.admin_address;
 }
 
-/// Each once: the services of one process share its admin address.
+/// Without duplicates: services in one process share its admin address.
 std::vector<std::string> addresses_of(const RegistryView& view) {
   std::set<std::string> addresses;
   for (const ServiceView& service : view.services) {
@@ -59,7 +59,7 @@ std::vector<std::string> addresses_of(const RegistryView& view) {
   return {addresses.begin(), addresses.end()};
 }
 
-/// The platform's one form of error; nothing where the body is anything else.
+/// The message of a standard JSON error body, or an empty string for any other body.
 std::string message_in(std::string_view body) {
   const auto document = parse_json_value(body, {.bytes_max = kMaxHealthBodyBytes});
   if (!document || !document->is_object()) return "";
@@ -84,7 +84,7 @@ Health read_health(int status, std::string_view body) {
 
 Task<RegistryView> HealthBoard::fill(RegistryView view) {
   if (const std::shared_ptr<Event> first_answers = look_after(addresses_of(view))) {
-    // The end of the time is no failure: what is not known by then, a later view shows.
+    // A timeout is not an error: a later view shows the missing results.
     (void)co_await with_timeout(kFirstHealthWait, first_answers->wait()).result();
   }
   const std::lock_guard lock(mutex_);
@@ -104,7 +104,7 @@ std::shared_ptr<Event> HealthBoard::look_after(const Addresses& addresses) {
   const bool all_known = std::ranges::all_of(addresses, [&](const auto& address) { return known_.contains(address); });
   if (running_ == nullptr && !closing_ && !addresses.empty() && (!all_known || steady_now() >= next_round_)) {
     running_ = std::make_shared<Event>();
-    go_named("dashboard: ask for health", [this, all = std::make_shared<const Addresses>(addresses), done = running_] {
+    go_named("dashboard: health probes", [this, all = std::make_shared<const Addresses>(addresses), done = running_] {
       return run_round(all, done);
     });
   }
@@ -119,11 +119,11 @@ Task<> HealthBoard::run_round(std::shared_ptr<const Addresses> addresses, std::s
     co_return;
   });
   end_round(*addresses);
-  // The board may be gone from here on.
+  // The board may be destroyed from here on.
   done->set();
 }
 
-/// Asks the instances of one of the tasks that share them: those at `first`, `first + kMaxHealthRequests` and so on.
+/// Probes one task's share of the addresses: `first`, `first + kMaxHealthRequests`, and so on.
 Task<> HealthBoard::ask_share(std::shared_ptr<const Addresses> addresses, std::size_t first) {
   for (std::size_t index = first; index < addresses->size() && !is_closing(); index += kMaxHealthRequests) {
     Health health = co_await ask_ready(client_, (*addresses)[index]);
@@ -134,7 +134,7 @@ Task<> HealthBoard::ask_share(std::shared_ptr<const Addresses> addresses, std::s
 
 void HealthBoard::end_round(const Addresses& addresses) {
   const std::lock_guard lock(mutex_);
-  // Who has left the registry is forgotten.
+  // Drop instances that have left the registry.
   std::erase_if(known_,
                 [&](const auto& entry) { return std::ranges::find(addresses, entry.first) == addresses.end(); });
   next_round_ = steady_now() + kHealthFreshness;

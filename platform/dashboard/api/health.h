@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// HealthBoard: what the instances say to /ready, so that the dashboard shows who is able to work and not only who is
-// registered. The one thing to know: nobody waits for the instances. A view is filled with what is known, and where
-// that is older than kHealthFreshness, a round of questions begins in the background; without visits nobody is asked.
+// HealthBoard caches the results of the instances' /ready endpoints, so the dashboard can show readiness as well as
+// registration. Slow instances do not hold up a request: a view is filled from the cache, and a round of probes starts
+// in the background if the cache is older than kHealthFreshness. Nothing is probed while the dashboard is unused.
 //
 //   HealthBoard board(client);
 //   view = co_await board.fill(std::move(view));

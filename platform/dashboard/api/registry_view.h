@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the dashboard tells of the registry: the instances under /skerry/services/, grouped by service, as the JSON of
-// GET /api/registry/services. Pure.
+// The response body of GET /api/registry/services: the instances under /skerry/services/, grouped by service. Pure.
 //
 //   {"services":[{"name":"user","namespace":"public","instances":[{"id":"user-1","address":"127.0.0.1:40001", ...}]}],
 //    "ignored":0}
@@ -49,7 +48,7 @@ BOOST_DESCRIBE_STRUCT(ServiceView, (), (name, namespace_, instances))
 struct RegistryView {
   /// By namespace and name.
   std::vector<ServiceView> services;
-  /// Entries that are no instance: anyone may put keys there.
+  /// The number of entries that are not valid instances. Any client can write keys under the prefix.
   std::uint64_t ignored = 0;
 };
 BOOST_DESCRIBE_STRUCT(RegistryView, (), (services, ignored))

@@ -7,7 +7,7 @@ namespace skerry::platform::dashboard {
 
 void set_header(http::Response& response, std::string_view name, std::string_view value) {
   const Result<> set = response.headers.set(name, value);
-  SKERRY_CHECK(set.has_value(), "a header of the dashboard's own is not valid");
+  SKERRY_CHECK(set.has_value(), "invalid built-in dashboard response header");
 }
 
 void protect(http::Response& response) {

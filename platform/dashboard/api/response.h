@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the dashboard's responses have in common.
+// Helpers shared by the dashboard's responses.
 #pragma once
 
 #include <string_view>

@@ -28,7 +28,7 @@ Task<http::Response> TraceProxy::pass_on(http::Request request, std::string path
 
   Result<http::Response> answer = co_await with_timeout(kTraceQueryTimeout, client_.send(std::move(query))).result();
   if (!answer && answer.error().code() == Code::kDeadlineExceeded) {
-    co_return Error::deadline_exceeded("the trace store at {} does not answer", server_.authority());
+    co_return Error::deadline_exceeded("the request to the trace store at {} timed out", server_.authority());
   }
   if (!answer) {
     co_return Error::unavailable("the trace store at {} cannot be reached", server_.authority())

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TraceProxy: passes requests on to a server of Jaeger's query API, and its answers back as they come, without holding
-// them: the page's scripts may only talk to the dashboard's own port.
+// TraceProxy forwards requests to a server that implements Jaeger's query API and streams the responses back without
+// buffering. It is needed because the UI's scripts may only contact the dashboard's own origin.
 //
 //   TraceProxy proxy(client, *http::Uri::parse("http://127.0.0.1:16686"));
 //   co_return co_await proxy.pass_on(std::move(request), "/api/services");

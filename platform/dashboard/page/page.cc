@@ -49,14 +49,14 @@ http::Response how_to_build(std::string_view problem) {
 <html lang="en">
 <meta charset="utf-8">
 <title>Skerry</title>
-<h1>The dashboard's page is not built</h1>
+<h1>The dashboard page is not built</h1>
 <p>{}.</p>
-<p>Build it with Node 18 or later, in the folder of the sources, and reload: <code>./dev build</code> does it, or by
-hand</p>
+<p>Building it requires Node 18 or later. In the source directory, run <code>./dev build</code> or the
+commands below, then reload this page.</p>
 <pre>cd web
 npm ci
 npm run build</pre>
-<p>The data is here without it, as JSON:
+<p>The JSON API works without the UI:
 <a href="/api/registry/services">/api/registry/services</a>, <a href="/api/services">/api/services</a>,
 /api/traces?service=NAME and /api/traces/TRACE_ID.</p>
 </html>

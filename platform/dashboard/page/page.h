@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Page: answers requests with the files of the built page. The page may be built while the dashboard runs: the next
-// visit sees it. Where it is not built, a visit gets a plain page that says how to build it.
+// Page serves the files of the built web UI. If the UI is built while the dashboard runs, the next visit picks it up.
+// If the UI is missing, visitors get a plain page with build instructions.
 //
 //   Page page("web/dist");
 //   http::Response response = co_await page.serve(std::move(request));

@@ -17,7 +17,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// FNV-1a. The tag only has to differ when a build's output does; nobody gains by forging one for his own browser.
+/// FNV-1a. The tag only has to change with the build output; a forged tag only affects the forger's browser.
 std::string entity_tag_of(std::string_view bytes) {
   std::uint64_t hash = 0xcbf29ce484222325;
   for (const char byte : bytes) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
@@ -32,7 +32,7 @@ Result<std::string> read_file(const fs::path& path, std::size_t bytes_max) {
   while (file.read(chunk.data(), chunk.size()), file.gcount() > 0) {
     bytes.append(chunk.data(), static_cast<std::size_t>(file.gcount()));
     if (bytes.size() > bytes_max) {
-      return fail(Error::resource_exhausted("the page is larger than {} bytes", kMaxPageBytes));
+      return fail(Error::resource_exhausted("the dashboard UI exceeds {} bytes", kMaxPageBytes));
     }
   }
   if (file.bad()) return fail(Error::unavailable("cannot read {}", path.string()));
@@ -62,20 +62,20 @@ bool has_hashed_name(std::string_view path) {
 Result<PageFiles> load_page(const fs::path& directory) {
   std::error_code error;
   if (!fs::is_regular_file(directory / kIndexName, error)) {
-    return fail(Error::not_found("there is no {} in {}", kIndexName, directory.string()));
+    return fail(Error::not_found("{} not found in {}", kIndexName, directory.string()));
   }
   PageFiles files;
   std::size_t bytes_left = kMaxPageBytes;
   fs::recursive_directory_iterator entry(directory, error);
   if (error) return fail(cannot_list(directory, error));
   for (; entry != fs::recursive_directory_iterator(); entry.increment(error)) {
-    // A hidden file is a note that some tool made for itself.
+    // Hidden files are tool metadata.
     if (entry->path().filename().string().starts_with('.')) continue;
-    // Of the entry itself, not of what it may link to.
+    // The status of the entry itself, without following symlinks.
     std::error_code unknown;
     if (!fs::is_regular_file(entry->symlink_status(unknown))) continue;
     if (files.size() == kMaxPageFiles) {
-      return fail(Error::resource_exhausted("the page has more than {} files", kMaxPageFiles));
+      return fail(Error::resource_exhausted("the dashboard UI has more than {} files", kMaxPageFiles));
     }
     Result<std::string> bytes = read_file(entry->path(), bytes_left);
     if (!bytes) return fail(std::move(bytes));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The files of the dashboard's built page (web/dist), read into memory. The one thing to know: a request is answered by
-// looking its path up among these, so no path, however it is written, leads to a file outside of the page.
+// Loads the built web UI (web/dist) into memory. Requests are served by looking up their path in this map, which rules
+// out path traversal.
 //
 //   Result<PageFiles> files = load_page("web/dist");        // blocks: in blocking(...)
 //   auto file = files->find("/assets/index-Bq3xkT1a.js");
@@ -17,7 +17,7 @@
 
 namespace skerry::platform::dashboard {
 
-/// What is more than a page, and refused: files in the directory, bytes of all of them together.
+/// Limits on the number of files and their total size.
 inline constexpr std::size_t kMaxPageFiles = 500;
 inline constexpr std::size_t kMaxPageBytes = std::size_t{32} << 20;
 
@@ -26,20 +26,20 @@ inline constexpr std::string_view kIndexName = "index.html";
 struct PageFile {
   std::string bytes;
   std::string_view content_type;
-  /// Its name has a hash of its content: it never changes, and may be kept for ever.
+  /// The name contains a content hash, so the file is immutable and can be cached forever.
   bool hashed = false;
-  /// In quotes, as the ETag field has it.
+  /// Quoted, as in the ETag header.
   std::string entity_tag;
 };
 
 /// By the path of the URL: "/index.html", "/assets/index-Bq3xkT1a.js".
 using PageFiles = std::map<std::string, PageFile, std::less<>>;
 
-/// The files below the directory, but for hidden ones. Links are skipped, wherever they lead. Blocks. NOT_FOUND where
-/// there is no index.html, RESOURCE_EXHAUSTED over the limits, UNAVAILABLE where a file cannot be read.
+/// Loads the directory recursively, skipping hidden files and symlinks. Blocks. Fails with NOT_FOUND if index.html is
+/// missing, RESOURCE_EXHAUSTED if a limit is exceeded, or UNAVAILABLE if a file cannot be read.
 Result<PageFiles> load_page(const std::filesystem::path& directory);
 
-/// A value that differs when the page was built anew; empty where there is no page. Blocks.
+/// A value that changes when the UI is rebuilt; empty if the UI is missing. Blocks.
 std::string page_stamp(const std::filesystem::path& directory);
 
 /// Whether the build put a hash into the name: "assets/index-Bq3xkT1a.js".

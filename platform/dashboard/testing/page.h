@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TestPage: a folder with the files of a page, gone when the test is.
+// TestPage is a temporary directory of web UI files that is removed when the test ends.
 #pragma once
 
 #include <filesystem>
