@@ -28,7 +28,7 @@ Task<std::optional<RequestRow>> find_request(Executor& executor, std::string ord
 Task<> check_same_request(Executor& executor, std::string order_id, std::string command) {
   const std::optional<RequestRow> accepted = co_await find_request(executor, order_id);
   if (accepted && accepted->command.bytes != command) {
-    co_await Error::already_exists("another request was accepted for order {}", order_id);
+    co_await Error::already_exists("a different request was already accepted for order {}", order_id);
   }
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Requests that are answered before they are done: each is stored together with the command that has it done, so that
-// an accepted one is done for certain, or refused. An order has one such request of a service.
+// Requests that are acknowledged before they are processed. Each is stored in the same transaction as the command that
+// carries it out, so an accepted request is always either completed or refused. A service holds one such request per
+// order.
 //
 //   co_await database.transaction([&](sql::Transaction& tx) -> Task<> {
 //     co_await accept_request(tx, *participant, command);             // the service's own handler does it
@@ -55,7 +56,7 @@ skerry::Task<std::optional<AcceptedRequest<Command>>> find_request(skerry::sql::
   if (!row) co_return std::nullopt;
   AcceptedRequest<Command> request{.command = {}, .reason = std::move(row->reason), .message = std::move(row->message)};
   if (!request.command.ParseFromString(row->command.bytes)) {
-    co_return skerry::Error::data_loss("a stored request is no {}", request.command.GetTypeName());
+    co_return skerry::Error::data_loss("cannot parse the stored request as {}", request.command.GetTypeName());
   }
   co_return request;
 }

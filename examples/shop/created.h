@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The answer to a request that made something.
+// The 201 response to a request that created a resource.
 #pragma once
 
 #include <string>

@@ -35,7 +35,7 @@ Task<> ensure_missing(std::shared_ptr<skerry::kafka::Admin> admin, std::vector<s
     const Result<> made = co_await admin->ensure_topic(spec).result();
     if (made) continue;
     if (is_away(made.error())) co_await made.error();
-    skerry::log::warning("the topic could not be made", {{"topic", topic}, {"error", made.error().to_string()}});
+    skerry::log::warning("failed to create topic", {{"topic", topic}, {"error", made.error().to_string()}});
   }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The topics of the shop (examples/shop/proto/events.proto), made before they are used: a group that waits for a topic
-// which nobody has made yet learns of it only some seconds later.
+// Creates the shop's topics (examples/shop/proto/events.proto) before they are used. A consumer group that subscribes
+// to a topic that does not exist yet takes several seconds to discover it.
 //
 //   co_await ensure_topics(app.kafka(), {"shop.payment.commands", "shop.payment"}, app.kafka_properties());
 #pragma once

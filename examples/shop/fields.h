@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The rules for what several services of the shop take. Each fails with INVALID_ARGUMENT and the detail "field".
+// Validation of request fields that several services share. Each check fails with INVALID_ARGUMENT and the detail
+// "field".
 #pragma once
 
 #include <cstddef>

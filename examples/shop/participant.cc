@@ -102,7 +102,7 @@ Task<> Participant::prune_barrier() {
   for (;;) {
     const Result<std::int64_t> pruned =
         co_await barrier_->prune(std::chrono::system_clock::now() - kBarrierRetention).result();
-    if (!pruned) skerry::log::warning("old steps could not be forgotten", {{"error", pruned.error().to_string()}});
+    if (!pruned) skerry::log::warning("failed to prune old saga steps", {{"error", pruned.error().to_string()}});
     const bool more = pruned && *pruned == skerry::saga::kMaxPrunedKeys;
     co_await skerry::sleep(more ? std::chrono::seconds(1) : std::chrono::seconds(kBarrierPruneInterval));
   }

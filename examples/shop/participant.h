@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Participant: a service's part in the sagas of orders. It takes the commands of one topic and says on another what
-// became of them. The one thing to know: what a command does, that it was done, and the
-// answer are one transaction of the service's database, so a command that comes twice, late, or just before a crash is
-// done once and answered.
+// Participant lets a service take part in order sagas. It consumes commands from one topic and publishes replies to
+// another. A command's effect, the record that it ran, and the reply are committed in one transaction of the service's
+// database. A command that arrives twice, late or just before a crash therefore takes effect once and gets a reply.
 //
 //   Participant participant(events, {.service = "payment", .topics = {.commands = "commands", .answers = "answers"}});
 //   participant.handle<ChargePayment, PaymentCharged>({.work = charge_for});
 //   co_await participant.open(database);                                       // after the events
 //   co_await participant.run();
 //
-// Without a broker it does nothing: the service then works by calls alone. All instances of a service share a database,
-// and share the commands.
+// Without a broker, the participant does nothing and the service only handles synchronous calls. All instances of a
+// service share one database and divide the commands among themselves.
 #pragma once
 
 #include <chrono>

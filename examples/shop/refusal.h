@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A refusal is a service's definite no: the request was understood, and the state of things forbids it. It is
-// FAILED_PRECONDITION (409 over HTTP) with the detail "reason", which programs tell refusals apart by.
+// A refusal is a definitive business rejection: the request is valid, but the current state does not allow it. It is a
+// FAILED_PRECONDITION error (HTTP 409) whose "reason" detail lets programs tell refusals apart.
 //
 //   co_return refusal(kPaymentDeclined, "the account of user {} does not cover {} cents", user_id, amount_cents);
 #pragma once

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The data files that the services fill their databases from on their first start: JSON, one object a line.
+// Reads the JSON Lines files that seed the services' databases on first start.
 //
 //   std::vector<SeedUser> users = co_await shop::read_json_lines<SeedUser>(shop::data_folder() / "users.jsonl");
 #pragma once

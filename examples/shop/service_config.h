@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ServiceConfig: what can be changed of a service of the shop while it runs: how long its work takes, so that the times
-// of real businesses can be played. In the registry it is the document named like the service in the group `shop`:
+// ServiceConfig is the live configuration of a shop service: an artificial processing time that simulates real
+// workloads. It is the registry document with the service's name in the group `shop`:
 //
 //   etcdctl put /skerry/config/public/shop/payment '{"processing_time_ms": 50}'
 #pragma once

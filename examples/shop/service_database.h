@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How the services open their databases, and fill them from the data files on their first start.
+// Opens a service's database and seeds it from the data files on first start.
 //
 //   database_ = co_await open_database(path, {{1, "accounts and payments", kSchema}});
 //   co_await fill_table<AccountRow>(*database_, "accounts", data_folder() / "accounts.jsonl");

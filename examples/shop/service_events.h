@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ServiceEvents: what a service of the shop publishes and subscribes with: the outbox in its database, and the bus
-// where there is a broker.
+// ServiceEvents holds what a shop service needs to publish and subscribe: the outbox in its database and, if a broker
+// is configured, the bus.
 //
 //   auto events = std::make_shared<ServiceEvents>("user");
 //   app.on_start([&]() -> Task<> {
@@ -11,8 +11,8 @@
 //   });
 //   app.background("events", [events] { return events->run(); });
 //
-// The one thing to know: a service works without a broker, and loses no event by that. What it publishes then waits in
-// its database for a start with one.
+// A service also works without a broker and loses no events: they stay in its database until it is started with a
+// broker.
 #pragma once
 
 #include <memory>

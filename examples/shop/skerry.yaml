@@ -1,6 +1,6 @@
 # The shop: `skerry dev examples/shop/skerry.yaml` starts it together with the platform.
 gateway:
-  # GET /openapi.json describes all that the routes lead to.
+  # GET /openapi.json describes the APIs behind these routes.
   openapi: true
   routes:
     - {path_prefix: /api/users, methods: [GET, PUT], service: user}
@@ -14,15 +14,14 @@ gateway:
 
 services:
   - {name: user, program: shop-user}
-  # Both instances work on one database.
+  # Both instances share one database.
   - {name: inventory, program: shop-inventory, instances: 2}
   - {name: payment, program: shop-payment}
   - {name: points, program: shop-points}
   - {name: logistics, program: shop-logistics}
-  # The configuration can be changed while it runs, and so can that of the other services, which is how long their work
-  # takes (processing_time_ms):
+  # This configuration can be changed at run time, as can the other services' processing_time_ms:
   #   etcdctl put /skerry/config/public/shop/order '{"max_items": 5}'
-  # Orders on events, answered at once:
+  # Switch to events mode, which accepts orders immediately:
   #   etcdctl put /skerry/config/public/shop/order '{"mode": "events"}'
   - name: order
     program: shop-order

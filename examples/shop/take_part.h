@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// take_part: makes a program a participant of orders' sagas.
+// take_part() sets up a service as a participant in order sagas.
 //
 //   auto events = std::make_shared<ServiceEvents>(app.name());
 //   auto participant = take_part(app, store, events, {.commands = "commands", .answers = "answers"});

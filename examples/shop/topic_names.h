@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The topics of proto/events.proto, as a value: tests that share brokers give them other names.
+// The topic names from proto/events.proto. They are held in a struct so that tests that share brokers can override
+// them.
 #pragma once
 
 #include <string>

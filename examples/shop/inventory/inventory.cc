@@ -68,7 +68,7 @@ Inventory::Inventory(std::shared_ptr<InventoryStore> store, Clock clock, skerry:
 
 Task<ProductRow> Inventory::product(std::string sku) {
   std::optional<ProductRow> row = co_await store_->product(sku);
-  if (!row) co_return Error::not_found("no product {}", sku).with_detail("sku", sku);
+  if (!row) co_return Error::not_found("product {} not found", sku).with_detail("sku", sku);
   co_return *std::move(row);
 }
 
@@ -121,11 +121,11 @@ Task<Reservation> Inventory::Release(ReservationRequest request) {
 
 Task<> Inventory::sweep_expired() {
   auto expired = skerry::telemetry::current().metrics().counter(
-      "shop_reservations_expired_total", "Reservations whose order was never stored, given back to the stock");
+      "shop_reservations_expired_total", "Expired reservations returned to stock because their order was never stored");
   while (true) {
     const Result<std::size_t> released = co_await store_->sweep(clock_()).result();
     if (!released) {
-      log::warning("expired reservations could not be released", {{"error", released.error().to_string()}});
+      log::warning("failed to release expired reservations", {{"error", released.error().to_string()}});
     } else if (*released > 0) {
       expired.add(static_cast<double>(*released));
       log::info("released expired reservations", {{"count", static_cast<std::int64_t>(*released)}});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Inventory: the service `inventory` by gRPC. Several instances may run on one database; a call may be repeated at any
-// of them.
+// Inventory implements the gRPC API of the `inventory` service. Several instances may share one database, and a call
+// may be retried on any of them.
 #pragma once
 
 #include <functional>

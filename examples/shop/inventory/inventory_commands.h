@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `inventory` does for the saga of an order: ReserveStock, answered by StockReserved, and ReleaseStock, answered
-// by StockReleased. Stock that a saga reserves is confirmed at once: the saga releases it when the order fails, so it
-// need not expire.
+// The saga commands that `inventory` handles: ReserveStock (reply: StockReserved) and ReleaseStock (reply:
+// StockReleased). A saga's reservation is confirmed immediately. It does not need to expire, because the saga releases
+// it if the order fails.
 #pragma once
 
 #include "examples/shop/participant.h"

@@ -88,10 +88,10 @@ TEST_F(InventoryCommands, too_little_stock_an_unknown_product_and_no_items_are_r
       co_await asker.send(nothing);
       const Texts answers = co_await asker.answers(3);
       EXPECT_EQ(answers[0], fmt::format(R"(StepRefused step: "o1/inventory" order_id: "o1" reason: "OUT_OF_STOCK" )"
-                                        R"(message: "not enough stock of SKU-0001: 999999 wanted, {} left")",
+                                        R"(message: "insufficient stock for SKU-0001: 999999 requested, {} available")",
                                         before));
       EXPECT_EQ(answers[1], R"(StepRefused step: "o2/inventory" order_id: "o2" reason: "NOT_FOUND" )"
-                            R"(message: "no product no-such")");
+                            R"(message: "product no-such not found")");
       EXPECT_EQ(answers[2], R"(StepRefused step: "o3/inventory" order_id: "o3" reason: "INVALID_ARGUMENT" )"
                             R"(message: "items: expected at least one item")");
       const std::int64_t after = co_await stock_of(store, "SKU-0001");

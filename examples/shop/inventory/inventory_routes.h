@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `inventory` answers by HTTP, beside its gRPC.
+// The HTTP routes that `inventory` serves in addition to gRPC.
 #pragma once
 
 #include <memory>

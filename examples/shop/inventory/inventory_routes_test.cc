@@ -29,7 +29,7 @@ TEST_F(InventoryRoutesTest, a_product_is_its_four_fields) {
     EXPECT_EQ(body, R"({"sku":"SKU-0003","name":"Kestrel Olive Wood Fruit Bowl","price_cents":3050,"stock":73})");
     const std::string unknown =
         co_await failure_of(get_product(inventory, http_request("GET", "/", "", {{"sku", "pear"}})));
-    EXPECT_EQ(unknown, "NOT_FOUND: no product pear");
+    EXPECT_EQ(unknown, "NOT_FOUND: product pear not found");
   });
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// InventoryStore: products, stock and reservations, in a database that all instances of `inventory` share. Each call is
-// one transaction, so that stock and reservation change together or not at all, whoever is killed when.
+// InventoryStore keeps products, stock and reservations in a database that all `inventory` instances share. Each call
+// is one transaction, so stock and reservations change atomically even if a process is killed.
 #pragma once
 
 #include <cstddef>

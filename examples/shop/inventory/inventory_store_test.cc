@@ -64,9 +64,9 @@ TEST_F(InventoryStoreTest, a_reservation_takes_all_or_nothing) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     const std::string short_of = co_await failure_of(store->reserve("o1", {{"apple", 3}, {"bread", 3}}, kStart));
-    EXPECT_EQ(short_of, "FAILED_PRECONDITION: not enough stock of bread: 3 wanted, 2 left");
+    EXPECT_EQ(short_of, "FAILED_PRECONDITION: insufficient stock for bread: 3 requested, 2 available");
     const std::string unknown = co_await failure_of(store->reserve("o1", {{"apple", 3}, {"nothing", 1}}, kStart));
-    EXPECT_EQ(unknown, "NOT_FOUND: no product nothing");
+    EXPECT_EQ(unknown, "NOT_FOUND: product nothing not found");
     const std::int64_t apples = co_await stock_of(store, "apple");
     EXPECT_EQ(apples, 10);
     // Nothing of the failed attempts stands in the way of another one for the same order.
@@ -100,7 +100,7 @@ TEST_F(InventoryStoreTest, a_repeated_reserve_takes_nothing_more_whichever_insta
     const std::int64_t apples = co_await stock_of(first, "apple");
     EXPECT_EQ(apples, 7);
     const std::string other = co_await failure_of(second->reserve("o1", {{"apple", 4}}, kStart));
-    EXPECT_EQ(other, "ALREADY_EXISTS: order o1 has a reservation of other items");
+    EXPECT_EQ(other, "ALREADY_EXISTS: order o1 already has a reservation for different items");
   });
 }
 
@@ -118,7 +118,7 @@ TEST_F(InventoryStoreTest, a_release_gives_back_once_and_is_final) {
     EXPECT_EQ(apples, 10);
     EXPECT_EQ(bread, 2);
     const std::string confirmed = co_await failure_of(store->confirm("o1"));
-    EXPECT_EQ(confirmed, "ABORTED: the reservation of order o1 was released");
+    EXPECT_EQ(confirmed, "ABORTED: the reservation for order o1 was already released");
   });
 }
 
@@ -127,7 +127,7 @@ TEST_F(InventoryStoreTest, a_reserve_that_comes_after_its_release_is_refused) {
     auto store = co_await open_store();
     co_await store->release("o1", kStart);
     const std::string late = co_await failure_of(store->reserve("o1", {{"apple", 1}}, kStart));
-    EXPECT_EQ(late, "ABORTED: the reservation of order o1 was released");
+    EXPECT_EQ(late, "ABORTED: the reservation for order o1 was already released");
     const std::int64_t apples = co_await stock_of(store, "apple");
     EXPECT_EQ(apples, 10);
   });
@@ -144,7 +144,7 @@ TEST_F(InventoryStoreTest, a_reservation_that_is_not_confirmed_expires) {
     const std::int64_t apples = co_await stock_of(store, "apple");
     EXPECT_EQ(apples, 10);
     const std::string confirmed = co_await failure_of(store->confirm("o1"));
-    EXPECT_EQ(confirmed, "ABORTED: the reservation of order o1 was released");
+    EXPECT_EQ(confirmed, "ABORTED: the reservation for order o1 was already released");
     static_assert(kReservationLife + kSweepInterval < 30s);
   });
 }
@@ -171,7 +171,7 @@ TEST_F(InventoryStoreTest, a_released_reservation_is_forgotten_after_a_day) {
     co_await store->release("o1", kStart);
     co_await store->sweep(kStart + kReleasedKept - 1ms);
     const std::string remembered = co_await failure_of(store->reserve("o1", {{"apple", 1}}, kStart));
-    EXPECT_EQ(remembered, "ABORTED: the reservation of order o1 was released");
+    EXPECT_EQ(remembered, "ABORTED: the reservation for order o1 was already released");
     co_await store->sweep(kStart + kReleasedKept);
     co_await store->reserve("o1", {{"apple", 1}}, kStart);
   });

@@ -89,7 +89,7 @@ TEST_F(InventoryTest, a_wrong_request_is_refused_and_names_the_field) {
     const std::string no_id = co_await failure_of(open.client->Reserve(reserve_request("", {{"SKU-0001", 1}})));
     EXPECT_EQ(no_id, "INVALID_ARGUMENT: order_id: expected 1 to 128 bytes");
     const std::string no_product = co_await failure_of(open.client->GetProduct(product_request("pear")));
-    EXPECT_EQ(no_product, "NOT_FOUND: no product pear");
+    EXPECT_EQ(no_product, "NOT_FOUND: product pear not found");
   });
 }
 

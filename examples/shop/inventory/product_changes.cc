@@ -66,7 +66,7 @@ Task<ProductRow> ProductChanges::change(std::string sku, ProductBody body) {
     const std::int64_t changed = co_await tx.execute(
         "update products set name = coalesce(?, name), price_cents = ?, version = version + 1 where sku = ?", body.name,
         body.price_cents, sku);
-    if (changed == 0) co_return Error::not_found("no product {}", sku).with_detail("sku", sku);
+    if (changed == 0) co_return Error::not_found("product {} not found", sku).with_detail("sku", sku);
     const auto now =
         co_await tx.one<VersionedProduct>("select sku, name, price_cents, version from products where sku = ?", sku);
     co_await events_->outbox().publish(tx, changed_event(*now), sku, {.topic = topic_, .sequence = now->version});

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ProductChanges: the changes of products, each published as ProductChanged in the transaction that makes it, so that
-// other services can keep copies. The version of a product, which is the event's sequence, begins at 1 and counts the
-// changes; stock is no part of it.
+// ProductChanges updates products and publishes ProductChanged in the same transaction, so that other services can keep
+// copies. A product's version is the event's sequence number: it starts at 1 and increases with each change. Stock
+// levels are not included.
 //
 //   ProductChanges changes(store, events);
 //   co_await changes.publish_all();

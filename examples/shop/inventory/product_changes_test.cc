@@ -95,7 +95,7 @@ TEST_F(ProductChangesTest, what_cannot_be_is_refused_and_publishes_nothing) {
       return failure_of(put_product(products.changes, put(sku, std::move(body))));
     };
     const std::string unknown = co_await failure("quince", R"({"price_cents":1})");
-    EXPECT_EQ(unknown, "NOT_FOUND: no product quince");
+    EXPECT_EQ(unknown, "NOT_FOUND: product quince not found");
     const std::string negative = co_await failure("pear", R"({"price_cents":-1})");
     EXPECT_EQ(negative, "INVALID_ARGUMENT: price_cents: expected 0 to 1000000000");
     const std::string nameless = co_await failure("pear", R"({"name":"","price_cents":1})");

@@ -37,23 +37,24 @@ Result<std::vector<WantedItem>> merge_items(const std::vector<WantedItem>& items
 
 Result<> check_repeated(const Hold& existing, const std::vector<WantedItem>& wanted) {
   if (existing.state == HoldState::kReleased) {
-    return fail(Error::aborted("the reservation of order {} was released", existing.order_id));
+    return fail(Error::aborted("the reservation for order {} was already released", existing.order_id));
   }
   const bool same = std::ranges::equal(existing.items, wanted, [](const ReservedRow& reserved, const WantedItem& item) {
     return reserved.sku == item.sku && reserved.quantity == item.quantity;
   });
-  if (!same) return fail(Error::already_exists("order {} has a reservation of other items", existing.order_id));
+  if (!same)
+    return fail(Error::already_exists("order {} already has a reservation for different items", existing.order_id));
   return {};
 }
 
 Result<> check_stock(const std::optional<ProductRow>& product, const WantedItem& wanted) {
-  if (!product) return fail(Error::not_found("no product {}", wanted.sku).with_detail("sku", wanted.sku));
+  if (!product) return fail(Error::not_found("product {} not found", wanted.sku).with_detail("sku", wanted.sku));
   if (product->stock >= wanted.quantity) return {};
-  return fail(
-      refusal(kOutOfStock, "not enough stock of {}: {} wanted, {} left", wanted.sku, wanted.quantity, product->stock)
-          .with_detail("sku", wanted.sku)
-          .with_detail("requested", std::to_string(wanted.quantity))
-          .with_detail("available", std::to_string(product->stock)));
+  return fail(refusal(kOutOfStock, "insufficient stock for {}: {} requested, {} available", wanted.sku, wanted.quantity,
+                      product->stock)
+                  .with_detail("sku", wanted.sku)
+                  .with_detail("requested", std::to_string(wanted.quantity))
+                  .with_detail("available", std::to_string(product->stock)));
 }
 
 }  // namespace shop

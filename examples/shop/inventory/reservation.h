@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The rules of reserving stock: what may be asked for and what a repeated call means. Pure; InventoryStore applies them
-// within its transactions.
+// The rules for reserving stock: which requests are valid and how a repeated call is treated. These are pure functions
+// that InventoryStore applies inside its transactions.
 //
 // Invariants of a reservation:
-//  1. Its items are out of the stock exactly while it is held or confirmed.
+//  1. Its items are deducted from stock if and only if it is held or confirmed.
 //  2. held -> confirmed, held -> released, confirmed -> released; released is final.
-//  3. A held one whose expires_at has passed is released by the next sweep of any instance.
+//  3. A held reservation whose expires_at has passed is released by the next sweep on any instance.
 #pragma once
 
 #include <chrono>

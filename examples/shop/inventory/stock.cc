@@ -81,7 +81,7 @@ Task<Hold> confirm_stock(Transaction& transaction, std::string order_id) {
   std::optional<Hold> hold = co_await find_hold(transaction, order_id);
   if (!hold) co_return Error::not_found("order {} has no reservation", order_id);
   if (hold->state == HoldState::kReleased) {
-    co_return Error::aborted("the reservation of order {} was released", order_id);
+    co_return Error::aborted("the reservation for order {} was already released", order_id);
   }
   // One that has expired and was not swept yet still has its stock.
   if (hold->state == HoldState::kHeld) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The business of `inventory`: what happens to stock and reservations, within a transaction of the caller's, so that
-// what calls for it can be recorded with it.
+// The business logic of `inventory`. The functions change stock and reservations inside the caller's transaction, so
+// the caller can record the triggering request or command atomically.
 //
 //   Hold hold = co_await reserve_stock(transaction, order_id, items, now);
 #pragma once

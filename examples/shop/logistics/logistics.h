@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Logistics: the service `logistics`, by gRPC and by HTTP. A shipment over HTTP is
-// {"order_id", "user_id", "status", "address": {"street", "postal_code", "city", "country"}} with the status "created"
-// or "cancelled"; before there is an address to send to, one without address with the status "accepted", or "refused"
-// with "reason" and "message".
+// Logistics implements the gRPC and HTTP APIs of the `logistics` service. Over HTTP, a shipment is
+// {"order_id", "user_id", "status", "address": {"street", "postal_code", "city", "country"}} with status "created" or
+// "cancelled". Until it has a delivery address, "address" is absent and the status is "accepted", or "refused" with
+// "reason" and "message".
 #pragma once
 
 #include <cstddef>

@@ -63,9 +63,9 @@ TEST_F(LogisticsCommands, an_address_that_is_not_served_and_an_unknown_user_are_
       co_await asker.send(ship_command("o2", "nobody"));
       const Texts answers = co_await asker.answers(2);
       EXPECT_EQ(answers[0], R"(StepRefused step: "o1/logistics" order_id: "o1" reason: "ADDRESS_NOT_SERVED" )"
-                            R"(message: "the address of user u1 is not served: nothing is sent to PT")");
+                            R"(message: "cannot ship to user u1: country PT is not served")");
       EXPECT_EQ(answers[1], R"(StepRefused step: "o2/logistics" order_id: "o2" reason: "ADDRESS_NOT_SERVED" )"
-                            R"(message: "user nobody has no address to send to")");
+                            R"(message: "user nobody has no shipping address")");
       const std::optional<ShipmentRow> none = co_await store_->find("o1");
       EXPECT_FALSE(none);
     });

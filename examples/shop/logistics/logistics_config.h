@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LogisticsConfig: what can be changed of the service `logistics` while it runs. In the registry it is the document
-// `logistics` of the group `shop`: {"processing_time_ms": 300, "served_countries": ["DE", "FR"]}.
+// LogisticsConfig is the live configuration of the `logistics` service. It is the registry document `logistics` in the
+// group `shop`: {"processing_time_ms": 300, "served_countries": ["DE", "FR"]}.
 #pragma once
 
 #include <cstddef>

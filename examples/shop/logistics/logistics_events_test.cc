@@ -60,7 +60,7 @@ TEST_F(LogisticsByEvents, a_request_is_accepted_at_once_and_shipped_soon_after) 
       EXPECT_EQ(body, kAccepted);
     }
     const std::string other = co_await failure_of(post("o1", "u2"));
-    EXPECT_EQ(other, "ALREADY_EXISTS: another request was accepted for order o1");
+    EXPECT_EQ(other, "ALREADY_EXISTS: a different request was already accepted for order o1");
     const std::string waiting = co_await shown("o1");
     EXPECT_EQ(waiting, kAccepted);
     co_await beside({running(participant_)}, [this]() -> Task<> {
@@ -83,7 +83,7 @@ TEST_F(LogisticsByEvents, a_refused_shipment_can_be_read_with_its_reason) {
     co_await beside({running(participant_)}, [this]() -> Task<> {
       const std::string refused = co_await ended("o1");
       EXPECT_EQ(refused, R"({"order_id":"o1","user_id":"u1","status":"refused","reason":"ADDRESS_NOT_SERVED",)"
-                         R"("message":"the address of user u1 is not served: nothing is sent to PT"})");
+                         R"("message":"cannot ship to user u1: country PT is not served"})");
     });
   });
 }
@@ -106,7 +106,7 @@ TEST_F(LogisticsByEvents, a_shipment_that_is_cancelled_before_it_is_made_is_neve
     const std::string shown_as = co_await shown("o1");
     EXPECT_NE(shown_as.find(R"("status":"cancelled")"), std::string::npos) << shown_as;
     const std::string late = co_await failure_of(post("o1", "u1"));
-    EXPECT_EQ(late, "ABORTED: the shipment of order o1 was cancelled");
+    EXPECT_EQ(late, "ABORTED: the shipment for order o1 was cancelled");
   });
 }
 

@@ -104,7 +104,7 @@ TEST_F(LogisticsTest, a_change_of_the_served_countries_counts_from_the_next_ship
     const OpenLogistics open = co_await open_logistics();
     open.config.set({.processing_time_ms = 0, .served_countries = {"DE"}});
     const std::string refused = co_await failure_of(open.client->CreateShipment(create_request("o1", "u1")));
-    EXPECT_EQ(refused, "FAILED_PRECONDITION: the address of user u1 is not served: nothing is sent to PT");
+    EXPECT_EQ(refused, "FAILED_PRECONDITION: cannot ship to user u1: country PT is not served");
     open.config.set({.processing_time_ms = 0, .served_countries = {"DE", "PT"}});
     co_await open.client->CreateShipment(create_request("o1", "u1"));
   });

@@ -52,17 +52,17 @@ Task<> insert_shipment(Transaction& transaction, ShipmentRow row) {
 
 // What a CreateShipment for an order that has one comes to.
 Result<> check_repeated_shipment(const ShipmentRow& existing, const WantedShipment& wanted) {
-  if (existing.cancelled) return fail(Error::aborted("the shipment of order {} was cancelled", existing.order_id));
+  if (existing.cancelled) return fail(Error::aborted("the shipment for order {} was cancelled", existing.order_id));
   if (existing.user_id == wanted.user_id) return {};
-  return fail(Error::already_exists("order {} is shipped to another user", existing.order_id));
+  return fail(Error::already_exists("order {} already has a shipment to a different user", existing.order_id));
 }
 
 Result<> check_served(const std::optional<AddressRow>& address, const WantedShipment& wanted,
                       const std::vector<std::string>& served_countries) {
-  if (!address) return fail(refusal(kAddressNotServed, "user {} has no address to send to", wanted.user_id));
+  if (!address) return fail(refusal(kAddressNotServed, "user {} has no shipping address", wanted.user_id));
   if (std::ranges::find(served_countries, address->country) != served_countries.end()) return {};
-  return fail(refusal(kAddressNotServed, "the address of user {} is not served: nothing is sent to {}", wanted.user_id,
-                      address->country));
+  return fail(
+      refusal(kAddressNotServed, "cannot ship to user {}: country {} is not served", wanted.user_id, address->country));
 }
 
 }  // namespace

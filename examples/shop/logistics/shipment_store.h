@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ShipmentStore: the users' addresses and the shipments, in the service's own database.
+// ShipmentStore keeps user addresses and shipments in the service's own database.
 //
 //   co_await store.database().transaction([&](sql::Transaction& transaction) { return ship(transaction, wanted); });
 //
-// `ship` and `cancel_shipment` are the business of the service. They work within a transaction of the caller's, so that
-// what calls for them can be recorded with them.
+// `ship` and `cancel_shipment` are the service's business logic. They run inside the caller's transaction, so the
+// caller can record the triggering request or command atomically.
 //
-// Invariant: an order has one shipment; cancelled is final.
+// Invariant: an order has at most one shipment, and cancellation is final.
 #pragma once
 
 #include <filesystem>

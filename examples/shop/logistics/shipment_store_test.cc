@@ -59,11 +59,10 @@ TEST_F(ShipmentStoreTest, an_address_that_is_not_served_is_refused_and_leaves_no
   run([this]() -> Task<> {
     auto store = co_await open_store();
     const Result<ShipmentRow> far = co_await ship_in(store, {"o1", "cid"}).result();
-    EXPECT_EQ(far.error().to_string(),
-              "FAILED_PRECONDITION: the address of user cid is not served: nothing is sent to US");
+    EXPECT_EQ(far.error().to_string(), "FAILED_PRECONDITION: cannot ship to user cid: country US is not served");
     EXPECT_EQ(far.error().detail("reason"), "ADDRESS_NOT_SERVED");
     const Result<ShipmentRow> nowhere = co_await ship_in(store, {"o1", "nobody"}).result();
-    EXPECT_EQ(nowhere.error().to_string(), "FAILED_PRECONDITION: user nobody has no address to send to");
+    EXPECT_EQ(nowhere.error().to_string(), "FAILED_PRECONDITION: user nobody has no shipping address");
     EXPECT_EQ(nowhere.error().detail("reason"), "ADDRESS_NOT_SERVED");
     const std::optional<ShipmentRow> recorded = co_await store->find("o1");
     EXPECT_FALSE(recorded);
@@ -77,9 +76,9 @@ TEST_F(ShipmentStoreTest, an_order_is_shipped_once_even_if_its_country_is_not_se
     const ShipmentRow again = co_await ship_in(store, {"o1", "ann"}, {"FR"});
     EXPECT_EQ(again.city, "Hamburg");
     const std::string other = co_await failure_of(ship_in(store, {"o1", "bob"}));
-    EXPECT_EQ(other, "ALREADY_EXISTS: order o1 is shipped to another user");
+    EXPECT_EQ(other, "ALREADY_EXISTS: order o1 already has a shipment to a different user");
     const std::string now_far = co_await failure_of(ship_in(store, {"o2", "ann"}, {"FR"}));
-    EXPECT_EQ(now_far, "FAILED_PRECONDITION: the address of user ann is not served: nothing is sent to DE");
+    EXPECT_EQ(now_far, "FAILED_PRECONDITION: cannot ship to user ann: country DE is not served");
   });
 }
 
@@ -93,7 +92,7 @@ TEST_F(ShipmentStoreTest, a_shipment_is_cancelled_for_good) {
       EXPECT_EQ(cancelled.city, "Hamburg");
     }
     const std::string again = co_await failure_of(ship_in(store, {"o1", "ann"}));
-    EXPECT_EQ(again, "ABORTED: the shipment of order o1 was cancelled");
+    EXPECT_EQ(again, "ABORTED: the shipment for order o1 was cancelled");
   });
 }
 
@@ -105,7 +104,7 @@ TEST_F(ShipmentStoreTest, a_shipment_that_comes_after_its_cancellation_is_refuse
     EXPECT_EQ(nothing.user_id, "");
     auto restarted = co_await open_store();
     const std::string late = co_await failure_of(ship_in(restarted, {"o1", "ann"}));
-    EXPECT_EQ(late, "ABORTED: the shipment of order o1 was cancelled");
+    EXPECT_EQ(late, "ABORTED: the shipment for order o1 was cancelled");
   });
 }
 

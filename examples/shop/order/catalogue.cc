@@ -70,7 +70,7 @@ Task<> save_product(Transaction& transaction, ProductChanged product) {
 Task<StoredOrder> price_order(Executor& executor, NewOrder request) {
   const auto user =
       co_await executor.one<std::string>("select user_id from known_users where user_id = ?", request.user_id);
-  if (!user) co_return Error::not_found("no user {}", request.user_id);
+  if (!user) co_return Error::not_found("user {} not found", request.user_id);
   StoredOrder order{.order_id = skerry::time_ordered_id(),
                     .user_id = std::move(request.user_id),
                     .mode = OrderMode::kEvents,
@@ -83,7 +83,7 @@ Task<StoredOrder> price_order(Executor& executor, NewOrder request) {
   for (OrderLine& line : order.items) {
     std::optional<KnownProduct> product =
         co_await executor.one<KnownProduct>("select name, price_cents from known_products where sku = ?", line.sku);
-    if (!product) co_return Error::not_found("no product {}", line.sku).with_detail("sku", line.sku);
+    if (!product) co_return Error::not_found("product {} not found", line.sku).with_detail("sku", line.sku);
     line.name = std::move(product->name);
     line.price_cents = product->price_cents;
   }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Catalogue: the order service's own copy of the users and of the products with their prices, kept by the events of
-// their owners. With it an order is checked and priced without asking anybody.
+// The catalogue is the order service's local copy of users, products and prices, updated by events from the services
+// that own them. It lets the service validate and price an order without a remote call.
 //
 //   co_await save_product(transaction, changed);              // in the handler of ProductChanged
 //   StoredOrder order = co_await price_order(database, request);
 //
-// The one thing to know: the copy is a moment old, and an order costs what the copy says.
+// The copy may lag slightly behind, and an order is charged the price in the copy.
 #pragma once
 
 #include "events.pb.h"

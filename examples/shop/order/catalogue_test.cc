@@ -71,9 +71,9 @@ TEST_F(CatalogueTest, what_the_copy_does_not_have_is_not_found) {
   run([this]() -> Task<> {
     auto store = co_await open_catalogue();
     const std::string no_user = co_await failure_of(price_order(store->database(), {"u2", {{"pear", 1}}}));
-    EXPECT_EQ(no_user, "NOT_FOUND: no user u2");
+    EXPECT_EQ(no_user, "NOT_FOUND: user u2 not found");
     const std::string no_product = co_await failure_of(price_order(store->database(), {"u1", {{"quince", 1}}}));
-    EXPECT_EQ(no_product, "NOT_FOUND: no product quince");
+    EXPECT_EQ(no_product, "NOT_FOUND: product quince not found");
   });
 }
 

@@ -32,7 +32,7 @@ Task<R> call_repeatedly(std::shared_ptr<Service> service, Task<R> (Service::*met
 // The same error in the words of this service: its caller does not know the other one.
 Error of_service(const char* name, Error error, std::chrono::milliseconds limit) {
   if (error.code() == Code::kDeadlineExceeded) {
-    return Error::deadline_exceeded("{} did not answer within {} ms", name, limit.count()).caused_by(std::move(error));
+    return Error::deadline_exceeded("{} did not respond within {} ms", name, limit.count()).caused_by(std::move(error));
   }
   if (error.code() == Code::kUnavailable) {
     return Error::unavailable("{} is not available", name).caused_by(std::move(error));
@@ -107,7 +107,8 @@ Task<> Downstream::confirm_stock(std::string order_id) {
                                             .result();
   if (confirmed) co_return;
   if (confirmed.error().code() != Code::kAborted) co_await Error(confirmed.error());
-  co_await Error::unavailable("the stock was held for too short a time; try again").caused_by(confirmed.error());
+  co_await Error::unavailable("the stock reservation expired before the order completed; try again")
+      .caused_by(confirmed.error());
 }
 
 Task<> Downstream::undo(OrderStep step, std::string order_id) {

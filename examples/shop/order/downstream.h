@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Downstream: the business steps of an order as calls of the services that own them: each within the configured time,
-// and repeated where the instance that was called is gone. Every method that is called so is idempotent by the order's
-// id.
+// Downstream performs the steps of an order by calling the services that own them. Each call has the configured timeout
+// and is retried if the instance has gone away. Every method called this way is idempotent, keyed by the order ID.
 //
 //   Reservation reservation = co_await downstream.reserve(order_id, items);
 //
-// Errors: DEADLINE_EXCEEDED and UNAVAILABLE name the service that did not answer; all others are the service's own.
+// DEADLINE_EXCEEDED and UNAVAILABLE errors name the service that did not respond. All other errors come from the
+// service itself.
 #pragma once
 
 #include <chrono>

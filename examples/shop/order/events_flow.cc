@@ -89,7 +89,7 @@ Task<> EventsFlow::answer(Transaction& tx, std::string step, saga::Reply reply) 
 Task<StoredOrder> EventsFlow::place(NewOrder request, std::string idempotency_key) {
   if (events_->bus() == nullptr) {
     co_return Error::unavailable(
-        "orders on events need a broker: start `order` with --kafka HOST:PORT (SKERRY_KAFKA), or set its configuration "
+        "events mode requires a broker: start `order` with --kafka HOST:PORT (SKERRY_KAFKA), or set its configuration "
         "to {{\"mode\": \"sync\"}}");
   }
   const std::string request_text = fingerprint(request);
@@ -117,7 +117,7 @@ Task<StoredOrder> EventsFlow::cancel(std::string order_id) {
                         order_state_name(OrderState::kCancelling), order_id, order_state_name(OrderState::kAccepted),
                         order_state_name(OrderState::kCompleted), begun.value_or(false));
     std::optional<StoredOrder> order = co_await find_order(tx, order_id);
-    if (!order) co_return Error::not_found("no order {}", order_id);
+    if (!order) co_return Error::not_found("order {} not found", order_id);
     if (!begun && order->state != OrderState::kCancelled) {
       co_return Error::failed_precondition("order {} was completed too long ago to be cancelled", order_id);
     }

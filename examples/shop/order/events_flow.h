@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// EventsFlow: places an order by events. One transaction stores the order as accepted, with its idempotency key, its
-// first event and the beginning of its saga; then it is answered, and no other service or broker had a part in it. The
-// saga goes on by the answers of the others (order_saga.h) until the order is completed, or cancelled with everything
-// undone.
+// EventsFlow places an order in events mode. One transaction stores the accepted order, its idempotency key, its first
+// event and the start of its saga. The response follows immediately, without involving another service or the broker.
+// Replies from the other services then drive the saga (order_saga.h) until the order is completed, or cancelled and
+// fully compensated.
 //
 //   POST -> accepted -> ... -> completed                    cancel of either: -> cancelling -> cancelled
 //                          \-> cancelled, with a reason
 //
-// The topics that the service listens to: the users and products of their owners, for the catalogue, and the answers to
-// its commands. Several instances may share the database.
+// The service subscribes to user and product changes, for the catalogue, and to the replies to its commands. Several
+// instances may share the database.
 #pragma once
 
 #include <memory>

@@ -145,9 +145,9 @@ TEST_F(EventsFlowTest, orders_are_accepted_while_no_broker_is_there) {
       const StoredOrder again = co_await shop.orders->create(two_pears(), "key");
       EXPECT_EQ(again.order_id, first.order_id);
       const std::string other = co_await failure_of(shop.orders->create({"u1", {{"plum", 1}}}, "key"));
-      EXPECT_EQ(other, "ALREADY_EXISTS: the idempotency key \"key\" was used for another order");
+      EXPECT_EQ(other, "ALREADY_EXISTS: the idempotency key \"key\" was already used for a different order");
       const std::string unknown = co_await failure_of(shop.orders->cancel("nothing"));
-      EXPECT_EQ(unknown, "NOT_FOUND: no order nothing");
+      EXPECT_EQ(unknown, "NOT_FOUND: order nothing not found");
     });
     const skerry::events::OutboxBacklog backlog = co_await shop.events->outbox().backlog();
     EXPECT_EQ(backlog.events, 2);  // OrderAccepted, ReserveStock
@@ -159,9 +159,9 @@ TEST_F(EventsFlowTest, an_order_that_is_refused_by_the_copy_is_not_stored) {
     const EventsShop shop = co_await open_orders(kDeadBroker);
     co_await fill_catalogue(shop);
     const std::string no_user = co_await failure_of(shop.orders->create({"u9", {{"pear", 1}}}, "key"));
-    EXPECT_EQ(no_user, "NOT_FOUND: no user u9");
+    EXPECT_EQ(no_user, "NOT_FOUND: user u9 not found");
     const std::string no_product = co_await failure_of(shop.orders->create({"u1", {{"quince", 1}}}, "key"));
-    EXPECT_EQ(no_product, "NOT_FOUND: no product quince");
+    EXPECT_EQ(no_product, "NOT_FOUND: product quince not found");
     const std::string none = co_await failure_of(shop.orders->create({"u1", {}}, "key"));
     EXPECT_EQ(none, "INVALID_ARGUMENT: items: expected at least one item");
     const auto orders = co_await shop.store->database().one<std::int64_t>("select count(*) from orders");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// KeyedMutex: mutual exclusion between tasks that work on the same key. A key costs memory only while it is in use.
+// KeyedMutex provides mutual exclusion between tasks that work on the same key. A key uses memory only while it is in
+// use.
 //
 //   KeyedMutex::Use use(mutexes, key);
 //   auto guard = co_await use.mutex().lock();

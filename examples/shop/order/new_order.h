@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// NewOrder: what a customer asks for, as the body of POST /api/orders, and the rules for it. Pure.
+// NewOrder is the request body of POST /api/orders. Its validation functions are pure.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OrderConfig: what can be changed of the service `order` while it runs. In the registry it is the document `order` of
-// the group `shop`: {"downstream_timeout_ms": 500, "max_items": 20}.
+// OrderConfig is the live configuration of the `order` service. It is the registry document `order` in the group
+// `shop`: {"downstream_timeout_ms": 500, "max_items": 20}.
 #pragma once
 
 #include <cstdint>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `order` answers by HTTP, beside its gRPC. An order is
+// The HTTP routes that `order` serves in addition to gRPC. An order is
 // {"order_id", "user_id", "status", "total_cents", "items": [{"sku", "name", "quantity", "price_cents"}], "created_at"}
-// with the status "pending", "accepted", "cancelling", "completed" or "cancelled" (order_rows.h) and the time as in RFC
-// 3339. A cancelled one has a "reason".
+// with status "pending", "accepted", "cancelling", "completed" or "cancelled" (order_rows.h) and an RFC 3339 timestamp.
+// A cancelled order also has a "reason".
 #pragma once
 
 #include <cstddef>

@@ -37,7 +37,7 @@ Result<OrderState> state_of(const std::string& name) {
   for (std::size_t i = 0; i < kStateNames.size(); ++i) {
     if (name == kStateNames[i]) return static_cast<OrderState>(i);
   }
-  return fail(Error::data_loss("an order has the state \"{}\"", name));
+  return fail(Error::data_loss("stored order has invalid state \"{}\"", name));
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The orders as they are stored, and the statements that several transactions have in common.
+// The stored form of an order, and the SQL statements that several transactions share.
 //
 //   std::optional<StoredOrder> order = co_await find_order(transaction, order_id);
 #pragma once

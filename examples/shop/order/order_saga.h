@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The saga "order": what becomes of an order that was accepted. Each step is a command to the service that owns the
-// work, and the service's answer ends it:
+// The "order" saga processes an accepted order. Each step sends a command to the responsible service and ends when that
+// service replies. The steps, their commands and their compensations:
 //
 //   reserve               ReserveStock     ReleaseStock
 //   charge                ChargePayment    RefundPayment
-//   points beside         GrantPoints      RevokePoints
-//   shipment              ShipOrder        StopShipment
+//   points (parallel)     GrantPoints      RevokePoints
+//   shipment (parallel)   ShipOrder        StopShipment
 //
-// A refusal, or a cancellation, has what was done undone in the reverse order. The end is written into the order and
-// published in one transaction.
+// A refusal or a cancellation compensates the completed steps in reverse order. One transaction writes the outcome to
+// the order and publishes it.
 //
-// The one thing to know: an order waits for a service that is away, for as long as it is; only a business's no gives an
-// order up.
+// An order waits indefinitely for a service that is down. Only a business refusal makes it fail.
 #pragma once
 
 #include <chrono>

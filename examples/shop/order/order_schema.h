@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tables of OrderStore, as they came to be.
+// The schema migrations of OrderStore.
 #pragma once
 
 #include <vector>

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The steps of an order that leave something behind at another service, each with its compensation there:
+// The steps of an order that change state in another service, with their compensations:
 //
 //   stock      Reserve, Confirm at the end    Release at inventory
 //   payment    Charge                         Refund at payment
 //   points     Grant                          Revoke at points
 //   shipment   CreateShipment                 CancelShipment at logistics
 //
-// The one thing to know: a compensation is right whether its step was done, never arrived, or arrives later; it may be
-// repeated. So a step needs undoing from the moment it is begun.
+// A compensation is idempotent, and is correct whether its step has completed, never arrived, or arrives later. A step
+// therefore counts as needing compensation from the moment it starts.
 #pragma once
 
 #include <array>

@@ -18,7 +18,7 @@ namespace {
 // What an update of a pending order comes to, by the number of rows that it changed.
 Result<> check_pending(std::int64_t changed, const std::string& order_id) {
   if (changed > 0) return {};
-  return fail(Error::aborted("order {} is not being placed", order_id));
+  return fail(Error::aborted("order {} is not pending", order_id));
 }
 
 }  // namespace
@@ -59,8 +59,8 @@ Task<> OrderStore::complete(std::string order_id) {
 Task<StoredOrder> OrderStore::cancel(std::string order_id, std::string reason) {
   co_return co_await database_->transaction([&](Transaction& transaction) -> Task<StoredOrder> {
     std::optional<StoredOrder> order = co_await find_order(transaction, order_id);
-    if (!order) co_return Error::not_found("no order {}", order_id);
-    if (order->state == OrderState::kPending) co_return Error::aborted("order {} is being placed", order_id);
+    if (!order) co_return Error::not_found("order {} not found", order_id);
+    if (order->state == OrderState::kPending) co_return Error::aborted("order {} is still being placed", order_id);
     if (order->state == OrderState::kCompleted) {
       co_await transaction.execute("update orders set state = 'cancelled', reason = ? where order_id = ?", reason,
                                    order_id);

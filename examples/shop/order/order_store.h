@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OrderStore: the orders, in the service's own database. The invariants are of orders that are made by calls; those on
-// events owe nothing here, since their saga does (events_flow.h).
+// OrderStore keeps orders in the service's own database. These invariants apply to sync mode; in events mode, the saga
+// tracks the outstanding compensations (events_flow.h).
 //
-//  1. A pending order was told to nobody. It becomes completed, or is removed once all of it was undone.
-//  2. A cancelled order stays. Completed is left only for cancelled, and cancelled never.
-//  3. `begun` holds every step that was begun and is not known to be undone: it is stored before the step's first call
-//     and taken out after its compensation has succeeded. The stock is begun before the order is stored, under a
-//     reservation that expires unless it is confirmed.
-//  4. So the orders that owe other services a compensation are the pending ones that nobody is placing, and the
-//     cancelled ones with steps in `begun`: `unsettled` finds them, also after a crash.
+//  1. A pending order has not been reported to any caller. It is either completed, or deleted once fully compensated.
+//  2. A cancelled order is kept. A completed order can only become cancelled, and cancellation is final.
+//  3. `begun` holds every started step that is not known to be compensated. A step is added before its first call and
+//     removed after its compensation succeeds. The stock step starts before the order is stored, with a reservation
+//     that expires unless it is confirmed.
+//  4. The orders that need compensation are therefore pending orders that no task is placing, and cancelled orders
+//     with steps in `begun`. `unsettled` finds them, even after a crash.
 #pragma once
 
 #include <cstddef>

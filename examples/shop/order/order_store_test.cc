@@ -61,9 +61,9 @@ TEST_F(OrderStoreTest, an_order_is_completed_once_and_only_while_it_is_pending) 
     co_await store->begin("o1", {OrderStep::kPoints, OrderStep::kShipment});
     co_await store->complete("o1");
     const std::string again = co_await failure_of(store->complete("o1"));
-    EXPECT_EQ(again, "ABORTED: order o1 is not being placed");
+    EXPECT_EQ(again, "ABORTED: order o1 is not pending");
     const std::string late = co_await failure_of(store->begin("o1", {OrderStep::kPoints}));
-    EXPECT_EQ(late, "ABORTED: order o1 is not being placed");
+    EXPECT_EQ(late, "ABORTED: order o1 is not pending");
     const std::optional<StoredOrder> found = co_await store->find("o1");
     EXPECT_TRUE(found && found->state == OrderState::kCompleted && found->begun == kAllSteps);
     // Only pending orders go when all of them is undone.
@@ -105,10 +105,10 @@ TEST_F(OrderStoreTest, a_completed_order_is_cancelled_once) {
   run([this]() -> Task<> {
     auto store = co_await open_orders();
     const std::string unknown = co_await failure_of(store->cancel("o1", "why not"));
-    EXPECT_EQ(unknown, "NOT_FOUND: no order o1");
+    EXPECT_EQ(unknown, "NOT_FOUND: order o1 not found");
     co_await store->insert_pending(test_order("o1"), "", "");
     const std::string pending = co_await failure_of(store->cancel("o1", "why not"));
-    EXPECT_EQ(pending, "ABORTED: order o1 is being placed");
+    EXPECT_EQ(pending, "ABORTED: order o1 is still being placed");
     co_await store->complete("o1");
     const StoredOrder cancelled = co_await store->cancel("o1", "why not");
     EXPECT_EQ(cancelled.state, OrderState::kCancelled);

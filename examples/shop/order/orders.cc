@@ -88,7 +88,8 @@ Task<std::optional<StoredOrder>> Orders::find_earlier(std::string idempotency_ke
   const std::optional<KeyRow> key = co_await store_->find_key(idempotency_key);
   if (!key) co_return std::nullopt;
   if (key->request != request_text) {
-    co_return Error::already_exists("the idempotency key \"{}\" was used for another order", idempotency_key);
+    co_return Error::already_exists("the idempotency key \"{}\" was already used for a different order",
+                                    idempotency_key);
   }
   std::optional<StoredOrder> order = co_await store_->find(key->order_id);
   if (order && order->state == OrderState::kPending) {
@@ -104,14 +105,14 @@ Task<StoredOrder> Orders::place(NewOrder request, std::string idempotency_key) {
   auto placing = on_events ? events_flow_->place(std::move(request), std::move(idempotency_key))
                            : sync_flow_.place(std::move(request), std::move(idempotency_key));
   StoredOrder order = co_await std::move(placing);
-  skerry::telemetry::current().metrics().counter("shop_orders_total", "Orders that were placed").increment();
+  skerry::telemetry::current().metrics().counter("shop_orders_total", "Orders placed").increment();
   log::info("order placed", {{"order_id", order.order_id}, {"total_cents", order.total_cents}});
   co_return order;
 }
 
 Task<StoredOrder> Orders::get(std::string order_id) {
   std::optional<StoredOrder> order = co_await store_->find(order_id);
-  if (!order) co_return Error::not_found("no order {}", order_id);
+  if (!order) co_return Error::not_found("order {} not found", order_id);
   co_return *std::move(order);
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Orders: the service `order`, by gRPC. How an order is placed by calls is told in sync_flow.h, and what makes that
-// safe against faults in recovery.h; how it is placed by events, in events_flow.h. The configured mode is that of new
-// orders; each goes on in the mode that it was made in.
+// Orders implements the gRPC API of the `order` service. See sync_flow.h for sync mode, recovery.h for its fault
+// handling, and events_flow.h for events mode. The configured mode applies to new orders; an existing order keeps the
+// mode that it was created in.
 #pragma once
 
 #include <memory>

@@ -87,11 +87,11 @@ TEST_F(OrdersTest, a_refused_order_takes_nothing_and_stores_nothing) {
     const std::int64_t before = co_await shop.stock("SKU-0001");
     auto failure = [&shop](NewOrder order) { return failure_of(shop.orders->create(std::move(order), "key")); };
     const std::string no_user = co_await failure(new_order("u99999", {{"SKU-0001", 1}}));
-    EXPECT_EQ(no_user, "NOT_FOUND: no user u99999");
+    EXPECT_EQ(no_user, "NOT_FOUND: user u99999 not found");
     const std::string no_product = co_await failure(new_order("u1", {{"SKU-0001", 1}, {"pear", 1}}));
-    EXPECT_EQ(no_product, "NOT_FOUND: no product pear");
+    EXPECT_EQ(no_product, "NOT_FOUND: product pear not found");
     const std::string too_many = co_await failure(new_order("u1", {{"SKU-0001", 999'999}}));
-    EXPECT_EQ(too_many, "FAILED_PRECONDITION: not enough stock of SKU-0001: 999999 wanted, 422 left");
+    EXPECT_EQ(too_many, "FAILED_PRECONDITION: insufficient stock for SKU-0001: 999999 requested, 422 available");
     const std::string zero = co_await failure(new_order("u1", {{"SKU-0001", 0}}));
     EXPECT_EQ(zero, "INVALID_ARGUMENT: items[0].quantity: expected 1 to 1000000, got 0");
     const std::int64_t after = co_await shop.stock("SKU-0001");
@@ -120,10 +120,9 @@ TEST_F(OrdersTest, events_without_a_broker_are_refused_with_what_to_do_and_calls
     const NewOrder one = new_order("u1", {{"SKU-0001", 1}});
     shop.config.set({.mode = OrderMode::kEvents});
     const std::string failure = co_await failure_of(shop.orders->create(one, "key"));
-    EXPECT_EQ(
-        failure,
-        "UNAVAILABLE: orders on events need a broker: start `order` with --kafka HOST:PORT (SKERRY_KAFKA), or set "
-        "its configuration to {\"mode\": \"sync\"}");
+    EXPECT_EQ(failure,
+              "UNAVAILABLE: events mode requires a broker: start `order` with --kafka HOST:PORT (SKERRY_KAFKA), or set "
+              "its configuration to {\"mode\": \"sync\"}");
     shop.config.set({.mode = OrderMode::kSync});
     const StoredOrder placed = co_await shop.orders->create(one, "key");
     EXPECT_EQ(placed.state, OrderState::kCompleted);
@@ -147,9 +146,9 @@ TEST_F(OrdersTest, cancelling_gives_everything_back_once) {
     EXPECT_EQ(shop.points->revoke.calls, 1);
     EXPECT_EQ(shop.logistics->cancel.calls, 1);
     const std::string unknown = co_await failure_of(shop.orders->cancel("nothing"));
-    EXPECT_EQ(unknown, "NOT_FOUND: no order nothing");
+    EXPECT_EQ(unknown, "NOT_FOUND: order nothing not found");
     const std::string not_found = co_await failure_of(shop.orders->get("nothing"));
-    EXPECT_EQ(not_found, "NOT_FOUND: no order nothing");
+    EXPECT_EQ(not_found, "NOT_FOUND: order nothing not found");
   });
 }
 
@@ -161,7 +160,7 @@ TEST_F(OrdersTest, the_same_key_and_the_same_request_are_the_same_order) {
     const StoredOrder second = co_await shop.orders->create(new_order("u1", {{"SKU-0001", 2}}), "key");
     EXPECT_EQ(second.order_id, first.order_id);
     const std::string other = co_await failure_of(shop.orders->create(new_order("u1", {{"SKU-0001", 3}}), "key"));
-    EXPECT_EQ(other, "ALREADY_EXISTS: the idempotency key \"key\" was used for another order");
+    EXPECT_EQ(other, "ALREADY_EXISTS: the idempotency key \"key\" was already used for a different order");
     const StoredOrder without = co_await shop.orders->create(new_order("u1", {{"SKU-0001", 2}}), "");
     EXPECT_NE(without.order_id, first.order_id);
     const std::int64_t after = co_await shop.stock("SKU-0001");

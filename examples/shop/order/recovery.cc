@@ -69,9 +69,9 @@ Task<> Recovery::undo_steps(StoredOrder order) {
 Task<bool> Recovery::try_to_settle(std::string order_id) {
   const Result<> settled = co_await settle(order_id).result();
   if (settled) {
-    log::info("undid an unfinished order", {{"order_id", order_id}});
+    log::info("rolled back an unfinished order", {{"order_id", order_id}});
   } else {
-    log::warning("an unfinished order could not be undone yet",
+    log::warning("failed to roll back an unfinished order; will retry",
                  {{"order_id", order_id}, {"error", settled.error().to_string()}});
   }
   co_return settled.has_value();

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Recovery: sees to it that what an order has begun at other services is undone where the order ended half-way (by an
-// error, because the caller went away, or because the process was killed) and where it was cancelled.
+// Recovery compensates the steps that an order has started in other services when the order is cancelled or interrupted
+// (by an error, a disconnected caller or a killed process).
 //
-// What has to be undone stands in OrderStore before it is begun, so a kill at any moment leaves one of these:
+// OrderStore records a step before it starts, so a crash at any point leaves one of these states:
 //
-//   stock reserved, order not stored   the reservation expires by itself, since only Confirm makes it last
-//   stored as pending                  found at the next start: all its steps are undone, then the row goes
-//   stored as completed                nothing is owed; the order counts, and with its key the caller gets it
-//   cancelled with steps begun         found at the next start: the rest of its steps is undone
+//   stock reserved, order not stored   the reservation expires, because only Confirm makes it permanent
+//   stored as pending                  at the next start, all steps are compensated and the row is deleted
+//   stored as completed                the order is valid; a retry with its idempotency key returns it
+//   cancelled with steps begun         at the next start, the remaining steps are compensated
 //
-// Compensations are right whether their step arrived or not (order_steps.h), and are repeated until they succeed. Where
-// a step fails and the process lives, the order is undone the same way at once.
+// Compensations are correct whether or not their step arrived (order_steps.h), and are retried until they succeed. If a
+// step fails and the process survives, the order is rolled back the same way immediately.
 #pragma once
 
 #include <cstddef>

@@ -59,7 +59,7 @@ class RecoveryTest : public OrdersFixture {
     expect_undone(gone, [&method](TestShop& shop) { method(shop).fault = Fault::kLostAnswer; });
     // Long enough for the steps that do not hang.
     expect_undone(
-        "DEADLINE_EXCEEDED: " + service + " did not answer within 500 ms",
+        "DEADLINE_EXCEEDED: " + service + " did not respond within 500 ms",
         [&method](TestShop& shop) { method(shop).fault = Fault::kHang; }, 500);
   }
 
@@ -147,7 +147,8 @@ TEST_F(RecoveryTest, an_order_whose_reservation_expired_while_it_was_stored_is_r
       co_await shop.inventory_store->sweep(std::chrono::system_clock::now() + kReservationLife);
     };
     const std::string failure = co_await failure_of(shop.orders->create(order_of_two(), ""));
-    EXPECT_EQ(failure.substr(0, 63), "UNAVAILABLE: the stock was held for too short a time; try again");
+    EXPECT_EQ(failure.substr(0, 80),
+              "UNAVAILABLE: the stock reservation expired before the order completed; try again");
     co_await recover_until_books_are(shop, kBuyer, kSku, before);
   });
 }

@@ -42,16 +42,16 @@ class RefusalTest : public OrdersFixture {
 };
 
 TEST_F(RefusalTest, an_order_out_of_stock_is_refused) {
-  expect_refused(kBuyer, 1'000, "OUT_OF_STOCK", "not enough stock of SKU-0001: 1000 wanted, 422 left");
+  expect_refused(kBuyer, 1'000, "OUT_OF_STOCK", "insufficient stock for SKU-0001: 1000 requested, 422 available");
 }
 
 TEST_F(RefusalTest, an_order_that_its_user_cannot_pay_gives_the_stock_back) {
   expect_refused(kPoorUser, 2, "PAYMENT_DECLINED",
-                 "the payment of 1390 cents by user u551 was declined: the balance does not cover it");
+                 "the payment of 1390 cents by user u551 was declined: insufficient balance");
 }
 
 TEST_F(RefusalTest, an_order_to_where_nothing_is_sent_gives_stock_money_and_points_back) {
-  expect_refused(kFarUser, 2, "ADDRESS_NOT_SERVED", "the address of user u576 is not served: nothing is sent to JP");
+  expect_refused(kFarUser, 2, "ADDRESS_NOT_SERVED", "cannot ship to user u576: country JP is not served");
 }
 
 TEST_F(RefusalTest, only_what_was_begun_is_undone) {
@@ -79,7 +79,7 @@ TEST_F(RefusalTest, a_compensation_that_fails_holds_up_no_other_and_is_repeated_
     shop.payment->refund.fault = Fault::kUnreachable;
     shop.payment->refund.strikes = 3 * kMaxAttempts;
     const std::string refused = co_await failure_of(shop.orders->create(new_order(kFarUser, {{kSku, 2}}), ""));
-    EXPECT_EQ(refused.substr(0, 50), "FAILED_PRECONDITION: the address of user u576 is n");
+    EXPECT_EQ(refused.substr(0, 54), "FAILED_PRECONDITION: cannot ship to user u576: country");
     const Books between = co_await shop.books(kFarUser, kSku);
     EXPECT_EQ(between.stock, before.stock);
     EXPECT_EQ(between.points, before.points);

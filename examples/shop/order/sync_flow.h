@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SyncFlow: places an order by calls, one after the other, each durable before the next begins:
+// SyncFlow places an order with a sequence of synchronous calls. Each step is durable before the next one starts:
 //
-//   1. the user is known
-//   2. Reserve                     the stock is held for some seconds
-//   3. stored as pending           with its idempotency key; stock and payment are begun
+//   1. check that the user exists
+//   2. Reserve                     holds the stock for a few seconds
+//   3. store as pending            with the idempotency key; marks stock and payment as begun
 //   4. Charge
-//   5. stored: points and shipment are begun
-//   6. Grant, CreateShipment       side by side
-//   7. Confirm                     the stock is taken for good
-//   8. stored as completed         and only then answered
+//   5. mark points and shipment as begun
+//   6. Grant, CreateShipment       in parallel
+//   7. Confirm                     makes the reservation permanent
+//   8. store as completed          and only then respond
 //
-// A refusal undoes what was begun before it is answered. Whatever else ends the order half-way leaves that to Recovery.
+// After a refusal, the started steps are compensated before the response is sent. Recovery handles every other
+// interruption.
 #pragma once
 
 #include <memory>

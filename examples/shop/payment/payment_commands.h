@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `payment` does for the saga of an order: ChargePayment, answered by PaymentCharged, and RefundPayment, answered
-// by PaymentRefunded.
+// The saga commands that `payment` handles: ChargePayment (reply: PaymentCharged) and RefundPayment (reply:
+// PaymentRefunded).
 #pragma once
 
 #include "examples/shop/participant.h"

@@ -73,9 +73,8 @@ TEST_F(PaymentCommands, a_balance_that_does_not_cover_it_and_a_wrong_amount_are_
       negative.set_step("o1/again");
       co_await asker.send(negative);
       const Texts answers = co_await asker.answers(2);
-      EXPECT_EQ(answers[0],
-                R"(StepRefused step: "o1/payment" order_id: "o1" reason: "PAYMENT_DECLINED" message: )"
-                R"("the payment of 100000 cents by user u551 was declined: the balance does not cover it")");
+      EXPECT_EQ(answers[0], R"(StepRefused step: "o1/payment" order_id: "o1" reason: "PAYMENT_DECLINED" message: )"
+                            R"("the payment of 100000 cents by user u551 was declined: insufficient balance")");
       EXPECT_EQ(answers[1], R"(StepRefused step: "o1/again" order_id: "o1" reason: "INVALID_ARGUMENT" message: )"
                             R"("amount_cents: expected 0 to 1000000000000000")");
       const std::int64_t after = co_await balance("u551");

@@ -41,14 +41,16 @@ Task<std::optional<AccountRow>> find_account(Executor& executor, std::string use
 
 // What a Charge for an order that has a payment comes to.
 Result<> check_repeated_charge(const PaymentRow& existing, const WantedPayment& wanted) {
-  if (existing.refunded) return fail(Error::aborted("the payment of order {} was refunded", existing.order_id));
+  if (existing.refunded)
+    return fail(Error::aborted("the payment for order {} was already refunded", existing.order_id));
   if (existing.user_id == wanted.user_id && existing.amount_cents == wanted.amount_cents) return {};
-  return fail(Error::already_exists("order {} was paid by another user or with another amount", existing.order_id));
+  return fail(Error::already_exists("order {} was already paid by a different user or with a different amount",
+                                    existing.order_id));
 }
 
 Result<> check_covered(const std::optional<AccountRow>& account, const WantedPayment& wanted) {
   if (account && account->balance_cents >= wanted.amount_cents) return {};
-  const char* const why = account ? "the balance does not cover it" : "the user has no account";
+  const char* const why = account ? "insufficient balance" : "the user has no account";
   return fail(refusal(kPaymentDeclined, "the payment of {} cents by user {} was declined: {}", wanted.amount_cents,
                       wanted.user_id, why));
 }

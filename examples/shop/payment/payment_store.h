@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// PaymentStore: accounts and payments, in the service's own database.
+// PaymentStore keeps accounts and payments in the service's own database.
 //
 //   co_await store.database().transaction([&](sql::Transaction& transaction) { return charge(transaction, wanted); });
 //
-// `charge` and `refund` are the business of the service. They work within a transaction of the caller's, so that what
-// calls for them can be recorded with them.
+// `charge` and `refund` are the service's business logic. They run inside the caller's transaction, so the caller can
+// record the triggering request or command atomically.
 //
 // Invariants:
-//  1. For every user: the balance and the payments that are not refunded add up to what the account began with.
-//  2. An order has one payment; refunded is final.
+//  1. A user's balance plus the user's unrefunded payments equals the opening balance.
+//  2. An order has at most one payment, and a refund is final.
 #pragma once
 
 #include <cstdint>

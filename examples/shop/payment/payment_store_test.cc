@@ -56,7 +56,7 @@ TEST_F(PaymentStoreTest, a_charge_takes_the_amount_once_however_often_it_is_repe
     const std::int64_t balance = co_await balance_of(store, "ann");
     EXPECT_EQ(balance, 600);
     const std::string other_amount = co_await failure_of(charge_in(store, {"o1", "ann", 401}));
-    EXPECT_EQ(other_amount, "ALREADY_EXISTS: order o1 was paid by another user or with another amount");
+    EXPECT_EQ(other_amount, "ALREADY_EXISTS: order o1 was already paid by a different user or with a different amount");
     const std::string other_user = co_await failure_of(charge_in(store, {"o1", "bob", 400}));
     EXPECT_EQ(other_user, other_amount);
   });
@@ -68,7 +68,7 @@ TEST_F(PaymentStoreTest, an_account_is_charged_down_to_its_last_cent_and_no_furt
     co_await charge_in(store, {"o1", "bob", 300});
     const Result<PaymentRow> declined = co_await charge_in(store, {"o2", "bob", 1}).result();
     EXPECT_EQ(declined.error().to_string(),
-              "FAILED_PRECONDITION: the payment of 1 cents by user bob was declined: the balance does not cover it");
+              "FAILED_PRECONDITION: the payment of 1 cents by user bob was declined: insufficient balance");
     EXPECT_EQ(declined.error().detail("reason"), "PAYMENT_DECLINED");
     const std::optional<PaymentRow> recorded = co_await store->find("o2");
     EXPECT_FALSE(recorded);
@@ -102,7 +102,7 @@ TEST_F(PaymentStoreTest, a_refund_gives_back_once_and_is_final) {
     const std::int64_t balance = co_await balance_of(store, "ann");
     EXPECT_EQ(balance, 1000);
     const std::string again = co_await failure_of(charge_in(store, {"o1", "ann", 400}));
-    EXPECT_EQ(again, "ABORTED: the payment of order o1 was refunded");
+    EXPECT_EQ(again, "ABORTED: the payment for order o1 was already refunded");
   });
 }
 
@@ -113,7 +113,7 @@ TEST_F(PaymentStoreTest, a_charge_that_comes_after_its_refund_is_refused) {
     EXPECT_TRUE(nothing.refunded);
     EXPECT_EQ(nothing.amount_cents, 0);
     const std::string late = co_await failure_of(charge_in(store, {"o1", "ann", 400}));
-    EXPECT_EQ(late, "ABORTED: the payment of order o1 was refunded");
+    EXPECT_EQ(late, "ABORTED: the payment for order o1 was already refunded");
     const std::int64_t balance = co_await balance_of(store, "ann");
     EXPECT_EQ(balance, 1000);
   });

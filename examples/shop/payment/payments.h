@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Payments: the service `payment`, by gRPC and by HTTP.
+// Payments implements the gRPC and HTTP APIs of the `payment` service.
 #pragma once
 
 #include <memory>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Points: the service `points`, by gRPC and by HTTP. A grant over HTTP is {"order_id", "user_id", "points", "status"}
-// with the status "accepted", "granted", "revoked" or "refused", which has a "reason" and a "message" as well.
+// Points implements the gRPC and HTTP APIs of the `points` service. Over HTTP, a grant is
+// {"order_id", "user_id", "points", "status"} with status "accepted", "granted", "revoked" or "refused". A refused
+// grant also has "reason" and "message".
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `points` does for the saga of an order: GrantPoints, answered by PointsGranted, and RevokePoints, answered by
-// PointsRevoked; and a GrantPoints for each request that it has accepted itself.
+// The saga commands that `points` handles: GrantPoints (reply: PointsGranted) and RevokePoints (reply: PointsRevoked).
+// The service also sends itself a GrantPoints for each request that it accepts.
 #pragma once
 
 #include "examples/shop/participant.h"

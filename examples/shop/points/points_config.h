@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// PointsConfig: what can be changed of the service `points` while it runs. In the registry it is the document `points`
-// of the group `shop`: {"processing_time_ms": 210, "mode": "events"}.
+// PointsConfig is the live configuration of the `points` service. It is the registry document `points` in the group
+// `shop`: {"processing_time_ms": 210, "mode": "events"}.
 #pragma once
 
 #include <cstdint>

@@ -90,7 +90,7 @@ TEST_F(PointsByEvents, a_repeated_request_has_the_same_answer_and_another_one_fo
     for (const RequestMode mode : {RequestMode::kEvents, RequestMode::kSync}) {
       config_.set({.mode = mode});
       const std::string other = co_await failure_of(post(R"({"order_id":"o1","user_id":"u2","amount_cents":1390})"));
-      EXPECT_EQ(other, "ALREADY_EXISTS: another request was accepted for order o1");
+      EXPECT_EQ(other, "ALREADY_EXISTS: a different request was already accepted for order o1");
     }
   });
 }
@@ -103,7 +103,7 @@ TEST_F(PointsByEvents, what_was_granted_by_a_call_is_not_granted_again) {
     EXPECT_EQ(granted, kGranted);
     config_.set({.mode = RequestMode::kEvents});
     const std::string less = co_await failure_of(post(R"({"order_id":"o1","user_id":"u1","amount_cents":1})"));
-    EXPECT_EQ(less, "ALREADY_EXISTS: the points of order o1 were granted for another user or amount");
+    EXPECT_EQ(less, "ALREADY_EXISTS: the points for order o1 were already granted for a different user or amount");
     const std::string accepted = co_await posted(kRequest);
     EXPECT_EQ(accepted, kAccepted);
     co_await beside({running(participant_)}, [this] { return until_relayed(); });

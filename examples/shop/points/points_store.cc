@@ -36,10 +36,10 @@ Task<std::optional<GrantRow>> find_grant(Executor& executor, std::string order_i
 
 // What a Grant for an order that has one comes to.
 Result<> check_repeated_grant(const GrantRow& existing, const std::string& user_id, std::int64_t points) {
-  if (existing.revoked) return fail(Error::aborted("the points of order {} were revoked", existing.order_id));
+  if (existing.revoked) return fail(Error::aborted("the points for order {} were already revoked", existing.order_id));
   if (existing.user_id == user_id && existing.points == points) return {};
-  return fail(
-      Error::already_exists("the points of order {} were granted for another user or amount", existing.order_id));
+  return fail(Error::already_exists("the points for order {} were already granted for a different user or amount",
+                                    existing.order_id));
 }
 
 }  // namespace

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// PointsStore: what users were granted for their orders, in the service's own database.
+// PointsStore keeps the loyalty points granted for orders in the service's own database.
 //
 //   co_await store.database().transaction([&](sql::Transaction& transaction) { return grant(transaction, wanted); });
 //
-// `grant` and `revoke` are the business of the service. They work within a transaction of the caller's, so that what
-// calls for them can be recorded with them.
+// `grant` and `revoke` are the service's business logic. They run inside the caller's transaction, so the caller can
+// record the triggering request or command atomically.
 //
 // Invariants:
-//  1. The balance of a user is the sum of the user's grants that are not revoked.
-//  2. An order has one grant; revoked is final.
+//  1. A user's balance is the sum of the user's unrevoked grants.
+//  2. An order has at most one grant, and revocation is final.
 #pragma once
 
 #include <cstdint>

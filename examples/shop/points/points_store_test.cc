@@ -61,7 +61,7 @@ TEST_F(PointsStoreTest, an_order_earns_its_points_once_however_often_it_is_repea
     const std::int64_t balance = co_await first->balance("ann");
     EXPECT_EQ(balance, 5);
     const std::string other = co_await failure_of(grant_in(first, {"o1", "bob", 500}));
-    EXPECT_EQ(other, "ALREADY_EXISTS: the points of order o1 were granted for another user or amount");
+    EXPECT_EQ(other, "ALREADY_EXISTS: the points for order o1 were already granted for a different user or amount");
   });
 }
 
@@ -78,7 +78,7 @@ TEST_F(PointsStoreTest, points_are_taken_back_once_and_for_good) {
     const std::int64_t balance = co_await store->balance("ann");
     EXPECT_EQ(balance, 7);
     const std::string again = co_await failure_of(grant_in(store, {"o1", "ann", 500}));
-    EXPECT_EQ(again, "ABORTED: the points of order o1 were revoked");
+    EXPECT_EQ(again, "ABORTED: the points for order o1 were already revoked");
   });
 }
 
@@ -89,7 +89,7 @@ TEST_F(PointsStoreTest, a_grant_that_comes_after_its_revocation_is_refused) {
     EXPECT_TRUE(nothing.revoked);
     EXPECT_EQ(nothing.points, 0);
     const std::string late = co_await failure_of(grant_in(store, {"o1", "ann", 500}));
-    EXPECT_EQ(late, "ABORTED: the points of order o1 were revoked");
+    EXPECT_EQ(late, "ABORTED: the points for order o1 were already revoked");
     const std::int64_t balance = co_await store->balance("ann");
     EXPECT_EQ(balance, 0);
   });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of events share: brokers with topics of their own, and whoever listens to one topic.
+// Test support for events: unique topics on test brokers, and a subscriber that records what it receives.
 #pragma once
 
 #include <gtest/gtest.h>

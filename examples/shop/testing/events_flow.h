@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of orders on events share: the service on brokers of its own, and the other services' ends of its
-// topics, which answer as they are told.
+// Test fixture for events mode: the order service with its own brokers, and fake participants that send scripted
+// replies.
 #pragma once
 
 #include <gtest/gtest.h>

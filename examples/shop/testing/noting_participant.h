@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A participant for the tests of what all participants have in common.
+// A recording participant, for testing the behaviour that all participants share.
 #pragma once
 
 #include <atomic>

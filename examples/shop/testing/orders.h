@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of `order` share: the service with the other five, real ones, behind local clients and a bad network.
+// Test fixture for `order`: the service and the five real services it calls, through local clients with fault
+// injection.
 #pragma once
 
 #include <gtest/gtest.h>

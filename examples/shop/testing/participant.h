@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tests of commands share: a participant on Kafka's mock brokers (or on those that SKERRY_KAFKA_BROKERS
-// names), and the order service's side of its topics.
+// Test fixture for commands: a participant on mock Kafka brokers (or those in SKERRY_KAFKA_BROKERS), and the order
+// service's side of its topics.
 #pragma once
 
 #include <functional>

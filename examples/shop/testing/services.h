@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The services that an order needs behind a bad network: switches that make calls fail in the ways a network does.
+// Fault injection for the services that an order calls: switches that simulate network failures.
 #pragma once
 
 #include <atomic>
@@ -41,7 +41,7 @@ struct FaultSwitch {
     if (now == Fault::kUnreachable) co_return skerry::Error::unavailable("connection refused");
     R answer = co_await std::move(call);
     if (now == Fault::kLostAnswer) co_return skerry::Error::unavailable("connection reset");
-    if (now == Fault::kHang) co_await skerry::sleep(std::chrono::hours(1));
+    if (now == Fault::kHang) co_await skerry::sleep(std::chrono::hours(1));  // tidy: allow(sleep) until cancelled
     co_return std::move(answer);
   }
 };

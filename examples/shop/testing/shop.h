@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the shop's tests share: a folder of their own, a runtime, requests without a network.
+// The base fixture of the shop's tests: a temporary directory, a runtime and in-process requests.
 #pragma once
 
 #include <gtest/gtest.h>

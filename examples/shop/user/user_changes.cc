@@ -70,7 +70,7 @@ Task<User> UserChanges::change(User user) {
     const std::int64_t changed =
         co_await tx.execute("update users set name = ?, age = ?, version = version + 1 where user_id = ?", user.name,
                             user.age, user.user_id);
-    if (changed == 0) co_await Error::not_found("no user {}", user.user_id);
+    if (changed == 0) co_await Error::not_found("user {} not found", user.user_id);
     const auto now = co_await tx.one<VersionedUser>("select * from users where user_id = ?", user.user_id);
     co_await events_->outbox().publish(tx, changed_event(*now), user.user_id,
                                        {.topic = topic_, .sequence = now->version});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// UserChanges: the changes of users, each published as UserChanged in the transaction that makes it, so that other
-// services can keep copies. The version of a user, which is the event's sequence, begins at 1 and counts the changes.
+// UserChanges updates users and publishes UserChanged in the same transaction, so that other services can keep copies.
+// A user's version is the event's sequence number: it starts at 1 and increases with each change.
 //
 //   UserChanges changes(store, events);
 //   co_await changes.publish_all();

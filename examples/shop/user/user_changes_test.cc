@@ -115,7 +115,7 @@ TEST_F(UserChangesTest, what_cannot_be_is_refused_and_publishes_nothing) {
       return failure_of(put_user(users.changes, put(user_id, std::move(body))));
     };
     const std::string unknown = co_await failure("x9", R"({"name":"Xaver","age":32})");
-    EXPECT_EQ(unknown, "NOT_FOUND: no user x9");
+    EXPECT_EQ(unknown, "NOT_FOUND: user x9 not found");
     const std::string nameless = co_await failure("x1", R"({"name":"","age":32})");
     EXPECT_EQ(nameless, "INVALID_ARGUMENT: name: expected 1 to 200 bytes");
     const std::string unborn = co_await failure("x1", R"({"name":"Xaver","age":-1})");

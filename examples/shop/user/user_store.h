@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// UserStore: the table of users, in the service's own database.
+// UserStore keeps the users table in the service's own database.
 #pragma once
 
 #include <cstdint>

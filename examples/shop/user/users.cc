@@ -11,7 +11,7 @@ Task<UserResponse> Users::GetUser(UserRequest request) {
   const std::string& user_id = request.user_id();
   if (user_id.empty()) co_return Error::invalid_argument("user_id: expected an id").with_detail("field", "user_id");
   const std::optional<User> user = co_await store_->find(user_id);
-  if (!user) co_return Error::not_found("no user {}", user_id);
+  if (!user) co_return Error::not_found("user {} not found", user_id);
   UserResponse response;
   response.set_user_id(user->user_id);
   response.set_name(user->name);

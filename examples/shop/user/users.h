@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Users: the service `user`, by gRPC and, as its .proto file says, by HTTP.
+// Users implements the `user` service over gRPC and, through the annotations in its .proto file, over HTTP.
 #pragma once
 
 #include <memory>

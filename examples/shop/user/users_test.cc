@@ -59,7 +59,7 @@ TEST_F(UsersTest, an_unknown_user_is_not_found) {
   run([this]() -> Task<> {
     auto users = co_await open_users();
     const std::string failure = co_await failure_of(users->GetUser(user_request("u99999")));
-    EXPECT_EQ(failure, "NOT_FOUND: no user u99999");
+    EXPECT_EQ(failure, "NOT_FOUND: user u99999 not found");
   });
 }
 
