@@ -57,14 +57,14 @@ describe("a call", () => {
     await serve(answer(500, "<h1>oops</h1>"));
     const { failure, message } = await failureOf(fetchRegistry(never));
     expect(failure).toBe("server");
-    expect(message).toBe("/api/registry/services answered 500 Internal Server Error");
+    expect(message).toBe("/api/registry/services returned 500 Internal Server Error");
   });
 
   test("that answers something else is told from one that fails", async () => {
     await serve(answer(200, "<!doctype html>"));
     const { failure, message } = await failureOf(fetchRegistry(never));
     expect(failure).toBe("shape");
-    expect(message).toBe("/api/registry/services: answer is not an object");
+    expect(message).toBe("/api/registry/services: response is not an object");
   });
 
   test("to a server that is gone is offline", async () => {

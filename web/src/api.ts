@@ -60,7 +60,7 @@ async function getJson<T>(path: string, parse: (body: unknown) => T, signal: Abo
     const response = await fetch(path, { signal: timeout.signal, headers: { accept: "application/json" } });
     const body = await bodyOf(response);
     if (!response.ok) {
-      const message = messageOf(body) || `${path} answered ${response.status} ${response.statusText}`.trim();
+      const message = messageOf(body) || `${path} returned ${response.status} ${response.statusText}`.trim();
       throw new ApiError(failureOf(response.status), message, response.status);
     }
     return parse(body);
@@ -68,7 +68,7 @@ async function getJson<T>(path: string, parse: (body: unknown) => T, signal: Abo
     if (signal.aborted) throw new DOMException("aborted", "AbortError");
     if (error instanceof ApiError) throw error;
     if (error instanceof ShapeError) throw new ApiError("shape", `${path}: ${error.message}`);
-    if (timeout.signal.aborted) throw new ApiError("timeout", `${path} did not answer within ${kTimeoutMs / 1000} s`);
+    if (timeout.signal.aborted) throw new ApiError("timeout", `${path} timed out after ${kTimeoutMs / 1000} s`);
     throw new ApiError("offline", `${path} cannot be reached`);
   } finally {
     clearTimeout(timer);
@@ -93,7 +93,7 @@ export function fetchOperations(service: string, signal: AbortSignal): Promise<s
 export async function fetchTrace(id: string, signal: AbortSignal): Promise<JaegerTrace> {
   const traces = await getJson(`/api/traces/${encodeURIComponent(id)}`, parseTraces, signal);
   const trace = traces[0];
-  if (trace === undefined || trace.spans.length === 0) throw new ApiError("not_found", `no trace ${id}`, 404);
+  if (trace === undefined || trace.spans.length === 0) throw new ApiError("not_found", `trace ${id} not found`, 404);
   return trace;
 }
 

@@ -24,7 +24,7 @@ export function App() {
   return (
     <>
       <a class="skip-link" href="#main" onClick={(event) => skip(event, main.current)}>
-        Skip to the content
+        Skip to content
       </a>
       <Header page={route.page} />
       <main id="main" ref={main} tabIndex={-1}>
@@ -56,9 +56,9 @@ function Page({ route }: { route: Route }) {
 function UnknownPage({ hash }: { hash: string }) {
   useTitle("Not found");
   return (
-    <Notice title="There is no such page" level="h1">
+    <Notice title="Page not found" level="h1">
       <p>
-        <code>{hash}</code> leads nowhere. Go to the <a href="#/services">services</a> or search the{" "}
+        <code>{hash}</code> does not exist. View the <a href="#/services">services</a> or search the{" "}
         <a href="#/traces">traces</a>.
       </p>
     </Notice>

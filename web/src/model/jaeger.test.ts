@@ -63,10 +63,10 @@ describe("an answer of the query API", () => {
 
   test("of another shape is refused with the place", () => {
     const cases: [unknown, string][] = [
-      [[], "answer is not an object"],
-      ["<html>", "answer is not an object"],
-      [undefined, "answer is not an object"],
-      [{ data: {} }, "data is not a list"],
+      [[], "response is not an object"],
+      ["<html>", "response is not an object"],
+      [undefined, "response is not an object"],
+      [{ data: {} }, "data is not an array"],
       [{ data: [{ traceID: 5 }] }, "data[0].traceID is not a string"],
       [{ data: [{ traceID: "t", spans: [{ spanID: "s", startTime: "now", duration: 1 }] }] }, "data[0].spans[0].startTime is not a number"],
     ];

@@ -60,7 +60,7 @@ export function object(value: unknown, path: string): Fields {
 /** The list at `path`; null and absent are empty lists. */
 export function list(value: unknown, path: string): unknown[] {
   if (value === null || value === undefined) return [];
-  if (!Array.isArray(value)) throw new ShapeError(`${path} is not a list`);
+  if (!Array.isArray(value)) throw new ShapeError(`${path} is not an array`);
   return value;
 }
 
@@ -152,10 +152,10 @@ function parseTrace(value: unknown, path: string): JaegerTrace {
 
 /** The traces of an answer of /api/traces or /api/traces/{id}. Throws ShapeError. */
 export function parseTraces(body: unknown): JaegerTrace[] {
-  return list(object(body, "answer")["data"], "data").map((trace, index) => parseTrace(trace, `data[${index}]`));
+  return list(object(body, "response")["data"], "data").map((trace, index) => parseTrace(trace, `data[${index}]`));
 }
 
 /** The names of an answer of /api/services or /api/services/{service}/operations, sorted. Throws ShapeError. */
 export function parseNames(body: unknown): string[] {
-  return texts(object(body, "answer")["data"], "data").sort((a, b) => a.localeCompare(b));
+  return texts(object(body, "response")["data"], "data").sort((a, b) => a.localeCompare(b));
 }

@@ -48,7 +48,7 @@ describe("the answer of the lineage", () => {
 
   test("of another shape is refused, with the place", () => {
     const wrong: [unknown, string][] = [
-      [null, "answer is not an object"],
+      [null, "response is not an object"],
       [{ data: [] }, "data is not an object"],
       [answer({ trace_id: 7 }), "data.trace_id is not a string"],
       [answer({ events: [{}] }), "data.events[0].id is not a string"],

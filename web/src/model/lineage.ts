@@ -125,7 +125,7 @@ function parseEdge(value: unknown, path: string): LineageEdge {
 
 /** Throws ShapeError. */
 export function parseLineage(body: unknown): Lineage {
-  const data = object(object(body, "answer")["data"], "data");
+  const data = object(object(body, "response")["data"], "data");
   return {
     traceId: text(data["trace_id"], "data.trace_id"),
     events: list(data["events"], "data.events").map((event, index) => parseEvent(event, `data.events[${index}]`)),

@@ -105,7 +105,7 @@ describe("the handlers of an event", () => {
 
   test("that are missing are accounted for", () => {
     const { nodes } = graphOf({ id: "a", at: 0 }, { id: "b", at: 0, abandoned: true }, { id: "c", handled: [{}] });
-    expect(nodes.map(unhandledWord)).toEqual(["not handled yet", "most likely never sent", ""]);
+    expect(nodes.map(unhandledWord)).toEqual(["not handled yet", "probably never sent", ""]);
   });
 });
 
@@ -117,7 +117,7 @@ describe("an event in words", () => {
     );
     expect(nodes.map(describeEvent)).toEqual([
       "Accepted, published by order after 0 µs, causes 1 event, handled by stock in 9 ms: dead letter, attempt 8",
-      "Reserved, published by stock after 12 ms, caused by Accepted 12 ms before, not handled yet",
+      "Reserved, published by stock after 12 ms, caused by Accepted 12 ms earlier, not handled yet",
     ]);
     expect(describeEvent(graphOf({ id: "Gone", handled: [{ group: "g" }] }).nodes[0]!)).toContain("published elsewhere");
   });

@@ -83,7 +83,7 @@ export function toneOf(outcome: string): Tone {
 const kOutcomeWords: Record<string, string> = {
   ok: "ok",
   error: "failed",
-  retried: "failed, tried again",
+  retried: "failed, retried",
   duplicate: "duplicate, dropped",
   stale: "stale, dropped",
   parked: "parked",
@@ -195,7 +195,7 @@ export function buildLineageGraph(lineage: Lineage): LineageGraph {
 /** Why nobody is named as its handler (see LineageEvent.abandoned), or "" where somebody is. */
 export function unhandledWord(node: EventNode): string {
   if (node.groups.length > 0) return "";
-  return node.event.abandoned ? "most likely never sent" : "not handled yet";
+  return node.event.abandoned ? "probably never sent" : "not handled yet";
 }
 
 /** Everything that a card shows, as one sentence for screen readers. */
@@ -204,7 +204,7 @@ export function describeEvent(node: EventNode): string {
   const parts = [node.name];
   if (event.published === null) parts.push("published elsewhere");
   else parts.push(`published by ${event.published.service} after ${formatDuration(node.at)}`);
-  if (node.cause !== null) parts.push(`caused by ${node.cause.name} ${formatDuration(node.latency)} before`);
+  if (node.cause !== null) parts.push(`caused by ${node.cause.name} ${formatDuration(node.latency)} earlier`);
   if (node.effects.length > 0) parts.push(`causes ${plural(node.effects.length, "event")}`);
   for (const handling of node.groups) {
     parts.push(`handled by ${handling.group} in ${formatDuration(handling.duration)}: ${groupWord(handling)}`);
@@ -225,7 +225,7 @@ export function graphFigures(graph: LineageGraph): GraphFigure[] {
   return [
     { name: "Events", value: graph.nodes.length.toLocaleString("en"), bad: false },
     { name: "Services", value: String(graph.services.length), bad: false },
-    { name: "First to last", value: formatDuration(graph.duration), bad: false },
+    { name: "Total duration", value: formatDuration(graph.duration), bad: false },
     { name: "Retries", value: String(graph.retries), bad: false },
     { name: "Failed", value: String(graph.failures), bad: graph.failures > 0 },
     { name: "Dead letters", value: String(graph.deadLetters), bad: graph.deadLetters > 0 },

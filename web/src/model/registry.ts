@@ -54,7 +54,7 @@ function parseInstance(value: unknown, path: string): Instance {
 
 /** The services of an answer of /api/registry/services, by namespace and name. Throws ShapeError. */
 export function parseRegistry(body: unknown): RegisteredService[] {
-  const services = object(body, "answer")["services"];
+  const services = object(body, "response")["services"];
   if (services === undefined) throw new ShapeError("services is missing");
   return list(services, "services")
     .map((entry, index) => {

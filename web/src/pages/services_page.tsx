@@ -29,7 +29,7 @@ export function ServicesPage() {
       ) : registry.error !== null ? (
         <Failed error={registry.error} part="registry" retry={registry.reload} />
       ) : (
-        <Loading what="the services" />
+        <Loading what="services" />
       )}
     </>
   );
@@ -64,13 +64,13 @@ function Content({ services, now }: { services: SeenService[]; now: number }) {
   const announced = useAnnouncement(services);
   if (services.length === 0) {
     return (
-      <Notice title="No service is registered">
+      <Notice title="No services registered">
         <p>
-          A service appears here as soon as it has registered, which it does by itself when it starts. Start the platform
-          together with the services of a file:
+          Services register automatically at startup and then appear here. To start the platform with the services in
+          a project file, run:
         </p>
         <pre>skerry dev skerry.yaml</pre>
-        <p>If services are running, see whether they use the same registry as this dashboard.</p>
+        <p>If services are running, check that they use the same registry as this dashboard.</p>
       </Notice>
     );
   }
@@ -79,7 +79,7 @@ function Content({ services, now }: { services: SeenService[]; now: number }) {
     <>
       <div class="toolbar">
         <label class="visually-hidden" for="service-filter">
-          Show only services that contain
+          Filter services
         </label>
         <input
           id="service-filter"
@@ -95,8 +95,8 @@ function Content({ services, now }: { services: SeenService[]; now: number }) {
       {shown.length > 0 ? (
         <ServiceTable services={shown} now={now} />
       ) : (
-        <Notice title="No service matches">
-          <p>Nothing that is registered contains “{filter}”.</p>
+        <Notice title="No matching services">
+          <p>No registered service or instance matches “{filter}”.</p>
           <button type="button" onClick={() => setFilter("")}>
             Show all services
           </button>

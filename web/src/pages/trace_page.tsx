@@ -57,7 +57,7 @@ function Views({ id, view }: { id: string; view: TraceView }) {
     ["events", "Events", eventsHash(id)],
   ];
   return (
-    <nav class="views" aria-label="Views of the trace">
+    <nav class="views" aria-label="Trace views">
       {views.map(([name, label, hash]) => (
         <a key={name} href={hash} aria-current={view.name === name ? "page" : undefined}>
           {label}
@@ -89,28 +89,28 @@ interface AbsentProps {
 }
 
 function Absent({ id, error, openedAt, retry }: AbsentProps) {
-  if (error === null) return <Loading what="the trace" />;
+  if (error === null) return <Loading what="trace" />;
   if (error.failure !== "not_found") return <Failed error={error} part="trace store" retry={retry} />;
   if (Date.now() - openedAt < kSettleMs) {
     return (
-      <Notice title="Waiting for the spans of this trace" level="h1">
+      <Notice title="Waiting for spans" level="h1">
         <p class="mono">{id}</p>
-        <p>None has arrived yet. Services send their spans within some seconds; this page looks again every second.</p>
+        <p>No spans have arrived yet. Services export them within a few seconds; this page checks every second.</p>
       </Notice>
     );
   }
   return (
-    <Notice title="There is no such trace" level="h1">
+    <Notice title="Trace not found" level="h1">
       <p class="mono">{id}</p>
       <p>
-        Either the id is not complete, the trace was not sampled, or it is so old that the store has dropped it to stay
-        within its quota. Compare the id with the response's header <code>x-trace-id</code>.
+        The ID is incomplete, the trace was not sampled, or the trace is old and was evicted to keep the store within
+        its quota. Check the ID against the <code>x-trace-id</code> response header.
       </p>
       <p class="choices">
         <button type="button" onClick={retry}>
-          Look again
+          Check again
         </button>
-        <a href="#/traces">Search the traces</a>
+        <a href="#/traces">Search traces</a>
       </p>
     </Notice>
   );

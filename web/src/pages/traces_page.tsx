@@ -72,7 +72,7 @@ function Results({ found, query, services, now }: ResultsProps) {
   const [order, setOrder] = useState<Order>(kNewestFirst);
   if (services !== null && services.length === 0) return <NoSpans />;
   if (found.data === null) {
-    if (found.error === null) return <Loading what="the traces" />;
+    if (found.error === null) return <Loading what="traces" />;
     return <Failed error={found.error} part="trace store" retry={found.reload} />;
   }
   const matching = query.errorsOnly ? found.data.filter((summary) => summary.errors > 0) : found.data;
@@ -87,9 +87,9 @@ function Results({ found, query, services, now }: ResultsProps) {
       )}
       <p class="totals" role="status">
         {plural(summaries.length, "trace")}
-        {summaries.length === query.limit && ", the newest; there may be more"}
+        {summaries.length === query.limit && " (most recent; there may be more)"}
         {query.service === "" && (services?.length ?? 0) > kMaxSearchedServices && (
-          <> of the first {kMaxSearchedServices} services; choose a service to see the others</>
+          <> from the first {kMaxSearchedServices} services; choose a service to see the others</>
         )}
       </p>
       <DurationPlot summaries={summaries} colors={colors} />
@@ -100,12 +100,12 @@ function Results({ found, query, services, now }: ResultsProps) {
 
 function NoSpans() {
   return (
-    <Notice title="No span has arrived yet">
-      <p>Every request through the gateway makes a trace. Send one, and look again a second later:</p>
+    <Notice title="No spans received yet">
+      <p>Every request through the gateway creates a trace. Send one and check again in a second:</p>
       <pre>curl -i http://127.0.0.1:8080/api/users/u1</pre>
       <p>
-        The gateway's address is in the line that begins with <code>ready</code>; the response's header{" "}
-        <code>x-trace-id</code> is what the field at the top opens.
+        The gateway's address is in the output line that starts with <code>ready</code>. Paste the{" "}
+        <code>x-trace-id</code> response header into the field at the top to open the trace.
       </p>
     </Notice>
   );
@@ -115,14 +115,14 @@ function NoMatch({ query }: { query: Query }) {
   const wider = { ...query, lookback: "48h" };
   const wide = { ...kDefaultQuery, service: query.service };
   return (
-    <Notice title="No trace matches">
+    <Notice title="No matching traces">
       <p>
-        No trace of {query.service === "" ? "any service" : <strong>{query.service}</strong>} in the last {query.lookback}{" "}
-        fits the search.
+        No traces from {query.service === "" ? "any service" : <strong>{query.service}</strong>} in the last {query.lookback}{" "}
+        match this search.
       </p>
       <p class="choices">
         {query.lookback !== "48h" && <a href={tracesHash(wider)}>Search the last 48 hours</a>}
-        {tracesHash(query) !== tracesHash(wide) && <a href={tracesHash(wide)}>Search without conditions</a>}
+        {tracesHash(query) !== tracesHash(wide) && <a href={tracesHash(wide)}>Clear filters</a>}
       </p>
     </Notice>
   );

@@ -24,7 +24,7 @@ export function EventDetail({ node, color, onGo }: EventDetailProps) {
     ["Source", event.source],
     ["Topic", event.topic],
     ["Key", event.key],
-    ["Flow", event.correlationId],
+    ["Correlation ID", event.correlationId],
   ];
   return (
     <section
@@ -34,8 +34,8 @@ export function EventDetail({ node, color, onGo }: EventDetailProps) {
     >
       <h2>{node.name}</h2>
       <dl class="facts">
-        <Fact name="Id">
-          <span class="mono">{event.id}</span> <CopyButton value={event.id} what="the event's id" />
+        <Fact name="ID">
+          <span class="mono">{event.id}</span> <CopyButton value={event.id} what="event ID" />
         </Fact>
         {facts
           .filter(([, value]) => value !== "")
@@ -51,7 +51,7 @@ export function EventDetail({ node, color, onGo }: EventDetailProps) {
           <Cause node={node} onGo={onGo} />
         </Fact>
         {node.effects.length > 0 && (
-          <Fact name="Causes">
+          <Fact name="Resulting events">
             {node.effects.map((effect) => (
               <button key={effect.key} type="button" class="quiet" onClick={() => onGo(effect)}>
                 {effect.name}
@@ -76,7 +76,7 @@ function Fact({ name, children }: { name: string; children: ComponentChildren })
 
 function Published({ node }: { node: EventNode }) {
   const { published } = node.event;
-  if (published === null) return <>elsewhere: its publishing is not among the spans</>;
+  if (published === null) return <>elsewhere (no producer span found)</>;
   return (
     <>
       by <a href={traceHash(published.traceId, published.spanId)}>{published.service}</a> at {formatClock(published.at / 1000)}
@@ -92,14 +92,14 @@ function Cause({ node, onGo }: { node: EventNode; onGo: (node: EventNode) => voi
         <button type="button" class="quiet" onClick={() => onGo(cause)}>
           {cause.name}
         </button>{" "}
-        {formatDuration(node.latency)} before
+        {formatDuration(node.latency)} earlier
       </>
     );
   }
-  if (event.causationId === "") return <>no event</>;
+  if (event.causationId === "") return <>none</>;
   return (
     <>
-      <span class="mono">{event.causationId}</span>, which is not here
+      <span class="mono">{event.causationId}</span> (not in this trace)
     </>
   );
 }
@@ -111,7 +111,7 @@ function Attempts({ node }: { node: EventNode }) {
       <table>
         <thead>
           <tr>
-            {["Group", "Service", "Attempt", "Started", "Took", "Outcome", ""].map((head) => (
+            {["Group", "Service", "Attempt", "Started", "Duration", "Outcome", ""].map((head) => (
               <th key={head} scope="col">
                 {head}
               </th>

@@ -56,7 +56,7 @@ export function EventGraph({ graph, found, colorOf, open, onToggle }: EventGraph
       <div
         class="area"
         role="tree"
-        aria-label="Which event caused which"
+        aria-label="Event lineage"
         aria-orientation="horizontal"
         ref={area}
         style={{ width: `${layout.width}px`, height: `${layout.height}px` }}

@@ -18,10 +18,10 @@ export function EventTable({ nodes, colorOf, open, onToggle }: EventTableProps) 
   return (
     <div class="table-frame">
       <table class="events">
-        <caption>In the order of time</caption>
+        <caption>Events in chronological order</caption>
         <thead>
           <tr>
-            {["At", "Event", "Published by", "Caused by", "Handled by"].map((head) => (
+            {["Time", "Event", "Published by", "Caused by", "Handled by"].map((head) => (
               <th key={head} scope="col">
                 {head}
               </th>
@@ -75,6 +75,6 @@ function EventRow({ node, color, open, onToggle }: EventRowProps) {
 }
 
 function causeWord({ cause, latency, event }: EventNode): string {
-  if (cause !== null) return `${cause.name}, ${formatDuration(latency)} before`;
-  return event.causationId === "" ? "" : "an event that is not here";
+  if (cause !== null) return `${cause.name}, ${formatDuration(latency)} earlier`;
+  return event.causationId === "" ? "" : "an event outside this trace";
 }

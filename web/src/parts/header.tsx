@@ -42,13 +42,13 @@ function TraceLookup() {
   return (
     <form class="lookup" role="search" onSubmit={open}>
       <label class="visually-hidden" for="trace-id">
-        Open the trace with this id
+        Open a trace by ID
       </label>
       <input
         id="trace-id"
         ref={input}
         class="mono"
-        placeholder="Trace id (x-trace-id)"
+        placeholder="Trace ID (x-trace-id)"
         autocomplete="off"
         spellcheck={false}
         aria-invalid={wrong}
@@ -58,7 +58,7 @@ function TraceLookup() {
       <button type="submit">Open</button>
       {wrong && (
         <span id="trace-id-wrong" class="wrong" role="alert">
-          A trace id has up to 32 digits 0-9 and a-f.
+          Enter a trace ID of up to 32 hexadecimal digits.
         </span>
       )}
     </form>

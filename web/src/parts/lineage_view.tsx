@@ -52,15 +52,14 @@ export function LineageView({ id, openedAt, opened }: { id: string; openedAt: nu
   );
   const graph = useMemo(() => (loaded.data === null ? null : buildLineageGraph(loaded.data)), [loaded.data]);
   if (graph !== null) return graph.nodes.length > 0 ? <Drawn graph={graph} opened={opened} /> : <NoEvents />;
-  if (loaded.error === null) return <Loading what="the events" />;
+  if (loaded.error === null) return <Loading what="events" />;
   if (loaded.error.failure !== "not_found") {
     return <Failed error={loaded.error} part="trace store" retry={() => setAgain(again + 1)} />;
   }
   return (
-    <Notice title="The events of this trace cannot be told">
+    <Notice title="Event lineage is not available">
       <p>
-        The trace store does not answer <code>/api/lineage</code>: it is one of another kind. The spans of the events are
-        in the waterfall.
+        This trace store does not support <code>/api/lineage</code>. The waterfall still shows the event spans.
       </p>
     </Notice>
   );
@@ -68,10 +67,10 @@ export function LineageView({ id, openedAt, opened }: { id: string; openedAt: nu
 
 function NoEvents() {
   return (
-    <Notice title="No event in this trace">
+    <Notice title="No events in this trace">
       <p>
-        None was published or handled in it, or their spans have not arrived yet. An event is known by a producer&rsquo;s or
-        a consumer&rsquo;s span that has its id, <code>cloudevents.event_id</code> or <code>messaging.message.id</code>.
+        No events were published or handled, or their spans have not arrived yet. Events are detected from producer or
+        consumer spans with the attribute <code>cloudevents.event_id</code> or <code>messaging.message.id</code>.
       </p>
     </Notice>
   );
@@ -106,7 +105,7 @@ function Drawn({ graph, opened }: { graph: LineageGraph; opened: string }) {
       </dl>
       {graph.truncated && (
         <div class="remarks">
-          <p>There are more events, attempts or linked traces than the trace store reads at a time; some are missing here.</p>
+          <p>This view is incomplete: the number of events, attempts or linked traces exceeds the query limit.</p>
         </div>
       )}
       <div class="toolbar legend">
@@ -121,7 +120,7 @@ function Drawn({ graph, opened }: { graph: LineageGraph; opened: string }) {
           {[...new Set(graph.nodes.map((shown) => colorName(shown, colorBy)))].sort().map((name) => (
             <li key={name}>
               {name === "" ? <span class="service-dot unknown" aria-hidden="true" /> : <ServiceDot color={colors.get(name)} />}
-              {name || "not seen"}
+              {name || "unknown"}
             </li>
           ))}
         </ul>
@@ -134,7 +133,7 @@ function Drawn({ graph, opened }: { graph: LineageGraph; opened: string }) {
           onInput={(event) => setQuery(event.currentTarget.value)}
         />
         <span class="found" role="status">
-          {query.trim() !== "" && plural(found.length, "hit")}
+          {query.trim() !== "" && plural(found.length, "result")}
         </span>
         <a href={`/api/lineage/${graph.traceId}`}>JSON</a>
       </div>

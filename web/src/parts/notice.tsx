@@ -39,34 +39,35 @@ function Remedy({ error, part }: { error: ApiError; part: string }) {
     case "offline":
       return (
         <p>
-          The dashboard itself does not answer. See whether <code>skerry dev</code> is still running in its terminal; this
-          page tries again by itself.
+          The dashboard server is not responding. Check that <code>skerry dev</code> is still running. This page
+          retries automatically.
         </p>
       );
     case "timeout":
-      return <p>The {part} is slow or overloaded. This page tries again by itself.</p>;
+      return <p>The {part} is slow or overloaded. This page retries automatically.</p>;
     case "upstream":
       return (
         <p>
-          The dashboard runs, and the {part} behind it does not answer. Its log says why; this page tries again by itself.
+          The dashboard is running, but the {part} is not responding. Check the {part} log for the cause. This page
+          retries automatically.
         </p>
       );
     case "refused":
-      return <p>Change what the request asks for and try again.</p>;
+      return <p>The request was rejected. Change its parameters and try again.</p>;
     case "shape":
-      return <p>The {part} answers something else than its API promises. Is a server of another kind at its address?</p>;
+      return <p>The {part} returned an unexpected response. Check that its address points to the right server.</p>;
     default:
-      return <p>The log of the {part} says more. This page tries again by itself.</p>;
+      return <p>Check the {part} log for details. This page retries automatically.</p>;
   }
 }
 
 export function Failed({ error, part, retry }: { error: ApiError; part: string; retry: () => void }) {
   return (
-    <Notice title={`The ${part} could not be read`} tone="error">
+    <Notice title={`Could not read the ${part}`} tone="error">
       <p class="reason">{error.message}</p>
       <Remedy error={error} part={part} />
       <button type="button" onClick={retry}>
-        Try again now
+        Retry now
       </button>
     </Notice>
   );

@@ -60,7 +60,7 @@ export function SearchForm({ query, services, onSearch, live, onLive, busy }: Se
         />
         {wrong && (
           <span id="duration-wrong" class="wrong" role="alert">
-            Write it as 500us, 5ms or 1.5s.
+            Enter a duration such as 500us, 5ms or 1.5s.
           </span>
         )}
       </label>
@@ -71,7 +71,7 @@ export function SearchForm({ query, services, onSearch, live, onLive, busy }: Se
         onChange={(lookback) => search({ lookback })}
       />
       <Choice
-        label="At most"
+        label="Limit"
         value={String(query.limit)}
         options={kLimits.map(String)}
         onChange={(limit) => search({ limit: Number(limit) })}
@@ -82,7 +82,7 @@ export function SearchForm({ query, services, onSearch, live, onLive, busy }: Se
           checked={query.errorsOnly}
           onChange={(event) => search({ errorsOnly: event.currentTarget.checked })}
         />
-        With errors only
+        Errors only
       </label>
       <label class="check">
         <input type="checkbox" checked={live} onChange={(event) => onLive(event.currentTarget.checked)} />

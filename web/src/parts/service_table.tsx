@@ -17,7 +17,7 @@ export function ServiceTable({ services, now }: { services: SeenService[]; now: 
             <th scope="col">Address</th>
             <th scope="col">Admin address</th>
             <th scope="col">Version</th>
-            <th scope="col">Since</th>
+            <th scope="col">Uptime</th>
             <th scope="col">Metadata</th>
           </tr>
         </thead>
@@ -38,10 +38,10 @@ function ServiceRows({ service, now }: { service: SeenService; now: number }) {
           <span class="service-name">{service.name}</span>{" "}
           {service.namespace !== kDefaultNamespace && <span class="tag">{service.namespace}</span>}
           <span class={present === 0 ? "count none" : "count"}>
-            {present === 0 ? "no instance" : present === 1 ? "1 instance" : `${present} instances`}
+            {present === 0 ? "no instances" : present === 1 ? "1 instance" : `${present} instances`}
           </span>{" "}
           <a class="to-traces" href={tracesHash({ ...kDefaultQuery, service: service.name })}>
-            Traces<span class="visually-hidden"> of {service.name}</span>
+            Traces<span class="visually-hidden"> for {service.name}</span>
           </a>
         </th>
       </tr>
@@ -77,7 +77,7 @@ function None() {
   return (
     <span class="none">
       <span aria-hidden="true">–</span>
-      <span class="visually-hidden">not given</span>
+      <span class="visually-hidden">not set</span>
     </span>
   );
 }

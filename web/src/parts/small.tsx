@@ -13,7 +13,7 @@ const kCopiedVisibleMs = 1500;
 
 /** Copies `value`; says so for a moment. */
 export function CopyButton({ value, what }: { value: string; what: string }) {
-  const [outcome, setOutcome] = useState<"" | "Copied" | "Not copied">("");
+  const [outcome, setOutcome] = useState<"" | "Copied" | "Copy failed">("");
   const timer = useRef<ReturnType<typeof setTimeout>>();
   useEffect(() => () => clearTimeout(timer.current), []);
   const copy = async () => {
@@ -21,7 +21,7 @@ export function CopyButton({ value, what }: { value: string; what: string }) {
       () => true,
       () => false,
     );
-    setOutcome(copied ? "Copied" : "Not copied");
+    setOutcome(copied ? "Copied" : "Copy failed");
     clearTimeout(timer.current);
     timer.current = setTimeout(() => setOutcome(""), kCopiedVisibleMs);
   };

@@ -63,20 +63,20 @@ function Facts({ span, trace }: { span: Span; trace: Trace }) {
   const recordedMs = (trace.startTime + span.start - span.shift) / 1000;
   return (
     <dl class="facts">
-      <Fact name="Starts after">{formatDuration(span.start)}</Fact>
+      <Fact name="Start offset">{formatDuration(span.start)}</Fact>
       <Fact name="Duration">{formatDuration(span.duration)}</Fact>
-      <Fact name="Own time">{formatDuration(span.selfTime)}</Fact>
+      <Fact name="Self time">{formatDuration(span.selfTime)}</Fact>
       <Fact name="Recorded at">{formatClock(recordedMs)}</Fact>
-      {span.shift !== 0 && <Fact name="Drawn later by">{formatDuration(span.shift)}</Fact>}
+      {span.shift !== 0 && <Fact name="Clock skew adjustment">{formatDuration(span.shift)}</Fact>}
       {span.kind !== "" && <Fact name="Kind">{span.kind}</Fact>}
       {span.missingParent !== null && (
         <Fact name="Missing parent">
           <span class="mono">{span.missingParent}</span>
         </Fact>
       )}
-      <Fact name="Span id">
+      <Fact name="Span ID">
         <span class="mono">{span.id}</span>
-        <CopyButton value={span.id} what="the span id" />
+        <CopyButton value={span.id} what="span ID" />
       </Fact>
     </dl>
   );

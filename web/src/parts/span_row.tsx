@@ -47,7 +47,7 @@ export function SpanRow(props: SpanRowProps) {
         <span class="service">{span.service}</span>
         {/* The hidden errors of a folded row count as its own for the eye. */}
         {(span.error || row.hiddenErrors > 0) && (
-          <span class="errors" title={span.error ? errorText(span) || "error" : `${row.hiddenErrors} with errors below`}>
+          <span class="errors" title={span.error ? errorText(span) || "error" : `Collapsed spans with errors: ${row.hiddenErrors}`}>
             <ErrorMark hollow={!span.error} />
           </span>
         )}
@@ -96,7 +96,7 @@ function Fold({ row, onToggleFold }: { row: Row; onToggleFold: () => void }) {
       type="button"
       class="fold"
       tabIndex={-1}
-      aria-label={row.folded ? `Unfold ${row.span.descendants} spans` : "Fold"}
+      aria-label={row.folded ? `Expand ${row.span.descendants} spans` : "Collapse"}
       onClick={toggle}
     >
       <Chevron open={!row.folded} />

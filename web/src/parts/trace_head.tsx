@@ -25,7 +25,7 @@ export function TraceHead({ trace, correctSkew, onCorrectSkew, onRefresh }: Trac
         </h1>
         <p class="trace-id">
           <span class="mono">{trace.id}</span>
-          <CopyButton value={trace.id} what="the trace id" />
+          <CopyButton value={trace.id} what="trace ID" />
           <a href={`/api/traces/${trace.id}`}>JSON</a>
           <button type="button" class="quiet" onClick={onRefresh}>
             Refresh
@@ -78,7 +78,7 @@ function Shares({ trace }: { trace: Trace }) {
   const colors = serviceColors.assign(trace.services.map(({ service }) => service));
   const total = trace.services.reduce((sum, share) => sum + share.selfTime, 0);
   const describe = ({ service, selfTime, spans }: ServiceShare) =>
-    `${service}: ${formatDuration(selfTime)} of its own time in ${plural(spans, "span")}`;
+    `${service}: ${formatDuration(selfTime)} self time in ${plural(spans, "span")}`;
   return (
     <section class="shares" aria-label="Time by service">
       <div class="shares-bar" aria-hidden="true">
@@ -123,15 +123,15 @@ function Remarks({ trace, correctSkew, onCorrectSkew }: RemarksProps) {
     <div class="remarks">
       {trace.orphans > 0 && (
         <p>
-          {plural(trace.orphans, "span")} {trace.orphans === 1 ? "names a parent" : "name parents"} that{" "}
-          {trace.orphans === 1 ? "is" : "are"} not here (not arrived yet, not sampled, or still running), and{" "}
-          {trace.orphans === 1 ? "stands" : "stand"} at the top level.
+          {plural(trace.orphans, "span")} {trace.orphans === 1 ? "references a parent" : "reference parents"} that{" "}
+          {trace.orphans === 1 ? "is" : "are"} missing (not received yet, not sampled, or still running) and{" "}
+          {trace.orphans === 1 ? "is shown" : "are shown"} at the top level.
         </p>
       )}
       {trace.shifts.length > 0 && (
         <p>
-          Clocks differ: spans of {trace.shifts.map(({ service, shift }) => `${service} (by ${formatDuration(shift)})`).join(", ")}{" "}
-          began before their callers and are drawn later than recorded.{" "}
+          Clock skew detected: spans from {trace.shifts.map(({ service, shift }) => `${service} (by ${formatDuration(shift)})`).join(", ")}{" "}
+          started before their callers and have been shifted later.{" "}
           <button type="button" class="quiet" onClick={() => onCorrectSkew(false)}>
             Show as recorded
           </button>
@@ -139,9 +139,9 @@ function Remarks({ trace, correctSkew, onCorrectSkew }: RemarksProps) {
       )}
       {!correctSkew && (
         <p>
-          Times are shown as recorded, without regard to differing clocks.{" "}
+          Times are shown as recorded, without clock skew adjustment.{" "}
           <button type="button" class="quiet" onClick={() => onCorrectSkew(true)}>
-            Correct them
+            Adjust for clock skew
           </button>
         </p>
       )}

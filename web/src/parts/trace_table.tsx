@@ -108,7 +108,7 @@ function TraceRow({ summary, longest, colors, now }: TraceRowProps) {
           <span class="operation">{summary.operation || "(no name)"}</span>
         </a>
         {summary.orphans > 0 && (
-          <span class="tag" title="Some spans name a parent that has not arrived">
+          <span class="tag" title="Some parent spans have not been received">
             incomplete
           </span>
         )}

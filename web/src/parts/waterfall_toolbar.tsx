@@ -37,14 +37,14 @@ export function WaterfallToolbar({ trace, onFound, onGo, onFoldAll, onUnfoldAll 
     <div class="toolbar" role="toolbar" aria-label="Waterfall">
       <input
         type="search"
-        aria-label="Find spans by service, operation, tag or id; Enter goes to the next"
+        aria-label="Find spans by service, operation, tag or ID; press Enter for the next result"
         placeholder="Find spans: name, tag=value, error"
         value={query}
         onInput={(event) => change(event.currentTarget.value)}
         onKeyDown={onKeyDown}
       />
       <span class="found" role="status">
-        {query.trim() !== "" && (at < 0 ? plural(found.length, "hit") : `${at + 1} of ${found.length}`)}
+        {query.trim() !== "" && (at < 0 ? plural(found.length, "result") : `${at + 1} of ${found.length}`)}
       </span>
       {found.length > 0 && (
         <>
@@ -59,14 +59,14 @@ export function WaterfallToolbar({ trace, onFound, onGo, onFoldAll, onUnfoldAll 
       <span class="spring" />
       {trace.errors > 0 && query.trim() !== "error" && (
         <button type="button" class="quiet" onClick={() => change("error")}>
-          Mark errors
+          Highlight errors
         </button>
       )}
       <button type="button" class="quiet" onClick={onUnfoldAll}>
-        Unfold all
+        Expand all
       </button>
       <button type="button" class="quiet" onClick={onFoldAll}>
-        Fold all
+        Collapse all
       </button>
     </div>
   );

@@ -76,7 +76,7 @@ export function WaterfallView({ trace, opened }: { trace: Trace; opened: string 
       <div class="grid" role="treegrid" aria-label="Spans" aria-rowcount={rows.length} ref={grid}>
         <div class="axis" role="row">
           <div role="columnheader">Service and operation</div>
-          <div role="columnheader" class="ticks" aria-label="Time line">
+          <div role="columnheader" class="ticks" aria-label="Timeline">
             {ticks.map((tick) => (
               <span key={tick} class={tickLabel(tick, trace.duration)} style={{ left: position(tick, trace) }}>
                 {tick === 0 ? "0" : formatDuration(tick)}

@@ -62,7 +62,7 @@ describe("services", () => {
   test("that were never read say what to do, and appear by themselves", async () => {
     server.served.failing = { prefix: "/api/registry", status: 503, message: "the registry does not answer" };
     await open("#/services");
-    await page.untilText("The registry could not be read");
+    await page.untilText("Could not read the registry");
     server.served.failing = null;
     await page.click(".notice button");
     await page.untilText("127.0.0.1:40031");
@@ -129,7 +129,7 @@ describe("traces", () => {
     await open("#/traces");
     await page.type(".search input:not([type=checkbox])", "soon");
     await page.press("Enter");
-    await page.untilText("Write it as 500us, 5ms or 1.5s.");
+    await page.untilText("Enter a duration such as 500us, 5ms or 1.5s.");
   });
 
   test("are sorted by a click on a column", async () => {
@@ -142,13 +142,13 @@ describe("traces", () => {
 
   test("that are none say how to make one, or how to search wider", async () => {
     await open("#/traces?service=user&minDuration=10s");
-    await page.untilText("No trace matches");
+    await page.untilText("No matching traces");
     await page.click(".choices a:last-child");
     await page.until(`document.querySelector(".traces tbody tr")`);
     server.served.traces = [];
     await page.goto("about:blank");
     await page.goto(`${base}/#/traces`);
-    await page.untilText("No span has arrived yet");
+    await page.untilText("No spans received yet");
   });
 
   test("come by themselves while live", async () => {
@@ -235,7 +235,7 @@ describe("a trace", () => {
 
   test("marks what a search finds and goes to it, also below a fold", async () => {
     await open(`#/trace/${kOrderTrace}`);
-    await page.untilText("Fold all");
+    await page.untilText("Collapse all");
     await page.evaluate(`document.querySelector(".toolbar").lastElementChild.click()`);
     await page.until(`document.querySelectorAll(".span-row").length === 1`);
     await page.type(".waterfall input", "db.synchronous=full");
@@ -246,7 +246,7 @@ describe("a trace", () => {
 
   test("with skewed clocks is corrected, says so, and can be seen as recorded", async () => {
     await open(`#/trace/${kSkewedTrace}`);
-    await page.untilText("Clocks differ");
+    await page.untilText("Clock skew detected");
     await page.click(".remarks button");
     await page.untilText("as recorded");
     expect(await page.count(".span-row")).toBe(11);
@@ -254,7 +254,7 @@ describe("a trace", () => {
 
   test("with a missing span is drawn and says what is missing", async () => {
     await open(`#/trace/${kOrphanTrace}`);
-    await page.untilText("names a parent that is not here");
+    await page.untilText("references a parent that is missing");
     expect(await page.count(".span-row")).toBe(10);
   });
 
@@ -268,7 +268,7 @@ describe("a trace", () => {
   test("that has not arrived is waited for", async () => {
     const id = "cd".repeat(16);
     await open(`#/trace/${id}`);
-    await page.untilText("Waiting for the spans");
+    await page.untilText("Waiting for spans");
     server.served.traces.push(orderTrace(new Random(5), Date.now() * 1000, { id }));
     await page.until(`document.querySelectorAll(".span-row").length === 11`);
   });
@@ -298,7 +298,7 @@ describe("the page", () => {
 
   test("leads on from an address that it does not know", async () => {
     await open("#/nowhere");
-    await page.untilText("There is no such page");
+    await page.untilText("Page not found");
   });
 
   test("scrolls nowhere sideways on a narrow screen", async () => {

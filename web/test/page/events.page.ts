@@ -95,7 +95,7 @@ describe("the events of a trace", () => {
   test("tell by words and not by colour alone what went wrong", async () => {
     await openEvents(kEventsTrace, 7);
     const graph = await page.text(".event-graph");
-    for (const word of ["ok, attempt 3", "dead letter", "duplicate, dropped", "most likely never sent", "not handled yet", "and 1 more"]) {
+    for (const word of ["ok, attempt 3", "dead letter", "duplicate, dropped", "probably never sent", "not handled yet", "and 1 more"]) {
       expect(graph).toContain(word);
     }
     expect(await page.count(".event-card .error-mark")).toBe(1);
@@ -108,7 +108,7 @@ describe("the events of a trace", () => {
     await page.until(`document.querySelectorAll("table.events tbody tr").length === 1`);
     expect(await page.text("table.events tbody")).toContain("dead letter");
     expect(await page.count(".event-card.faint")).toBe(6);
-    expect(await page.text(".lineage .found")).toBe("1 hit");
+    expect(await page.text(".lineage .found")).toBe("1 result");
   });
 
   test("open with a click, say all that is known, and the address names the open one", async () => {
@@ -116,7 +116,7 @@ describe("the events of a trace", () => {
     await page.click(`.event-card[aria-level="2"]`);
     await page.until(`document.querySelector(".event-detail")`);
     const detail = await page.text(".event-detail");
-    for (const text of ["shop.StockReserved", "/shop/inventory", "ord_7f3a", "UNAVAILABLE: the bank does not answer", "failed, tried again", "OrderAccepted"]) {
+    for (const text of ["shop.StockReserved", "/shop/inventory", "ord_7f3a", "UNAVAILABLE: the bank does not answer", "failed, retried", "OrderAccepted"]) {
       expect(detail).toContain(text);
     }
     expect(await page.count(".attempts tbody tr")).toBe(3);
@@ -163,7 +163,7 @@ describe("the events of a trace", () => {
     await openEvents(kEventsTrace, 7);
     const rows = await page.evaluate<string[]>(`[...document.querySelectorAll(".events tbody tr")].map(r => r.innerText)`);
     expect(rows).toHaveLength(7);
-    expect(rows[1]).toContain("OrderAccepted, 15.9 ms before");
+    expect(rows[1]).toContain("OrderAccepted, 15.9 ms earlier");
     expect(rows[3]).toContain("mail in 9 ms: dead letter, attempt 8");
     await page.click(".events tbody tr:nth-child(5) button");
     await page.until(`document.querySelector(".event-detail h2")?.innerText === "PointsCredited"`);
@@ -210,13 +210,13 @@ describe("the events of a trace", () => {
 describe("a trace without a graph", () => {
   test("says that it has no events", async () => {
     await open(`#/trace/${kOrderTrace}/events`);
-    await page.untilText("No event in this trace");
+    await page.untilText("No events in this trace");
   });
 
   test("says so where the trace store knows of none, and why it cannot be read", async () => {
     server.served.failing = { prefix: "/api/lineage", status: 404, message: "no such path" };
     await open(`#/trace/${kEventsTrace}/events`);
-    await page.untilText("does not answer /api/lineage");
+    await page.untilText("does not support /api/lineage");
     expect(await page.count(".views a")).toBe(2);
     await page.close();
     server.served.failing = { prefix: "/api/lineage", status: 503, message: "the trace store cannot be reached" };
