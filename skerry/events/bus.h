@@ -84,7 +84,7 @@ class Bus {
   /// outbox instead. Errors: those of make_event; UNAVAILABLE if Kafka does not respond in time, in which case the
   /// event may still be published.
   template <EventMessage M>
-  Task<> publish(const M& message, std::string key, PublishOptions options = {}) {
+  SKERRY_COPIES_ARGUMENTS Task<> publish(const M& message, std::string key, PublishOptions options = {}) {
     return send(make_event(message, source(), std::move(key), std::move(options)));
   }
   Task<> publish(OutgoingEvent event) { return send(std::move(event)); }

@@ -80,7 +80,8 @@ class Outbox {
   /// Publishes the message when `tx` commits. `tx` must belong to this outbox's database. The publishing span is stored
   /// in the row and becomes the parent of the handlers' spans. Errors: those of make_event and of the database.
   template <EventMessage M>
-  Task<> publish(sql::Transaction& tx, const M& message, std::string key, PublishOptions options = {}) {
+  SKERRY_COPIES_ARGUMENTS Task<> publish(sql::Transaction& tx, const M& message, std::string key,
+                                         PublishOptions options = {}) {
     return store(tx, make_event(message, source(), std::move(key), std::move(options)));
   }
   /// Publishes an existing event, replacing its span with the publishing span. `tx` must outlive the task.

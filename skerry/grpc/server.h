@@ -75,7 +75,7 @@ class Server {
   /// an unsupported content type, 405 for an HTTP method other than POST, 505 for gRPC over HTTP/1.1, and otherwise as
   /// the protocol specifies. Cancelling the task cancels the service method. The request is moved from before handle()
   /// returns. The server must outlive the response.
-  Task<http::Response> handle(http::Request&& request);
+  SKERRY_COPIES_ARGUMENTS Task<http::Response> handle(http::Request&& request);
 
   /// Adds a route for each method and each google.api.http annotation, so that middleware such as CORS
   /// (skerry/grpc/cors.h) also applies to calls from browsers. Native gRPC does not need this. Call it after the last

@@ -55,11 +55,11 @@ Task<T> get_json(Client& client, std::string uri) {
 
 /// Sends `content` and parses the response as a T. If T is void, the response body is ignored.
 template <class T = void, JsonContent C>
-Task<T> send_json(Client& client, std::string method, std::string uri, const C& content) {
+SKERRY_COPIES_ARGUMENTS Task<T> send_json(Client& client, std::string method, std::string uri, const C& content) {
   return internal::json_answer<T>(internal::exchange_json(client, std::move(method), std::move(uri), to_json(content)));
 }
 template <class T = void, JsonContent C>
-Task<T> post_json(Client& client, std::string uri, const C& content) {
+SKERRY_COPIES_ARGUMENTS Task<T> post_json(Client& client, std::string uri, const C& content) {
   return send_json<T>(client, "POST", std::move(uri), content);
 }
 

@@ -31,10 +31,12 @@ class Next {
   explicit Next(const Handler& handler) : handler_(&handler) {}
 
   /// Runs the rest of the chain and propagates its error.
-  Task<Response> operator()(Request&& request) const { return (*handler_)(std::move(request)); }
+  SKERRY_COPIES_ARGUMENTS Task<Response> operator()(Request&& request) const { return (*handler_)(std::move(request)); }
   /// Runs the rest of the chain and converts an error with error_response. A panic still propagates to the server,
   /// which responds with 500.
-  Task<Response> respond(Request&& request) const { return answered((*handler_)(std::move(request))); }
+  SKERRY_COPIES_ARGUMENTS Task<Response> respond(Request&& request) const {
+    return answered((*handler_)(std::move(request)));
+  }
 
  private:
   static Task<Response> answered(Task<Response> response);

@@ -167,7 +167,7 @@ template <class F, class R, class... A>
 class TypedHandler {
  public:
   explicit TypedHandler(F function) : function_(std::move(function)) {}
-  Task<Response> operator()(Request&& request) const {
+  SKERRY_COPIES_ARGUMENTS Task<Response> operator()(Request&& request) const {
     return call(&function_, std::move(request), std::index_sequence_for<A...>());
   }
 

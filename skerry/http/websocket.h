@@ -69,7 +69,8 @@ class WebSocket {
 
   /// Connects with the resolver, proxies and TLS settings of `client`, ignoring those in `options`. This lets
   /// ws://order/feed find a service in the registry.
-  static Task<WebSocket> connect(const Client& client, std::string url, WebSocketClientOptions options = {});
+  SKERRY_COPIES_ARGUMENTS static Task<WebSocket> connect(const Client& client, std::string url,
+                                                         WebSocketClientOptions options = {});
 
   explicit WebSocket(std::shared_ptr<internal::WebSocketSession> session);
   WebSocket(WebSocket&&) noexcept;

@@ -50,7 +50,7 @@ std::invoke_result_t<F&> call_within(std::chrono::nanoseconds limit, F f) {
 /// Calls the last argument through the policies before it. Lvalue arguments must outlive the task; the task owns the
 /// others.
 template <class... Layers>
-internal::LayeredTask<Layers...> call_through(Layers&&... layers) {
+SKERRY_COPIES_ARGUMENTS internal::LayeredTask<Layers...> call_through(Layers&&... layers) {
   return internal::call_layers<Layers...>({std::forward<Layers>(layers)...});
 }
 

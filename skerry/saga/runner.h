@@ -87,7 +87,7 @@ class Runner {
   /// is invalid UTF-8; NOT_FOUND for an unknown definition; INTERNAL if T is not the definition's type; any error of
   /// the first commands.
   template <class T>
-  Task<> start(sql::Transaction& tx, std::string definition, std::string id, const T& data) {
+  SKERRY_COPIES_ARGUMENTS Task<> start(sql::Transaction& tx, std::string definition, std::string id, const T& data) {
     return start_erased(tx, std::move(definition), std::move(id), to_json(data), internal::type_of<T>());
   }
 

@@ -64,7 +64,7 @@ class Accepted(running.EndToEnd):
         self.assertEqual((far.status, far.json["status"]), (201, "accepted"))
         refused = self.state(far.headers["location"], ("refused",))
         self.assertEqual(refused["reason"], "ADDRESS_NOT_SERVED")
-        self.assertIn("nothing is sent to", refused["message"])
+        self.assertIn("is not served", refused["message"])
         other = self.shop.request("POST", "/api/shipments", {"order_id": "s1", "user_id": "u2"})
         self.assert_error(other, 409, "ALREADY_EXISTS")
 

@@ -98,11 +98,11 @@ class InTheBrowser(running.EndToEnd):
     def test_a_trace_that_is_not_there_is_told_so(self):
         page = self.open(f"#/trace/{UNKNOWN_TRACE}")
         # Spans may be on their way, so it is waited for first.
-        page.wait_for_text("Waiting for the spans of this trace")
-        page.wait_for_text("There is no such trace")
+        page.wait_for_text("Waiting for spans")
+        page.wait_for_text("Trace not found")
         self.assertIn(UNKNOWN_TRACE, page.text("main"))
         self.assertIn("x-trace-id", page.text("main"))
-        self.assertIn("Search the traces", page.texts("main a"))
+        self.assertIn("Search traces", page.texts("main a"))
         # All that is reported is the dashboard's own 404.
         self.assertEqual([p for p in page.problems if "404" not in p or UNKNOWN_TRACE not in p], [])
 

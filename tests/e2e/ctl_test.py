@@ -111,7 +111,7 @@ class Sagas(Ctl):
         self.be("well")
         self.assertEqual(self.done("saga", "retry", "s1"), "clinic s1: running\n")
         wait_until("it is completed", lambda: self.sagas()["s1"]["state"] == "completed")
-        self.assertIn("nothing of it waits", self.refused(1, "saga", "retry", "s1"))
+        self.assertIn("no step is stuck or waiting", self.refused(1, "saga", "retry", "s1"))
         self.assertEqual(self.told("saga", "retry", "--all")["sagas"],
                          [{"id": "s2", "service": "clinic", "state": "running"}])
         wait_until("no saga is stuck", lambda: not self.sagas("--state", "stuck"))
@@ -124,7 +124,7 @@ class Sagas(Ctl):
 
     def test_what_does_not_exist_is_named(self):
         self.assertIn('no saga "s9" in clinic', self.refused(1, "saga", "show", "s9"))
-        self.assertIn("no service clinik is registered; there are: clinic",
+        self.assertIn("service clinik is not registered; registered services: clinic",
                       self.refused(1, "saga", "list", "--service", "clinik"))
         self.assertIn("has no sagas", self.refused(1, "saga", "list", "--service", "gateway"))
 
@@ -137,7 +137,7 @@ class Sagas(Ctl):
 
 class WrongUse(Ctl):
     def test_a_wrong_command_line_is_refused(self):
-        self.assertIn("skerry ctl: there is no command 'dql'; see skerry ctl --help",
+        self.assertIn("skerry ctl: unknown command 'dql'; see skerry ctl --help",
                       self.refused(2, "dql", data=False))
         self.assertIn("--all", self.refused(2, "dlq", "redrive", TOPIC, GROUP))
         self.assertIn("--all", self.refused(2, "saga", "compensate"))
@@ -148,7 +148,7 @@ class WrongUse(Ctl):
     def test_a_system_that_is_not_there_is_told(self):
         with tempfile.TemporaryDirectory() as nothing:
             for words in (("dlq", "list"), ("saga", "list")):
-                self.assertIn("no platform runs", self.refused(1, *words, data=nothing))
+                self.assertIn("no platform is running", self.refused(1, *words, data=nothing))
         self.assertIn("broker 127.0.0.1:1: ", self.refused(1, "dlq", "list", "--kafka", "127.0.0.1:1"))
         self.assertIn("registry: ", self.refused(1, "saga", "list", "--etcd", "http://127.0.0.1:1"))
         self.assertIn("--kafka", self.refused(2, "dlq", "list", "--kafka", "none"))

@@ -185,7 +185,7 @@ class Signals(DevTest):
 
     def test_inherited_signal_settings_do_not_affect_supervision(self) -> None:
         self.start(self.script("kill -PIPE $$; exit 3"), launcher=["env", "--ignore-signal=CHLD"],
-                   until="was ended by signal 13")
+                   until="was terminated by signal 13")
         self.assertEqual(self.dev.wait(LIMIT_SECONDS), 1)
 
     def test_exit_codes_do_not_depend_on_standard_error(self) -> None:
@@ -209,7 +209,7 @@ class Startup(DevTest):
 
     def test_a_broken_service_leaves_the_rest_running_and_can_recover(self) -> None:
         self.start(self.script("echo disk on fire; exit 3", "broken"), self.script(self.HANGS),
-                   until="^broken-1 does not start.*code 3.*\n +disk on fire")
+                   until="^broken-1 failed to start.*code 3.*\n +disk on fire")
         self.assertFalse(self.endpoints_file.exists())
         (self.folder / "go").touch()
         self.logged("^running without broken-1: gateway")

@@ -114,7 +114,7 @@ class Documents(EndToEnd):
             before = len(reports())
             value = base64.b64encode(json.dumps({"processing_time_ms": number}).encode(encoding)).decode()
             self.shop.request("POST", "/v3/kv/put", {"key": key, "value": value}, to="etcd")
-            self.assertNotIn("refused", wait_until("a report", lambda before=before: reports()[before:])[0])
+            self.assertNotIn("rejected", wait_until("a report", lambda before=before: reports()[before:])[0])
 
     def test_json_bodies_may_begin_with_a_byte_order_mark(self) -> None:
         (user,) = self.shop.instances("user").values()

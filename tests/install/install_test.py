@@ -53,7 +53,7 @@ class InstallTest(unittest.TestCase):
         proto = source / "greeter.proto"
         changed = proto.read_text(encoding="utf-8").replace("string name = 1", "string name = 2")
         proto.write_text(changed, encoding="utf-8")
-        with self.assertRaisesRegex(AssertionError, "consumer.GreetRequest.name is gone"):
+        with self.assertRaisesRegex(AssertionError, "consumer.GreetRequest.name was removed"):
             run("cmake", "--build", build, "--target", "greeter_proto")
 
     def test_installs_exactly_the_public_internal_forwarding_and_generated_headers(self) -> None:
