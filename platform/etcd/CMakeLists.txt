@@ -36,7 +36,7 @@ skerry_library(platform_etcd
     storage/durable_log_test.cc storage/recovery_model_test.cc storage/snapshot_file_test.cc
     storage/snapshot_source_test.cc
     watch/watch_hub_model_test.cc watch/watch_hub_test.cc watch/watcher_index_test.cc
-  TEST_DEPS skerry::net_testing skerry::sim skerry_grpc_services_proto)
+  TEST_DEPS skerry::testing skerry::sim skerry_grpc_services_proto)
 skerry_header_samples(platform_etcd SRC header_samples.cc)
 
 skerry_fuzzer(etcd_database SRC backup/database_fuzzer.cc DEPS skerry::platform_etcd

@@ -24,7 +24,7 @@ skerry_library(http
         server/attack_limits_test.cc server/attack_memory_test.cc server/http1_test.cc server/http2_test.cc
         server/limits_test.cc server/stop_test.cc server/stream_test.cc server/upgrade_test.cc transport/tls_test.cc
         websocket/attack_test.cc websocket/reader_test.cc
-  TEST_DEPS skerry::disk skerry::net_testing skerry::sim PkgConfig::nghttp2)
+  TEST_DEPS skerry::disk skerry::testing skerry::sim PkgConfig::nghttp2)
 skerry_header_samples(http SRC header_samples.cc)
 skerry_misuse_test(http SRC routes_misuse.cc)
 

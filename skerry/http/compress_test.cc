@@ -5,16 +5,16 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/http/compression/content_coding.h"
-#include "skerry/http/testing/handler.h"
 #include "skerry/http/testing/socket.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::http {
 namespace {
 
 using internal::ContentCoding;
-using testing::ask;
-using testing::header;
-using testing::make_request;
+using skerry::testing::header;
+using skerry::testing::make_request;
+using skerry::testing::send_request;
 using testing::run_served;
 using testing::Served;
 
@@ -86,18 +86,19 @@ TEST(Compress, text_is_compressed_for_who_takes_it) {
   });
   for (const ContentCoding coding : kCodings) {
     const std::string_view name = internal::coding_name(coding);
-    const Response response = ask(routes, "GET", "/text/html", {{"accept-encoding", name}});
+    const Response response = send_request(routes, "GET", "/text/html", {{"accept-encoding", name}});
     EXPECT_EQ(header(response, "content-encoding"), name);
     EXPECT_EQ(header(response, "vary"), "accept-encoding");
     EXPECT_EQ(header(response, "etag"), "W/\"1\"");
     EXPECT_LT(response.body.bytes().size(), long_text().size() / 2);
     EXPECT_TRUE(decode(coding, response.body.bytes()) == long_text());
   }
-  const Response plain = ask(routes, "GET", "/text/html");
+  const Response plain = send_request(routes, "GET", "/text/html");
   EXPECT_EQ(header(plain, "content-encoding"), "(none)");
   EXPECT_EQ(header(plain, "vary"), "accept-encoding");
   EXPECT_EQ(header(plain, "etag"), "\"1\"");
-  EXPECT_EQ(header(ask(routes, "GET", "/image/png", {{"accept-encoding", "gzip"}}), "content-encoding"), "(none)");
+  EXPECT_EQ(header(send_request(routes, "GET", "/image/png", {{"accept-encoding", "gzip"}}), "content-encoding"),
+            "(none)");
 }
 
 TEST(Compress, what_would_not_gain_or_must_not_change_stays_as_it_is) {
@@ -114,9 +115,9 @@ TEST(Compress, what_would_not_gain_or_must_not_change_stays_as_it_is) {
     co_await response.headers.set("cache-control", "private, no-transform");
     co_return std::move(response);
   });
-  EXPECT_EQ(ask(routes, "GET", "/short", {{"accept-encoding", "gzip"}}).body.bytes(), "short");
-  EXPECT_TRUE(ask(routes, "GET", "/done", {{"accept-encoding", "gzip"}}).body.bytes() == long_text());
-  EXPECT_TRUE(ask(routes, "GET", "/fixed", {{"accept-encoding", "gzip"}}).body.bytes() == long_text());
+  EXPECT_EQ(send_request(routes, "GET", "/short", {{"accept-encoding", "gzip"}}).body.bytes(), "short");
+  EXPECT_TRUE(send_request(routes, "GET", "/done", {{"accept-encoding", "gzip"}}).body.bytes() == long_text());
+  EXPECT_TRUE(send_request(routes, "GET", "/fixed", {{"accept-encoding", "gzip"}}).body.bytes() == long_text());
 }
 
 TEST(Compress, what_is_streamed_arrives_before_the_end) {
@@ -163,7 +164,7 @@ TEST(Decompress, bodies_are_restored_up_to_their_limit) {
     co_return text(std::to_string((co_await request.body.read_all(100 << 20)).size()));
   });
   const auto post = [&](std::string_view coding, std::string body) {
-    return ask(routes, make_request("POST", "/", {{"content-encoding", coding}}, std::move(body)));
+    return send_request(routes, make_request("POST", "/", {{"content-encoding", coding}}, std::move(body)));
   };
   for (const ContentCoding coding : kCodings) {
     const std::string_view name = internal::coding_name(coding);

@@ -3,12 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/http/testing/handler.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::http {
 namespace {
 
-using testing::make_request;
+using skerry::testing::make_request;
 
 constexpr std::string_view kTime = "Sun, 06 Nov 1994 08:49:37 GMT";
 constexpr std::string_view kEarlier = "Sun, 06 Nov 1994 08:49:36 GMT";
@@ -19,7 +19,7 @@ const Validators& current() {
 }
 
 /// The status that the conditions settle the request with; 200 for none.
-int outcome(std::string method, testing::FieldList fields, const Validators& validators = current()) {
+int outcome(std::string method, skerry::testing::HeaderList fields, const Validators& validators = current()) {
   const std::optional<Response> settled = check_conditions(make_request(std::move(method), "/", fields), validators);
   return settled ? settled->status : 200;
 }

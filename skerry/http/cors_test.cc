@@ -3,13 +3,13 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/http/testing/handler.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::http {
 namespace {
 
-using testing::ask;
-using testing::header;
+using skerry::testing::header;
+using skerry::testing::send_request;
 
 constexpr std::string_view kShop = "https://shop.example";
 
@@ -23,7 +23,7 @@ TEST(Cors, a_page_of_an_allowed_origin_may_read_answers_and_errors) {
   routes.use(cors({.origins = {std::string(kShop)}, .exposed_headers = {"x-total"}, .credentials = true}));
   routes.get("/users/{id}", answer_user);
   for (const auto& [target, status] : {std::pair("/users/1", 200), {"/users/0", 404}, {"/nowhere", 404}}) {
-    const Response response = ask(routes, "GET", target, {{"origin", kShop}});
+    const Response response = send_request(routes, "GET", target, {{"origin", kShop}});
     EXPECT_EQ(response.status, status);
     EXPECT_EQ(header(response, "access-control-allow-origin"), kShop);
     EXPECT_EQ(header(response, "access-control-allow-credentials"), "true");
@@ -31,7 +31,7 @@ TEST(Cors, a_page_of_an_allowed_origin_may_read_answers_and_errors) {
     EXPECT_EQ(header(response, "vary"), "origin");
   }
   for (const std::string_view origin : {"https://evil.example", "null", "https://shop.example.evil.example"}) {
-    const Response response = ask(routes, "GET", "/users/1", {{"origin", origin}});
+    const Response response = send_request(routes, "GET", "/users/1", {{"origin", origin}});
     EXPECT_EQ(header(response, "access-control-allow-origin"), "(none)");
     EXPECT_EQ(header(response, "vary"), "origin") << "a cache must not give it to the shop";
   }
@@ -45,14 +45,14 @@ TEST(Cors, a_preflight_request_is_answered_by_the_policy_of_the_route_that_it_is
   open.put("/users/{id}", answer_user);
   routes.put("/closed", answer_user);
   const Response open_answer =
-      ask(routes, "OPTIONS", "/open/users/1", {{"origin", kShop}, {"access-control-request-method", "PUT"}});
+      send_request(routes, "OPTIONS", "/open/users/1", {{"origin", kShop}, {"access-control-request-method", "PUT"}});
   EXPECT_EQ(open_answer.status, 204);
   EXPECT_EQ(header(open_answer, "access-control-allow-origin"), "*");
   EXPECT_EQ(header(open_answer, "access-control-allow-methods"), "PUT");
   EXPECT_EQ(header(open_answer, "access-control-allow-headers"), "authorization, content-type");
   EXPECT_EQ(header(open_answer, "access-control-max-age"), "600");
   const Response closed =
-      ask(routes, "OPTIONS", "/closed", {{"origin", kShop}, {"access-control-request-method", "PUT"}});
+      send_request(routes, "OPTIONS", "/closed", {{"origin", kShop}, {"access-control-request-method", "PUT"}});
   EXPECT_EQ(header(closed, "access-control-allow-origin"), "(none)");
 }
 

@@ -8,15 +8,15 @@
 
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/conditional.h"
-#include "skerry/http/testing/handler.h"
 #include "skerry/http/testing/socket.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::http {
 namespace {
 
 namespace fs = std::filesystem;
-using testing::ask;
-using testing::header;
+using skerry::testing::header;
+using skerry::testing::send_request;
 using testing::Served;
 
 /// A folder of files, and beside it what nobody may see.
@@ -47,7 +47,7 @@ class Files : public ::testing::TestWithParam<Protocol> {
 };
 
 TEST_F(Files, are_answered_with_their_type_and_version) {
-  const Response response = ask(serve({.cache_control = "max-age=60"}), "GET", "/f/a%20b.txt");
+  const Response response = send_request(serve({.cache_control = "max-age=60"}), "GET", "/f/a%20b.txt");
   EXPECT_EQ(response.status, 200);
   EXPECT_EQ(response.body.bytes(), "0123456789");
   EXPECT_EQ(header(response, "content-type"), "text/plain; charset=utf-8");
@@ -56,10 +56,10 @@ TEST_F(Files, are_answered_with_their_type_and_version) {
   EXPECT_EQ(header(response, "x-content-type-options"), "nosniff");
   EXPECT_TRUE(parse_http_date(header(response, "last-modified")));
   const std::string tag = header(response, "etag");
-  EXPECT_EQ(ask(routes_, "GET", "/f/a%20b.txt", {{"if-none-match", tag}}).status, 304);
+  EXPECT_EQ(send_request(routes_, "GET", "/f/a%20b.txt", {{"if-none-match", tag}}).status, 304);
   write("site/a b.txt", "other");
-  EXPECT_EQ(ask(routes_, "GET", "/f/a%20b.txt", {{"if-none-match", tag}}).body.bytes(), "other");
-  EXPECT_EQ(ask(routes_, "POST", "/f/a%20b.txt").status, 405);
+  EXPECT_EQ(send_request(routes_, "GET", "/f/a%20b.txt", {{"if-none-match", tag}}).body.bytes(), "other");
+  EXPECT_EQ(send_request(routes_, "POST", "/f/a%20b.txt").status, 405);
 }
 
 TEST_F(Files, nothing_outside_of_the_folder_is_reached) {
@@ -71,12 +71,12 @@ TEST_F(Files, nothing_outside_of_the_folder_is_reached) {
                              "/f/docs/../../outside.txt", "/f//etc/passwd", "/f/%2fetc/passwd", "/f/docs//index.html",
                              "/f/./index.html", "/f/link.txt", "/f/up/outside.txt", "/f/absolute.html", "/f/.secret",
                              "/f/index.html/", "/f/index.html/x", "/f/missing", "/f/docs%2Findex.html"}) {
-    const Response response = ask(routes_, "GET", target);
+    const Response response = send_request(routes_, "GET", target);
     EXPECT_EQ(response.status, 404) << target;
     EXPECT_EQ(response.body.bytes().find("outside\""), std::string::npos) << target;
   }
-  EXPECT_EQ(ask(routes_, "GET", "/f/index.html%00.txt").status, 400);
-  EXPECT_EQ(ask(routes_, "GET", "/f/.well-known/security.txt").status, 200);
+  EXPECT_EQ(send_request(routes_, "GET", "/f/index.html%00.txt").status, 400);
+  EXPECT_EQ(send_request(routes_, "GET", "/f/.well-known/security.txt").status, 200);
 }
 
 TEST_F(Files, links_are_followed_as_far_as_they_may_be) {
@@ -86,7 +86,8 @@ TEST_F(Files, links_are_followed_as_far_as_they_may_be) {
   routes_.files("/never", root_ / "site", {.links = SymbolicLinks::kNever});
   routes_.files("/anywhere", root_ / "site", {.links = SymbolicLinks::kAnywhere});
   const auto statuses = [&](const std::string& prefix) {
-    return std::pair(ask(routes_, "GET", prefix + "/in.html").status, ask(routes_, "GET", prefix + "/out.txt").status);
+    return std::pair(send_request(routes_, "GET", prefix + "/in.html").status,
+                     send_request(routes_, "GET", prefix + "/out.txt").status);
   };
   EXPECT_EQ(statuses("/inside"), std::pair(200, 404));
   EXPECT_EQ(statuses("/never"), std::pair(404, 404));
@@ -95,25 +96,25 @@ TEST_F(Files, links_are_followed_as_far_as_they_may_be) {
 
 TEST_F(Files, what_is_neither_file_nor_folder_is_not_there) {
   ASSERT_EQ(::mkfifo((root_ / "site/pipe").c_str(), 0600), 0);
-  EXPECT_EQ(ask(serve(), "GET", "/f/pipe").status, 404);
-  EXPECT_EQ(ask(routes_, "GET", "/f/" + std::string(300, 'x')).status, 404);
+  EXPECT_EQ(send_request(serve(), "GET", "/f/pipe").status, 404);
+  EXPECT_EQ(send_request(routes_, "GET", "/f/" + std::string(300, 'x')).status, 404);
 }
 
 TEST_F(Files, a_folder_is_answered_by_its_index) {
   serve();
-  EXPECT_EQ(ask(routes_, "GET", "/f/").body.bytes(), "<title>home</title>");
-  EXPECT_EQ(ask(routes_, "GET", "/f/docs/").body.bytes(), "docs");
-  const Response bare = ask(routes_, "GET", "/f/docs?page=2");
+  EXPECT_EQ(send_request(routes_, "GET", "/f/").body.bytes(), "<title>home</title>");
+  EXPECT_EQ(send_request(routes_, "GET", "/f/docs/").body.bytes(), "docs");
+  const Response bare = send_request(routes_, "GET", "/f/docs?page=2");
   EXPECT_EQ(bare.status, 308);
   EXPECT_EQ(header(bare, "location"), "./docs/?page=2");
-  EXPECT_EQ(ask(routes_, "GET", "/f/pictures/").status, 404);
+  EXPECT_EQ(send_request(routes_, "GET", "/f/pictures/").status, 404);
 }
 
 TEST_F(Files, a_folder_may_be_listed) {
   write("site/pictures/<b>&.png", "x");
   write("site/pictures/old/a.png", "x");
   write("site/pictures/.hidden", "x");
-  const Response list = ask(serve({.listing = true}), "GET", "/f/pictures/");
+  const Response list = send_request(serve({.listing = true}), "GET", "/f/pictures/");
   EXPECT_EQ(header(list, "content-type"), "text/html; charset=utf-8");
   EXPECT_NE(list.body.bytes().find("<ul>\n<li><a href=\"./%3Cb%3E%26.png\">&lt;b>&amp;.png</a>\n"
                                    "<li><a href=\"./old/\">old/</a>\n<li><a href=\"./one.png\">one.png</a>\n</ul>"),
@@ -123,27 +124,28 @@ TEST_F(Files, a_folder_may_be_listed) {
 
 TEST_F(Files, an_application_with_its_own_routing_gets_its_page_everywhere) {
   serve({.fallback = "index.html"});
-  EXPECT_EQ(ask(routes_, "GET", "/f/orders/17").body.bytes(), "<title>home</title>");
-  EXPECT_EQ(header(ask(routes_, "GET", "/f/orders/17"), "content-type"), "text/html; charset=utf-8");
-  EXPECT_EQ(ask(routes_, "GET", "/f/docs/").body.bytes(), "docs");
+  EXPECT_EQ(send_request(routes_, "GET", "/f/orders/17").body.bytes(), "<title>home</title>");
+  EXPECT_EQ(header(send_request(routes_, "GET", "/f/orders/17"), "content-type"), "text/html; charset=utf-8");
+  EXPECT_EQ(send_request(routes_, "GET", "/f/docs/").body.bytes(), "docs");
 }
 
 TEST_F(Files, a_range_of_a_file_is_answered_alone) {
   serve();
-  const Response part = ask(routes_, "GET", "/f/a%20b.txt", {{"range", "bytes=2-4"}});
+  const Response part = send_request(routes_, "GET", "/f/a%20b.txt", {{"range", "bytes=2-4"}});
   EXPECT_EQ(part.status, 206);
   EXPECT_EQ(part.body.bytes(), "234");
   EXPECT_EQ(header(part, "content-range"), "bytes 2-4/10");
-  const Response none = ask(routes_, "GET", "/f/a%20b.txt", {{"range", "bytes=10-"}});
+  const Response none = send_request(routes_, "GET", "/f/a%20b.txt", {{"range", "bytes=10-"}});
   EXPECT_EQ(none.status, 416);
   EXPECT_EQ(header(none, "content-range"), "bytes */10");
-  const Response other = ask(routes_, "GET", "/f/a%20b.txt", {{"range", "bytes=2-4"}, {"if-range", "\"old\""}});
+  const Response other =
+      send_request(routes_, "GET", "/f/a%20b.txt", {{"range", "bytes=2-4"}, {"if-range", "\"old\""}});
   EXPECT_EQ(other.body.bytes(), "0123456789");
-  EXPECT_EQ(ask(routes_, "HEAD", "/f/a%20b.txt", {{"range", "bytes=2-4"}}).status, 200);
+  EXPECT_EQ(send_request(routes_, "HEAD", "/f/a%20b.txt", {{"range", "bytes=2-4"}}).status, 200);
 }
 
 TEST_F(Files, several_ranges_are_parts_of_one_body) {
-  const Response parts = ask(serve(), "GET", "/f/a%20b.txt", {{"range", "bytes=0-1,-2"}});
+  const Response parts = send_request(serve(), "GET", "/f/a%20b.txt", {{"range", "bytes=0-1,-2"}});
   EXPECT_EQ(parts.status, 206);
   const std::string type = header(parts, "content-type");
   const std::string start = "multipart/byteranges; boundary=";

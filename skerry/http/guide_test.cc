@@ -13,9 +13,9 @@
 #include "skerry/http/cors.h"
 #include "skerry/http/multipart.h"
 #include "skerry/http/server_sent_events.h"
-#include "skerry/http/testing/handler.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/http/websocket.h"
+#include "skerry/testing/http.h"
 
 namespace books {
 namespace {
@@ -185,9 +185,9 @@ Task<std::string> ask_own_server(http::Routes& app) {
   co_return std::move(book);
 }
 
-using http::testing::ask;
-using http::testing::header;
-using http::testing::make_request;
+using skerry::testing::header;
+using skerry::testing::make_request;
+using skerry::testing::send_request;
 
 constexpr std::pair<std::string_view, std::string_view> kJson{"content-type", "application/json"};
 
@@ -195,14 +195,15 @@ TEST(HttpGuide, typed_handlers_parse_requests_and_return_json) {
   Shelf shelf;
   http::Routes app;
   add_books(app, shelf);
-  EXPECT_EQ(ask(app, "GET", "/books/1").body.bytes(), R"({"id":1,"title":"Ulysses","genre":"novel","version":1})");
-  EXPECT_EQ(ask(app, "GET", "/books/9").status, 404);
-  EXPECT_EQ(ask(app, "GET", "/books?genre=poetry").body.bytes(),
+  EXPECT_EQ(send_request(app, "GET", "/books/1").body.bytes(),
+            R"({"id":1,"title":"Ulysses","genre":"novel","version":1})");
+  EXPECT_EQ(send_request(app, "GET", "/books/9").status, 404);
+  EXPECT_EQ(send_request(app, "GET", "/books?genre=poetry").body.bytes(),
             R"([{"id":2,"title":"Duino Elegies","genre":"poetry","version":1}])");
-  EXPECT_EQ(ask(app, "GET", "/books?limit=x").body.bytes(),
+  EXPECT_EQ(send_request(app, "GET", "/books?limit=x").body.bytes(),
             R"({"error":{"code":"INVALID_ARGUMENT","message":"limit: expected an integer, got \"x\"",)"
             R"("details":{"field":"limit"},"trace_id":""}})");
-  const http::Response made = ask(app, make_request("POST", "/books", {kJson}, R"({"title":"Dubliners"})"));
+  const http::Response made = send_request(app, make_request("POST", "/books", {kJson}, R"({"title":"Dubliners"})"));
   EXPECT_EQ(made.status, 201);
   EXPECT_EQ(header(made, "location"), "/books/3");
 }
@@ -211,18 +212,19 @@ TEST(HttpGuide, groups_have_middleware) {
   Shelf shelf;
   http::Routes app;
   add_groups(app, shelf);
-  EXPECT_EQ(ask(app, "GET", "/api/v1/books").status, 401);
-  EXPECT_EQ(ask(app, "GET", "/api/v1/books", {{"x-api-key", "secret"}}).status, 200);
+  EXPECT_EQ(send_request(app, "GET", "/api/v1/books").status, 401);
+  EXPECT_EQ(send_request(app, "GET", "/api/v1/books", {{"x-api-key", "secret"}}).status, 200);
   const std::string large = R"({"title":")" + std::string(64 << 10, 'x') + "\"}";
-  EXPECT_EQ(ask(app, make_request("POST", "/api/v1/books", {kJson, {"x-api-key", "secret"}}, large)).status, 413);
+  EXPECT_EQ(send_request(app, make_request("POST", "/api/v1/books", {kJson, {"x-api-key", "secret"}}, large)).status,
+            413);
 }
 
 TEST(HttpGuide, returns_304_when_etag_matches) {
   Shelf shelf;
   http::Routes app;
   add_current(app, shelf);
-  EXPECT_EQ(header(ask(app, "GET", "/current/1"), "etag"), "\"1\"");
-  EXPECT_EQ(ask(app, "GET", "/current/1", {{"if-none-match", "\"1\""}}).status, 304);
+  EXPECT_EQ(header(send_request(app, "GET", "/current/1"), "etag"), "\"1\"");
+  EXPECT_EQ(send_request(app, "GET", "/current/1", {{"if-none-match", "\"1\""}}).status, 304);
 }
 
 TEST(HttpGuide, accepts_uploads_and_serves_static_files) {
@@ -234,20 +236,20 @@ TEST(HttpGuide, accepts_uploads_and_serves_static_files) {
   app.files("/app", web.path(), {.fallback = "index.html", .cache_control = "max-age=60"});
   const std::string form = "--b\r\nContent-Disposition: form-data; name=cover; filename=u.png\r\n\r\npng\r\n--b--\r\n";
   const std::string type = "multipart/form-data; boundary=b";
-  EXPECT_EQ(ask(app, make_request("POST", "/covers", {{"content-type", type}}, form)).status, 204);
+  EXPECT_EQ(send_request(app, make_request("POST", "/covers", {{"content-type", type}}, form)).status, 204);
   EXPECT_EQ(covers, std::vector<std::string>{"png"});
-  EXPECT_EQ(ask(app, "GET", "/app/shelves/7").body.bytes(), "<title>books</title>");
+  EXPECT_EQ(send_request(app, "GET", "/app/shelves/7").body.bytes(), "<title>books</title>");
 }
 
 TEST(HttpGuide, sets_cookies_and_streams_bodies) {
   http::Routes app;
   add_session(app);
   add_stream(app);
-  EXPECT_EQ(header(ask(app, "POST", "/login"), "set-cookie"),
+  EXPECT_EQ(header(send_request(app, "POST", "/login"), "set-cookie"),
             "session=s1; Path=/; Max-Age=86400; Secure; HttpOnly; SameSite=Lax");
-  EXPECT_EQ(ask(app, "GET", "/me").status, 401);
-  EXPECT_EQ(ask(app, "GET", "/me", {{"cookie", "session=s1"}}).body.bytes(), "session s1");
-  EXPECT_TRUE(ask(app, "GET", "/numbers").producer);
+  EXPECT_EQ(send_request(app, "GET", "/me").status, 401);
+  EXPECT_EQ(send_request(app, "GET", "/me", {{"cookie", "session=s1"}}).body.bytes(), "session s1");
+  EXPECT_TRUE(send_request(app, "GET", "/numbers").producer);
 }
 
 TEST(HttpGuide, streams_server_sent_events) {

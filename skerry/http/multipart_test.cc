@@ -3,12 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/http/testing/handler.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::http {
 namespace {
 
-using testing::make_request;
+using skerry::testing::make_request;
 
 constexpr std::string_view kForm =
     "--xx\r\nContent-Disposition: form-data; name=\"title\"\r\n\r\nA \r\n--x title\r\n"
@@ -84,16 +84,17 @@ TEST(Multipart, a_handler_reads_fields_and_files_one_after_the_other) {
     }
     co_return text(told);
   });
-  EXPECT_EQ(testing::ask(routes, form_request(std::string(kForm))).body.bytes(),
+  EXPECT_EQ(skerry::testing::send_request(routes, form_request(std::string(kForm))).body.bytes(),
             "title(-,text/plain)A \r\n--x titlephoto(me.png,image/png)empty(-,text/plain)");
-  EXPECT_EQ(testing::ask(routes, form_request("--xx\r\n")).status, 400) << "cut off";
-  EXPECT_EQ(testing::ask(routes, form_request("--xx\r\na: b\r\n\r\n\r\n--xx--")).status, 400)
+  EXPECT_EQ(skerry::testing::send_request(routes, form_request("--xx\r\n")).status, 400) << "cut off";
+  EXPECT_EQ(skerry::testing::send_request(routes, form_request("--xx\r\na: b\r\n\r\n\r\n--xx--")).status, 400)
       << "a part without a name";
-  EXPECT_EQ(testing::ask(routes, form_request("", "multipart/form-data")).status, 400) << "no boundary";
-  EXPECT_EQ(testing::ask(routes, form_request("", "text/plain")).status, 415);
+  EXPECT_EQ(skerry::testing::send_request(routes, form_request("", "multipart/form-data")).status, 400)
+      << "no boundary";
+  EXPECT_EQ(skerry::testing::send_request(routes, form_request("", "text/plain")).status, 415);
   const std::string large =
       "--xx\r\nContent-Disposition: form-data; name=a\r\n\r\n" + std::string(101, 'a') + "\r\n--xx--";
-  EXPECT_EQ(testing::ask(routes, form_request(large)).status, 413);
+  EXPECT_EQ(skerry::testing::send_request(routes, form_request(large)).status, 413);
 }
 
 struct Title {
@@ -109,8 +110,10 @@ TEST(Multipart, a_form_without_files_becomes_a_struct) {
     return "--xx\r\nContent-Disposition: form-data; " + parameters + "\r\n\r\n" + value + "\r\n";
   };
   const std::string fields = part("name=title", "Ulysses") + part("name=pages", "730");
-  EXPECT_EQ(testing::ask(routes, form_request(fields + "--xx--")).body.bytes(), R"({"title":"Ulysses","pages":730})");
-  const Response file = testing::ask(routes, form_request(part("name=title; filename=a", "x") + "--xx--"));
+  EXPECT_EQ(skerry::testing::send_request(routes, form_request(fields + "--xx--")).body.bytes(),
+            R"({"title":"Ulysses","pages":730})");
+  const Response file =
+      skerry::testing::send_request(routes, form_request(part("name=title; filename=a", "x") + "--xx--"));
   EXPECT_EQ(file.status, 400);
   EXPECT_NE(file.body.bytes().find("title: unexpected file upload"), std::string::npos);
 }

@@ -5,15 +5,15 @@
 
 #include "skerry/async/panic.h"
 #include "skerry/async/sleep.h"
-#include "skerry/http/testing/handler.h"
 #include "skerry/resilience/retry_after.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::http {
 namespace {
 
-using testing::ask;
-using testing::header;
-using testing::make_request;
+using skerry::testing::header;
+using skerry::testing::make_request;
+using skerry::testing::send_request;
 using namespace std::chrono_literals;
 
 Task<Response> say_route(Request request) { co_return text(request.method + " " + std::string(request.route)); }
@@ -41,10 +41,10 @@ TEST(Routes, groups_have_a_prefix_and_their_own_middleware) {
   inner.post("/users", say_route);
   routes.get("/late", say_route);
   ASSERT_TRUE(routes.check());
-  EXPECT_EQ(ask(routes, "GET", "/early").body.bytes(), "GET /early");
-  EXPECT_EQ(ask(routes, "GET", "/api/users/7").body.bytes(), "a(b(d(GET /api/users/{id})))");
-  EXPECT_EQ(ask(routes, "POST", "/api/v2/users").body.bytes(), "a(b(c(POST /api/v2/users)))");
-  EXPECT_EQ(ask(routes, "GET", "/late").body.bytes(), "a(GET /late)");
+  EXPECT_EQ(send_request(routes, "GET", "/early").body.bytes(), "GET /early");
+  EXPECT_EQ(send_request(routes, "GET", "/api/users/7").body.bytes(), "a(b(d(GET /api/users/{id})))");
+  EXPECT_EQ(send_request(routes, "POST", "/api/v2/users").body.bytes(), "a(b(c(POST /api/v2/users)))");
+  EXPECT_EQ(send_request(routes, "GET", "/late").body.bytes(), "a(GET /late)");
 }
 
 TEST(Routes, middleware_may_answer_by_itself) {
@@ -54,9 +54,9 @@ TEST(Routes, middleware_may_answer_by_itself) {
     co_return co_await next(std::move(request));
   });
   routes.get("/", say_route);
-  EXPECT_EQ(ask(routes, "GET", "/").status, 401);
-  EXPECT_EQ(ask(routes, "GET", "/", {{"x-key", "1"}}).status, 200);
-  EXPECT_EQ(ask(routes, "GET", "/nowhere").status, 401) << "also where there is no route";
+  EXPECT_EQ(send_request(routes, "GET", "/").status, 401);
+  EXPECT_EQ(send_request(routes, "GET", "/", {{"x-key", "1"}}).status, 200);
+  EXPECT_EQ(send_request(routes, "GET", "/nowhere").status, 401) << "also where there is no route";
 }
 
 TEST(Routes, every_method_of_a_path_is_named_to_who_asks_or_errs) {
@@ -64,23 +64,23 @@ TEST(Routes, every_method_of_a_path_is_named_to_who_asks_or_errs) {
   routes.get("/users/{id}", say_route);
   routes.del("/users/{id}", say_route);
   routes.post("/users", say_route);
-  const Response wrong = ask(routes, "PUT", "/users/7");
+  const Response wrong = send_request(routes, "PUT", "/users/7");
   EXPECT_EQ(wrong.status, 405);
   EXPECT_EQ(header(wrong, "allow"), "DELETE, GET, HEAD, OPTIONS");
-  const Response asked = ask(routes, "OPTIONS", "/users");
+  const Response asked = send_request(routes, "OPTIONS", "/users");
   EXPECT_EQ(asked.status, 204);
   EXPECT_EQ(header(asked, "allow"), "OPTIONS, POST");
   EXPECT_EQ(asked.body.bytes(), "");
-  EXPECT_EQ(ask(routes, "OPTIONS", "*").status, 204);
-  EXPECT_EQ(ask(routes, "OPTIONS", "/nowhere").status, 404);
-  EXPECT_EQ(ask(routes, "HEAD", "/users/7").body.bytes(), "HEAD /users/{id}");
+  EXPECT_EQ(send_request(routes, "OPTIONS", "*").status, 204);
+  EXPECT_EQ(send_request(routes, "OPTIONS", "/nowhere").status, 404);
+  EXPECT_EQ(send_request(routes, "HEAD", "/users/7").body.bytes(), "HEAD /users/{id}");
 }
 
 TEST(Routes, a_route_for_options_comes_before_the_answer_that_is_made_for_it) {
   Routes routes;
   routes.get("/", say_route);
   routes.route("OPTIONS", "/", say_route);
-  EXPECT_EQ(ask(routes, "OPTIONS", "/").body.bytes(), "OPTIONS /");
+  EXPECT_EQ(send_request(routes, "OPTIONS", "/").body.bytes(), "OPTIONS /");
 }
 
 TEST(Routes, a_pattern_that_is_none_is_told_of_when_the_routes_are_checked) {
@@ -96,12 +96,12 @@ TEST(Routes, errors_may_have_a_form_of_their_own) {
   Routes routes;
   routes.use(map_errors([](const Error& error) { return text("sorry: " + error.message(), 418); }));
   routes.get("/", [](Request) -> Task<Response> { co_return retry_after(1500ms, Error::internal("no luck")); });
-  const Response response = ask(routes, "GET", "/");
+  const Response response = send_request(routes, "GET", "/");
   EXPECT_EQ(response.status, 418);
   EXPECT_EQ(response.body.bytes(), "sorry: no luck");
   EXPECT_EQ(header(response, "retry-after"), "2");
-  EXPECT_EQ(ask(routes, "GET", "/nowhere").body.bytes(), "sorry: no route for GET /nowhere");
-  const Response wrong = ask(routes, "PUT", "/");
+  EXPECT_EQ(send_request(routes, "GET", "/nowhere").body.bytes(), "sorry: no route for GET /nowhere");
+  const Response wrong = send_request(routes, "PUT", "/");
   EXPECT_EQ(wrong.body.bytes(), "sorry: method PUT is not allowed for this path");
   EXPECT_EQ(header(wrong, "allow"), "GET, HEAD, OPTIONS");
 }
@@ -113,7 +113,7 @@ TEST(Routes, a_route_may_have_a_limit_of_its_own_for_time) {
     co_return text("late");
   };
   routes.get("/slow", slow, {limit_time(1ms)});
-  EXPECT_EQ(ask(routes, "GET", "/slow").status, 504);
+  EXPECT_EQ(send_request(routes, "GET", "/slow").status, 504);
 }
 
 /// Gives "ab" again and again, of a size that nobody knows.
@@ -135,11 +135,11 @@ TEST(Routes, a_route_may_have_a_limit_of_its_own_for_bodies) {
   Routes routes;
   routes.post("/", [](Request request) -> Task<Response> { co_return text(co_await request.body.read_all(1 << 20)); },
               {limit_body(4)});
-  EXPECT_EQ(ask(routes, make_request("POST", "/", {}, "four")).body.bytes(), "four");
-  EXPECT_EQ(ask(routes, make_request("POST", "/", {}, "fives")).status, 413);
+  EXPECT_EQ(send_request(routes, make_request("POST", "/", {}, "four")).body.bytes(), "four");
+  EXPECT_EQ(send_request(routes, make_request("POST", "/", {}, "fives")).status, 413);
   const auto stream = [](int count) { return Body(std::make_unique<Pieces>(count)); };
-  EXPECT_EQ(ask(routes, make_request("POST", "/", {}, stream(2))).body.bytes(), "abab");
-  EXPECT_EQ(ask(routes, make_request("POST", "/", {}, stream(3))).status, 413);
+  EXPECT_EQ(send_request(routes, make_request("POST", "/", {}, stream(2))).body.bytes(), "abab");
+  EXPECT_EQ(send_request(routes, make_request("POST", "/", {}, stream(3))).status, 413);
 }
 
 }  // namespace

@@ -3,14 +3,14 @@
 
 #include <gtest/gtest.h>
 
-#include "skerry/http/testing/handler.h"
+#include "skerry/testing/http.h"
 
 namespace skerry::http {
 namespace {
 
-using testing::ask;
-using testing::header;
-using testing::make_request;
+using skerry::testing::header;
+using skerry::testing::make_request;
+using skerry::testing::send_request;
 
 enum class State : std::uint8_t { kOpen, kPaid };
 BOOST_DESCRIBE_ENUM(State, kOpen, kPaid)
@@ -48,12 +48,13 @@ TEST(Typed, parameters_come_from_path_and_query_and_results_go_out_as_json) {
     filter->limit += path->id;
     co_return *std::move(filter);
   });
-  const Response usual = ask(routes, "GET", "/users/7");
+  const Response usual = send_request(routes, "GET", "/users/7");
   EXPECT_EQ(header(usual, "content-type"), kJson);
   EXPECT_EQ(usual.body.bytes(), R"({"limit":27,"tag":[],"newest_first":false,"above":0.5})");
-  const Response full = ask(routes, "GET", "/users/1?limit=5&state=paid&tag=a&tag=b+c&newest_first=true&above=-2&x=y");
+  const Response full =
+      send_request(routes, "GET", "/users/1?limit=5&state=paid&tag=a&tag=b+c&newest_first=true&above=-2&x=y");
   EXPECT_EQ(full.body.bytes(), R"({"limit":6,"state":"paid","tag":["a","b c"],"newest_first":true,"above":-2})");
-  EXPECT_EQ(ask(routes, "GET", "/users/1?limit=&state=").body.bytes().substr(0, 11), R"({"limit":21)")
+  EXPECT_EQ(send_request(routes, "GET", "/users/1?limit=&state=").body.bytes().substr(0, 11), R"({"limit":21)")
       << "what was not filled in has its default";
 }
 
@@ -61,7 +62,7 @@ TEST(Typed, an_error_names_the_field_and_what_is_wrong_with_it) {
   Routes routes;
   routes.get("/users/{id}", [](FromPath<UserPath>, FromQuery<Filter>) -> Task<> { co_return; });
   const auto error_of = [&](std::string target) {
-    const Response response = ask(routes, "GET", std::move(target));
+    const Response response = send_request(routes, "GET", std::move(target));
     EXPECT_EQ(response.status, 400);
     return response.body.bytes();
   };
@@ -73,13 +74,13 @@ TEST(Typed, an_error_names_the_field_and_what_is_wrong_with_it) {
   EXPECT_NE(error_of("/users/1?state=lost").find(R"(state: expected one of \"open\", \"paid\")"), std::string::npos);
   EXPECT_NE(error_of("/users/1?newest_first=1").find("newest_first: expected true or false"), std::string::npos);
   EXPECT_NE(error_of("/users/1?limit=%zz").find("malformed escape"), std::string::npos);
-  EXPECT_EQ(ask(routes, "GET", "/users/1").status, 204) << "nothing is answered with no content";
+  EXPECT_EQ(send_request(routes, "GET", "/users/1").status, 204) << "nothing is answered with no content";
 }
 
 TEST(Typed, a_field_that_the_route_has_no_variable_for_is_a_bug) {
   Routes routes;
   routes.get("/users/{user}", [](FromPath<UserPath>) -> Task<> { co_return; });
-  const Response response = ask(routes, "GET", "/users/1");
+  const Response response = send_request(routes, "GET", "/users/1");
   EXPECT_EQ(response.status, 500);
   EXPECT_NE(response.body.bytes().find("the route /users/{user} has no variable id"), std::string::npos);
 }
@@ -91,7 +92,7 @@ TEST(Typed, a_json_body_becomes_a_struct) {
     co_return json(*item, 201);
   });
   const auto post = [&](std::string type, std::string body) {
-    return ask(routes, make_request("POST", "/items", {{"content-type", type}}, std::move(body)));
+    return send_request(routes, make_request("POST", "/items", {{"content-type", type}}, std::move(body)));
   };
   const Response made = post("application/json; charset=utf-8", R"({"sku":"pear","quantity":2})");
   EXPECT_EQ(made.status, 201);
@@ -102,15 +103,15 @@ TEST(Typed, a_json_body_becomes_a_struct) {
   const Response plain = post("text/plain", R"({"sku":"pear"})");
   EXPECT_EQ(plain.status, 415);
   EXPECT_NE(plain.body.bytes().find("content-type application/json, got text/plain"), std::string::npos);
-  EXPECT_EQ(ask(routes, make_request("POST", "/items", {}, R"({"sku":"pear"})")).status, 415);
+  EXPECT_EQ(send_request(routes, make_request("POST", "/items", {}, R"({"sku":"pear"})")).status, 415);
 }
 
 TEST(Typed, a_form_becomes_a_struct) {
   Routes routes;
   routes.post("/items", [](FromForm<Item> item) -> Task<std::vector<Item>> { co_return std::vector<Item>{*item}; });
   const auto post = [&](std::string body) {
-    return ask(routes, make_request("POST", "/items", {{"content-type", "application/x-www-form-urlencoded"}},
-                                    std::move(body)));
+    return send_request(routes, make_request("POST", "/items", {{"content-type", "application/x-www-form-urlencoded"}},
+                                             std::move(body)));
   };
   EXPECT_EQ(post("sku=red+pear&quantity=3").body.bytes(), R"([{"sku":"red pear","quantity":3}])");
   EXPECT_NE(post("quantity=3").body.bytes().find("sku: this field is required"), std::string::npos);
@@ -121,7 +122,7 @@ Task<Item> find_item() { co_return Item{.sku = "pear"}; }
 TEST(Typed, a_function_without_parameters_is_a_handler) {
   Routes routes;
   routes.get("/item", find_item);
-  EXPECT_EQ(ask(routes, "GET", "/item").body.bytes(), R"({"sku":"pear","quantity":1})");
+  EXPECT_EQ(send_request(routes, "GET", "/item").body.bytes(), R"({"sku":"pear","quantity":1})");
 }
 
 }  // namespace

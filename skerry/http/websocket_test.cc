@@ -12,8 +12,8 @@
 #include "skerry/http/routes.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/http/testing/websocket.h"
-#include "skerry/net/testing/test_authority.h"
 #include "skerry/sim/simulation.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::http {
 namespace {
@@ -272,7 +272,7 @@ TEST(WebSocket, a_peer_that_is_gone_is_found_out) {
 }
 
 TEST(WebSocket, goes_over_tls) {
-  const net::testing::TestAuthority authority;
+  const skerry::testing::CertificateAuthority authority;
   ServerOptions options;
   options.tls = *net::TlsServer::make({.certificates = {authority.issue({})}});
   run_served(

@@ -3,5 +3,5 @@ skerry_library(service
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process
   TESTS service_options_test.cc service_test.cc
-  TEST_DEPS skerry::disk skerry_grpc_testing skerry::net_testing)
+  TEST_DEPS skerry::disk skerry_grpc_testing skerry::testing)
 skerry_header_samples(service SRC header_samples.cc)

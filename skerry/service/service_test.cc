@@ -16,7 +16,7 @@
 #include "skerry/base/unique_fd.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/testing/echo_service.h"
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry {
 namespace {
@@ -303,7 +303,7 @@ TEST(Service, tells_of_its_calls_and_connections) {
 }
 
 TEST(Service, serves_and_calls_over_tls_by_options) {
-  const net::testing::TestAuthority authority;
+  const skerry::testing::CertificateAuthority authority;
   const net::TlsCertificate own = authority.issue({.common_name = "test"});
   const disk::TemporaryDirectory directory;
   const std::string address = "unix:" + directory.path("test.sock");
@@ -326,7 +326,7 @@ TEST(Service, serves_and_calls_over_tls_by_options) {
 }
 
 TEST(Service, options_of_tls_that_do_not_go_together_keep_it_from_starting) {
-  const net::testing::TestAuthority authority;
+  const skerry::testing::CertificateAuthority authority;
   for (const std::vector<std::string>& options : {std::vector<std::string>{"--tls-key", authority.issue({}).key},
                                                   std::vector<std::string>{"--tls-client-ca", authority.certificate()},
                                                   std::vector<std::string>{"--tls-ca", "/none.crt"}}) {

@@ -10,4 +10,3 @@ skerry_library(testing
   TESTS certificate_authority_test.cc eventually_test.cc http_test.cc
   TEST_DEPS skerry::sim)
 skerry_header_samples(testing SRC header_samples.cc)
-add_library(skerry::net_testing ALIAS skerry_testing)

@@ -9,7 +9,7 @@
 #include "platform/etcd/testing/server_fixture.h"
 #include "skerry/grpc/call.h"
 #include "skerry/grpc/pipe.h"
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::platform::etcd {
 namespace {
@@ -231,7 +231,7 @@ TEST_F(EtcdAuthService, leases_ask_for_the_keys_that_hang_on_them) {
 }
 
 TEST_F(EtcdAuthService, a_certificates_common_name_is_a_user) {
-  const net::testing::TestAuthority authority;
+  const skerry::testing::CertificateAuthority authority;
   server_tls_ =
       net::TlsServer::make({.certificates = {authority.issue({})}, .client_ca = authority.certificate()}).value();
   client_tls_ =

@@ -6,7 +6,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/http/websocket.h"
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::http {
 namespace {
@@ -69,7 +69,7 @@ Task<> open_one_tunnel(RawListener* proxy, net::Address server, std::string* ask
 }
 
 TEST(ClientProxy, https_goes_through_a_tunnel_that_the_proxy_cannot_look_into) {
-  const net::testing::TestAuthority authority;
+  const skerry::testing::CertificateAuthority authority;
   ServerOptions options;
   options.tls = *net::TlsServer::make({.certificates = {authority.issue({.names = {"shop.test"}})}});
   const Handler handler = [](Request request) -> Task<Response> { co_return text(request.authority); };

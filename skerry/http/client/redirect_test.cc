@@ -3,7 +3,7 @@
 
 #include "skerry/http/http_error.h"
 #include "skerry/http/testing/socket.h"
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::http {
 namespace {
@@ -105,7 +105,7 @@ TEST(ClientRedirect, a_streamed_body_is_not_sent_twice) {
 }
 
 TEST(ClientRedirect, no_redirect_leads_from_https_to_http_unless_allowed) {
-  const net::testing::TestAuthority authority;
+  const skerry::testing::CertificateAuthority authority;
   ServerOptions options;
   options.tls = *net::TlsServer::make({.certificates = {authority.issue({})}});
   const auto trusting = *net::TlsClient::make({.ca = authority.certificate()});

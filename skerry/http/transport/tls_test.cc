@@ -8,13 +8,13 @@
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/testing/attack.h"
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::http {
 namespace {
 
 using namespace skerry::http::testing;
-using net::testing::TestAuthority;
+using skerry::testing::CertificateAuthority;
 
 /// What the handler learns of the connection, as text.
 Task<Response> describe(Request request) {
@@ -44,7 +44,7 @@ class HttpsTest : public ::testing::Test {
     co_return co_await response.body.read_all(1 << 20);
   }
 
-  const TestAuthority authority_;
+  const CertificateAuthority authority_;
 };
 
 TEST_F(HttpsTest, an_https_url_is_read_over_http2_where_the_server_speaks_it) {

@@ -11,7 +11,7 @@
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/lock.h"
 #include "skerry/grpc/client.h"
-#include "skerry/net/testing/test_authority.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::conformance {
 namespace {
@@ -120,7 +120,7 @@ TEST_P(RegistryAuth, a_lock_of_other_keys_is_denied) {
 }
 
 TEST_P(RegistryAuth, over_tls_a_certificate_says_who_the_client_is) {
-  const net::testing::TestAuthority authority;
+  const skerry::testing::CertificateAuthority authority;
   const disk::TemporaryDirectory directory;
   const net::TlsCertificate own = authority.issue({.common_name = "registry"});
   const auto file = [&](const char* name, const std::string& text) {
