@@ -114,5 +114,6 @@ function(skerry_install)
   install(FILES
     ${PROJECT_BINARY_DIR}/package/skerryConfig.cmake ${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake
     ${PROJECT_SOURCE_DIR}/cmake/dependencies.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_protobuf.cmake
+    ${PROJECT_SOURCE_DIR}/cmake/skerry_lifetimes.cmake
     DESTINATION ${package_folder})
 endfunction()
