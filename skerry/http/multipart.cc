@@ -8,7 +8,7 @@
 namespace skerry::http {
 namespace {
 
-constexpr std::string_view kFormType = "multipart/form-data";
+constexpr std::string_view kMultipartFormType = "multipart/form-data";
 
 Result<FormPart> part_of(const Headers& headers) {
   const std::optional<std::string_view> disposition = headers.get("content-disposition");
@@ -30,8 +30,8 @@ Result<FormPart> part_of(const Headers& headers) {
 
 Result<MultipartReader> MultipartReader::open(Request& request, MultipartLimits limits) {
   Result<ParameterizedValue> type = ParameterizedValue::parse(request.headers.get("content-type").value_or(""));
-  if (!type || type->value != kFormType) {
-    return fail(http_error(415, "expected a body with content-type {}", kFormType));
+  if (!type || type->value != kMultipartFormType) {
+    return fail(http_error(415, "expected a body with content-type {}", kMultipartFormType));
   }
   const std::string_view coding = request.headers.get("content-encoding").value_or("identity");
   if (!internal::equals_ignoring_case(coding, "identity")) {

@@ -32,6 +32,7 @@ struct Caller {
 };
 
 Task<Book> find_book(FromPath<Book> path);
+Task<> list_books(const Request& request, FromQuery<Book>&& filter);
 Task<> chat(WebSocket& socket);
 
 void a_handler_is_a_copyable_function(Routes& routes) {
@@ -115,7 +116,7 @@ void valid_forms_compile(Routes& routes) {
   routes.get("/", []() -> Task<> { co_return; });
   routes.get("/", [](auto) -> Task<Response> { co_return Error::unavailable("x"); });
   routes.get("/", [](Request) mutable -> Task<Response> { co_return Error::unavailable("x"); });
-  routes.get("/", [](const Request&, FromQuery<Book>&&) -> Task<> { co_return; });
+  routes.get("/", list_books);
   routes.get("/", [](FromJson<std::vector<int>>, Caller) -> Task<> { co_return; });
   routes.use(access_log());
   routes.use([](auto, auto) -> Task<Response> { co_return Error::unavailable("x"); });

@@ -17,7 +17,7 @@ std::string open_stream(std::uint32_t id, std::uint8_t flags = kCompleteFlags, c
   return frame(FrameType::kHeaders, flags, id, simple_request_block() + more);
 }
 std::string reset_stream(std::uint32_t id) { return frame(FrameType::kReset, 0, id, big_endian(8, 4)); }
-std::string setting(std::uint32_t id, std::uint32_t value) { return big_endian(id, 2) + big_endian(value, 4); }
+std::string setting_entry(std::uint32_t id, std::uint32_t value) { return big_endian(id, 2) + big_endian(value, 4); }
 
 /// The code of the GOAWAY among the frames; none where there is no such frame.
 std::optional<std::uint32_t> goodbye_in(std::string_view frames) {
@@ -63,14 +63,15 @@ std::vector<Flood> floods() {
                                 for_streams(20, each(frame(FrameType::kContinuation, 0, 1, literal_field("a", "b"))))},
       {"max_continuations",
        frame(FrameType::kHeaders, 0, 1) + for_streams(20, each(frame(FrameType::kContinuation, 0, 1)))},
-      {"max_settings_entries", frame(FrameType::kSettings, 0, 0, for_streams(40, each(setting(4, 65'535))))},
+      {"max_settings_entries", frame(FrameType::kSettings, 0, 0, for_streams(40, each(setting_entry(4, 65'535))))},
       {"max_queued_acknowledgements", for_streams(5000, each(frame(FrameType::kSettings, 0, 0)))},
       {"max_queued_acknowledgements", for_streams(5000, each(frame(FrameType::kPing, 0, 0, "12345678")))},
       // Each entry changes the windows of all open streams.
       {"glitches",
        open_stream(1, kEndHeadersFlag) +
-           for_streams(400, each(frame(FrameType::kSettings, 0, 0,
-                                       for_streams(32, [](std::uint32_t id) { return setting(4, 65'535 + id); }))))},
+           for_streams(400,
+                       each(frame(FrameType::kSettings, 0, 0,
+                                  for_streams(32, [](std::uint32_t id) { return setting_entry(4, 65'535 + id); }))))},
       {"glitches", open_stream(1, kEndHeadersFlag) + for_streams(11'000, each(frame(FrameType::kData, 0, 1)))},
   };
 }
@@ -175,7 +176,7 @@ TEST(AttackHttp2, an_answer_that_the_client_gives_no_window_for_is_given_up) {
       [](Attacked server) -> Task<> {
         auto raw = co_await RawConnection::open(server.address);
         // No window for any stream.
-        co_await raw->send(std::string(kClientPreface) + frame(FrameType::kSettings, 0, 0, setting(4, 0)) +
+        co_await raw->send(std::string(kClientPreface) + frame(FrameType::kSettings, 0, 0, setting_entry(4, 0)) +
                            for_streams(20, [](std::uint32_t id) { return open_stream(id); }));
         co_await server.until_limit("stall_timeout", 20);
       },

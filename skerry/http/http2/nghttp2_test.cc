@@ -34,7 +34,7 @@ std::string random_body(std::mt19937& random) {
   return std::string(sizes[random() % 5] + random() % 3, static_cast<char>('a' + random() % 26));
 }
 
-Fields random_fields(std::mt19937& random) {
+Fields random_message_fields(std::mt19937& random) {
   Fields fields;
   for (std::size_t count = random() % 5; count > 0; --count) {
     fields.emplace_back("name-" + std::to_string(random() % 10),
@@ -44,7 +44,7 @@ Fields random_fields(std::mt19937& random) {
 }
 
 Message random_message(std::mt19937& random) {
-  Message message{random_fields(random), random_body(random), {}};
+  Message message{random_message_fields(random), random_body(random), {}};
   if (!message.body.empty() && random() % 2 == 0) message.trailers = {{"checked", std::to_string(random() % 5)}};
   return message;
 }
@@ -62,7 +62,7 @@ Fields fields_of(const Headers& headers) {
 }
 
 /// One side of a connection, nghttp2's.
-class Reference {
+class ReferenceSession {
  public:
   struct Stream {
     Message received;
@@ -74,7 +74,7 @@ class Reference {
     std::size_t body_sent = 0;
   };
 
-  Reference(bool is_server, std::mt19937& random) : random_(random) {
+  ReferenceSession(bool is_server, std::mt19937& random) : random_(random) {
     nghttp2_session_callbacks* callbacks = nullptr;
     nghttp2_session_callbacks_new(&callbacks);
     nghttp2_session_callbacks_set_on_header_callback(callbacks, &on_header);
@@ -90,9 +90,9 @@ class Reference {
         {NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, 100}};
     nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, settings, std::size(settings));
   }
-  Reference(const Reference&) = delete;
-  Reference& operator=(const Reference&) = delete;
-  ~Reference() { nghttp2_session_del(session_); }
+  ReferenceSession(const ReferenceSession&) = delete;
+  ReferenceSession& operator=(const ReferenceSession&) = delete;
+  ~ReferenceSession() { nghttp2_session_del(session_); }
 
   bool receive(std::string_view bytes) {
     return nghttp2_session_mem_recv(session_, reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()) ==
@@ -139,7 +139,7 @@ class Reference {
     }
     return list;
   }
-  static Reference& self(void* user_data) { return *static_cast<Reference*>(user_data); }
+  static ReferenceSession& self(void* user_data) { return *static_cast<ReferenceSession*>(user_data); }
   static int on_header(nghttp2_session*, const nghttp2_frame* frame, const std::uint8_t* name, std::size_t name_size,
                        const std::uint8_t* value, std::size_t value_size, std::uint8_t, void* user_data) {
     Stream& stream = self(user_data).streams[frame->hd.stream_id];
@@ -200,7 +200,7 @@ Http2Options random_options(std::mt19937& random) {
 
 /// The bytes both ways, in pieces, until nobody has anything to say.
 struct Wire {
-  Wire(Http2Session& session, Reference& peer, std::mt19937& random)
+  Wire(Http2Session& session, ReferenceSession& peer, std::mt19937& random)
       : ours(session), reference(peer), random_(random) {}
 
   template <class F>
@@ -223,7 +223,7 @@ struct Wire {
   }
 
   Http2Session& ours;
-  Reference& reference;
+  ReferenceSession& reference;
   std::mt19937& random_;
 };
 
@@ -235,7 +235,7 @@ TEST(Http2AgainstNghttp2, our_server_and_its_client_understand_each_other) {
     Http2Session ours(Http2Session::Side::kServer, random_options(random), events);
     events.session = &ours;
     events.consumes = true;
-    Reference reference(false, random);
+    ReferenceSession reference(false, random);
     std::map<std::int32_t, Message> requests;
     std::map<std::int32_t, Message> responses;
     std::map<std::int32_t, bool> given_up;
@@ -295,7 +295,7 @@ TEST(Http2AgainstNghttp2, our_client_and_its_server_understand_each_other) {
     Http2Session ours(Http2Session::Side::kClient, random_options(random), events);
     events.session = &ours;
     events.consumes = true;
-    Reference reference(true, random);
+    ReferenceSession reference(true, random);
     std::map<std::int32_t, Message> requests;
     std::map<std::int32_t, Message> responses;
     std::map<std::int32_t, bool> given_up;

@@ -17,12 +17,12 @@ constexpr std::chrono::milliseconds kIdleTickInterval{10'000};
 constexpr std::size_t kMaxHandlersPerStream = 2;
 
 /// gRPC has no use for a date and a length, and would see them as metadata.
-bool is_grpc(const Response& response) {
+bool is_grpc_response(const Response& response) {
   return response.headers.get("content-type").value_or("").starts_with("application/grpc");
 }
 
 void add_date(Response& response) {
-  if (is_grpc(response)) return;
+  if (is_grpc_response(response)) return;
   if (!response.headers.contains("date")) response.headers.add_validated("date", current_date());
 }
 
@@ -249,7 +249,7 @@ void Http2Exchange::respond(Response& response) {
   if (stream_ == nullptr) return;
   std::optional<std::uint64_t> length;
   const bool may_have_body = response.status != 204 && response.status != 304;
-  if (may_have_body && response.trailers.empty() && !is_grpc(response)) length = response.body.bytes().size();
+  if (may_have_body && response.trailers.empty() && !is_grpc_response(response)) length = response.body.bytes().size();
   std::string body = may_have_body && !is_head_request_ ? response.body.take_bytes() : std::string();
   add_date(response);
   const Result<> sent =

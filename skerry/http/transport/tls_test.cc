@@ -17,7 +17,7 @@ using namespace skerry::http::testing;
 using skerry::testing::CertificateAuthority;
 
 /// What the handler learns of the connection, as text.
-Task<Response> describe(Request request) {
+Task<Response> describe_tls(Request request) {
   const std::shared_ptr<const net::TlsInfo> tls = request.connection->tls;
   if (!tls) co_return text("plain");
   const std::string version = request.version == Version::kHttp2 ? "HTTP/2" : "HTTP/1.1";
@@ -49,7 +49,7 @@ class HttpsTest : public ::testing::Test {
 
 TEST_F(HttpsTest, an_https_url_is_read_over_http2_where_the_server_speaks_it) {
   run_served(
-      describe,
+      describe_tls,
       [&](Served served) -> Task<> {
         Client client({.tls = trusting()});
         EXPECT_EQ(co_await read(client, https(served)), "HTTP/2 TLSv1.3 anonymous");
@@ -63,7 +63,7 @@ TEST_F(HttpsTest, an_https_url_is_read_over_http2_where_the_server_speaks_it) {
 
 TEST_F(HttpsTest, a_handler_knows_who_its_client_has_proved_to_be) {
   run_served(
-      describe,
+      describe_tls,
       [&](Served served) -> Task<> {
         Client client({.tls = trusting({.certificate = authority_.issue({.common_name = "billing"})})});
         EXPECT_EQ(co_await read(client, https(served)), "HTTP/2 TLSv1.3 billing");
@@ -77,7 +77,7 @@ TEST_F(HttpsTest, a_handler_knows_who_its_client_has_proved_to_be) {
 
 TEST_F(HttpsTest, handshakes_are_counted_by_how_they_ended) {
   run_attacked(
-      describe,
+      describe_tls,
       [&](Attacked server) -> Task<> {
         const std::shared_ptr<net::TlsClient> tls = trusting();
         for (int i = 0; i < 2; ++i) {
@@ -95,7 +95,7 @@ TEST_F(HttpsTest, handshakes_are_counted_by_how_they_ended) {
 
 TEST_F(HttpsTest, a_client_says_why_it_does_not_trust_a_server) {
   run_served(
-      describe,
+      describe_tls,
       [&](Served served) -> Task<> {
         Client client({.max_attempts = 1});
         const Result<std::string> refused = co_await read(client, https(served)).result();
@@ -143,7 +143,7 @@ TEST_F(HttpsTest, files_go_out_over_both_versions) {
 
 TEST_F(HttpsTest, plain_http_to_a_tls_port_is_answered_with_what_is_wrong) {
   run_served(
-      describe,
+      describe_tls,
       [&](Served served) -> Task<> {
         Client client;
         EXPECT_EQ(co_await read(client, served.url("/")), "This port speaks TLS: use an https:// URL\n");
@@ -152,7 +152,7 @@ TEST_F(HttpsTest, plain_http_to_a_tls_port_is_answered_with_what_is_wrong) {
 }
 
 TEST_F(HttpsTest, tls_to_a_plain_port_fails_with_what_is_wrong) {
-  run_served(describe, [&](Served served) -> Task<> {
+  run_served(describe_tls, [&](Served served) -> Task<> {
     Client client({.tls = trusting(), .max_attempts = 1});
     const Result<std::string> refused = co_await read(client, https(served)).result();
     EXPECT_NE(refused.error().message().find("does not speak TLS"), std::string::npos) << refused.error().message();
@@ -164,7 +164,7 @@ TEST_F(HttpsTest, handshakes_that_do_not_end_are_counted_and_cut_off) {
   options.max_connections = 2;
   options.header_timeout = 200ms;
   run_served(
-      describe,
+      describe_tls,
       [&](Served served) -> Task<> {
         // The first bytes of a handshake, and no more.
         auto one = co_await RawConnection::open(served.address);
@@ -190,7 +190,7 @@ TEST(HttpOverUnixSocket, a_server_is_found_by_a_name_that_stands_for_its_path) {
   const disk::TemporaryDirectory directory;
   run_limited(
       [&]() -> Task<> {
-        Server server(describe);
+        Server server(describe_tls);
         const net::Address address = co_await server.listen(co_await net::Address::from_path(directory.path("a.sock")));
         const auto resolver = std::make_shared<StaticResolver>();
         resolver->set("docker", {{.address = co_await net::HostPort::parse(address.to_string())}});

@@ -25,10 +25,10 @@ constexpr std::string_view kProtocolField = "sec-websocket-protocol";
 constexpr std::string_view kExtensionsField = "sec-websocket-extensions";
 constexpr std::size_t kKeyBytes = 16;
 constexpr int kSwitchingProtocols = 101;
-constexpr int kMinErrorStatus = 400;
+constexpr int kMinRejectionStatus = 400;
 
 /// All fields of that name as one list.
-std::string joined(const Headers& headers, std::string_view name) {
+std::string joined_header_values(const Headers& headers, std::string_view name) {
   std::string list;
   for (const std::string_view value : headers.get_all(name)) list.append(list.empty() ? "" : ", ").append(value);
   return list;
@@ -84,11 +84,12 @@ Result<WebSocketAgreement> read_opening(const Request& request, const WebSocketS
     return fail(http_error(403, "origin {} is not allowed to open this WebSocket", *request.headers.get("origin")));
   }
   WebSocketAgreement agreement;
-  const std::string offered = joined(request.headers, kProtocolField);
+  const std::string offered = joined_header_values(request.headers, kProtocolField);
   const auto chosen = std::ranges::find_if(
       options.protocols, [&](const std::string& protocol) { return list_contains(offered, protocol); });
   if (chosen != options.protocols.end()) agreement.protocol = *chosen;
-  agreement.deflate = choose_deflate(joined(request.headers, kExtensionsField), options.limits.compression);
+  agreement.deflate =
+      choose_deflate(joined_header_values(request.headers, kExtensionsField), options.limits.compression);
   return agreement;
 }
 
@@ -120,7 +121,7 @@ Result<> add_opening(Headers& headers, std::string_view key, const WebSocketClie
 
 Result<WebSocketAgreement> read_answer(const ResponseHead& answer, std::string_view key,
                                        const WebSocketClientOptions& options) {
-  if (answer.status >= kMinErrorStatus) {
+  if (answer.status >= kMinRejectionStatus) {
     return fail(http_error(answer.status, "the server rejected the WebSocket upgrade with status {}", answer.status));
   }
   const auto misfit = [](std::string_view what) { return Error::unavailable("WebSocket handshake failed: {}", what); };
@@ -135,7 +136,7 @@ Result<WebSocketAgreement> read_answer(const ResponseHead& answer, std::string_v
       std::ranges::find(options.protocols, agreement.protocol) == options.protocols.end()) {
     return fail(misfit("the server chose a subprotocol that was not offered"));
   }
-  const std::string extensions = joined(answer.headers, kExtensionsField);
+  const std::string extensions = joined_header_values(answer.headers, kExtensionsField);
   if (extensions.empty()) return agreement;
   if (options.limits.compression == WebSocketCompression::kOff)
     return fail(misfit("the server chose an extension although none was offered"));
