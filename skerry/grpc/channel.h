@@ -54,10 +54,10 @@ struct ChannelOptions;
 
 /// Wraps every call on a channel. Interceptors run in the order listed:
 ///
-///   grpc::ClientInterceptor add_token = [token](grpc::ClientCall& call, grpc::ClientNext next) -> Task<> {
+///   options.interceptors.push_back([token](grpc::ClientCall& call, grpc::ClientNext next) -> Task<> {
 ///     call.options.metadata.add("authorization", "Bearer " + token);
 ///     co_await next();
-///   };
+///   });
 using ClientInterceptor = std::function<Task<>(ClientCall& call, ClientNext next)>;
 using ClientInterceptors = std::vector<ClientInterceptor>;
 

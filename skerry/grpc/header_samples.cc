@@ -45,11 +45,11 @@ Task<> call_sample(ShelfService& shelf, FindRequest request) {
   auto tenant = grpc::call().metadata().find("x-tenant");                     // in the service
 }
 
-void channel_sample(const std::string& token) {
-  grpc::ClientInterceptor add_token = [token](grpc::ClientCall& call, grpc::ClientNext next) -> Task<> {
+void channel_sample(grpc::ChannelOptions& options, const std::string& token) {
+  options.interceptors.push_back([token](grpc::ClientCall& call, grpc::ClientNext next) -> Task<> {
     call.options.metadata.add("authorization", "Bearer " + token);
     co_await next();
-  };
+  });
 }
 
 Task<> client_sample(FindRequest request) {

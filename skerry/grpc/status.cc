@@ -81,8 +81,9 @@ Result<> status_from_trailers(const StatusTrailers& trailers, int http_status) {
   }
   if (*trailers.status == kStatusTextOk) return {};
   int number = 0;
-  const char* end = trailers.status->data() + trailers.status->size();
-  const auto [stop, failure] = std::from_chars(trailers.status->data(), end, number);
+  const char* begin = trailers.status->data();
+  const char* end = begin + trailers.status->size();
+  const auto [stop, failure] = std::from_chars(begin, end, number);
   if (failure != std::errc() || stop != end) number = static_cast<int>(Code::kUnknown);
   Error error(code_from_number(number), decode_status_message(trailers.message.value_or("")));
   if (!trailers.details_bin) return fail(std::move(error));

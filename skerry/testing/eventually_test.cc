@@ -69,12 +69,14 @@ TEST(Eventually, a_zero_interval_yields_to_other_tasks_without_sleeping) {
 
 TEST(Eventually, fails_with_the_error_of_the_condition) {
   int checks = 0;
-  const auto condition = [&]() -> Task<bool> {
-    if (++checks == 2) co_return Error::not_found("no such order");
-    co_return false;
-  };
   Result<> waited;
-  EXPECT_TRUE(simulate([&]() -> Task<> { waited = co_await eventually(condition).result(); }));
+  const Result<> outcome = simulate([&]() -> Task<> {
+    waited = co_await eventually([&]() -> Task<bool> {
+               if (++checks == 2) co_return Error::not_found("no such order");
+               co_return false;
+             }).result();
+  });
+  EXPECT_TRUE(outcome);
   ASSERT_FALSE(waited);
   EXPECT_EQ(waited.error().code(), Code::kNotFound);
   EXPECT_EQ(checks, 2);
