@@ -43,59 +43,59 @@
 
 namespace skerry::platform::etcd {
 
-/// Keys that a range looks at before writes get their turn.
+/// The number of keys that a range scans before it yields to writes.
 inline constexpr std::size_t kRangeStep = 2'000;
-/// Passwords that are hashed at once, and that wait for it: each takes a processor for tens of milliseconds, and the
-/// log is written by threads of the same pool. What comes then is refused.
+/// Limits on concurrent and queued password hashes; further requests are rejected. Each hash takes tens of milliseconds
+/// of CPU time on the thread pool that also writes the log.
 inline constexpr BulkheadLimits kPasswordLimits{.running = 4, .waiting = 1'000};
 
 class WatchSession;
 
 class Engine {
  public:
-  /// Rebuilds the state from the directory; begins an empty one if there is none. The disk outlives the engine. Errors:
-  /// those of DurableLog::open.
+  /// Recovers the state from the directory, or starts an empty one. The disk must outlive the engine. Errors: see
+  /// DurableLog::open.
   static Task<std::unique_ptr<Engine>> open(disk::Disk& disk, std::string directory, EngineOptions options);
   ~Engine();
   Engine(const Engine&) = delete;
   Engine& operator=(const Engine&) = delete;
 
-  /// Commits, expires leases, compacts, takes snapshots and brings watchers up, until cancelled. Nothing is written
-  /// without it. The engine outlives the task.
+  /// Commits writes, expires leases, compacts, takes snapshots and catches watchers up, until cancelled. Writes make
+  /// progress only while it runs. The engine must outlive the task.
   Task<> run();
 
   // KV. Errors: those of the API, see request_check.h and kv_executor.h, and of Committer::commit.
 
   Task<etcdserverpb::RangeResponse> range(etcdserverpb::RangeRequest request);
-  /// What range() answers with, for answers that are made in pieces. Looks at kRangeStep keys at a time, so that writes
-  /// do not wait for a long range; it is the state of one revision all the same. The request outlives the task.
+  /// The unencoded result of range(), for streamed responses. Scans kRangeStep keys at a time, so that a long range
+  /// does not block writes; the result still reflects a single revision. The request must outlive the task.
   Task<FoundRange> find(const etcdserverpb::RangeRequest* request);
   Task<etcdserverpb::PutResponse> put(etcdserverpb::PutRequest request);
   Task<etcdserverpb::DeleteRangeResponse> delete_range(etcdserverpb::DeleteRangeRequest request);
   Task<etcdserverpb::TxnResponse> txn(etcdserverpb::TxnRequest request);
-  /// Has the transaction done without waiting for it, as far as that is still possible: for what a call that is ending
-  /// leaves behind. May be called from a destructor. Precondition: it passes its check.
+  /// Submits the transaction on a best-effort basis without waiting, to clean up after a call. May be called from a
+  /// destructor. Precondition: the request is valid.
   void txn_later(etcdserverpb::TxnRequest request);
-  /// With `physical`, waits until the memory was given back.
+  /// With `physical`, waits until the memory has been freed.
   Task<etcdserverpb::CompactionResponse> compact(etcdserverpb::CompactionRequest request);
 
   // Leases.
 
   Task<etcdserverpb::LeaseGrantResponse> lease_grant(etcdserverpb::LeaseGrantRequest request);
   Task<etcdserverpb::LeaseRevokeResponse> lease_revoke(etcdserverpb::LeaseRevokeRequest request);
-  /// Answers with a time of 0 for a lease that is not there or whose time is over; in the latter case after it was
-  /// revoked, so that its keys are gone when the client learns of it.
+  /// Returns a TTL of 0 for an unknown or expired lease. An expired lease is revoked first, so that its keys are gone
+  /// when the client gets the response.
   Task<etcdserverpb::LeaseKeepAliveResponse> lease_keep_alive(etcdserverpb::LeaseKeepAliveRequest request);
   Result<etcdserverpb::LeaseTimeToLiveResponse> lease_time_to_live(const etcdserverpb::LeaseTimeToLiveRequest& request);
   Result<etcdserverpb::LeaseLeasesResponse> lease_leases();
 
   // Users and roles. Errors: those of AuthStore.
 
-  /// Changes them. A password in the command is hashed before anything is logged.
+  /// Changes users or roles. A password in the command is hashed before anything is logged.
   Task<etcdserverpb::ResponseHeader> change_auth(storage::AuthCommand command);
-  /// Gives read(auth, caller), which returns a Result and does not wait.
+  /// Returns read(auth, caller), called under the mutex. `read` returns a Result and must not block.
   template <class Read>
-  std::invoke_result_t<Read&, const AuthStore&, const storage::Caller&> read_auth(Read read) {
+  std::invoke_result_t<const Read&, const AuthStore&, const storage::Caller&> read_auth(const Read& read) {
     const Credentials credentials = this->credentials();
     std::lock_guard lock(mutex_);
     auto caller = identify(credentials);
@@ -104,7 +104,7 @@ class Engine {
   }
   /// A token for the user, to be sent with each call. InvalidArgument for a wrong name or password.
   Task<std::string> authenticate(std::string user, std::string password);
-  /// For what has no keys to look at: refuses callers without a name, or without the role root.
+  /// For requests without keys: reject anonymous callers, and callers without the root role, respectively.
   Result<> require_name();
   Result<> require_root();
 
@@ -113,9 +113,9 @@ class Engine {
   Task<etcdserverpb::AlarmResponse> alarm(etcdserverpb::AlarmRequest request);
   etcdserverpb::StatusResponse status();
   Task<etcdserverpb::HashKVResponse> hash(etcdserverpb::HashKVRequest request);
-  /// The state of this moment as etcd's database file, which the caller takes at its own pace while writes go on.
+  /// Exports the current state as an etcd database file. The caller reads it at its own pace while writes continue.
   Task<std::unique_ptr<BoltWriter>> export_database();
-  /// Adds to a header what it says of the cluster and the member.
+  /// Sets the header's cluster id, member id and term.
   void fill_ids(etcdserverpb::ResponseHeader& header) const;
   /// A header with the current revision.
   etcdserverpb::ResponseHeader header();
@@ -126,7 +126,7 @@ class Engine {
   /// True while writes can be expected to work.
   bool healthy() { return writable() && alarms().empty(); }
 
-  /// The server stops: calls that would go on for ever end (until_stopped.h). Any thread; idempotent.
+  /// Ends open-ended calls at shutdown (api/until_stopped.h). Thread-safe and idempotent.
   void end_streams() { streams_ended_.set(); }
   skerry::Event& streams_ended() { return streams_ended_; }
 
@@ -169,13 +169,13 @@ class Engine {
   LeaseId unused_lease_id();
   Task<> revoke_ended(LeaseId lease);
 
-  // Who calls, as far as the call shows it.
+  // The credentials of the current call.
   Credentials credentials() const {
     return auth_enabled_.load(std::memory_order_acquire) ? credentials_of_call() : Credentials();
   }
-  // The user behind the credentials; one without a name for a client without credentials. Under the mutex.
+  // Resolves credentials to a user; the name is empty without credentials. Requires the mutex.
   Result<storage::Caller> identify(const Credentials& credentials);
-  // Refuses what check(access) does, where `access` is the caller's. Under the mutex.
+  // Returns check(access) for the caller's permissions. Requires the mutex.
   template <class Check>
   Result<> permit(const Credentials& credentials, Check check) {
     if (!machine_.auth().enabled()) return {};
@@ -183,13 +183,13 @@ class Engine {
     if (!caller) return fail(std::move(caller));
     return check(machine_.access_of(*caller));
   }
-  // Refuses an entry that its caller may not have; else names the caller in it, because it is looked at once more when
-  // it is applied.
+  // Rejects an entry that its caller is not authorized for. Records the caller in the entry, which is checked again
+  // when it is applied.
   Result<> authorize(storage::Entry& entry);
   Task<std::string> hashed(std::string password);
   Task<storage::AuthCommand> without_password(storage::AuthCommand command);
   struct KnownPassword {
-    std::string hash;  // empty for a user who is not there
+    std::string hash;  // empty for an unknown user
     std::uint64_t auth_revision = 0;
   };
   Result<KnownPassword> password_of(const std::string& user);
@@ -213,24 +213,24 @@ class Engine {
   Bulkhead passwords_{kPasswordLimits};
   storage::Start start_;  // does not change any more
 
-  std::mutex mutex_;  // of the following
+  std::mutex mutex_;  // guards the following members
   StateMachine machine_;
   TokenTable tokens_;
   WatchHub hub_;
-  int pins_ = 0;  // readers of old versions in steps: nothing is given back meanwhile
+  int pins_ = 0;  // incremental readers of old versions; compaction frees nothing while any exist
   struct PendingSnapshot {
     std::shared_ptr<SnapshotWriter> writer;
     std::unique_ptr<SnapshotSource> source;
   };
   std::optional<PendingSnapshot> pending_snapshot_;
 
-  // Each wakes one of the loops. Full means: it will look anyway.
+  // Each channel wakes one background loop. A full channel means that a wake-up is already pending.
   Channel<bool> leases_changed_{1};
   Channel<bool> compaction_changed_{1};
   Channel<bool> snapshot_pending_{1};
   Channel<bool> catch_up_pending_{1};
   Channel<bool> progress_changed_{1};
-  std::atomic<bool> auth_enabled_ = false;  // as the machine has it, for a look without the mutex
+  std::atomic<bool> auth_enabled_ = false;  // mirrors the machine, for reads without the mutex
   skerry::Event streams_ended_;
   skerry::Event compacted_;  // set while no compacted versions are in memory
 };
