@@ -67,6 +67,7 @@ void find(const void* code, Found& found) {
 const void* interrupted_code(const void* context) {
   const auto& machine = static_cast<const ucontext_t*>(context)->uc_mcontext;
 #if defined(__x86_64__)
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the code address is only available as an integer
   return reinterpret_cast<const void*>(machine.gregs[REG_RIP]);
 #elif defined(__aarch64__)
   return reinterpret_cast<const void*>(machine.pc);
@@ -84,6 +85,7 @@ struct StackCapture {
 
 _Unwind_Reason_Code take_frame(_Unwind_Context* context, void* data) {
   auto& capture = *static_cast<StackCapture*>(data);
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the code address is only available as an integer
   const auto* code = reinterpret_cast<const void*>(_Unwind_GetIP(context));
   if (code == nullptr || capture.size == capture.into.size()) return _URC_END_OF_STACK;
   if (capture.from != nullptr && capture.from != code) return _URC_NO_REASON;

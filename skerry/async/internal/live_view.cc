@@ -38,7 +38,8 @@ std::size_t copy_memory(const void* from, std::span<std::byte> into) {
 template <class T>
 class Copy {
  public:
-  explicit Copy(const T* from) : complete_(from != nullptr && copy_memory(from, bytes_) == sizeof(T)) {}
+  explicit Copy(const T* from)
+      : complete_(from != nullptr && copy_memory(static_cast<const void*>(from), bytes_) == sizeof(T)) {}
   explicit operator bool() const { return complete_; }
   const T* operator->() const { return reinterpret_cast<const T*>(bytes_.data()); }
 
