@@ -99,7 +99,7 @@ def report(benchmark, version, unit, ours, peer):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--repetitions", type=int, default=3)
-    parser.add_argument("--scale", type=float, default=1, metavar="FACTOR", help="multiply the operation counts by this")
+    parser.add_argument("--scale", type=float, default=1, metavar="FACTOR", help="multiplier for operation counts")
     parser.add_argument("names", nargs="*", metavar="NAME", help="the benchmarks to run (default: all)")
     options = parser.parse_args()
     go, version = newest_go()
