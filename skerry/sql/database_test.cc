@@ -301,7 +301,7 @@ TEST_F(DatabaseTest, is_durable_by_write_ahead_log_and_full_synchronisation) {
 }
 
 TEST_F(DatabaseTest, a_path_that_cannot_be_opened_says_why) {
-  const auto opened = [](std::string file) {
+  const auto opened = [](const std::string& file) {
     auto result = run([file]() -> Task<> {
       auto db = co_await Database::open({.path = file});
       co_await db->one<int>("select 1");
