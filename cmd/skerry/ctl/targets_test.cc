@@ -54,7 +54,7 @@ TEST(CtlTargets, a_platform_without_a_broker_is_told) {
   ASSERT_TRUE(write_endpoints(directory.path(), {}));
   const auto broker = broker_of({.data = directory.path()});
   ASSERT_FALSE(broker);
-  EXPECT_NE(broker.error().message().find("endpoints.json names none"), std::string::npos);
+  EXPECT_NE(broker.error().message().find("endpoints.json does not list this address"), std::string::npos);
   std::ofstream(directory.path() / kEndpointsFile) << "not json";
   EXPECT_EQ(broker_of({.data = directory.path()}).error().code(), Code::kInvalidArgument);
 }
