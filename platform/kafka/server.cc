@@ -28,7 +28,7 @@ Result<std::string> cluster_id(disk::Disk& disk, const std::string& directory) {
   if (!known && known.error().code() != Code::kNotFound) return fail(std::move(known));
   if (known)
     if (Result<> removed = disk.remove(path); !removed) return fail(std::move(removed));
-  const std::string id = random_id();
+  std::string id = random_id();
   Result<std::unique_ptr<disk::File>> file = disk.create(path);
   if (!file) return fail(std::move(file));
   if (Result<> written = (*file)->append(id); !written) return fail(std::move(written));
@@ -72,14 +72,14 @@ Task<> Server::open_broker() {
   store_ = co_await log::LogStore::open(disk_, directory + "/log", options_.log);
   telemetry::Metrics& metrics = options_.metrics != nullptr ? *options_.metrics : no_metrics_;
   metrics_ = std::make_unique<BrokerMetrics>(metrics, *store_, *groups_);
-  broker_ = std::unique_ptr<Broker>(new Broker{.store = *store_,
-                                               .groups = *groups_,
-                                               .options = {.default_partitions = options_.default_partitions,
-                                                           .auto_create_topics = options_.auto_create_topics,
-                                                           .advertise = options_.advertise,
-                                                           .topic_defaults = options_.log.defaults},
-                                               .cluster_id = std::move(id),
-                                               .metrics = *metrics_});
+  broker_ = std::make_unique<Broker>(Broker{.store = *store_,
+                                            .groups = *groups_,
+                                            .options = {.default_partitions = options_.default_partitions,
+                                                        .auto_create_topics = options_.auto_create_topics,
+                                                        .advertise = options_.advertise,
+                                                        .topic_defaults = options_.log.defaults},
+                                            .cluster_id = std::move(id),
+                                            .metrics = *metrics_});
 }
 
 std::string Server::url() const { return address_.to_string(); }

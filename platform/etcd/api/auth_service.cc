@@ -126,7 +126,7 @@ class AuthService final : public etcdserverpb::Auth {
  private:
   template <class Read>
   auto read(Read read) -> Task<typename std::invoke_result_t<Read&, const AuthStore&, const Caller&>::value_type> {
-    auto response = co_await engine_.read_auth(std::move(read));
+    auto response = co_await engine_.read_auth(read);
     *response.mutable_header() = engine_.header();
     co_return std::move(response);
   }

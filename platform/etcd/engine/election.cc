@@ -198,8 +198,9 @@ Task<v3electionpb::CampaignResponse> campaign_under_lease(Engine& engine, v3elec
 }  // namespace
 
 Task<v3lockpb::LockResponse> lock(Engine& engine, v3lockpb::LockRequest request) {
-  return under_lease(engine, request.lease(),
-                     [&engine, name = request.name()](LeaseId lease) { return lock_under_lease(engine, name, lease); });
+  return under_lease(engine, request.lease(), [&engine, name = std::move(*request.mutable_name())](LeaseId lease) {
+    return lock_under_lease(engine, name, lease);
+  });
 }
 
 Task<v3lockpb::UnlockResponse> unlock(Engine& engine, v3lockpb::UnlockRequest request) {

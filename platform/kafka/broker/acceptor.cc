@@ -110,7 +110,7 @@ Task<> Acceptor::Impl::accept_all(Scope& connections, net::Listener* listener, O
       continue;
     }
     if (open_connections_.load() >= kMaxConnections) continue;
-    if (tls_) *stream = tls_->accept(*std::move(stream));
+    if (tls_) *stream = tls_->accept(std::move(*stream));
     connections.go([this, open](std::unique_ptr<net::Stream> accepted) { return serve_one(std::move(accepted), open); },
                    *std::move(stream));
   }

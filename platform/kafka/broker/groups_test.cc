@@ -29,7 +29,7 @@ Task<JoinGroupResponse> join(TestClient& client, std::int16_t version = 7) {
   co_return co_await client.call<JoinGroupResponse>(join_request(first.member_id), version);
 }
 
-SyncGroupRequest sync_request(const JoinGroupResponse& joined, std::string assignment) {
+SyncGroupRequest sync_request(const JoinGroupResponse& joined, const std::string& assignment) {
   SyncGroupRequest request{.group_id = "g", .generation_id = joined.generation_id, .member_id = joined.member_id};
   for (const auto& member : joined.members)
     request.assignments.push_back({.member_id = member.member_id, .assignment = {assignment}});

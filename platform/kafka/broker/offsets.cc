@@ -81,7 +81,7 @@ Task<OffsetCommitResponse> handle(Broker& broker, Caller, OffsetCommitRequest re
                                   .instance_id = request.group_instance_id},
                                  [&] {
                                    if (commits.empty()) return;
-                                   pending = broker.store.begin_commit_offsets(request.group_id, std::move(commits));
+                                   pending = broker.store.begin_commit_offsets(request.group_id, commits);
                                  });
   ErrorCode code = sender;
   if (pending) {

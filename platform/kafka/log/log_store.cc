@@ -250,11 +250,11 @@ Task<ProducerId> LogStore::allocate_producer_id() {
 
 Task<> LogStore::commit_offsets(std::string group, std::vector<OffsetCommit> offsets) {
   if (offsets.empty()) co_return;
-  PendingChange change = begin_commit_offsets(std::move(group), std::move(offsets));
+  PendingChange change = begin_commit_offsets(group, offsets);
   co_await change.wait();
 }
 
-PendingChange LogStore::begin_commit_offsets(std::string group, std::vector<OffsetCommit> offsets) {
+PendingChange LogStore::begin_commit_offsets(const std::string& group, const std::vector<OffsetCommit>& offsets) {
   Entry entry;
   entry.mutable_commit_offsets()->set_group(group);
   const std::int64_t time = to_milliseconds(now());

@@ -148,7 +148,7 @@ class LogStore {
   /// All or nothing. Errors: kUnknownTopicOrPartition, kPolicyViolation (LogLimits), kKafkaStorageError.
   Task<> commit_offsets(std::string group, std::vector<OffsetCommit> offsets);
   /// The same in two steps: it is in the log's queue when the call returns, before all that is begun later.
-  PendingChange begin_commit_offsets(std::string group, std::vector<OffsetCommit> offsets);
+  PendingChange begin_commit_offsets(const std::string& group, const std::vector<OffsetCommit>& offsets);
   std::optional<CommittedOffset> committed(const std::string& group, const TopicPartition& partition) const;
   /// All of the group, by partition.
   std::map<TopicPartition, CommittedOffset> committed(const std::string& group) const;

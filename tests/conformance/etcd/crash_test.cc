@@ -233,7 +233,7 @@ Task<> check_history(std::string endpoint, const Knowledge* knowledge) {
 }
 
 int wanted_kills() {
-  const char* text = std::getenv(kKillsVariable);
+  const char* text = std::getenv(kKillsVariable);  // NOLINT(concurrency-mt-unsafe): no thread calls setenv
   return text == nullptr ? kKills : std::stoi(text);
 }
 
