@@ -90,7 +90,7 @@ class Database final : public Executor {
   /// returned. If the task is cancelled after the body has succeeded, the transaction commits before the task ends.
   ///
   /// The body holds the only write connection, and queued transactions share its commit, so do only database work in
-  /// it. Write through `tx`: a write through the Database would wait for this transaction and deadlock.
+  /// it. Write through `tx`: a write through the Database fails with INTERNAL, or deadlocks if a child task makes it.
   template <class F>
   auto transaction(F body) -> Task<typename std::invoke_result_t<F&, Transaction&>::value_type> {
     return run_transaction(shared_kind(), std::move(body));

@@ -159,6 +159,19 @@ TEST_F(DatabaseTest, returning_works_outside_a_transaction_and_commits_before_it
   }));
 }
 
+TEST_F(DatabaseTest, a_write_through_the_database_inside_a_transaction_fails_instead_of_deadlocking) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.transaction([&](Transaction& tx) -> Task<> {
+      const auto returned = co_await db.one<int>("insert into t values ('a', 1) returning v").result();
+      EXPECT_TRUE(!returned && returned.error().code() == Code::kInternal);
+      const auto executed = co_await db.execute("insert into t values ('b', 2)").result();
+      EXPECT_TRUE(!executed && executed.error().message().contains("use the Transaction"));
+      co_await tx.execute("insert into t values ('c', 3)");
+    });
+    co_await expect_equal(db.one<int>("delete from t returning v"), 3);
+  }));
+}
+
 TEST_F(DatabaseTest, a_mistake_in_a_query_is_internal_and_rolls_back) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.execute("insert into t values ('a', 1), ('b', 2)");

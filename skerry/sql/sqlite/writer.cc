@@ -3,6 +3,7 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/context.h"
+#include "skerry/async/internal/fiber.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
@@ -30,9 +31,21 @@ Error lost_error() {
 }  // namespace
 
 Task<Mutex::Guard> Writer::wait_for_turn() {
+  if (holder_.load(std::memory_order_relaxed) == skerry::internal::Fiber::current()) {
+    co_await Error::internal("a write through the Database inside a transaction would deadlock; use the Transaction");
+  }
   queued_.fetch_add(1, std::memory_order_relaxed);
   Defer leave([this] { queued_.fetch_sub(1, std::memory_order_relaxed); });
   co_return co_await mutex_.lock();
+}
+
+Writer::Turn::Turn(Writer& writer, TransactionKind kind, Mutex::Guard guard)
+    : writer_(writer), kind_(kind), guard_(std::move(guard)) {
+  writer_.holder_.store(skerry::internal::Fiber::current(), std::memory_order_relaxed);
+}
+
+Writer::Turn::~Turn() {
+  if (guard_) writer_.holder_.store(nullptr, std::memory_order_relaxed);
 }
 
 template <class F>
@@ -93,6 +106,7 @@ Task<> Writer::Turn::finish(bool succeeded) {
   if (!succeeded) co_return;
   if (!group_->outcome) {
     // Transactions that are already queued run first and join the group. The first member to resume commits for all.
+    writer_.holder_.store(nullptr, std::memory_order_relaxed);
     guard_.reset();
     guard_.emplace(co_await writer_.mutex_.lock());
     if (!group_->outcome) co_await insist([this] { writer_.commit(); });

@@ -43,8 +43,8 @@ class Writer {
   /// One transaction's hold of the writer. Nothing is begun before its first statement.
   class Turn {
    public:
-    Turn(Writer& writer, TransactionKind kind, Mutex::Guard guard)
-        : writer_(writer), kind_(kind), guard_(std::move(guard)) {}
+    Turn(Writer& writer, TransactionKind kind, Mutex::Guard guard);
+    ~Turn();
     Turn(const Turn&) = delete;
     Turn& operator=(const Turn&) = delete;
 
@@ -79,7 +79,7 @@ class Writer {
   std::uint64_t commits() const { return commits_.load(std::memory_order_relaxed); }
   std::uint64_t at_once() const { return at_once_.load(std::memory_order_relaxed); }
 
-  /// Waits for the connection, first come, first served.
+  /// Waits for the connection, first come, first served. Fails with INTERNAL if the calling task already holds it.
   Task<Mutex::Guard> wait_for_turn();
 
  private:
@@ -93,6 +93,8 @@ class Writer {
 
   const std::unique_ptr<Connection> connection_;
   Mutex mutex_;
+  // The fiber that is running a transaction body, if any. Only compared, never dereferenced.
+  std::atomic<const void*> holder_{nullptr};
   std::atomic<std::size_t> queued_{0};
   std::shared_ptr<Group> open_group_;
   std::atomic<std::uint64_t> transactions_{0};
