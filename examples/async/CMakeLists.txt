@@ -4,7 +4,10 @@ if(NOT SKERRY_BUILD_TESTS)
 endif()
 
 skerry_test(async_guide_test SRCS basics_test.cc patterns_test.cc DEPS skerry::resilience)
-skerry_check_lifetimes(async_guide_test)
+# The check wraps the sources, but clang-tidy needs a compile command for each in the debug build.
+if(SKERRY_UNITY_BUILD)
+  skerry_check_lifetimes(async_guide_test)
+endif()
 
 find_program(SKERRY_GO go)
 if(SKERRY_GO)

@@ -37,7 +37,7 @@ if(SKERRY_BUILD_TESTS)
 endif()
 
 # Wraps the misuse cases in exactly the code that skerry_check_lifetimes puts around a source.
-add_library(async_lifetime_settings INTERFACE)
+add_custom_target(async_lifetime_settings)
 skerry_check_lifetimes(async_lifetime_settings)
 get_target_property(before async_lifetime_settings UNITY_BUILD_CODE_BEFORE_INCLUDE)
 get_target_property(after async_lifetime_settings UNITY_BUILD_CODE_AFTER_INCLUDE)
