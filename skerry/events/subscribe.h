@@ -31,7 +31,7 @@
 #include "skerry/async/task.h"
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/dead_letter.h"
-#include "skerry/resilience/retry_state.h"
+#include "skerry/resilience/backoff.h"
 #include "skerry/sql/transaction.h"
 
 namespace skerry::events {
@@ -52,10 +52,8 @@ struct RetryPolicy {
   double factor = 2;
   double jitter = 0.5;
 
-  /// Returns the attempts and the backoff as the general policy.
-  skerry::RetryPolicy to_policy() const;
   /// Copies the attempts and the backoff, rounding delays up to milliseconds. Other fields keep their defaults.
-  static RetryPolicy from_policy(const skerry::RetryPolicy& policy);
+  static RetryPolicy from_policy(int attempts, const BackoffPolicy& backoff);
 
   friend bool operator==(const RetryPolicy&, const RetryPolicy&) = default;
 };

@@ -73,10 +73,10 @@ struct RetryPolicy {
   /// Lets you pass a RetryPolicy as the retry option of an event subscription or a saga step. These have their own
   /// timeouts and rules for permanent errors, so the conversion aborts if more than `attempts` and `backoff` is set.
   template <class Option>
-    requires std::same_as<decltype(&Option::from_policy), Option (*)(const RetryPolicy&)>
+    requires std::same_as<decltype(&Option::from_policy), Option (*)(int, const BackoffPolicy&)>
   operator Option() const {
     internal::check_attempts_and_backoff_only(*this);
-    return Option::from_policy(*this);
+    return Option::from_policy(attempts, backoff);
   }
 };
 

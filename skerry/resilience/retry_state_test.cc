@@ -94,7 +94,7 @@ TEST(RetryBudget, is_not_charged_for_an_error_that_is_final) {
 
 struct AttemptsOption {
   int max_attempts = 0;
-  static AttemptsOption from_policy(const RetryPolicy& policy) { return {.max_attempts = policy.attempts}; }
+  static AttemptsOption from_policy(int attempts, const BackoffPolicy&) { return {.max_attempts = attempts}; }
 };
 
 int attempts_of(AttemptsOption option) { return option.max_attempts; }

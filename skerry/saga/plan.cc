@@ -35,21 +35,11 @@ Result<> validate_step(const StepPlan& step) {
 
 }  // namespace
 
-skerry::RetryPolicy Retry::to_policy() const {
-  // Keeps an unbounded delay from overflowing in nanoseconds.
-  constexpr std::chrono::milliseconds kLongestDelay = std::chrono::years(100);
-  return {.attempts = max_attempts,
-          .backoff = {.first = std::min(first_delay, kLongestDelay),
-                      .max = std::min(max_delay, kLongestDelay),
-                      .factor = factor,
-                      .jitter = 0}};
-}
-
-Retry Retry::from_policy(const skerry::RetryPolicy& policy) {
-  return {.max_attempts = policy.attempts,
-          .first_delay = std::chrono::ceil<std::chrono::milliseconds>(policy.backoff.first),
-          .max_delay = std::chrono::ceil<std::chrono::milliseconds>(policy.backoff.max),
-          .factor = policy.backoff.factor};
+Retry Retry::from_policy(int attempts, const BackoffPolicy& backoff) {
+  return {.max_attempts = attempts,
+          .first_delay = std::chrono::ceil<std::chrono::milliseconds>(backoff.first),
+          .max_delay = std::chrono::ceil<std::chrono::milliseconds>(backoff.max),
+          .factor = backoff.factor};
 }
 
 Result<> Plan::validate() const {

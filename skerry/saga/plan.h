@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "skerry/base/result.h"
-#include "skerry/resilience/retry_state.h"
+#include "skerry/resilience/backoff.h"
 
 namespace skerry::saga {
 
@@ -36,10 +36,8 @@ struct Retry {
   /// At least 1.
   double factor = 2;
 
-  /// Returns the attempts and the backoff, without jitter, as the general policy. Delays are capped at 100 years.
-  skerry::RetryPolicy to_policy() const;
   /// Copies the attempts and the backoff, rounding delays up to milliseconds. Ignores `backoff.jitter`.
-  static Retry from_policy(const skerry::RetryPolicy& policy);
+  static Retry from_policy(int attempts, const BackoffPolicy& backoff);
 };
 
 /// What happens when the last attempt of a step has failed.

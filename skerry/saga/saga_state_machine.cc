@@ -5,6 +5,7 @@
 
 #include "skerry/base/check.h"
 #include "skerry/saga/key.h"
+#include "skerry/saga/runner/retry.h"
 
 namespace skerry::saga {
 namespace {
@@ -21,7 +22,7 @@ std::uint64_t mixed(std::uint64_t value) {
 
 /// Returns the delay after `attempts` attempts, with 20% jitter either way.
 std::int64_t delay_ms(const Retry& retry, int attempts, std::uint64_t seed) {
-  const auto base = retry.to_policy().delay_after(static_cast<std::uint32_t>(std::max(attempts, 1)), 0);
+  const auto base = to_policy(retry).delay_after(static_cast<std::uint32_t>(std::max(attempts, 1)), 0);
   const std::int64_t delay = std::chrono::round<std::chrono::milliseconds>(base).count();
   const auto spread = static_cast<std::uint64_t>(delay) * 2 / 5 + 1;
   return delay - delay / 5 + static_cast<std::int64_t>(mixed(seed + static_cast<std::uint64_t>(attempts)) % spread);
@@ -160,7 +161,7 @@ bool Machine::failed(std::size_t step, const std::string& reason) {
   at(step).uncertain = true;
   at(step).error = reason;
   const StepPlan& plan = plan_.steps[step];
-  if (!progress_.cancelling && plan.retry.to_policy().has_attempts_left(at(step).attempts)) {
+  if (!progress_.cancelling && to_policy(plan.retry).has_attempts_left(at(step).attempts)) {
     set(step, StepState::kRetrying, next_attempt_ms(step));
     return true;
   }

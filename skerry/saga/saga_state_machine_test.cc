@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/saga/saga_state_machine.h"
 
+#include "skerry/saga/runner/retry.h"
 #include "skerry/saga/testing/sagas.h"
 
 namespace skerry::saga {
@@ -111,7 +112,7 @@ TEST(SagaRetry, follows_the_general_retry_policy) {
 
 TEST(SagaRetry, an_unbounded_max_delay_does_not_overflow) {
   const Retry retry{.max_delay = std::chrono::milliseconds::max()};
-  EXPECT_EQ(retry.to_policy().delay_after(2), std::chrono::milliseconds(400));
+  EXPECT_EQ(to_policy(retry).delay_after(2), std::chrono::milliseconds(400));
 }
 
 TEST(SagaRetry, delays_stay_below_their_maximum_however_many_attempts) {

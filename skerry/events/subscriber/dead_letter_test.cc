@@ -3,6 +3,7 @@
 // What becomes of records that cannot be handled.
 #include <gtest/gtest.h>
 
+#include "skerry/events/subscriber/retry.h"
 #include "skerry/events/testing/bench.h"
 #include "skerry/testing/eventually.h"
 
@@ -69,9 +70,9 @@ TEST(EventRetryPolicy, keeps_the_whole_backoff_of_the_general_policy) {
   const skerry::RetryPolicy policy{
       .backoff = {.first = milliseconds(40), .max = milliseconds(200), .factor = 3, .jitter = 0.25}};
   const SubscribeOptions options{.retry = policy};
-  EXPECT_EQ(options.retry.to_policy().delay_after(2, 0.5), milliseconds(105));
-  EXPECT_EQ(options.retry.to_policy().delay_after(3, 0), milliseconds(200));
-  EXPECT_TRUE(RetryPolicy{.max_attempts = UINT32_MAX}.to_policy().has_attempts_left(1'000'000));
+  EXPECT_EQ(to_policy(options.retry).delay_after(2, 0.5), milliseconds(105));
+  EXPECT_EQ(to_policy(options.retry).delay_after(3, 0), milliseconds(200));
+  EXPECT_TRUE(to_policy(RetryPolicy{.max_attempts = UINT32_MAX}).has_attempts_left(1'000'000));
 }
 
 TEST_F(SubscriberDeadLetterTest, buries_what_is_no_event_without_holding_up_its_partition) {

@@ -8,6 +8,7 @@
 #include "skerry/async/panic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/events/subscriber/retry.h"
 #include "skerry/events/telemetry/flow.h"
 #include "skerry/events/telemetry/span.h"
 #include "skerry/resilience/backoff.h"
@@ -198,12 +199,12 @@ Task<GroupHandler::Step> GroupHandler::wait_for_dependency(Delivery& delivery, E
                {{"position", position.to_string()}, {"group", parts_.group}, {"error", error.to_string()}});
   parts_.metrics->retries.with({delivery.record.topic, parts_.group}).increment();
   const RetryPolicy& retry = options_for(delivery).retry;
-  co_return Step{.pause = retry.to_policy().delay_after(delivery.waits), .released = {}};
+  co_return Step{.pause = to_policy(retry).delay_after(delivery.waits), .released = {}};
 }
 
 // Counts the failure. Returns the delay before the next attempt, or nullopt if the delivery must become a dead letter.
 Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delivery& delivery, Failure failure) {
-  const skerry::RetryPolicy retry = options_for(delivery).retry.to_policy();
+  const skerry::RetryPolicy retry = to_policy(options_for(delivery).retry);
   const bool to_count = parts_.store != nullptr && !delivery.suspect && !failure.at_once;
   if (to_count) {
     auto counted = co_await parts_.store->attempts.count(parts_.store->database, position_of(delivery.record)).result();

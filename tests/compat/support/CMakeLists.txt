@@ -23,7 +23,7 @@ skerry_proto_library(events_guide_proto ROOT ${released} PROTOS ${released}/sker
 
 add_library(support STATIC public_headers.cc skerry/grpc/testing/echo_service.cc skerry/kafka/testing/cluster.cc
   skerry/net/testing/test_authority.cc tests/conformance/registry/child_process.cc
-  tests/conformance/registry/server_process.cc)
+  tests/conformance/registry/server_process.cc ${CMAKE_CURRENT_SOURCE_DIR}/unqualified_names.cc)
 # Every library target of the release.
 set(libraries async base config discovery disk etcd events google_api grpc grpc_services http kafka net otlp proto_etcd
   proto_otlp resilience saga service sim sql telemetry)
