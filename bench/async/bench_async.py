@@ -41,7 +41,7 @@ class Benchmark:
     operations: int
     units: tuple = (CLOCK, PROCESSOR)
     # Without a peer: the target.
-    target: float = None
+    target: float | None = None
 
 
 BENCHMARKS = [
@@ -71,7 +71,8 @@ def run(program, benchmark, operations, threads):
 def measure(benchmark, repetitions, scale):
     """For each unit ours, and Go's better median or the target."""
     operations = max(1, round(benchmark.operations * scale / SHARE)) * SHARE
-    ours, peers = [], {1: [], 2: []}
+    ours = []
+    peers: dict[int, list] = {1: [], 2: []}
     for _ in range(repetitions):
         ours.append(run(LOAD, benchmark, operations, 2))
         if benchmark.target is None:

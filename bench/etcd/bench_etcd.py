@@ -76,6 +76,10 @@ class Figures:
 # ---- requests, as bytes of protobuf: fields of bytes and numbers are all that is needed
 
 
+def find(pattern: str, text: str) -> re.Match[str]:
+    return re.search(pattern, text) or sys.exit(f"expected output that matches {pattern}, got:\n{text}")
+
+
 def varint(number):
     encoded = bytearray()
     while number > 127:
@@ -113,7 +117,7 @@ def processor_seconds(process):
 
 def resident_megabytes(process):
     with open(f"/proc/{process.pid}/status", encoding="utf-8") as file:
-        return int(re.search(r"VmRSS:\s*(\d+) kB", file.read())[1]) / 1024
+        return int(find(r"VmRSS:\s*(\d+) kB", file.read())[1]) / 1024
 
 
 def run_load(program, *arguments):
@@ -140,8 +144,8 @@ def call(server, method, message, calls, rate=None):
         output = run_load(CALL_LOAD, server.port, CONNECTIONS, STREAMS, int(calls), body, method,
                           *([int(rate)] if rate else []))
         used = processor_seconds(server.process) - before
-    per_second = float(re.search(r"(\d+) req/s", output)[1])
-    return per_second, calls / max(used, 0.01), float(re.search(r"p99 ([\d.]+) ms", output)[1])
+    per_second = float(find(r"(\d+) req/s", output)[1])
+    return per_second, calls / max(used, 0.01), float(find(r"p99 ([\d.]+) ms", output)[1])
 
 
 def call_by_h2load(server, method, message, calls):
@@ -149,7 +153,7 @@ def call_by_h2load(server, method, message, calls):
     with body_file(message) as body:
         output = run_load("h2load", "-n", int(calls), "-c", CONNECTIONS, "-m", STREAMS, "-d", body, "-H",
                           "content-type: application/grpc", "-H", "te: trailers", f"http://{server.endpoint}{method}")
-    return float(re.search(r"([\d.]+) req/s", output)[1])
+    return float(find(r"([\d.]+) req/s", output)[1])
 
 
 def call_for(server, method, message, seconds):
@@ -163,7 +167,7 @@ def call_for(server, method, message, seconds):
 
 def measure_puts(pair, figures, options):
     message = put_request(b"bench/put/########", b"v" * 256)
-    peaks = {}
+    peaks: dict = {}
     for _ in range(options.repetitions):
         for server in reversed(pair):
             rate, efficiency, slowest = call_for(server, "/etcdserverpb.KV/Put", message, options.seconds)
@@ -199,7 +203,7 @@ def measure_watch(pair, figures, options):
             figures.add(server, "watch, 1,000 watchers", "events/s", float(output.split()[0]))
             output = run_load(WATCH_LOAD, server.port, 100, 100, 1)
             figures.add(server, "watch, a change to 10,000 watchers", "ms",
-                        float(re.search(r"after ([\d.]+) ms", output)[1]))
+                        float(find(r"after ([\d.]+) ms", output)[1]))
 
 
 def measure_keys(pair, figures, options):
@@ -225,8 +229,8 @@ def measure_perf(pair, figures, options):
             text = done.stdout.rpartition("\r")[2] or done.stdout
             verdict = ", ".join(re.findall("(?:PASS|FAIL)[^\n]*", text))
             print(f"check perf --load={load}, {server.name}: {verdict}", flush=True)
-            rate = re.search(r"(\d+) writes/s", text)
-            slowest = re.search(r"took (?:too long: )?([\d.]+)s", text)
+            rate = find(r"(\d+) writes/s", text)
+            slowest = find(r"took (?:too long: )?([\d.]+)s", text)
             figures.add(server, f"etcdctl check perf --load={load}", "writes/s", float(rate[1]))
             figures.add(server, f"etcdctl check perf --load={load}, slowest", "s", float(slowest[1]))
 

@@ -88,7 +88,7 @@ class Figure:
 
 
 def measure_all(brokers, repetitions, scale):
-    figures = {}
+    figures: dict = {}
     # The first one is not counted: Java compiles what it runs often.
     for repetition in range(-1, repetitions):
         for size, records in RECORDS.items():
