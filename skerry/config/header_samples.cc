@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The samples from this module's public headers. A test compiles this file; nothing runs it.
+#include <boost/json/value.hpp>
+
 #include "skerry/async/scope.h"
 #include "skerry/config/config_key.h"
 #include "skerry/config/configuration.h"

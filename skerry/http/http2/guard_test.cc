@@ -19,8 +19,8 @@ using testing::kEndHeadersFlag;
 using testing::kEndStreamFlag;
 
 /// A server that is given frames by hand.
-struct Attacked {
-  explicit Attacked(const Http2Options& options = {}) : session(Http2Session::Side::kServer, options, events) {
+struct AttackedSession {
+  explicit AttackedSession(const Http2Options& options = {}) : session(Http2Session::Side::kServer, options, events) {
     events.session = &session;
     send(std::string(testing::kClientPreface) + testing::frame(FrameType::kSettings, 0, 0));
   }
@@ -50,7 +50,7 @@ struct Attacked {
 };
 
 TEST(Http2Guard, counts_each_field_and_answers_too_many_with_431) {
-  Attacked server({.max_header_fields = 10});
+  AttackedSession server({.max_header_fields = 10});
   std::string crumbs;
   for (int i = 0; i < 6; ++i) crumbs += testing::literal_field("cookie", "a=" + std::to_string(i));
   EXPECT_TRUE(server.open(1, crumbs));
@@ -61,7 +61,7 @@ TEST(Http2Guard, counts_each_field_and_answers_too_many_with_431) {
 }
 
 TEST(Http2Guard, counts_32_bytes_for_each_field) {
-  Attacked server({.max_header_list_bytes = 300});
+  AttackedSession server({.max_header_list_bytes = 300});
   std::string fields;
   for (int i = 0; i < 4; ++i) fields += testing::literal_field("a", "b");
   EXPECT_TRUE(server.open(1, fields));
@@ -69,7 +69,7 @@ TEST(Http2Guard, counts_32_bytes_for_each_field) {
 }
 
 TEST(Http2Guard, references_to_the_peers_table_cost_what_they_stand_for) {
-  Attacked server({.max_header_list_bytes = 64 * 1024});
+  AttackedSession server({.max_header_list_bytes = 64 * 1024});
   // One field of 3 kB into the dynamic table, then a reference of one byte each, as in an HPACK bomb.
   const std::string big(100, 'v');
   std::string block = testing::simple_request_block();
@@ -84,7 +84,7 @@ TEST(Http2Guard, references_to_the_peers_table_cost_what_they_stand_for) {
 }
 
 TEST(Http2Guard, the_memory_of_one_connection_is_bounded_over_all_its_streams) {
-  Attacked server({.max_concurrent_streams = 1000, .max_connection_bytes = 20'000});
+  AttackedSession server({.max_concurrent_streams = 1000, .max_connection_bytes = 20'000});
   std::string fields;
   for (int i = 0; i < 30; ++i) fields += testing::literal_field("name", std::string(60, 'v'));
   for (std::uint32_t id = 1; id < 41; id += 2) server.open(id, fields, kEndHeadersFlag);
@@ -95,7 +95,7 @@ TEST(Http2Guard, the_memory_of_one_connection_is_bounded_over_all_its_streams) {
 }
 
 TEST(Http2Guard, ends_a_header_block_without_end) {
-  Attacked server({.max_continuations = 8});
+  AttackedSession server({.max_continuations = 8});
   bool alive = server.send(testing::frame(FrameType::kHeaders, 0, 1, testing::simple_request_block()));
   int sent = 0;
   for (; alive && sent < 100; ++sent) {
@@ -106,7 +106,7 @@ TEST(Http2Guard, ends_a_header_block_without_end) {
 }
 
 TEST(Http2Guard, ends_a_connection_that_opens_and_resets_streams_in_a_loop) {
-  Attacked server({.resets = {.burst = 50, .per_second = 10}});
+  AttackedSession server({.resets = {.burst = 50, .per_second = 10}});
   std::uint32_t id = 1;
   const auto open_and_reset = [&] {
     const std::string cancel = testing::big_endian(8, 4);
@@ -125,7 +125,7 @@ TEST(Http2Guard, ends_a_connection_that_opens_and_resets_streams_in_a_loop) {
 }
 
 TEST(Http2Guard, ends_a_connection_that_resets_most_requests_before_their_response_where_asked) {
-  Attacked server({.max_early_reset_ratio = 0.5, .early_reset_minimum = 20});
+  AttackedSession server({.max_early_reset_ratio = 0.5, .early_reset_minimum = 20});
   bool alive = true;
   int rounds = 0;
   for (std::uint32_t id = 1; alive && id < 1001; id += 2, ++rounds) {
@@ -137,7 +137,7 @@ TEST(Http2Guard, ends_a_connection_that_resets_most_requests_before_their_respon
 }
 
 TEST(Http2Guard, ends_a_connection_that_makes_the_server_reset_streams) {
-  Attacked server({.glitches = {.burst = 20, .per_second = 1}});
+  AttackedSession server({.glitches = {.burst = 20, .per_second = 1}});
   bool alive = true;
   int rounds = 0;
   for (std::uint32_t id = 1; alive && id < 1001; id += 2, ++rounds) {
@@ -152,7 +152,7 @@ TEST(Http2Guard, ends_a_connection_that_makes_the_server_reset_streams) {
 }
 
 TEST(Http2Guard, ends_a_connection_that_sends_empty_frames) {
-  Attacked server({.glitches = {.burst = 20, .per_second = 1}});
+  AttackedSession server({.glitches = {.burst = 20, .per_second = 1}});
   ASSERT_TRUE(server.open(1, "", kEndHeadersFlag));
   std::string flood;
   for (int i = 0; i < 30; ++i) flood += testing::frame(FrameType::kData, 0, 1);
@@ -161,21 +161,21 @@ TEST(Http2Guard, ends_a_connection_that_sends_empty_frames) {
 }
 
 TEST(Http2Guard, ends_a_connection_that_pings_and_does_not_read) {
-  Attacked server({.max_queued_acknowledgements = 50});
+  AttackedSession server({.max_queued_acknowledgements = 50});
   std::string flood;
   for (int i = 0; i < 100; ++i) flood += testing::frame(FrameType::kPing, 0, 0, "12345678");
   EXPECT_FALSE(server.session.receive(flood, server.now));
 }
 
 TEST(Http2Guard, refuses_settings_frames_with_too_many_entries) {
-  Attacked server;
+  AttackedSession server;
   std::string entries;
   for (int i = 0; i < 40; ++i) entries += std::string("\x00\x04\x00\x01\x00\x00", 6);
   EXPECT_FALSE(server.send(testing::frame(FrameType::kSettings, 0, 0, entries)));
 }
 
 TEST(Http2Guard, tells_its_limit_of_streams_in_the_first_settings_and_keeps_to_it) {
-  Attacked server({.max_concurrent_streams = 5});
+  AttackedSession server({.max_concurrent_streams = 5});
   EXPECT_NE(server.output.find(std::string("\x00\x03\x00\x00\x00\x05", 6)), std::string::npos);
   for (std::uint32_t id = 1; id <= 15; id += 2) server.open(id, "", kEndHeadersFlag);
   EXPECT_EQ(server.session.open_streams(), 5u);
@@ -183,7 +183,7 @@ TEST(Http2Guard, tells_its_limit_of_streams_in_the_first_settings_and_keeps_to_i
 }
 
 TEST(Http2Guard, resets_a_stream_whose_window_stays_shut) {
-  Attacked server({.stall_timeout = 10s});
+  AttackedSession server({.stall_timeout = 10s});
   // A window of nothing, then a request.
   server.send(testing::frame(FrameType::kSettings, 0, 0, std::string("\x00\x04\x00\x00\x00\x00", 6)));
   ASSERT_TRUE(server.open(1));
@@ -203,7 +203,7 @@ TEST(Http2Guard, resets_a_stream_whose_window_stays_shut) {
 
 TEST(Http2Guard, a_slow_reader_is_reset_unless_it_makes_progress) {
   for (const std::uint32_t window : {1U, 5000U}) {
-    Attacked server({.stall_timeout = 10s});
+    AttackedSession server({.stall_timeout = 10s});
     server.send(testing::frame(FrameType::kSettings, 0, 0, std::string("\x00\x04\x00\x00\x00\x00", 6)));
     ASSERT_TRUE(server.open(1));
     ASSERT_TRUE(
@@ -219,7 +219,7 @@ TEST(Http2Guard, a_slow_reader_is_reset_unless_it_makes_progress) {
 }
 
 TEST(Http2Guard, answers_that_nobody_takes_are_given_up_sooner_where_a_connection_keeps_much) {
-  Attacked server({.max_connection_bytes = 20'000, .stall_timeout = 10s});
+  AttackedSession server({.max_connection_bytes = 20'000, .stall_timeout = 10s});
   server.send(testing::frame(FrameType::kSettings, 0, 0, std::string("\x00\x04\x00\x00\x00\x00", 6)));
   for (std::uint32_t id = 1; id < 20; id += 2) ASSERT_TRUE(server.open(id));
   for (std::int32_t id = 1; id < 20; id += 2) {
@@ -234,7 +234,7 @@ TEST(Http2Guard, answers_that_nobody_takes_are_given_up_sooner_where_a_connectio
 }
 
 TEST(Http2Guard, resets_a_stream_whose_head_does_not_end) {
-  Attacked server({.stall_timeout = 10s});
+  AttackedSession server({.stall_timeout = 10s});
   ASSERT_TRUE(server.send(testing::frame(FrameType::kHeaders, 0, 1, testing::simple_request_block())));
   EXPECT_TRUE(server.session.tick(server.now));
   server.now += 11s;
@@ -244,7 +244,7 @@ TEST(Http2Guard, resets_a_stream_whose_head_does_not_end) {
 }
 
 TEST(Http2Guard, refuses_malformed_messages_as_a_whole) {
-  Attacked server;
+  AttackedSession server;
   const std::string blocks[] = {
       testing::literal_field("A", "upper case"),
       testing::literal_field("a", "line\r\nbreak"),
@@ -264,7 +264,7 @@ TEST(Http2Guard, refuses_malformed_messages_as_a_whole) {
 }
 
 TEST(Http2Guard, a_length_that_does_not_fit_the_body_is_refused) {
-  Attacked server;
+  AttackedSession server;
   ASSERT_TRUE(server.open(1, testing::literal_field("content-length", "5"), kEndHeadersFlag));
   server.send(testing::frame(FrameType::kData, kEndStreamFlag, 1, "hello, and more"));
   EXPECT_FALSE(server.events.streams[1].ended);
@@ -272,7 +272,7 @@ TEST(Http2Guard, a_length_that_does_not_fit_the_body_is_refused) {
 }
 
 TEST(Http2Guard, requests_that_could_not_be_passed_on_over_http1_are_refused) {
-  Attacked server;
+  AttackedSession server;
   const auto request = [&](std::uint32_t id, const std::string& path, const std::string& authority,
                            const std::string& more = "") {
     server.send(testing::frame(
