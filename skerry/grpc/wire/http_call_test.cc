@@ -37,8 +37,7 @@ TEST(GrpcHttpCall, malformed_timeout_and_unknown_encoding_are_why_a_call_is_not_
   const http::Headers timeout = headers_of({{"grpc-timeout", "soon"}});
   EXPECT_EQ(read_request_info(timeout).problem, Error::internal("malformed grpc-timeout"));
   const http::Headers encoding = headers_of({{"grpc-encoding", "snappy"}});
-  EXPECT_EQ(read_request_info(encoding).problem,
-            Error::unimplemented("unsupported grpc-encoding; there are {}", kAcceptEncoding));
+  EXPECT_EQ(read_request_info(encoding).problem, Error::unimplemented(, kAcceptEncoding));
 }
 
 TEST(GrpcHttpCall, callers_span_is_read_from_traceparent) {
