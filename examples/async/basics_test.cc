@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The Skerry side of docs/async.md. Its other side is go/basics_test.go, with the same names in the same order.
+// The Skerry samples of docs/async.md. go/basics_test.go has the Go versions, with the same names and order.
 #include <gtest/gtest.h>
 
 #include <string>

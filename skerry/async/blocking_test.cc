@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// See cancel_test.cc for blocking calls that are cancelled.
+// See internal/cancel_test.cc for cancellation of blocking calls.
 #include "skerry/async/blocking.h"
 
 #include <gtest/gtest.h>
@@ -24,7 +24,7 @@ using async_test::Counted;
 using async_test::run_on;
 using skerry::testing::eventually;
 
-TEST(Blocking, gives_the_value_of_the_function) {
+TEST(Blocking, returns_the_function_value) {
   Result<> result = run_on(1, []() -> Task<> {
     int number = co_await blocking([] { return 3; });
     EXPECT_EQ(number, 3);
@@ -35,7 +35,7 @@ TEST(Blocking, gives_the_value_of_the_function) {
   EXPECT_TRUE(result);
 }
 
-TEST(Blocking, passes_results_on) {
+TEST(Blocking, propagates_results) {
   Result<int> value = run_on(1, []() -> Task<int> { co_return co_await blocking([]() -> Result<int> { return 5; }); });
   Result<> error =
       run_on(1, []() -> Task<> { co_await blocking([]() -> Result<> { return fail(Error::data_loss("disk")); }); });
@@ -48,7 +48,7 @@ TEST(Blocking, an_exception_is_a_panic_of_the_awaiting_task) {
                std::range_error);
 }
 
-TEST(Blocking, runs_on_another_thread_while_the_worker_goes_on) {
+TEST(Blocking, runs_on_another_thread_without_blocking_the_worker) {
   std::atomic<bool> released = false;
   Result<> result = run_on(1, [&]() -> Task<> {
     const std::thread::id worker_thread = std::this_thread::get_id();
@@ -69,7 +69,7 @@ TEST(Blocking, runs_on_another_thread_while_the_worker_goes_on) {
   EXPECT_TRUE(result);
 }
 
-TEST(Blocking, owns_what_the_function_holds_and_frees_it_with_the_call) {
+TEST(Blocking, owns_captures_and_frees_them_with_the_call) {
   std::atomic<int> live = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
     co_await blocking([&live, owned = Counted(live)] { EXPECT_EQ(live, 1); });
@@ -78,7 +78,7 @@ TEST(Blocking, owns_what_the_function_holds_and_frees_it_with_the_call) {
   EXPECT_TRUE(result);
 }
 
-/// Lets blocking calls wait until it is opened, and counts them.
+/// Blocks calls until opened, and counts them.
 class Barrier {
  public:
   void pass() {
@@ -132,14 +132,14 @@ TEST(Blocking, uses_no_more_threads_than_allowed_and_runs_the_rest_later) {
   EXPECT_EQ(barrier.most(), 4);
 }
 
-TEST(Blocking, refuses_what_would_wait_beyond_the_limit_of_the_queue) {
+TEST(Blocking, rejects_calls_when_queue_is_full) {
   Barrier barrier;
   int refused = 0;
   int done = 0;
   Runtime runtime({.workers = 1, .max_blocking_threads = 2, .max_blocking_queue = 3});
   Result<> result = runtime.run([&]() -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
-      // Two run, three wait, the other four are refused; whether the threads have taken theirs yet makes no difference.
+      // Two run, three are queued and four are rejected, whether or not the threads have dequeued their jobs yet.
       for (int i = 0; i < 9; ++i) {
         scope.go([&]() -> Task<> {
           Result<> ended = co_await blocking([&] { barrier.pass(); }).result();
@@ -160,7 +160,7 @@ TEST(Blocking, refuses_what_would_wait_beyond_the_limit_of_the_queue) {
   EXPECT_EQ(refused, 4);
 }
 
-TEST(Blocking, uses_an_idle_thread_again) {
+TEST(Blocking, reuses_idle_threads) {
   std::set<std::thread::id> threads;
   Result<> result = run_on(1, [&]() -> Task<> {
     for (int i = 0; i < 100; ++i) {
@@ -169,11 +169,11 @@ TEST(Blocking, uses_an_idle_thread_again) {
     }
   });
   EXPECT_TRUE(result);
-  // The thread that has just answered may not be back at its queue yet when the next call comes.
+  // The thread that just finished may not be back at the queue when the next call arrives.
   EXPECT_LE(threads.size(), 3U);
 }
 
-TEST(Blocking, many_calls_from_many_workers_all_come_back) {
+TEST(Blocking, completes_many_calls_from_many_workers) {
 #if defined(SKERRY_SANITIZED)
   constexpr int kCalls = 200;
 #else

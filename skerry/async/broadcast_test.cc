@@ -23,7 +23,7 @@ Task<std::vector<T>> receive_all(typename Broadcast<T>::Subscription subscriptio
   co_return values;
 }
 
-TEST(Broadcast, every_subscriber_gets_every_value_from_its_subscription_on) {
+TEST(Broadcast, subscribers_receive_every_value_sent_after_subscribing) {
   Result<> result = run_on(1, []() -> Task<> {
     Broadcast<int> numbers;
     co_await numbers.send(0);
@@ -59,7 +59,7 @@ TEST(Broadcast, a_slow_subscriber_misses_the_oldest_values_which_are_counted) {
   EXPECT_TRUE(result);
 }
 
-TEST(Broadcast, a_slow_subscriber_may_hold_the_senders_up_instead) {
+TEST(Broadcast, slow_subscriber_can_apply_backpressure) {
   Result<> result = run_on(1, []() -> Task<> {
     Broadcast<int> numbers({.buffer = 2, .slow = SlowSubscriber::kHoldsUp});
     auto slow = numbers.subscribe();
@@ -78,7 +78,7 @@ TEST(Broadcast, a_slow_subscriber_may_hold_the_senders_up_instead) {
   EXPECT_TRUE(result);
 }
 
-TEST(Broadcast, a_sender_that_is_held_up_goes_on_when_the_subscriber_leaves) {
+TEST(Broadcast, blocked_sender_resumes_on_unsubscribe) {
   Result<> result = run_on(1, []() -> Task<> {
     Broadcast<int> numbers({.buffer = 1, .slow = SlowSubscriber::kHoldsUp});
     std::optional slow(numbers.subscribe());
@@ -98,7 +98,7 @@ TEST(Broadcast, all_subscribers_see_the_values_of_many_senders_in_one_order) {
   for (SlowSubscriber slow : {SlowSubscriber::kMissesOldest, SlowSubscriber::kHoldsUp}) {
     std::array<std::vector<int>, 4> got;
     Result<> result = run_on(2, [&]() -> Task<> {
-      // With room for all, so that nothing is missed either way.
+      // The dropping mode buffers all values, so neither mode loses any.
       Broadcast<int> numbers({.buffer = slow == SlowSubscriber::kHoldsUp ? 2U : 4000U, .slow = slow});
       co_await with_scope([&](Scope& scope) -> Task<> {
         for (std::size_t i = 0; i < got.size(); ++i) {
@@ -126,7 +126,7 @@ TEST(Broadcast, all_subscribers_see_the_values_of_many_senders_in_one_order) {
   }
 }
 
-TEST(Broadcast, ends_for_its_subscribers_when_the_last_handle_goes) {
+TEST(Broadcast, closes_when_last_handle_is_destroyed) {
   Result<> result = run_on(1, []() -> Task<> {
     std::optional<Broadcast<int>::Subscription> subscription;
     {
@@ -140,7 +140,7 @@ TEST(Broadcast, ends_for_its_subscribers_when_the_last_handle_goes) {
   EXPECT_TRUE(result);
 }
 
-TEST(Broadcast, a_closed_one_panics_when_it_is_sent_to_and_is_at_its_end_for_new_subscribers) {
+TEST(Broadcast, after_close_send_panics_and_new_subscribers_see_end_of_stream) {
   Broadcast<int> numbers;
   numbers.close();
   EXPECT_THROW(numbers.close(), Panic);

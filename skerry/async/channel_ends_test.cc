@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The two ends of a channel, and handles that were moved from. What the ends do not let one do is in channel_misuse.cc.
+// Send and receive ends, and moved-from handles. See channel_misuse.cc for operations that the ends forbid.
 #include "skerry/async/channel_ends.h"
 
 #include <gtest/gtest.h>
@@ -28,7 +28,7 @@ Task<std::vector<int>> collect(ReceiveChannel<int> in) {
   co_return values;
 }
 
-TEST(ChannelEnds, a_channel_is_taken_where_an_end_is_asked_for) {
+TEST(ChannelEnds, channel_converts_to_either_end) {
   Result<std::vector<int>> got = run_on(1, []() -> Task<std::vector<int>> {
     Channel<int> channel(0);
     std::vector<int> values;
@@ -41,7 +41,7 @@ TEST(ChannelEnds, a_channel_is_taken_where_an_end_is_asked_for) {
   EXPECT_EQ(*got, (std::vector<int>{0, 1, 2, 3}));
 }
 
-TEST(ChannelEnds, both_ends_are_the_channel_itself) {
+TEST(ChannelEnds, both_ends_refer_to_the_same_channel) {
   Channel<std::string> channel(2);
   SendChannel<std::string> out = channel;
   ReceiveChannel<std::string> in = channel;
@@ -70,7 +70,7 @@ TEST(ChannelEnds, the_ends_of_a_nil_channel_are_nil) {
   EXPECT_THROW(out.close(), Panic);
 }
 
-TEST(ChannelEnds, ends_are_cases_of_select) {
+TEST(ChannelEnds, ends_work_in_select) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> channel(1);
     SendChannel<int> out = channel;
@@ -85,7 +85,7 @@ TEST(ChannelEnds, ends_are_cases_of_select) {
   EXPECT_TRUE(result);
 }
 
-TEST(MovedChannel, whoever_uses_it_panics_and_is_named) {
+TEST(MovedChannel, use_panics_with_task_name) {
   Channel<int> channel(1);
   Channel<int> moved = std::move(channel);
   std::optional<int> slot;
@@ -111,7 +111,7 @@ TEST(MovedChannel, whoever_uses_it_panics_and_is_named) {
   EXPECT_NE(message.find("\"main\""), std::string::npos) << message;
 }
 
-TEST(MovedChannel, may_be_looked_at_and_assigned_to) {
+TEST(MovedChannel, can_be_inspected_and_assigned) {
   Channel<int> channel(1);
   Channel<int> moved = std::move(channel);
   // NOLINTBEGIN(bugprone-use-after-move): what is allowed.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The rules of Go's channels, one by one. See channel_values_test.cc for what can be sent,
-// select_test.cc for select and channel_stress_test.cc for many workers.
+// Go's channel semantics, rule by rule. See channel_values_test.cc for value types, select_test.cc for select and
+// testing/channel_stress_test.cc for multiple workers.
 #include "skerry/async/channel.h"
 
 #include <gtest/gtest.h>
@@ -22,7 +22,7 @@ using async_test::Counted;
 using async_test::run_on;
 using async_test::until_waiting;
 
-TEST(Channel, hands_values_over_in_order_and_ends_at_close) {
+TEST(Channel, delivers_values_in_order_until_closed) {
   for (std::size_t capacity : {0, 1, 2, 10, 199}) {
     Result<std::vector<int>> got = run_on(2, [capacity]() -> Task<std::vector<int>> {
       Channel<int> channel(capacity);
@@ -60,7 +60,7 @@ TEST(Channel, a_nil_channel_blocks_sender_and_receiver_for_ever) {
   EXPECT_EQ(result.error().code(), Code::kCancelled);
 }
 
-TEST(Channel, a_nil_channel_is_empty_and_takes_nothing) {
+TEST(Channel, nil_channel_is_empty_and_rejects_sends) {
   Channel<int> nil;
   EXPECT_FALSE(nil);
   EXPECT_FALSE(nil.try_send(1));
@@ -104,7 +104,7 @@ TEST(Channel, a_waiting_sender_panics_when_the_channel_is_closed) {
   }
 }
 
-TEST(Channel, close_wakes_every_waiting_receiver_with_nothing) {
+TEST(Channel, close_wakes_all_receivers_with_nullopt) {
   int nothing = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
     Channel<int> channel(0);
@@ -123,7 +123,7 @@ TEST(Channel, close_wakes_every_waiting_receiver_with_nothing) {
   EXPECT_EQ(nothing, 10);
 }
 
-TEST(Channel, receives_drain_a_closed_channel_and_then_give_nothing_for_ever) {
+TEST(Channel, closed_channel_drains_then_always_returns_nullopt) {
   Result<std::vector<int>> got = run_on(1, []() -> Task<std::vector<int>> {
     Channel<int> channel(3);
     for (int i = 1; i <= 3; ++i) co_await channel.send(i);
@@ -138,7 +138,7 @@ TEST(Channel, receives_drain_a_closed_channel_and_then_give_nothing_for_ever) {
   EXPECT_EQ(*got, (std::vector<int>{1, 2, 3, -1, -1, -1}));
 }
 
-TEST(Channel, an_unbuffered_send_ends_only_when_the_value_was_received) {
+TEST(Channel, unbuffered_send_blocks_until_received) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> channel(0);
     bool sent = false;
@@ -158,7 +158,7 @@ TEST(Channel, an_unbuffered_send_ends_only_when_the_value_was_received) {
   EXPECT_TRUE(result);
 }
 
-TEST(Channel, a_full_buffer_takes_the_value_of_the_first_waiting_sender_at_its_tail) {
+TEST(Channel, receive_from_full_buffer_enqueues_first_blocked_sender_value) {
   Result<std::vector<int>> got = run_on(1, []() -> Task<std::vector<int>> {
     Channel<int> channel(2);
     std::vector<int> values;
@@ -179,7 +179,7 @@ TEST(Channel, a_full_buffer_takes_the_value_of_the_first_waiting_sender_at_its_t
   EXPECT_EQ(*got, (std::vector<int>{0, 1, 2, 3, 4}));
 }
 
-TEST(Channel, waiting_receivers_are_served_in_the_order_they_came) {
+TEST(Channel, serves_receivers_in_fifo_order) {
   std::vector<int> order;
   Result<> result = run_on(1, [&]() -> Task<> {
     Channel<int> channel(0);
@@ -198,7 +198,7 @@ TEST(Channel, waiting_receivers_are_served_in_the_order_they_came) {
   EXPECT_EQ(order, (std::vector<int>{0, 101, 202, 303, 404, 505, 606, 707, 808, 909}));
 }
 
-TEST(Channel, a_loop_over_a_channel_takes_what_is_sent_until_the_close_also_from_within) {
+TEST(Channel, loop_receives_until_close_including_sends_from_its_body) {
   Result<std::vector<int>> got = run_on(1, []() -> Task<std::vector<int>> {
     Channel<int> channel(2);
     co_await channel.send(3);
@@ -274,7 +274,7 @@ TEST(Channel, the_value_of_a_cancelled_sender_is_not_sent_and_is_freed) {
   EXPECT_TRUE(result);
 }
 
-TEST(Channel, a_cancelled_receiver_takes_nothing) {
+TEST(Channel, cancelled_receiver_consumes_no_value) {
   Result<int> got = run_on(1, []() -> Task<int> {
     Channel<int> channel(0);
     (void)co_await with_timeout(1ms, [](Channel<int> in) -> Task<> { (void)co_await in.receive(); }(channel)).result();
@@ -300,7 +300,7 @@ TEST(Channel, values_left_in_the_buffer_are_freed_with_the_channel) {
   EXPECT_EQ(live, 0);
 }
 
-TEST(Channel, a_busy_channel_does_not_keep_other_tasks_from_running) {
+TEST(Channel, busy_channel_does_not_starve_other_tasks) {
   bool ran = false;
   Result<> result = run_on(1, [&]() -> Task<> {
     go([&]() -> Task<> {
@@ -317,7 +317,7 @@ TEST(Channel, a_busy_channel_does_not_keep_other_tasks_from_running) {
   EXPECT_TRUE(ran);
 }
 
-TEST(Channel, a_million_round_trips_need_no_stack) {
+TEST(Channel, million_round_trips_do_not_grow_the_stack) {
   constexpr int kRounds = 1'000'000;
   Result<std::int64_t> sum = run_on(1, []() -> Task<std::int64_t> {
     Channel<int> there(0);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a channel can carry, and that it carries it whatever its capacity.
+// The value types that a channel supports, at every capacity.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -20,7 +20,7 @@ namespace {
 using async_test::run_on;
 using async_test::until_waiting;
 
-/// A value sent and received without waiting, by a plain operation and by select.
+/// Sends and receives a value without blocking, both directly and through select.
 template <class T, class... Args>
 T through_a_channel(Args&&... args) {
   Channel<T> channel(1);
@@ -38,7 +38,7 @@ T through_a_channel(Args&&... args) {
   return std::move(*got);
 }
 
-TEST(ChannelValues, are_of_any_type_that_can_be_moved) {
+TEST(ChannelValues, supports_any_movable_type) {
   struct Shape {
     virtual ~Shape() = default;
     virtual int corners() const = 0;
@@ -56,7 +56,7 @@ TEST(ChannelValues, are_of_any_type_that_can_be_moved) {
   EXPECT_EQ(large.front(), 'x');
 }
 
-TEST(ChannelValues, may_be_empty_and_are_counted_all_the_same) {
+TEST(ChannelValues, counts_empty_values) {
   Channel<std::monostate> channel(3);
   EXPECT_TRUE(channel.try_send({}) && channel.try_send({}) && channel.try_send({}));
   EXPECT_FALSE(channel.try_send({}));
@@ -65,14 +65,14 @@ TEST(ChannelValues, may_be_empty_and_are_counted_all_the_same) {
   EXPECT_FALSE(channel.try_receive().has_value());
 }
 
-/// A request that brings the channel for its answer, and one for the next request.
+/// A request that carries its reply channel and a channel for the next request.
 struct Request {
   int number;
   Channel<int> answer;
   Channel<Request> next;
 };
 
-TEST(ChannelValues, may_hold_channels_also_of_their_own_type) {
+TEST(ChannelValues, can_contain_channels_of_their_own_type) {
   Result<int> sum = run_on(1, []() -> Task<int> {
     Channel<Request> requests(0);
     int total = 0;
@@ -101,7 +101,7 @@ TEST(ChannelValues, may_hold_channels_also_of_their_own_type) {
   EXPECT_EQ(*sum, 110);
 }
 
-/// All that holds for a channel of this capacity.
+/// Checks all properties of a channel with this capacity.
 Task<> check_capacity(std::size_t capacity) {
   Channel<int> channel(capacity);
   EXPECT_EQ(channel.capacity(), capacity);
@@ -130,7 +130,7 @@ Task<> check_capacity(std::size_t capacity) {
   EXPECT_TRUE(channel.is_drained());
 }
 
-TEST(ChannelValues, wait_in_order_whatever_the_capacity) {
+TEST(ChannelValues, preserves_order_at_any_capacity) {
   Result<> result = run_on(1, []() -> Task<> {
     for (std::size_t capacity = 0; capacity < 200; ++capacity) co_await check_capacity(capacity);
   });

@@ -7,7 +7,7 @@
 
 namespace skerry {
 
-// A notification that its receiver cannot use any more.
+// Forwards a notification to the next waiter if its recipient can no longer use it.
 struct Condition::Notified {
   explicit Notified(Condition& by) : condition(&by) {}
   Notified(const Notified&) = delete;
@@ -21,7 +21,7 @@ struct Condition::Notified {
 Task<> Condition::wait(Mutex::Guard& guard) {
   SKERRY_CHECK(guard.holds(), "Condition::wait requires a guard that holds its mutex");
   Mutex& mutex = *guard.mutex_;
-  // In this frame, so that it is let go however the wait ends.
+  // Owned by this frame, so the mutex is released however the wait ends.
   Mutex::Guard held(std::exchange(guard.mutex_, nullptr));
   co_await NotifyWait(*this, held);
   Notified notified(*this);

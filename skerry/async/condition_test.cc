@@ -51,7 +51,7 @@ TEST(Condition, passes_every_item_between_producers_and_consumers_of_all_workers
   EXPECT_EQ(taken, 4 * kItems);
 }
 
-TEST(Condition, notifies_one_in_the_order_of_waiting_and_then_all) {
+TEST(Condition, notifies_one_in_fifo_order_then_all) {
   std::vector<int> order;
   Result<> result = run_on(1, [&]() -> Task<> {
     Mutex mutex;
@@ -75,7 +75,7 @@ TEST(Condition, notifies_one_in_the_order_of_waiting_and_then_all) {
   EXPECT_EQ(order, (std::vector<int>{0, 1, 2, 3}));
 }
 
-TEST(Condition, forgets_a_notification_when_nobody_waits) {
+TEST(Condition, drops_notification_without_waiters) {
   Result<> result = run_on(1, []() -> Task<> {
     Mutex mutex;
     Condition condition;
@@ -103,8 +103,8 @@ TEST(Condition, leaves_the_guard_empty_and_the_mutex_free_when_it_is_cancelled) 
   EXPECT_TRUE(result);
 }
 
-// The first waiter is notified, cannot get the mutex, and is cancelled: the second one hears of it.
-TEST(Condition, passes_on_the_notification_of_a_waiter_that_was_cancelled_before_it_had_the_mutex) {
+// The first waiter is notified, blocks on the mutex and is cancelled, so the second one gets the notification.
+TEST(Condition, forwards_notification_if_waiter_is_cancelled_before_relocking) {
   bool heard = false;
   Result<> result = run_on(1, [&]() -> Task<> {
     Mutex mutex;

@@ -37,7 +37,7 @@ std::coroutine_handle<> end_cancelled(PromiseBase* promise) noexcept {
 }
 
 CancelGuard::CancelGuard(Link link, Deadline deadline) : CancelNode(*Fiber::current(), link, deadline) {
-  // A later deadline than the surrounding one needs no timer: the surrounding one cancels this node too.
+  // A deadline later than the enclosing one needs no timer: the enclosing deadline also cancels this node.
   const bool own = link == Link::kShield || deadline < outer_deadline();
   if (!own || deadline == kNoDeadline) return;
   if (deadline <= steady_now()) {

@@ -20,7 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 using async_test::run_on;
 
-/// A name as the running task's trace.
+/// Installs a name as the current task's trace value.
 class Name final : internal::ContextValue {
  public:
   explicit Name(std::string name) : ContextValue(internal::ValueKind::kTrace, &name_), name_(std::move(name)) {
@@ -43,7 +43,7 @@ Task<std::string> name_seen_inside() {
   co_return current_name();
 }
 
-TEST(Context, outside_of_tasks_it_is_empty) {
+TEST(Context, is_empty_outside_tasks) {
   EXPECT_EQ(current_name(), "none");
   EXPECT_FALSE(time_left().has_value());
   EXPECT_FALSE(is_cancelled());
@@ -74,7 +74,7 @@ TEST(Context, values_reach_awaited_tasks_children_on_any_worker_and_go) {
   EXPECT_TRUE(result);
 }
 
-TEST(Context, a_child_that_sets_a_value_leaves_that_of_the_parent) {
+TEST(Context, child_value_does_not_affect_parent) {
   Result<> result = run_on(1, []() -> Task<> {
     const Name parent("parent");
     co_await with_scope([](Scope& scope) -> Task<> {
@@ -91,7 +91,7 @@ TEST(Context, a_child_that_sets_a_value_leaves_that_of_the_parent) {
   EXPECT_TRUE(result);
 }
 
-TEST(Context, a_value_goes_with_its_frame_after_a_value_an_error_and_a_panic) {
+TEST(Context, value_is_removed_with_its_frame_on_return_error_and_panic) {
   auto guarded = [](int how) -> Task<int> {
     const Name inner("inner");
     if (how == 1) co_await Error::aborted("no");
@@ -114,7 +114,7 @@ TEST(Context, a_value_goes_with_its_frame_after_a_value_an_error_and_a_panic) {
   EXPECT_TRUE(result);
 }
 
-TEST(Context, a_value_that_leaves_before_those_above_it_takes_nothing_with_it) {
+TEST(Context, out_of_order_removal_keeps_inner_values) {
   Result<> result = run_on(1, []() -> Task<> {
     const Name outer("outer");
     Name middle("middle");
@@ -129,7 +129,7 @@ TEST(Context, a_value_that_leaves_before_those_above_it_takes_nothing_with_it) {
   EXPECT_TRUE(result);
 }
 
-TEST(Context, what_was_captured_does_not_change_and_what_is_captured_next_does) {
+TEST(Context, captures_are_immutable_snapshots) {
   Result<> result = run_on(1, []() -> Task<> {
     const auto name_in = [](const Context& context) {
       return *static_cast<const std::string*>(context.values().find(internal::ValueKind::kTrace));
@@ -147,7 +147,7 @@ TEST(Context, what_was_captured_does_not_change_and_what_is_captured_next_does) 
   EXPECT_TRUE(result);
 }
 
-TEST(Context, a_blocking_call_has_the_values_of_its_task) {
+TEST(Context, blocking_call_sees_task_values) {
   Result<> result = run_on(1, []() -> Task<> {
     const Name name("task");
     std::string seen = co_await blocking([] {
@@ -185,7 +185,7 @@ TEST(Context, the_deadline_reaches_children_but_not_go) {
   EXPECT_TRUE(result);
 }
 
-TEST(Context, a_detached_task_outlives_the_cancellation_of_its_starter) {
+TEST(Context, detached_task_survives_cancellation_of_its_spawner) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> channel(1);
     (void)co_await with_scope([&](Scope& scope) -> Task<> {
@@ -242,7 +242,7 @@ TEST(Context, with_context_ends_the_task_when_the_captured_deadline_passes) {
   EXPECT_TRUE(result);
 }
 
-TEST(Context, with_context_stays_under_the_callers_cancellation) {
+TEST(Context, with_context_inherits_caller_cancellation) {
   bool went_on = false;
   Result<> result = run_on(1, [&]() -> Task<> {
     Context context = Context::capture();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The handler may have interrupted anything: it takes no lock, allocates nothing and reads what others write through
-// the kernel, which says no where a pointer leads nowhere.
+// The handler may interrupt any code, so it takes no locks and does not allocate. It reads memory that other threads
+// write through the kernel, which rejects invalid pointers.
 #include "skerry/async/crash_report.h"
 
 #include <sys/mman.h>
@@ -24,7 +24,7 @@ namespace internal {
 namespace {
 
 constexpr std::array kCrashSignals{SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
-// The process dies after this time also when the report hangs.
+// The process is killed after this timeout even if the report hangs.
 constexpr unsigned kReportSeconds = 10;
 
 const char* signal_name(int signal) {
@@ -37,7 +37,7 @@ void write_stack(SignalWriter& out, const void* context) {
   const std::size_t size = capture_interrupted_stack(context, stack);
   for (std::size_t i = 0; i < size; ++i) {
     out.write("    ");
-    // All but the first are where a call returns to.
+    // All but the first are return addresses.
     write_code_place(out, i == 0 ? stack[i] : static_cast<const char*>(stack[i]) - 1);
     out.write("\n");
     out.flush();
@@ -70,11 +70,11 @@ void on_crash(int signal, siginfo_t* info, void* context) {
     ::alarm(kReportSeconds);
     write_report(signal, info, context);
   } else if (before != ::gettid()) {
-    // Another thread reports already, and the process ends with that.
+    // Another thread is already reporting and will terminate the process.
     for (;;) ::pause();
   }
   std::signal(signal, SIG_DFL);
-  // Delivered when this handler returns to where the signal came from, so that a core shows that place.
+  // Delivered when this handler returns to the interrupted code, so the core dump shows that location.
   std::raise(signal);
 }
 
@@ -103,7 +103,7 @@ SignalStack::~SignalStack() {
 }  // namespace internal
 
 void report_crashes() {
-  // For the life of the process: the thread that calls this is the one of main.
+  // Lives as long as the process, because the caller is the main thread.
   static const internal::SignalStack stack_of_main;
   static const bool prepared = internal::prepare_live_view();
   if (!prepared) return;

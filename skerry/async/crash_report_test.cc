@@ -24,7 +24,7 @@ Task<> write_to_nothing() {
   write_to(nullptr);
 }
 
-// By large frames: ThreadSanitizer has room for 64 thousand of them.
+// Uses large frames because ThreadSanitizer supports only 64K frames.
 [[gnu::noinline]] int recurse(volatile int* depth) {
   volatile int here[256] = {*depth + 1};
   return here[0] == 0 ? 0 : recurse(here) + here[0];
@@ -34,7 +34,7 @@ Task<> write_to_nothing() {
 
 namespace {
 
-// Runs f, which returns a Task, beside one that waits.
+// Runs f, which returns a Task, alongside a blocked task.
 template <class F>
 void crash_in(F f) {
   report_crashes();
@@ -58,7 +58,7 @@ TEST_F(CrashReportDeathTest, shows_the_stack_the_task_and_the_live_tasks) {
               "(.*\n)*\\*\\*\\* end of report");
 }
 
-TEST_F(CrashReportDeathTest, is_written_when_the_stack_is_used_up) {
+TEST_F(CrashReportDeathTest, reports_stack_overflow) {
   const auto overflow = []() -> Task<> {
     volatile int depth = 0;
     (void)crash_report_test::recurse(&depth);
@@ -68,7 +68,7 @@ TEST_F(CrashReportDeathTest, is_written_when_the_stack_is_used_up) {
               "fatal signal SIGSEGV.*\n    skerry::crash_report_test::recurse at .*\n(.*\n)*\\*\\*\\* end of report");
 }
 
-TEST_F(CrashReportDeathTest, of_an_abort_in_a_blocking_call_lists_the_tasks_too) {
+TEST_F(CrashReportDeathTest, lists_tasks_on_abort_in_blocking_call) {
   const auto abort_blocking = []() -> Task<> { co_await blocking([] { std::abort(); }); };
   EXPECT_EXIT(crash_in(abort_blocking), ::testing::KilledBySignal(SIGABRT),
               "fatal signal SIGABRT, in thread blocking\n(.*\n)*\\*\\*\\* live tasks\n(.*\n)*\\*\\*\\* end of report");

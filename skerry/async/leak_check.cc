@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A detached task that was told to end may need a moment for it.
+// A detached task that was asked to stop may need a moment to finish.
 constexpr auto kLeakGrace = 1s;
 
 }  // namespace

@@ -10,7 +10,7 @@
 namespace skerry {
 namespace {
 
-TEST(LeakCheck, gives_what_a_task_gives_that_leaves_nothing_behind) {
+TEST(LeakCheck, returns_task_result_when_nothing_leaks) {
   EXPECT_EQ(run_without_leaks([]() -> Task<int> {
               go([]() -> Task<> { co_await yield(); });
               co_return 4;
@@ -19,7 +19,7 @@ TEST(LeakCheck, gives_what_a_task_gives_that_leaves_nothing_behind) {
   EXPECT_EQ(run_without_leaks([]() -> Task<> { co_await Error::aborted("no"); }).error(), Error::aborted("no"));
 }
 
-TEST(LeakCheck, names_the_tasks_that_go_on) {
+TEST(LeakCheck, names_leaked_tasks) {
   const Result<> ended = run_without_leaks([]() -> Task<> {
     go_named("forgotten", [](Channel<int> never) -> Task<> { (void)co_await never.receive(); }, Channel<int>(0));
     co_return;

@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 using async_test::run_on;
 using async_test::until_waiting;
 
-TEST(Live, a_snapshot_stays_as_it_is) {
+TEST(Live, snapshot_is_immutable) {
   Live<std::string> live("one");
   Live<std::string> copy = live;
   auto before = live.get();
@@ -60,7 +60,7 @@ TEST(Live, wakes_every_watcher_on_every_worker) {
   EXPECT_TRUE(result);
 }
 
-TEST(Live, a_cancelled_watcher_may_watch_on) {
+TEST(Live, watcher_is_reusable_after_cancellation) {
   Result<int> result = run_on(1, []() -> Task<int> {
     Live<int> live(0);
     auto watcher = live.watch();
@@ -76,7 +76,7 @@ TEST(Live, watchers_see_values_in_order_and_never_miss_the_last_while_others_set
   constexpr int kLast = 5000;
   Result<> result = run_on(3, []() -> Task<> {
     Live<int> live(0);
-    // A thread outside of the runtime sets; tasks watch, others read.
+    // A thread outside the runtime writes while some tasks watch and others read.
     std::thread setter([live] {
       for (int i = 1; i <= kLast; ++i) live.set(i);
     });
@@ -88,7 +88,7 @@ TEST(Live, watchers_see_values_in_order_and_never_miss_the_last_while_others_set
           while (last != kLast) {
             auto value = co_await watcher.changed();
             EXPECT_GE(*live.get(), *value);
-            // The first change may be older than what get() gave.
+            // The first change may be older than the value from get().
             last = std::max(last, *value);
           }
         });
@@ -100,7 +100,7 @@ TEST(Live, watchers_see_values_in_order_and_never_miss_the_last_while_others_set
   EXPECT_TRUE(result);
 }
 
-TEST(Live, may_go_while_a_watcher_still_waits) {
+TEST(Live, can_be_destroyed_while_a_watcher_waits) {
   Result<> result = run_on(1, []() -> Task<> {
     auto watch_a_value_of_its_own = []() -> Task<> {
       auto watcher = Live<int>(1).watch();

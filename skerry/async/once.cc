@@ -14,7 +14,7 @@ void Once::ended(bool succeeded) {
   grant();
 }
 
-// The one that takes the turn while nothing is done is the one that runs: it is not done before that one says so.
+// A caller that acquires the Once before it is done runs the function; only that caller can mark it done.
 bool Once::try_take(std::size_t) {
   if (state_ == State::kRunning) return false;
   if (state_ == State::kIdle) state_ = State::kRunning;

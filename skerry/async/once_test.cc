@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 using async_test::run_on;
 using async_test::until_waiting;
 
-TEST(Once, runs_one_time_and_every_caller_of_every_worker_sees_it_done) {
+TEST(Once, runs_once_and_callers_on_all_workers_see_completion) {
   int runs = 0;
   Result<> result = run_on(4, [&]() -> Task<> {
     Once once;
@@ -37,7 +37,7 @@ TEST(Once, runs_one_time_and_every_caller_of_every_worker_sees_it_done) {
   EXPECT_EQ(runs, 1);
 }
 
-TEST(Once, gives_its_caller_the_error_and_lets_the_next_waiter_run) {
+TEST(Once, returns_error_to_caller_and_next_waiter_retries) {
   int runs = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
     Once once;

@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 using async_test::Counted;
 using async_test::run_on;
 
-TEST(ParallelMap, gives_the_values_in_the_order_of_the_items) {
+TEST(ParallelMap, returns_values_in_input_order) {
   Result<std::vector<int>> squares = run_on(2, []() -> Task<std::vector<int>> {
     co_return co_await parallel_map(std::vector<int>{5, 1, 4, 2, 3}, 3, [](int n) -> Task<int> {
       for (int i = 0; i < n; ++i) co_await yield();
@@ -87,7 +87,7 @@ TEST(ParallelMap, the_first_error_cancels_the_rest_and_starts_nothing_more) {
   EXPECT_EQ(started, 2);
 }
 
-TEST(ParallelMap, a_panic_of_one_item_is_a_panic_after_all_have_ended) {
+TEST(ParallelMap, rethrows_panic_after_all_items_finish) {
   std::atomic<int> live = 0;
   EXPECT_THROW((void)run_on(2,
                             [&]() -> Task<> {
@@ -101,7 +101,7 @@ TEST(ParallelMap, a_panic_of_one_item_is_a_panic_after_all_have_ended) {
   EXPECT_EQ(live, 0);
 }
 
-TEST(ParallelMap, the_callers_deadline_passes_down) {
+TEST(ParallelMap, propagates_caller_deadline) {
   std::atomic<int> live = 0;
   Result<> result = run_on(2, [&]() -> Task<> {
     Result<> mapped = co_await with_timeout(1ms, parallel_map(std::views::iota(0, 100), 8,
@@ -116,7 +116,7 @@ TEST(ParallelMap, the_callers_deadline_passes_down) {
   EXPECT_TRUE(result);
 }
 
-TEST(ParallelMap, of_nothing_is_nothing_and_a_limit_of_zero_panics) {
+TEST(ParallelMap, empty_input_returns_empty_and_zero_limit_panics) {
   auto same = [](int n) -> Task<int> { co_return n; };
   Result<std::vector<int>> none =
       run_on(1, [&]() -> Task<std::vector<int>> { co_return co_await parallel_map(std::vector<int>(), 5, same); });
@@ -124,7 +124,7 @@ TEST(ParallelMap, of_nothing_is_nothing_and_a_limit_of_zero_panics) {
   EXPECT_THROW((void)run_on(1, [&]() -> Task<> { co_await parallel_map(std::vector<int>{1}, 0, same); }), Panic);
 }
 
-TEST(ParallelMap, moves_items_out_of_a_container_and_leaves_those_of_a_view) {
+TEST(ParallelMap, moves_from_containers_but_not_from_views) {
   std::vector<std::string> kept = {"a", "b"};
   Result<> result = run_on(1, [&]() -> Task<> {
     std::vector<std::unique_ptr<int>> owned;

@@ -27,7 +27,7 @@ Task<int> never(Counted) {
   co_await Channel<int>().receive();
   co_return 0;
 }
-TEST(Race, the_first_value_wins_and_the_losers_are_gone_when_it_is_seen) {
+TEST(Race, returns_first_value_after_destroying_losers) {
   std::atomic<int> live = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
     EXPECT_EQ(co_await race(never(Counted(live)), number(7), never(Counted(live))), 7);
@@ -58,7 +58,7 @@ TEST(Race, takes_a_vector_of_tasks) {
   EXPECT_TRUE(result);
 }
 
-TEST(Race, of_tasks_that_end_together_has_one_winner_the_first) {
+TEST(Race, first_task_wins_a_tie) {
   Result<int> result = run_on(1, []() -> Task<int> { co_return co_await race(number(1), number(2)); });
   EXPECT_EQ(*result, 1);
 }
@@ -79,14 +79,14 @@ TEST(Race, waits_for_a_loser_that_is_slow_to_end) {
   EXPECT_TRUE(result);
 }
 
-TEST(Race, gives_what_can_only_be_moved) {
+TEST(Race, supports_move_only_values) {
   auto owner = []() -> Task<std::unique_ptr<int>> { co_return std::make_unique<int>(5); };
   Result<std::unique_ptr<int>> result =
       run_on(1, [&]() -> Task<std::unique_ptr<int>> { co_return co_await race(owner()); });
   EXPECT_EQ(**result, 5);
 }
 
-TEST(Race, a_panic_of_a_racer_is_a_panic_of_the_race) {
+TEST(Race, propagates_racer_panic) {
   std::atomic<int> live = 0;
   EXPECT_THROW((void)run_on(1, [&]() -> Task<int> { co_return co_await race(never(Counted(live)), panicking()); }),
                std::runtime_error);
@@ -107,7 +107,7 @@ TEST(Race, a_panic_of_a_loser_is_not_hidden_by_the_winner) {
       std::runtime_error);
 }
 
-TEST(Race, of_nothing_panics) {
+TEST(Race, panics_without_tasks) {
   EXPECT_THROW((void)run_on(1, []() -> Task<int> { co_return co_await race(std::vector<Task<int>>()); }), Panic);
 }
 

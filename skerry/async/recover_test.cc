@@ -40,7 +40,7 @@ void expect_in_order(const std::string& text, std::initializer_list<std::string_
   }
 }
 
-TEST(Recover, gives_the_value_of_a_task_that_does_not_panic) {
+TEST(Recover, returns_value_when_task_does_not_panic) {
   const Result<int> result = run_on(1, []() -> Task<int> { co_return *co_await recovered(call_deep(false)); });
   EXPECT_EQ(result, 2);
 }
@@ -55,7 +55,7 @@ TEST(Recover, catches_a_panic_with_its_message_and_its_origin) {
                                    "awaited by skerry::recover_test::call_deep at "});
 }
 
-TEST(Recover, lets_errors_and_cancellation_through) {
+TEST(Recover, propagates_errors_and_cancellation) {
   const Result<> result = run_on(1, []() -> Task<> {
     Result<std::expected<void, CaughtPanic>> ended =
         co_await recovered([]() -> Task<> { co_await Error::not_found("x"); }()).result();
@@ -66,7 +66,7 @@ TEST(Recover, lets_errors_and_cancellation_through) {
   EXPECT_TRUE(result);
 }
 
-TEST(PanicOrigin, of_a_child_of_a_scope_is_the_child) {
+TEST(PanicOrigin, points_to_the_panicking_scope_child) {
   for (const std::size_t worker : {0, 1}) {
     const Result<CaughtPanic> caught = run_on(2, [worker]() -> Task<CaughtPanic> {
       std::expected<void, CaughtPanic> ended = co_await recovered(with_scope([worker](Scope& scope) -> Task<> {
@@ -80,7 +80,7 @@ TEST(PanicOrigin, of_a_child_of_a_scope_is_the_child) {
   }
 }
 
-TEST(PanicOrigin, is_that_of_the_last_panic_when_one_was_caught_before) {
+TEST(PanicOrigin, tracks_latest_panic_after_recovery) {
   const Result<CaughtPanic> caught = run_on(1, []() -> Task<CaughtPanic> {
     (void)co_await recovered(call_deep(true));
     co_return (co_await recovered([]() -> Task<> { co_return panic("second"); }())).error();

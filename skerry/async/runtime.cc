@@ -32,7 +32,7 @@ unsigned usable_processors() {
   return static_cast<unsigned>(std::max(CPU_COUNT(&set), 1));
 }
 
-// What a failed check adds: the task in which it happened.
+// Adds the current task to the report of a failed check.
 void describe_running_task() {
   const internal::Fiber* fiber = internal::Fiber::current();
   if (fiber == nullptr) return;
@@ -66,8 +66,8 @@ Worker& Runtime::least_loaded() {
 }
 
 std::size_t Runtime::live_fibers() const {
-  // First all that have ended, then all that were started: a task that starts another elsewhere and ends between the
-  // reads is never missed, so a zero is true.
+  // Read all ended counts before all started counts. A task that spawns another elsewhere and ends between the reads is
+  // then never missed, so a zero result is reliable.
   std::uint64_t ended = 0;
   for (const auto& worker : workers_) ended += worker->fibers_ended();
   std::uint64_t started = 0;
@@ -140,7 +140,7 @@ void Runtime::check_stop_limit() {
 namespace internal {
 
 void detached_panic(const std::exception_ptr& panic) {
-  // Not by on_report, whose text may still be on its way when the process ends.
+  // Bypasses on_report, whose output may not be flushed before the process exits.
   print_to(stderr, "panic in detached task {}: {}\n{}\n", Fiber::current()->name(), panic_message(panic),
            panic_origin(panic));
   std::abort();

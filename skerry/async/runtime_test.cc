@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The life of a runtime: where tasks run, what reports show, how it stops.
+// Runtime lifecycle: task placement, reports and shutdown.
 #include "skerry/async/runtime.h"
 
 #include <gtest/gtest.h>
@@ -28,7 +28,7 @@ using async_test::run_on;
 using async_test::until_waiting;
 using skerry::testing::eventually;
 
-TEST(Runtime, gives_the_value_the_error_or_the_panic_of_its_task) {
+TEST(Runtime, propagates_task_value_error_or_panic) {
   EXPECT_EQ(*run_on(2, []() -> Task<int> { co_return 4; }), 4);
   EXPECT_EQ(run_on(2, []() -> Task<int> { co_return Error::aborted("no"); }).error(), Error::aborted("no"));
   EXPECT_THROW((void)run_on(2,
@@ -39,7 +39,7 @@ TEST(Runtime, gives_the_value_the_error_or_the_panic_of_its_task) {
                std::range_error);
 }
 
-TEST(Runtime, may_run_again_and_again) {
+TEST(Runtime, can_run_repeatedly) {
   Runtime runtime({.workers = 3});
   for (int i = 0; i < 50; ++i) {
     Result<int> result = runtime.run([i]() -> Task<int> {
@@ -73,7 +73,7 @@ TEST(Runtime, a_task_stays_on_its_worker) {
 
 TEST(Runtime, go_anywhere_picks_the_worker_with_the_fewest_tasks) {
   Result<> result = run_on(4, []() -> Task<> {
-    // With this task on worker 0 they fill the four evenly.
+    // Together with this task on worker 0, they spread evenly over the four workers.
     for (int i = 0; i < 15; ++i) go_anywhere([]() -> Task<> { co_await sleep(24h); });
     for (std::size_t i = 0; i < 4; ++i) EXPECT_EQ(Runtime::current().worker(i).live_fibers(), 4U);
     co_return;
@@ -165,7 +165,7 @@ TEST(Stop, ends_detached_tasks_that_are_never_idle) {
   EXPECT_EQ(live, 0);
 }
 
-TEST(Stop, ends_tasks_that_tasks_start_while_it_stops) {
+TEST(Stop, cancels_tasks_spawned_during_shutdown) {
   struct Chain {
     static Task<> next(int left, Counted, std::atomic<int>* live) {
       Defer start_another([&] {
@@ -273,7 +273,7 @@ TEST(Go, an_error_of_a_detached_task_is_reported_and_a_cancellation_is_not) {
   EXPECT_EQ(report.find("silent"), std::string::npos);
 }
 
-TEST(Runtime, run_inside_of_a_task_is_a_bug_that_is_reported) {
+TEST(Runtime, reports_run_inside_a_task_as_a_bug) {
   EXPECT_DEATH((void)run_on(1,
                             []() -> Task<> {
                               (void)run_on(1, []() -> Task<> { co_return; });

@@ -24,7 +24,7 @@ using async_test::run_on;
 using async_test::until_waiting;
 using skerry::testing::eventually;
 
-TEST(RwLock, lets_readers_in_together_and_a_writer_alone_on_all_workers) {
+TEST(RwLock, readers_share_and_writers_exclude_across_workers) {
   std::atomic<int> readers = 0;
   std::atomic<int> writers = 0;
   int written = 0;
@@ -88,7 +88,7 @@ TEST(RwLock, makes_a_reader_wait_behind_a_waiting_writer) {
   EXPECT_EQ(order, (std::vector<std::string>{"writer", "reader", "reader"}));
 }
 
-TEST(RwLock, lets_the_readers_behind_a_cancelled_writer_in) {
+TEST(RwLock, admits_readers_queued_behind_a_cancelled_writer) {
   Result<> result = run_on(1, []() -> Task<> {
     RwLock lock;
     bool give_up = false;
@@ -130,7 +130,7 @@ TEST(RwLock, may_be_destroyed_by_the_task_that_it_woke) {
 }
 
 // Whether the grant or the cancellation comes first, the lock is free afterwards.
-TEST(RwLock, is_not_lost_when_a_waiter_is_cancelled_while_it_is_granted) {
+TEST(RwLock, is_not_leaked_when_cancellation_races_with_grant) {
   Result<> result = run_on(2, []() -> Task<> {
     RwLock lock;
     for (int i = 0; i < 300; ++i) {
@@ -155,7 +155,7 @@ TEST(RwLock, is_not_lost_when_a_waiter_is_cancelled_while_it_is_granted) {
   EXPECT_TRUE(result);
 }
 
-// What the lock should do, in the plainest form: a queue of requests, and who is inside.
+// A minimal reference model of the lock: a request queue and the current holders.
 struct Model {
   struct Request {
     int id;
@@ -228,7 +228,7 @@ void check(const Model& model, const std::deque<Client>& clients) {
   }
 }
 
-TEST(RwLock, does_what_its_model_does_for_every_seed) {
+TEST(RwLock, matches_model_for_every_seed) {
   for (unsigned seed = 1; seed <= 30 && !::testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Result<> result = run_on(1, [&]() -> Task<> {

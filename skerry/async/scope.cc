@@ -8,10 +8,10 @@ namespace skerry::internal {
 void ScopeState::fail_with(std::optional<Error> error, std::exception_ptr panic) {
   {
     std::lock_guard guard(lock());
-    // A panic means a bug, which an error that came before must not hide.
+    // A panic indicates a bug, so an earlier error must not mask it.
     if (failed_ && (!panic || panic_)) return;
     failed_ = true;
-    // This runs on the worker of the task that failed, and the scope may be another's.
+    // Runs on the failed task's worker, which may differ from the scope's.
     if (panic) panic_origin_ = Worker::current()->panic_origin;
     panic_ = std::move(panic);
     error_ = std::move(error);
@@ -32,7 +32,7 @@ bool ScopeState::Join::suspend(PromiseBase* frame) noexcept {
   return true;
 }
 
-// Waits until the last child has let go of the lock.
+// Waits until the last child has released the lock.
 void ScopeState::Join::await_resume() noexcept { std::lock_guard guard(state_.lock()); }
 
 }  // namespace skerry::internal

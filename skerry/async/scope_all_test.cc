@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `all`, and the corners of with_scope: what is thrown while children are started or while the task is cancelled.
+// `all`, and edge cases of with_scope: exceptions while spawning children or during cancellation.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -23,7 +23,7 @@ Task<int> give_later(int value, std::chrono::milliseconds delay) {
   co_return value;
 }
 
-TEST(All, gives_the_values_in_order_whatever_ends_first) {
+TEST(All, returns_values_in_input_order) {
   Result<std::vector<int>> values = run_on(1, []() -> Task<std::vector<int>> {
     std::vector<Task<int>> tasks;
     for (int i = 0; i < 5; ++i) tasks.push_back(give_later(i, (5 - i) * 1ms));
@@ -32,7 +32,7 @@ TEST(All, gives_the_values_in_order_whatever_ends_first) {
   EXPECT_EQ(*values, (std::vector<int>{0, 1, 2, 3, 4}));
 }
 
-TEST(All, of_nothing_is_nothing) {
+TEST(All, empty_input_returns_empty) {
   Result<std::size_t> size = run_on(1, []() -> Task<std::size_t> {
     std::vector<int> values = co_await all(std::vector<Task<int>>());
     co_return values.size();
@@ -40,7 +40,7 @@ TEST(All, of_nothing_is_nothing) {
   EXPECT_EQ(*size, 0U);
 }
 
-TEST(All, gives_a_tuple_for_tasks_of_different_types) {
+TEST(All, returns_tuple_for_mixed_types) {
   auto text = []() -> Task<std::string> { co_return "text"; };
   auto pointer = []() -> Task<std::unique_ptr<int>> { co_return std::make_unique<int>(4); };
   Result<> result = run_on(1, [&]() -> Task<> {
@@ -52,7 +52,7 @@ TEST(All, gives_a_tuple_for_tasks_of_different_types) {
   EXPECT_TRUE(result);
 }
 
-TEST(All, runs_its_tasks_at_the_same_time) {
+TEST(All, runs_tasks_concurrently) {
   Result<> result = run_on(1, []() -> Task<> {
     std::vector<Task<int>> tasks;
     for (int i = 0; i < 1000; ++i) tasks.push_back(give_later(i, 20ms));
@@ -62,7 +62,7 @@ TEST(All, runs_its_tasks_at_the_same_time) {
   EXPECT_TRUE(result);
 }
 
-TEST(All, the_first_failure_cancels_the_others_and_is_the_failure) {
+TEST(All, returns_first_failure_and_cancels_the_rest) {
   std::atomic<int> live = 0;
   auto slow = [](Counted) -> Task<int> { co_return co_await give_later(1, 24h); };
   auto failing = []() -> Task<int> {
@@ -104,7 +104,7 @@ TEST(ScopeCorner, a_child_that_could_not_be_started_is_not_waited_for) {
   EXPECT_TRUE(caught);
 }
 
-TEST(ScopeCorner, a_callable_that_throws_before_it_gives_a_task_is_a_panic_of_the_child) {
+TEST(ScopeCorner, throw_before_returning_a_task_panics_the_child) {
   EXPECT_THROW((void)run_on(1,
                             []() -> Task<> {
                               co_await with_scope([](Scope& scope) -> Task<> {
@@ -115,7 +115,7 @@ TEST(ScopeCorner, a_callable_that_throws_before_it_gives_a_task_is_a_panic_of_th
                std::runtime_error);
 }
 
-TEST(ScopeCorner, a_panic_is_not_hidden_by_a_cancellation_that_comes_with_it) {
+TEST(ScopeCorner, concurrent_cancellation_does_not_mask_panic) {
   EXPECT_THROW((void)run_on(1,
                             []() -> Task<> {
                               co_await with_scope([](Scope& outer) -> Task<> {
@@ -132,7 +132,7 @@ TEST(ScopeCorner, a_panic_is_not_hidden_by_a_cancellation_that_comes_with_it) {
                std::logic_error);
 }
 
-TEST(ScopeCorner, a_panic_is_not_hidden_by_an_error_that_came_before_it) {
+TEST(ScopeCorner, earlier_error_does_not_mask_panic) {
   EXPECT_THROW((void)run_on(1,
                             []() -> Task<> {
                               co_await with_scope([](Scope& scope) -> Task<> {

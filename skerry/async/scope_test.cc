@@ -47,14 +47,14 @@ TEST(Scope, waits_for_its_children_when_the_body_has_ended) {
   EXPECT_EQ(*result, 3);
 }
 
-TEST(Scope, without_children_gives_the_value_of_its_body) {
+TEST(Scope, returns_body_value_without_children) {
   Result<std::unique_ptr<int>> result = run_on(1, []() -> Task<std::unique_ptr<int>> {
     co_return co_await with_scope([](Scope&) -> Task<std::unique_ptr<int>> { co_return std::make_unique<int>(5); });
   });
   EXPECT_EQ(**result, 5);
 }
 
-TEST(Scope, the_error_of_a_child_cancels_all_and_is_the_error) {
+TEST(Scope, child_error_cancels_all_and_is_returned) {
   std::atomic<int> live = 0;
   bool reached = false;
   Result<> result = run_on(2, [&]() -> Task<> {
@@ -86,7 +86,7 @@ TEST(Scope, the_error_of_its_body_cancels_and_joins_the_children) {
   EXPECT_EQ(result.error(), Error::aborted("body"));
 }
 
-TEST(Scope, a_panic_of_its_body_cancels_and_joins_the_children_and_goes_on) {
+TEST(Scope, body_panic_cancels_and_joins_children_then_propagates) {
   std::atomic<int> live = 0;
   EXPECT_THROW((void)run_on(2,
                             [&]() -> Task<> {
@@ -160,7 +160,7 @@ TEST(Scope, a_deadline_reaches_children_on_other_workers_and_waits_for_them) {
   EXPECT_TRUE(result);
 }
 
-TEST(Scope, waits_also_for_children_that_take_their_time_after_the_cancellation) {
+TEST(Scope, waits_for_children_that_are_slow_to_cancel) {
   bool cleaned_up = false;
   Result<> result = run_on(2, [&]() -> Task<> {
     (void)co_await with_timeout(1ms, with_scope([&](Scope& scope) -> Task<> {
@@ -192,7 +192,7 @@ TEST(Scope, the_first_error_wins) {
   EXPECT_EQ(result.error(), Error::not_found("child 0"));
 }
 
-TEST(Scope, children_may_refer_to_the_frame_around_and_to_the_captures_of_the_body) {
+TEST(Scope, children_can_reference_enclosing_frame_and_body_captures) {
   Result<int> sum = run_on(2, []() -> Task<int> {
     std::atomic<int> total = 0;
     co_await with_scope([&total, text = std::string(46, 'x')](Scope& scope) -> Task<> {
@@ -209,7 +209,7 @@ TEST(Scope, children_may_refer_to_the_frame_around_and_to_the_captures_of_the_bo
   EXPECT_EQ(*sum, 100 * 46);
 }
 
-TEST(Scope, the_frame_of_a_body_that_failed_stays_until_the_children_have_ended) {
+TEST(Scope, failed_body_frame_outlives_children) {
   bool seen = false;
   Result<> result = run_on(1, [&]() -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
@@ -225,7 +225,7 @@ TEST(Scope, the_frame_of_a_body_that_failed_stays_until_the_children_have_ended)
   EXPECT_TRUE(seen);
 }
 
-TEST(Scope, captures_arguments_and_values_of_children_go_before_the_scope_ends) {
+TEST(Scope, destroys_child_captures_arguments_and_values_before_returning) {
   std::atomic<int> live = 0;
   Result<> result = run_on(2, [&]() -> Task<> {
     for (int round = 0; round < 500; ++round) {
@@ -284,7 +284,7 @@ TEST(Scope, a_child_started_after_the_cancellation_ends_at_its_first_wait) {
   EXPECT_FALSE(went_on);
 }
 
-TEST(Scope, cancelled_by_its_body_it_ends_with_cancelled_with_and_without_children) {
+TEST(Scope, cancel_from_body_returns_cancelled_with_or_without_children) {
   Result<> result = run_on(1, []() -> Task<> {
     Result<int> value = co_await with_scope([](Scope& scope) -> Task<int> {
                           scope.cancel();
@@ -335,7 +335,7 @@ TEST(Scope, an_error_deep_inside_nested_scopes_joins_everything_on_its_way_out) 
   EXPECT_EQ(result.error(), Error::data_loss("bottom"));
 }
 
-TEST(Scope, a_task_that_computes_sees_that_its_scope_was_cancelled_on_another_worker) {
+TEST(Scope, cpu_bound_task_sees_cancellation_from_another_worker) {
   Result<> result = run_on(2, []() -> Task<> {
     std::atomic<bool> computing = false;
     Result<> ended = co_await with_scope([&](Scope& scope) -> Task<> {

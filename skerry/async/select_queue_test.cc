@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The queues of channels in which selects stand: who is served, and that those who were served elsewhere are in
-// nobody's way. See select_test.cc for what a select chooses.
+// Selects in channel wait queues: the service order, and that selects completed on another channel do not block other
+// waiters. See select_test.cc for case selection.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -17,7 +17,7 @@ namespace {
 using async_test::run_on;
 using async_test::until_waiting;
 
-TEST(SelectQueue, a_channel_named_twice_is_left_without_losing_who_waits_behind) {
+TEST(SelectQueue, dequeuing_duplicate_cases_keeps_later_waiters) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> twice(0);
     Channel<int> other(0);
@@ -43,7 +43,7 @@ TEST(SelectQueue, a_channel_named_twice_is_left_without_losing_who_waits_behind)
   EXPECT_TRUE(result);
 }
 
-TEST(SelectQueue, selects_that_were_served_elsewhere_are_passed_over) {
+TEST(SelectQueue, skips_selects_completed_on_another_channel) {
   std::vector<int> got;
   Result<> result = run_on(1, [&]() -> Task<> {
     Channel<int> shared(0);
@@ -62,7 +62,7 @@ TEST(SelectQueue, selects_that_were_served_elsewhere_are_passed_over) {
         got.push_back(*value);
       });
       co_await until_waiting("channel receive", 1);
-      // All ten are claimed, and none has run yet, when the value for the one behind them comes.
+      // All ten are claimed but have not run yet when the value for the next waiter arrives.
       for (int i = 0; i < 10; ++i) EXPECT_TRUE(own.try_send(i));
       EXPECT_TRUE(shared.try_send(42));
       EXPECT_FALSE(shared.try_send(43));
@@ -97,7 +97,7 @@ Task<> select_to_receive_five_or_else(Channel<int> in) {
   EXPECT_EQ(value, 5);
 }
 
-TEST(SelectQueue, plain_and_selecting_partners_find_each_other_whoever_comes_first) {
+TEST(SelectQueue, plain_operations_and_selects_pair_up_in_either_order) {
   const std::array<Partner, 3> senders{send_five, select_to_send_five, select_to_send_five_or_else};
   const std::array<Partner, 3> receivers{receive_five, select_to_receive_five, select_to_receive_five_or_else};
   Result<> result = run_on(1, [&]() -> Task<> {
@@ -159,7 +159,7 @@ Task<> select_default(Channel<int> channel) {
 }
 Task<> select_nothing(Channel<int>) { co_await select(); }
 
-/// What an operation does where nobody else is there.
+/// How an operation behaves without a peer.
 struct Lonely {
   const char* what;
   bool waits;
@@ -196,7 +196,7 @@ std::vector<Lonely> lonely_operations() {
           {"select to receive from a closed channel", false, select_receive, closed}};
 }
 
-TEST(SelectQueue, an_operation_waits_exactly_when_nothing_can_be_done) {
+TEST(SelectQueue, operation_blocks_iff_it_cannot_proceed) {
   Result<> result = run_on(1, []() -> Task<> {
     for (const Lonely& each : lonely_operations()) {
       bool done = false;

@@ -43,7 +43,7 @@ TEST(Select, waits_for_the_first_case_that_becomes_ready_and_leaves_the_other_qu
       std::size_t index = co_await select(a.on_receive(from_a), b.on_receive(from_b));
       EXPECT_EQ(index, 1U);
       EXPECT_EQ(from_b, 7);
-      // A loser left behind would take this value.
+      // A stale waiter from a losing case would consume this value.
       EXPECT_FALSE(a.try_send(1));
       EXPECT_FALSE(b.try_send(1));
     }
@@ -51,7 +51,7 @@ TEST(Select, waits_for_the_first_case_that_becomes_ready_and_leaves_the_other_qu
   EXPECT_TRUE(result);
 }
 
-TEST(Select, chooses_among_ready_cases_with_equal_chance) {
+TEST(Select, chooses_uniformly_among_ready_cases) {
   constexpr int kTrials = 10'000;
   std::array<int, 4> counts{};
   Result<> result = run_on(1, [&]() -> Task<> {
@@ -115,7 +115,7 @@ TEST(Select, cases_that_are_never_ready_do_not_make_the_choice_less_fair) {
   EXPECT_NEAR(counts[2], kTrials / 2.0, 10 * std::sqrt(kTrials * 0.25));
 }
 
-TEST(Select, makes_every_value_once_before_it_chooses) {
+TEST(Select, evaluates_each_value_once_before_choosing) {
   std::vector<int> made;
   const auto make = [&](int value) {
     made.push_back(value);
@@ -147,7 +147,7 @@ TEST(Select, a_send_and_a_receive_in_one_select_never_match_each_other) {
 TEST(Select, two_selects_that_both_send_and_receive_match_each_other) {
   for (std::size_t capacity : {0, 10}) {
     Result<> result = run_on(2, [capacity]() -> Task<> {
-      // Without a buffer each takes the other's values alone.
+      // Without a buffer, each task receives only the other's values.
       auto both = [](Channel<int> same, int mine, int theirs) -> Task<> {
         for (int i = 0; i < 1000; ++i) {
           std::optional<int> got;
@@ -186,7 +186,7 @@ TEST(Select, the_same_channel_may_be_in_many_cases) {
       sum += *value;
       EXPECT_FALSE(other.try_send(1));
     }
-    // Nothing of the many waiters is left in the queue.
+    // None of the waiters remain in the queue.
     EXPECT_FALSE(channel.try_send(1));
     co_return sum;
   });
@@ -205,7 +205,7 @@ TEST(Select, never_chooses_the_case_of_a_nil_channel) {
   EXPECT_TRUE(result);
 }
 
-TEST(Select, without_cases_and_with_nil_channels_alone_waits_for_ever) {
+TEST(Select, blocks_forever_with_no_cases_or_only_nil_channels) {
   Result<> result = run_on(1, []() -> Task<> {
     co_await with_scope([](Scope& scope) -> Task<> {
       scope.go([]() -> Task<> {
@@ -241,7 +241,7 @@ TEST(Select, takes_the_default_case_only_if_no_other_is_ready) {
   EXPECT_TRUE(result);
 }
 
-TEST(Select, a_receive_from_a_closed_channel_is_ready_and_gives_nothing) {
+TEST(Select, receive_from_closed_channel_is_ready_with_nullopt) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> channel(1);
     Channel<int> silent(0);
@@ -255,7 +255,7 @@ TEST(Select, a_receive_from_a_closed_channel_is_ready_and_gives_nothing) {
   EXPECT_TRUE(result);
 }
 
-TEST(Select, a_waiting_receive_case_ends_with_nothing_at_close) {
+TEST(Select, close_completes_waiting_receive_with_nullopt) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> channel(0);
     Channel<int> silent(0);

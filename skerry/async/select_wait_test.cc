@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How a select waits: timers, cancellation, slots, and that it does nothing meanwhile. See select_test.cc for what it
-// chooses.
+// How a select waits: timers, cancellation, slots and the absence of polling. See select_test.cc for how it chooses a
+// case.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 using async_test::run_on;
 using async_test::until_waiting;
 
-TEST(SelectWait, a_timer_case_ends_the_wait_not_before_its_time) {
+TEST(SelectWait, timer_case_never_fires_early) {
   Result<std::size_t> chosen = run_on(1, []() -> Task<std::size_t> {
     const auto start = std::chrono::steady_clock::now();
     std::optional<int> a;
@@ -30,7 +30,7 @@ TEST(SelectWait, a_timer_case_ends_the_wait_not_before_its_time) {
   EXPECT_EQ(*chosen, 2U);
 }
 
-TEST(SelectWait, a_timer_in_the_past_is_ready_and_one_at_the_end_of_time_never) {
+TEST(SelectWait, past_timer_is_ready_and_max_timer_never_fires) {
   Result<> result = run_on(1, []() -> Task<> {
     std::size_t index = co_await select(after(std::chrono::nanoseconds::max()), after(-1s));
     EXPECT_EQ(index, 1U);
@@ -40,7 +40,7 @@ TEST(SelectWait, a_timer_in_the_past_is_ready_and_one_at_the_end_of_time_never) 
   EXPECT_TRUE(result);
 }
 
-TEST(SelectWait, the_timers_of_losing_cases_are_taken_back) {
+TEST(SelectWait, cancels_timers_of_losing_cases) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> channel(0);
     go(
@@ -49,7 +49,7 @@ TEST(SelectWait, the_timers_of_losing_cases_are_taken_back) {
           out.close();
         },
         channel);
-    // A timer that stayed would fire into a frame that has gone.
+    // A leftover timer would fire into a destroyed frame.
     for (;;) {
       std::optional<int> value;
       std::size_t index = co_await select(channel.on_receive(value), after(1h), after(10min));
@@ -60,7 +60,7 @@ TEST(SelectWait, the_timers_of_losing_cases_are_taken_back) {
   EXPECT_TRUE(result);
 }
 
-TEST(SelectWait, cancelled_it_leaves_all_queues_and_sends_nothing) {
+TEST(SelectWait, cancellation_leaves_all_queues_and_sends_nothing) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> a(0);
     Channel<int> b(0);
@@ -90,7 +90,7 @@ Task<> clean_up_when_cancelled(Channel<int> silent, int* cleaned) {
   ADD_FAILURE() << "the next wait ends the task";
 }
 
-TEST(SelectWait, with_a_case_for_cancellation_the_task_goes_on_and_cleans_up) {
+TEST(SelectWait, cancellation_case_lets_task_resume_and_clean_up) {
   int cleaned = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
     Channel<int> silent(0);
@@ -108,7 +108,7 @@ TEST(SelectWait, with_a_case_for_cancellation_the_task_goes_on_and_cleans_up) {
   EXPECT_TRUE(result);
 }
 
-TEST(SelectWait, a_case_for_cancellation_is_not_ready_before) {
+TEST(SelectWait, cancellation_case_is_not_ready_until_cancelled) {
   Result<> result = run_on(1, []() -> Task<> {
     for (int i = 0; i < 100; ++i) {
       std::size_t index = co_await select(on_cancel(), otherwise());
@@ -177,7 +177,7 @@ TEST(SelectWait, reply_channels_may_be_abandoned_right_after_the_reply) {
   EXPECT_EQ(*done, 10'000);
 }
 
-/// A case on a channel on which nothing happens, which counts how often select looks at it.
+/// A case on an idle channel that counts how often select polls it.
 class CountingCase final : public internal::ChannelCase {
  public:
   CountingCase(internal::ChannelCore* channel, int* looks) : ChannelCase(Direction::kReceive, channel), looks_(looks) {}
@@ -205,7 +205,7 @@ TEST(SelectWait, never_polls) {
       co_await until_waiting("select", 1);
       const int looks_before_the_wait = looks;
       EXPECT_LE(looks_before_the_wait, 2);
-      // Thousands of turns of the worker, with and without other work, and time.
+      // Let time and thousands of worker turns pass, with and without other work.
       for (int i = 0; i < 100'000; ++i) co_await yield();
       for (int i = 0; i < 20; ++i) co_await sleep(1ms);
       EXPECT_EQ(looks, looks_before_the_wait);

@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(SignalSet, gives_the_signals_that_came_before_and_while_it_waits) {
+TEST(SignalSet, returns_signals_raised_before_and_during_wait) {
   SignalSet signals({SIGUSR1, SIGUSR2});
   ::kill(::getpid(), SIGUSR1);
   Runtime runtime({.workers = 2});
@@ -24,7 +24,7 @@ TEST(SignalSet, gives_the_signals_that_came_before_and_while_it_waits) {
   EXPECT_EQ(*sum, SIGUSR1 * 100 + SIGUSR2);
 }
 
-TEST(SignalSet, a_wait_for_a_signal_can_be_cancelled_and_begun_again) {
+TEST(SignalSet, wait_can_be_cancelled_and_restarted) {
   SignalSet signals({SIGUSR1});
   Runtime runtime({.workers = 1});
   Result<int> got = runtime.run([&]() -> Task<int> {
@@ -36,7 +36,7 @@ TEST(SignalSet, a_wait_for_a_signal_can_be_cancelled_and_begun_again) {
   EXPECT_EQ(*got, SIGUSR1);
 }
 
-TEST(SignalSet, the_first_signal_begins_a_stop_and_the_second_ends_the_process) {
+TEST(SignalSet, first_signal_starts_shutdown_and_second_terminates) {
   const auto stop_twice = [] {
     SignalSet signals({SIGUSR1, SIGUSR2});
     Runtime runtime({.workers = 1});

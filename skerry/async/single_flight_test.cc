@@ -20,7 +20,7 @@ using async_test::run_on;
 using async_test::until_waiting;
 using skerry::testing::eventually;
 
-TEST(SingleFlight, those_who_ask_meanwhile_share_one_call) {
+TEST(SingleFlight, concurrent_callers_share_one_call) {
   int calls = 0;
   Result<int> sum = run_on(1, [&]() -> Task<int> {
     SingleFlight<std::string, int> flights;
@@ -37,7 +37,7 @@ TEST(SingleFlight, those_who_ask_meanwhile_share_one_call) {
           total += value;
         });
       }
-      // Ten who wait, and the call itself.
+      // Ten waiters plus the call itself.
       co_await until_waiting("event", 11);
       answer.set();
     });
@@ -47,7 +47,7 @@ TEST(SingleFlight, those_who_ask_meanwhile_share_one_call) {
   EXPECT_EQ(calls, 1);
 }
 
-TEST(SingleFlight, other_keys_and_later_calls_are_calls_of_their_own) {
+TEST(SingleFlight, different_keys_and_later_calls_run_separately) {
   int calls = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
     SingleFlight<int, int> flights;
@@ -68,7 +68,7 @@ TEST(SingleFlight, other_keys_and_later_calls_are_calls_of_their_own) {
   EXPECT_EQ(calls, 3);
 }
 
-TEST(SingleFlight, an_error_and_a_panic_are_everybodys) {
+TEST(SingleFlight, errors_and_panics_reach_all_callers) {
   int errors = 0;
   int panics = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
@@ -133,7 +133,7 @@ TEST(SingleFlight, the_first_caller_may_be_cancelled_and_the_others_get_the_valu
   EXPECT_EQ(calls, 1);
 }
 
-TEST(SingleFlight, when_all_have_left_the_call_is_cancelled_and_the_next_one_is_new) {
+TEST(SingleFlight, cancels_call_when_all_callers_leave_then_starts_a_new_one) {
   std::atomic<int> live = 0;
   Result<int> got = run_on(1, [&]() -> Task<int> {
     SingleFlight<int, int> flights;
@@ -151,7 +151,7 @@ TEST(SingleFlight, when_all_have_left_the_call_is_cancelled_and_the_next_one_is_
   EXPECT_EQ(*got, 6);
 }
 
-TEST(SingleFlight, on_two_workers_every_caller_gets_a_value_of_its_time) {
+TEST(SingleFlight, callers_on_two_workers_all_get_a_computed_value) {
   std::atomic<int> calls = 0;
   constexpr int kEach = 5000;
   Result<> result = run_on(2, [&]() -> Task<> {

@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 using async_test::run_on;
 using Clock = std::chrono::steady_clock;
 
-TEST(Sleep, waits_at_least_its_time) {
+TEST(Sleep, waits_at_least_the_duration) {
   Result<> result = run_on(1, []() -> Task<> {
     for (auto duration : {0us, 1us, 999us, 1000us, 1001us, 5500us}) {
       const auto start = Clock::now();
@@ -31,7 +31,7 @@ TEST(Sleep, waits_at_least_its_time) {
   EXPECT_TRUE(result);
 }
 
-TEST(Sleep, sleepers_wake_in_the_order_of_their_times) {
+TEST(Sleep, sleepers_wake_in_deadline_order) {
   std::vector<int> order;
   Result<> result = run_on(1, [&]() -> Task<> {
     const auto start = Clock::now();
@@ -49,7 +49,7 @@ TEST(Sleep, sleepers_wake_in_the_order_of_their_times) {
   EXPECT_EQ(order, (std::vector<int>{0, 1, 2, 3, 4}));
 }
 
-TEST(Sleep, a_time_in_the_past_is_over_at_once) {
+TEST(Sleep, past_deadline_returns_immediately) {
   Result<> result = run_on(1, []() -> Task<> {
     co_await sleep(-1h);
     co_await sleep_until(Clock::time_point());
@@ -99,7 +99,7 @@ TEST(Sleep, a_million_deadlines_use_no_system_timer) {
 #endif
   std::size_t ended = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
-    // The watchdog has one.
+    // The watchdog owns one timer descriptor.
     const int timers_before = open_timer_descriptors();
     (void)co_await with_scope([&](Scope& scope) -> Task<> {
       for (std::size_t i = 0; i < kSleepers; ++i) {

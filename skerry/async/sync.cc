@@ -53,7 +53,7 @@ bool Mutex::take_shared(const Worker* worker, std::uint64_t task) noexcept {
   std::lock_guard lock(mutex());
   end_favour();
   if (holder_ != 0) return false;
-  // Whom the lock has come to favour, the mutex does as well.
+  // The mutex adopts the bias of its internal lock.
   if (!had_favourite_ && mutex().favours(worker)) {
     had_favourite_ = true;
     held_by_favourite_.store(task, std::memory_order_relaxed);
@@ -103,7 +103,7 @@ void Mutex::grant() {
   const Worker* worker = Worker::current();
   if (worker != nullptr && favourite_.load(std::memory_order_relaxed) == worker &&
       held_by_favourite_.load(std::memory_order_relaxed) == 0) {
-    // One of the favourite's tasks, which only had to let others run.
+    // The waiter is a task on the favoured worker that only had to yield.
     held_by_favourite_.store(first()->task(), std::memory_order_relaxed);
     return wake_first();
   }

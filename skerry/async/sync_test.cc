@@ -65,8 +65,8 @@ Task<> count_inside(CountedMutex* counted, int times, int* count) {
   }
 }
 
-// A mutex that one worker had for long is taken and released in another way, until somebody else comes: at any moment.
-TEST(Mutex, excludes_another_worker_that_comes_while_one_uses_it) {
+// A mutex long used by one worker takes a biased fast path until another contends, which can happen at any time.
+TEST(Mutex, excludes_another_worker_during_biased_use) {
   constexpr int kMostTimes = 400;
   const int rounds = kSyncRounds / 10;
   int counted = 0;
@@ -89,7 +89,7 @@ TEST(Mutex, excludes_another_worker_that_comes_while_one_uses_it) {
   EXPECT_EQ(counted, expected);
 }
 
-TEST(Mutex, that_one_worker_had_for_long_is_handed_over_and_released_elsewhere) {
+TEST(Mutex, biased_mutex_can_be_handed_over_and_released_elsewhere) {
   std::vector<int> order;
   Result<> result = run_on(2, [&]() -> Task<> {
     Mutex mutex;
@@ -115,7 +115,7 @@ TEST(Mutex, that_one_worker_had_for_long_is_handed_over_and_released_elsewhere) 
   EXPECT_EQ(order, (std::vector<int>{1, 2, 3}));
 }
 
-TEST(Mutex, is_handed_over_in_the_order_of_the_requests) {
+TEST(Mutex, is_granted_in_fifo_order) {
   std::vector<int> order;
   Result<> result = run_on(1, [&]() -> Task<> {
     Mutex mutex;
@@ -154,7 +154,7 @@ TEST(Mutex, is_released_by_an_error_and_a_cancellation_of_its_holder) {
   EXPECT_TRUE(result);
 }
 
-TEST(Mutex, taken_and_released_in_a_loop_does_not_keep_others_from_running) {
+TEST(Mutex, lock_loop_does_not_starve_other_tasks) {
   bool ran = false;
   Result<> result = run_on(1, [&]() -> Task<> {
     go([&]() -> Task<> {
@@ -168,7 +168,7 @@ TEST(Mutex, taken_and_released_in_a_loop_does_not_keep_others_from_running) {
   EXPECT_TRUE(ran);
 }
 
-TEST(Semaphore, lets_as_many_in_as_it_has_permits) {
+TEST(Semaphore, limits_concurrency_to_permit_count) {
   std::atomic<int> inside = 0;
   std::atomic<int> most = 0;
   Result<> result = run_on(4, [&]() -> Task<> {
@@ -220,7 +220,7 @@ TEST(Semaphore, a_large_request_at_the_head_is_not_overtaken) {
   EXPECT_EQ(order, (std::vector<int>{5, 1}));
 }
 
-TEST(Semaphore, a_cancelled_large_request_lets_the_smaller_ones_behind_it_go) {
+TEST(Semaphore, cancelling_large_request_unblocks_smaller_ones) {
   Result<> result = run_on(1, []() -> Task<> {
     Semaphore semaphore(1);
     bool give_up = false;
@@ -241,7 +241,7 @@ TEST(Semaphore, a_cancelled_large_request_lets_the_smaller_ones_behind_it_go) {
   EXPECT_TRUE(result);
 }
 
-TEST(Event, wakes_all_that_wait_and_stays_set_until_reset) {
+TEST(Event, wakes_all_waiters_and_stays_set_until_reset) {
   int woken = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
     Event event;
@@ -266,7 +266,7 @@ TEST(Event, wakes_all_that_wait_and_stays_set_until_reset) {
   EXPECT_EQ(woken, 10);
 }
 
-// The task that set() and release() wake may destroy the object while they are not back yet.
+// A task woken by set() or release() may destroy the object before that call returns.
 TEST(Event, may_be_destroyed_by_the_task_that_it_woke) {
   Result<> result = run_on(2, []() -> Task<> {
     for (int i = 0; i < kSyncRounds; ++i) {
@@ -303,7 +303,7 @@ TEST(Semaphore, may_be_destroyed_by_the_task_that_it_woke) {
   EXPECT_TRUE(result);
 }
 
-TEST(Event, may_be_set_by_a_thread_that_is_no_worker) {
+TEST(Event, can_be_set_from_non_worker_thread) {
   Result<> result = run_on(1, []() -> Task<> {
     Event event;
     std::thread thread([&] { event.set(); });

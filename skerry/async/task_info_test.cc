@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What reports say of live tasks.
+// Reporting of live tasks.
 #include "skerry/async/task_info.h"
 
 #include <gtest/gtest.h>
@@ -37,7 +37,7 @@ TaskInfo waiting_for(const std::vector<TaskInfo>& tasks, std::string_view state,
   return found != tasks.end() ? *found : TaskInfo();
 }
 
-TEST(TaskInfo, names_where_a_task_was_spawned_and_who_awaits) {
+TEST(TaskInfo, reports_spawn_site_and_awaiters) {
   Event end;
   const Result<> result = run_on(2, [&]() -> Task<> {
     const auto here = std::source_location::current();
@@ -59,7 +59,7 @@ TEST(TaskInfo, names_where_a_task_was_spawned_and_who_awaits) {
   EXPECT_TRUE(result);
 }
 
-TEST(TaskInfo, names_the_holder_of_a_mutex_and_the_task_around) {
+TEST(TaskInfo, reports_mutex_holder_and_parent_task) {
   Mutex mutex;
   const Result<> result = run_on(2, [&]() -> Task<> {
     auto guard = co_await mutex.lock();
@@ -78,7 +78,7 @@ TEST(TaskInfo, names_the_holder_of_a_mutex_and_the_task_around) {
   EXPECT_TRUE(result);
 }
 
-TEST(TaskInfo, tells_the_time_of_the_wait_from_that_of_the_task) {
+TEST(TaskInfo, distinguishes_wait_time_from_task_age) {
   Channel<int> channel(0);
   const Result<> result = run_on(1, [&]() -> Task<> {
     go(
@@ -87,7 +87,7 @@ TEST(TaskInfo, tells_the_time_of_the_wait_from_that_of_the_task) {
         },
         channel);
     co_await until_waiting("channel receive", 1);
-    // The clock by which the worker counts.
+    // Use the worker's own clock.
     const Worker& worker = *Worker::current();
     const auto start = worker.turn_time();
     while (worker.turn_time() - start < std::chrono::milliseconds(1)) co_await yield();
@@ -100,7 +100,7 @@ TEST(TaskInfo, tells_the_time_of_the_wait_from_that_of_the_task) {
   EXPECT_TRUE(result);
 }
 
-TEST(TaskInfo, lists_tasks_while_others_come_and_go) {
+TEST(TaskInfo, lists_tasks_while_others_start_and_finish) {
   const Result<> result = run_on(3, []() -> Task<> {
     co_await with_scope([](Scope& scope) -> Task<> {
       for (std::size_t i = 0; i < 3; ++i) {

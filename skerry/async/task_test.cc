@@ -16,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Writes its name into a log when it goes, so that tests see which frame went when.
+/// Logs its name on destruction, so tests can check the order in which frames are destroyed.
 struct Witness {
   std::vector<std::string>* log;
   std::string name;
@@ -41,7 +41,7 @@ Result<int> parse(bool good) {
   return 7;
 }
 
-TEST(Task, gives_the_value_of_what_it_awaits) {
+TEST(Task, returns_awaited_value) {
   auto sum = [](int a, int b) -> Task<int> {
     int left = co_await give(a);
     int right = co_await give(b);
@@ -61,7 +61,7 @@ TEST(Task, passes_the_error_of_a_child_on_to_its_own_caller) {
   EXPECT_EQ(result.error(), Error::not_found("gone"));
 }
 
-TEST(Task, passes_the_error_of_an_awaited_result_on) {
+TEST(Task, propagates_error_of_awaited_result) {
   Result<int> good = run_task([]() -> Task<int> { co_return co_await parse(true); });
   Result<int> bad = run_task([]() -> Task<int> { co_return co_await parse(false); });
   EXPECT_EQ(*good, 7);
@@ -73,7 +73,7 @@ TEST(Task, awaiting_an_error_ends_a_task_without_value) {
   EXPECT_EQ(result.error(), Error::aborted("no"));
 }
 
-TEST(Task, result_shows_the_error_to_who_asks) {
+TEST(Task, result_exposes_the_error) {
   Result<std::string> seen = run_task([]() -> Task<std::string> {
     Result<int> result = co_await refuse("gone").result();
     co_return result ? "value" : result.error().message();
@@ -81,7 +81,7 @@ TEST(Task, result_shows_the_error_to_who_asks) {
   EXPECT_EQ(*seen, "gone");
 }
 
-TEST(Task, frames_go_innermost_first_before_the_receiver_resumes) {
+TEST(Task, destroys_frames_innermost_first_before_awaiter_resumes) {
   std::vector<std::string> log;
   auto inner = [](std::vector<std::string>* to) -> Task<> {
     Witness witness(to, "inner");
@@ -100,7 +100,7 @@ TEST(Task, frames_go_innermost_first_before_the_receiver_resumes) {
   EXPECT_EQ(log, (std::vector<std::string>{"inner", "middle", "looked", "receiver"}));
 }
 
-TEST(Task, frames_of_a_task_held_in_a_variable_go_before_its_error_is_seen) {
+TEST(Task, destroys_frames_of_stored_task_before_delivering_error) {
   std::vector<std::string> log;
   auto failing = [](Witness) -> Task<> { co_await Error::internal("broken"); };
   (void)run_task([&]() -> Task<> {
@@ -111,7 +111,7 @@ TEST(Task, frames_of_a_task_held_in_a_variable_go_before_its_error_is_seen) {
   EXPECT_EQ(log, (std::vector<std::string>{"parameter", "looked"}));
 }
 
-TEST(Task, frames_inside_with_timeout_go_before_its_error_is_seen) {
+TEST(Task, destroys_frames_inside_with_timeout_before_delivering_error) {
   std::vector<std::string> log;
   auto failing = [](Witness) -> Task<> { co_await Error::internal("broken"); };
   (void)run_task([&]() -> Task<> {
@@ -134,7 +134,7 @@ TEST(Task, a_task_that_was_never_awaited_runs_nothing_and_frees_its_arguments) {
   EXPECT_EQ(log, std::vector<std::string>{"argument"});
 }
 
-TEST(Task, a_panic_travels_through_awaiting_tasks_as_an_exception) {
+TEST(Task, panic_propagates_through_awaiters_as_exception) {
   auto bug = []() -> Task<int> {
     throw std::out_of_range("index 9");
     co_return 0;
@@ -158,7 +158,7 @@ TEST(Task, a_panic_can_be_caught_where_it_is_awaited) {
   EXPECT_EQ(*result, 1);
 }
 
-TEST(Task, a_panic_after_the_value_takes_its_place_and_frees_it) {
+TEST(Task, panic_after_return_replaces_and_frees_the_value) {
   struct Bomb {
     ~Bomb() noexcept(false) { throw Panic("too late"); }
   };
@@ -171,7 +171,7 @@ TEST(Task, a_panic_after_the_value_takes_its_place_and_frees_it) {
   EXPECT_EQ(log, std::vector<std::string>{"value"});
 }
 
-TEST(Task, a_million_child_awaits_need_no_stack) {
+TEST(Task, million_child_awaits_do_not_grow_the_stack) {
   Result<std::int64_t> sum = run_task([]() -> Task<std::int64_t> {
     std::int64_t total = 0;
     for (int i = 0; i < 1'000'000; ++i) total += co_await give(1);
@@ -185,7 +185,7 @@ Task<int> nested(int depth) {
   co_return co_await nested(depth - 1);
 }
 
-TEST(Task, an_error_walks_up_a_hundred_thousand_frames_without_stack) {
+TEST(Task, error_unwinds_100k_frames_without_growing_the_stack) {
   Result<int> result = run_task([] { return nested(100'000); });
   EXPECT_EQ(result.error().message(), "bottom");
 }

@@ -21,7 +21,7 @@ TickTimes times_from_now(std::chrono::nanoseconds period, std::int64_t burst) {
 
 void TickTimes::take(TimePoint now) {
   const std::int64_t due = (now - next_) / period_ + 1;
-  // The oldest are dropped; this one is the first of those that are left.
+  // Drop the oldest ticks; this tick is the first of the remainder.
   next_ += std::max<std::int64_t>(due - burst_, 0) * period_ + period_;
 }
 

@@ -17,7 +17,7 @@ using internal::TickTimes;
 
 constexpr TickTimes::TimePoint kStart{1000s};
 
-TEST(TickTimes, are_a_period_apart_however_late_each_is_taken_within_it) {
+TEST(TickTimes, do_not_drift_when_consumed_late_within_the_period) {
   TickTimes times(kStart, 10ms, 1);
   times.take(kStart);
   EXPECT_EQ(times.next(), kStart + 10ms);
@@ -25,7 +25,7 @@ TEST(TickTimes, are_a_period_apart_however_late_each_is_taken_within_it) {
   EXPECT_EQ(times.next(), kStart + 20ms);
 }
 
-TEST(TickTimes, who_was_late_finds_one_tick_and_is_in_step_again) {
+TEST(TickTimes, late_consumer_gets_one_tick_and_is_back_on_schedule) {
   TickTimes times(kStart, 10ms, 1);
   times.take(kStart + 55ms);
   EXPECT_EQ(times.next(), kStart + 60ms);
@@ -41,10 +41,10 @@ TEST(TickTimes, keep_a_burst_and_drop_the_oldest) {
   EXPECT_EQ(times.next(), kStart + 100ms);
 }
 
-TEST(TickTimes, let_no_more_through_than_the_rate_and_the_burst) {
+TEST(TickTimes, never_exceed_rate_and_burst) {
   TickTimes times(kStart, 10ms, 5);
   int taken = 0;
-  // Looked at every 7 ms, with a long pause in between.
+  // Poll every 7 ms, with one long pause.
   for (auto now = kStart; now < kStart + 2s; now += now == kStart + 700ms ? 300ms : 7ms) {
     for (; times.next() <= now; ++taken) times.take(now);
   }
@@ -63,7 +63,7 @@ TEST(Ticker, ticks_never_come_early) {
   EXPECT_TRUE(result);
 }
 
-TEST(Ticker, is_a_case_of_select_and_loses_no_tick_to_another_case) {
+TEST(Ticker, works_in_select_without_losing_ticks) {
   Result<> result = run_on(1, []() -> Task<> {
     Channel<int> ready(1);
     Ticker ticker(1ms, 1000);
@@ -81,7 +81,7 @@ TEST(Ticker, is_a_case_of_select_and_loses_no_tick_to_another_case) {
   EXPECT_TRUE(result);
 }
 
-TEST(Ticker, reset_begins_anew) {
+TEST(Ticker, reset_restarts_the_period) {
   Result<> result = run_on(1, []() -> Task<> {
     Ticker ticker(1ms, 10);
     co_await sleep(5ms);

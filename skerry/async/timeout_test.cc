@@ -27,7 +27,7 @@ using Clock = std::chrono::steady_clock;
 Task<> sleep_through(std::chrono::nanoseconds duration) { co_await sleep(duration); }
 Task<int> number(int value) { co_return value; }
 
-TEST(Timeout, gives_the_value_of_a_task_that_is_in_time) {
+TEST(Timeout, returns_value_when_task_finishes_in_time) {
   Result<int> result = run_on(1, []() -> Task<int> { co_return co_await with_timeout(1h, number(5)); });
   EXPECT_EQ(*result, 5);
 }
@@ -102,7 +102,7 @@ TEST(Timeout, accepts_an_immovable_awaiter_that_returns_a_result) {
   EXPECT_EQ(result.error().code(), Code::kNotFound);
 }
 
-TEST(Timeout, cancels_the_task_and_deadline_exceeded_is_the_error) {
+TEST(Timeout, cancels_task_and_returns_deadline_exceeded) {
   Result<> result = run_on(1, []() -> Task<> {
     const auto start = Clock::now();
     Result<> slept = co_await with_timeout(5ms, sleep_through(24h)).result();
@@ -112,7 +112,7 @@ TEST(Timeout, cancels_the_task_and_deadline_exceeded_is_the_error) {
   EXPECT_TRUE(result) << "the task around goes on";
 }
 
-TEST(Timeout, passes_the_tasks_own_error_on) {
+TEST(Timeout, propagates_task_error) {
   auto failing = []() -> Task<> { co_await Error::not_found("own"); };
   Result<> result = run_on(1, [&]() -> Task<> { co_await with_timeout(1h, failing()); });
   EXPECT_EQ(result.error(), Error::not_found("own"));
@@ -123,7 +123,7 @@ TEST(Timeout, never_abandons_the_task_but_waits_until_it_has_ended) {
   std::vector<std::string> log;
   auto stubborn = [](std::vector<std::string>* to) -> Task<> {
     Defer gone([to] { to->push_back("frame gone"); });
-    // Started blocking work is waited for. The limit leaves a thread all the time it needs to start.
+    // A blocking call is awaited once started. The timeout gives the thread ample time to start.
     co_await blocking([to] {
       std::this_thread::sleep_for(2 * kLimit);  // tidy: allow(sleep) it stands for work that blocks
       to->push_back("work done");
@@ -140,7 +140,7 @@ TEST(Timeout, never_abandons_the_task_but_waits_until_it_has_ended) {
   EXPECT_EQ(log, (std::vector<std::string>{"work done", "frame gone", "timeout seen"}));
 }
 
-TEST(Timeout, a_value_that_comes_after_the_deadline_without_a_wait_is_given) {
+TEST(Timeout, returns_late_value_if_task_does_not_suspend) {
   auto busy = []() -> Task<int> {
     const auto end = Clock::now() + 5ms;
     while (Clock::now() < end) {
@@ -151,7 +151,7 @@ TEST(Timeout, a_value_that_comes_after_the_deadline_without_a_wait_is_given) {
   EXPECT_EQ(*result, 1);
 }
 
-TEST(Timeout, an_inner_later_deadline_is_cut_by_the_outer_one) {
+TEST(Timeout, outer_deadline_caps_later_inner_deadline) {
   bool inner_saw_it = false;
   auto inner = [](bool* saw) -> Task<> {
     (void)co_await with_timeout(24h, sleep_through(48h)).result();
@@ -174,7 +174,7 @@ TEST(Timeout, an_inner_earlier_deadline_is_an_error_that_the_outer_task_can_hand
   EXPECT_EQ(*result, 1);
 }
 
-TEST(Timeout, a_limit_of_zero_or_less_cancels_from_the_start) {
+TEST(Timeout, zero_or_negative_timeout_cancels_immediately) {
   for (auto limit : {0ns, -1ns, std::chrono::nanoseconds::min()}) {
     bool started = false;
     bool waited = false;
@@ -190,7 +190,7 @@ TEST(Timeout, a_limit_of_zero_or_less_cancels_from_the_start) {
   }
 }
 
-TEST(Timeout, the_largest_limit_is_no_deadline) {
+TEST(Timeout, maximum_timeout_means_no_deadline) {
   Result<int> result = run_on(1, []() -> Task<int> {
     auto no_deadline = []() -> Task<int> {
       co_await sleep(2ms);
@@ -211,7 +211,7 @@ TEST(Timeout, with_deadline_takes_a_point_in_time) {
   EXPECT_TRUE(result);
 }
 
-TEST(Timeout, a_panic_inside_goes_through_and_ends_the_deadline) {
+TEST(Timeout, panic_propagates_and_clears_the_deadline) {
   auto bug = []() -> Task<> {
     throw Panic("bug");
     co_return;
@@ -238,7 +238,7 @@ Task<> set_after_a_moment(bool* flag) {
   *flag = true;
 }
 
-TEST(Shielded, runs_on_although_the_caller_is_cancelled) {
+TEST(Shielded, keeps_running_when_caller_is_cancelled) {
   std::vector<std::string> log;
   auto caller = [](std::vector<std::string>* to) -> Task<> {
     co_await shielded(1h, record_clean_up(to));
@@ -252,10 +252,10 @@ TEST(Shielded, runs_on_although_the_caller_is_cancelled) {
   EXPECT_EQ(log, (std::vector<std::string>{"cleaned up", "after the shield"}));
 }
 
-TEST(Shielded, begun_by_a_cancelled_task_it_runs_too) {
+TEST(Shielded, runs_when_started_by_cancelled_task) {
   bool ran = false;
   auto caller = [](bool* flag) -> Task<> {
-    // Returns when the caller is cancelled, and does not end it there.
+    // Waits until the caller is cancelled, without terminating it.
     while (!is_cancelled()) co_await blocking([] { std::this_thread::yield(); });
     co_await shielded(1h, set_after_a_moment(flag));
   };
@@ -264,7 +264,7 @@ TEST(Shielded, begun_by_a_cancelled_task_it_runs_too) {
   EXPECT_TRUE(ran);
 }
 
-TEST(Shielded, its_own_limit_is_an_error_for_the_caller) {
+TEST(Shielded, own_timeout_returns_error_to_caller) {
   Result<> result = run_on(1, []() -> Task<> {
     Result<> ended = co_await shielded(2ms, sleep_through(24h)).result();
     EXPECT_EQ(ended.error().code(), Code::kDeadlineExceeded);
@@ -272,7 +272,7 @@ TEST(Shielded, its_own_limit_is_an_error_for_the_caller) {
   EXPECT_TRUE(result);
 }
 
-TEST(Shielded, protects_the_children_of_a_scope_inside) {
+TEST(Shielded, protects_children_of_nested_scope) {
   int ended = 0;
   auto work = [](int* count) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {

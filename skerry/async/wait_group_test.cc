@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 using async_test::run_on;
 using async_test::until_waiting;
 
-TEST(WaitGroup, is_over_at_once_when_nothing_was_added) {
+TEST(WaitGroup, returns_immediately_when_empty) {
   EXPECT_TRUE(run_on(1, []() -> Task<> {
     WaitGroup group;
     co_await group.wait();
@@ -67,7 +67,7 @@ TEST(WaitGroup, wakes_every_waiter_and_only_at_zero) {
   EXPECT_EQ(woken, 3);
 }
 
-TEST(WaitGroup, lets_its_waiters_go_although_it_is_used_again_at_once) {
+TEST(WaitGroup, releases_waiters_despite_immediate_reuse) {
   Result<> result = run_on(1, []() -> Task<> {
     WaitGroup group;
     group.add(1);
@@ -81,7 +81,7 @@ TEST(WaitGroup, lets_its_waiters_go_although_it_is_used_again_at_once) {
   EXPECT_TRUE(result);
 }
 
-TEST(WaitGroup, panics_when_its_counter_would_become_negative_and_keeps_it) {
+TEST(WaitGroup, underflow_panics_and_leaves_counter_unchanged) {
   WaitGroup group;
   EXPECT_THROW(group.done(), Panic);
   group.add(1);
@@ -90,7 +90,7 @@ TEST(WaitGroup, panics_when_its_counter_would_become_negative_and_keeps_it) {
   EXPECT_THROW(group.done(), Panic);
 }
 
-TEST(WaitGroup, is_left_by_a_cancelled_waiter) {
+TEST(WaitGroup, removes_cancelled_waiter) {
   Result<> result = run_on(1, []() -> Task<> {
     WaitGroup group;
     group.add(1);

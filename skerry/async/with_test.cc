@@ -18,7 +18,7 @@ using async_test::Counted;
 using async_test::run_on;
 using Log = std::vector<std::string>;
 
-/// Its close waits, writes to the log, and ends as it was told.
+/// A resource whose close suspends, logs, and finishes with the configured outcome.
 struct Session {
   Log* log;
   Result<> end = {};
@@ -37,7 +37,7 @@ struct Session {
 
 const Log kClosed = {"closing", "closed"};
 
-TEST(With, gives_the_bodys_value_after_the_close) {
+TEST(With, returns_body_value_after_close) {
   Log log;
   Result<> result = run_on(1, [&]() -> Task<> {
     const int value = co_await with(Session{&log}, [](Session& session) -> Task<int> {
@@ -50,7 +50,7 @@ TEST(With, gives_the_bodys_value_after_the_close) {
   EXPECT_TRUE(result);
 }
 
-TEST(With, closes_after_an_error_of_the_body_which_is_the_error) {
+TEST(With, closes_and_returns_body_error) {
   Log log;
   auto body = [](Session&) -> Task<> { co_await Error::not_found("body"); };
   Result<> result =
@@ -59,7 +59,7 @@ TEST(With, closes_after_an_error_of_the_body_which_is_the_error) {
   EXPECT_EQ(log, kClosed);
 }
 
-TEST(With, an_error_of_close_takes_the_place_of_the_value) {
+TEST(With, close_error_replaces_value) {
   Log log;
   auto body = [](Session&) -> Task<int> { co_return 1; };
   Result<int> result = run_on(1, [&]() -> Task<int> {
@@ -68,7 +68,7 @@ TEST(With, an_error_of_close_takes_the_place_of_the_value) {
   EXPECT_EQ(result.error(), Error::data_loss("close"));
 }
 
-TEST(With, closes_after_a_panic_of_the_body_which_wins_over_one_of_close) {
+TEST(With, closes_after_body_panic_which_overrides_close_panic) {
   Log log;
   auto body = [](Session&) -> Task<> {
     co_await yield();
@@ -80,7 +80,7 @@ TEST(With, closes_after_a_panic_of_the_body_which_wins_over_one_of_close) {
                std::logic_error);
 }
 
-TEST(With, closes_when_the_body_throws_before_it_gives_a_task) {
+TEST(With, closes_when_body_throws_before_returning_a_task) {
   Log log;
   auto body = [](Session&) -> Task<> { throw std::logic_error("no task"); };
   EXPECT_THROW((void)run_on(1, [&]() -> Task<> { co_await with(Session{&log}, body); }), std::logic_error);
@@ -94,7 +94,7 @@ TEST(With, a_panic_of_close_is_not_hidden_by_an_error_of_the_body) {
                std::runtime_error);
 }
 
-TEST(With, closes_to_the_end_when_the_body_was_cancelled_and_ends_cancelled) {
+TEST(With, completes_close_after_cancellation_and_returns_cancelled) {
   Log log;
   std::atomic<int> live = 0;
   Result<> result = run_on(1, [&]() -> Task<> {
@@ -110,7 +110,7 @@ TEST(With, closes_to_the_end_when_the_body_was_cancelled_and_ends_cancelled) {
   EXPECT_TRUE(result);
 }
 
-TEST(With, a_close_that_hangs_is_cancelled_after_its_limit) {
+TEST(With, hanging_close_is_cancelled_on_timeout) {
   Log log;
   auto body = [](Session&) -> Task<> { co_return; };
   Result<> result = run_on(1, [&]() -> Task<> { co_await with(Session{.log = &log, .hangs = true}, body, 1ms); });
@@ -118,7 +118,7 @@ TEST(With, a_close_that_hangs_is_cancelled_after_its_limit) {
   EXPECT_EQ(log, (Log{"closing"}));
 }
 
-TEST(With, the_bodys_frame_is_gone_before_the_close) {
+TEST(With, destroys_body_frame_before_close) {
   std::atomic<int> live = 0;
   int at_close = -1;
   struct Looks {

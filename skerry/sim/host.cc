@@ -36,18 +36,18 @@ void Host::start() {
   network_.hosts_[index_].up = sockets_.get();
   planned_calls_ = 0;
   paused_ = false;
-  // Trace and baggage of whoever switches it on do not go along.
+  // The program does not inherit the caller's trace and baggage.
   const internal::ReplacedValues none{internal::SharedValues()};
   if (program_) go_on(process_->runtime().worker(0), name_.c_str(), &Host::run_program, this);
 }
 
-// What fails because the host went down is nobody's concern.
+// Failures caused by the host going down are ignored.
 Task<> Host::run_program() {
   Result<> ended = co_await program_(*this).result();
   if (is_up()) co_await std::move(ended);
 }
 
-// Nothing that the tasks still do reaches anybody: they end on their own, in no time.
+// The remaining tasks have no outside effects: they finish in isolation, in zero simulated time.
 void Host::end_process(bool told) {
   const std::shared_ptr<Process> ending = std::exchange(process_, nullptr);
   const Worker* worker = Worker::current();

@@ -25,7 +25,7 @@ TEST(SimulatedHost, a_crash_ends_its_tasks_before_it_returns) {
   Host& host = simulation.add_host("host", [&](Host&) -> Task<> {
     ++alive;
     const Defer gone([&] { --alive; });
-    // Cleaning up takes the host's own time, of which nobody else has any.
+    // Cleanup runs on the host's private clock; no time passes elsewhere.
     co_await shielded(1h, []() -> Task<> { co_await sleep(30min); }());
     co_await sleep(24h);
   });
@@ -61,7 +61,7 @@ Task<> write_two_files(Host& host) {
   });
 }
 
-TEST(SimulatedHost, loses_what_was_not_synced_with_its_power_but_not_with_its_process) {
+TEST(SimulatedHost, loses_unsynced_data_on_power_loss_but_not_on_kill) {
   int lost = 0;
   for_each_seed(50, [&](std::uint64_t seed) {
     Simulation simulation({.seed = seed});
@@ -80,7 +80,7 @@ TEST(SimulatedHost, loses_what_was_not_synced_with_its_power_but_not_with_its_pr
   EXPECT_GT(lost, 0);
 }
 
-TEST(SimulatedHost, goes_down_at_the_change_of_its_disk_that_it_is_told_to) {
+TEST(SimulatedHost, crashes_at_the_configured_disk_change) {
   Simulation simulation;
   Host& host = simulation.add_host("host", write_two_files);
   host.disk().crash_after(1);
@@ -98,7 +98,7 @@ Task<> hold_connection(Host& host) {
   co_await sleep(1000h);
 }
 
-TEST(SimulatedHost, peers_hear_nothing_of_a_crash_until_they_speak_to_it_again) {
+TEST(SimulatedHost, peers_detect_crash_only_on_next_send) {
   for_each_seed(50, [](std::uint64_t seed) {
     Simulation simulation({.seed = seed});
     Host& host = simulation.add_host("host", hold_connection);
@@ -136,7 +136,7 @@ TEST(SimulatedHost, peers_see_their_connections_break_when_the_process_is_killed
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(SimulatedHost, stands_still_while_it_is_paused) {
+TEST(SimulatedHost, makes_no_progress_while_paused) {
   int ticks = 0;
   Simulation simulation;
   Host& host = simulation.add_host("host", [&](Host&) -> Task<> {
@@ -156,7 +156,7 @@ TEST(SimulatedHost, stands_still_while_it_is_paused) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(SimulatedHost, has_a_date_of_its_own) {
+TEST(SimulatedHost, has_its_own_wall_clock) {
   std::chrono::system_clock::time_point date;
   Simulation simulation;
   Host& host = simulation.add_host("host", [&](Host&) -> Task<> {

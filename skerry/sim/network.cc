@@ -42,7 +42,7 @@ std::size_t Network::host_at(const net::Address& address, std::size_t from) cons
 }
 
 void Network::add_connection(const std::shared_ptr<Connection>& connection) {
-  // Cleared away when they may be half of all: each costs little then.
+  // Prune expired entries once they may be half of the total, which amortizes the cost.
   if (connections_.size() >= cleared_at_) {
     std::erase_if(connections_, [](const std::weak_ptr<Connection>& each) { return each.expired(); });
     cleared_at_ = std::max<std::size_t>(64, 2 * connections_.size());

@@ -51,7 +51,7 @@ Task<> serve_echo(Host& host) {
   });
 }
 
-/// Runs the test beside an echo server, under several seeds.
+/// Runs the test against an echo server, with several seeds.
 void beside_echo(std::function<Task<>(Simulation&, Host&)> test) {
   for_each_seed(50, [&](std::uint64_t seed) {
     Simulation simulation({.seed = seed});
@@ -64,7 +64,7 @@ void beside_echo(std::function<Task<>(Simulation&, Host&)> test) {
   });
 }
 
-TEST(SimulatedNetwork, carries_bytes_in_order_and_holds_back_a_writer_that_is_too_fast) {
+TEST(SimulatedNetwork, delivers_bytes_in_order_with_backpressure) {
   beside_echo([](Simulation& simulation, Host&) -> Task<> {
     simulation.network().options().buffer_bytes = 1000;
     std::string sent;
@@ -86,13 +86,13 @@ TEST(SimulatedNetwork, a_peer_that_does_not_read_stops_the_writer) {
   beside_echo([](Simulation& simulation, Host&) -> Task<> {
     simulation.network().options().buffer_bytes = 1000;
     auto stream = co_await net::connect(kServer);
-    // Both directions are full when nobody reads the echo.
+    // Both directions fill up because the echo is never read.
     const Result<> written = co_await with_timeout(1s, net::write_all(*stream, std::string(10'000, 'x'))).result();
     EXPECT_EQ(written.error().code(), Code::kDeadlineExceeded);
   });
 }
 
-TEST(SimulatedNetwork, refuses_where_nobody_listens_and_names_nobody_unknown) {
+TEST(SimulatedNetwork, refuses_closed_ports_and_does_not_resolve_unknown_names) {
   beside_echo([](Simulation&, Host& server) -> Task<> {
     const auto refused = co_await net::connect(server.address(81)).result();
     EXPECT_NE(refused.error().message().find("refused"), std::string::npos) << refused.error().message();
@@ -103,7 +103,7 @@ TEST(SimulatedNetwork, refuses_where_nobody_listens_and_names_nobody_unknown) {
   });
 }
 
-TEST(SimulatedNetwork, a_port_is_taken_once_and_chosen_where_it_is_zero) {
+TEST(SimulatedNetwork, port_binds_only_once_and_zero_picks_a_port) {
   const Result<> outcome = Simulation().run([]() -> Task<> {
     const net::Address any = *net::Address::from_ip("0.0.0.0", 80);
     const net::ListenAddress bound = co_await net::bind_listen_address(any);
@@ -119,7 +119,7 @@ TEST(SimulatedNetwork, a_port_is_taken_once_and_chosen_where_it_is_zero) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(SimulatedNetwork, what_is_cut_off_arrives_after_the_healing) {
+TEST(SimulatedNetwork, delivers_data_after_partition_heals) {
   beside_echo([](Simulation& simulation, Host& server) -> Task<> {
     auto stream = co_await net::connect(kServer);
     simulation.network().cut(server, simulation.test_host());
@@ -140,7 +140,7 @@ TEST(SimulatedNetwork, what_is_cut_off_arrives_after_the_healing) {
   });
 }
 
-TEST(SimulatedNetwork, a_broken_connection_is_told_to_both_ends_and_leaves_no_stream_open) {
+TEST(SimulatedNetwork, broken_connection_notifies_both_ends_and_leaks_no_stream) {
   beside_echo([](Simulation& simulation, Host& server) -> Task<> {
     auto stream = co_await net::connect(kServer);
     co_await sleep(10ms);
@@ -157,7 +157,7 @@ TEST(SimulatedNetwork, a_broken_connection_is_told_to_both_ends_and_leaves_no_st
   });
 }
 
-TEST(SimulatedNetwork, data_for_a_closed_end_is_answered_by_a_reset) {
+TEST(SimulatedNetwork, data_sent_to_closed_end_triggers_reset) {
   const Result<> outcome = Simulation().run([]() -> Task<> {
     auto listener = co_await net::Listener::open({*net::Address::from_ip("127.0.0.1", 80), nullptr});
     auto stream = co_await net::connect(*net::Address::from_ip("127.0.0.1", 80));

@@ -21,7 +21,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(Simulation, gives_what_the_task_gives) {
+TEST(Simulation, returns_task_result) {
   EXPECT_EQ(*Simulation().run([]() -> Task<int> { co_return 7; }), 7);
   const Result<> failed = Simulation().run([]() -> Task<> { co_await Error::not_found("nobody"); });
   EXPECT_EQ(failed.error().message(), "nobody");
@@ -32,7 +32,7 @@ TEST(Simulation, gives_what_the_task_gives) {
                Panic);
 }
 
-TEST(Simulation, waits_for_years_in_no_time) {
+TEST(Simulation, sleeps_for_years_instantly) {
   Simulation simulation({.time_limit = std::chrono::hours(24 * 365 * 3)});
   const auto date = system_now();
   const Result<> outcome = simulation.run([]() -> Task<> {
@@ -45,7 +45,7 @@ TEST(Simulation, waits_for_years_in_no_time) {
   EXPECT_GT(system_now() - date, std::chrono::hours(24 * 364));
 }
 
-TEST(Simulation, time_stands_still_while_a_task_can_run) {
+TEST(Simulation, time_does_not_advance_while_a_task_is_runnable) {
   const Result<> outcome = Simulation().run([]() -> Task<> {
     int steps = 0;
     co_await with_scope([&](Scope& scope) -> Task<> {
@@ -83,7 +83,7 @@ std::vector<int> order_of_tasks(std::uint64_t seed) {
   return order;
 }
 
-TEST(Simulation, the_seed_decides_who_runs_next) {
+TEST(Simulation, seed_determines_scheduling_order) {
   std::set<std::vector<int>> orders;
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     const std::vector<int> order = order_of_tasks(seed);
@@ -93,7 +93,7 @@ TEST(Simulation, the_seed_decides_who_runs_next) {
   EXPECT_EQ(orders.size(), 24U);
 }
 
-/// A bit of everything that is left to chance.
+/// Exercises every source of randomness.
 std::uint64_t trace_of(std::uint64_t seed) {
   Simulation simulation({.seed = seed, .network = {.break_chance = 0.01}, .workers = 2});
   simulation.add_host("server", [](Host& host) -> Task<> {
@@ -115,7 +115,7 @@ std::uint64_t trace_of(std::uint64_t seed) {
   return simulation.trace_hash();
 }
 
-TEST(Simulation, one_seed_gives_one_trace) {
+TEST(Simulation, same_seed_produces_same_trace) {
   std::set<std::uint64_t> traces;
   for_each_seed(200, [&](std::uint64_t seed) {
     const std::uint64_t trace = trace_of(seed);
@@ -124,7 +124,7 @@ TEST(Simulation, one_seed_gives_one_trace) {
   });
 }
 
-TEST(Simulation, says_which_tasks_wait_when_nothing_can_wake_them) {
+TEST(Simulation, reports_blocked_tasks_on_deadlock) {
   const Result<> outcome = Simulation().run([]() -> Task<> {
     Channel<int> channel(0);
     co_await channel.receive();
@@ -133,14 +133,14 @@ TEST(Simulation, says_which_tasks_wait_when_nothing_can_wake_them) {
   EXPECT_NE(outcome.error().message().find("channel receive"), std::string::npos) << outcome.error().message();
 }
 
-TEST(Simulation, ends_tasks_that_keep_each_other_busy_while_time_stands_still) {
+TEST(Simulation, stops_livelocked_tasks) {
   const Result<> outcome = Simulation().run([]() -> Task<> {
     for (;;) co_await yield();
   });
   EXPECT_NE(outcome.error().message().find("simulated time cannot advance"), std::string::npos);
 }
 
-TEST(Simulation, gives_up_when_its_time_is_over) {
+TEST(Simulation, fails_at_time_limit) {
   Simulation simulation({.time_limit = std::chrono::hours(1)});
   const Result<> outcome = simulation.run([]() -> Task<> {
     for (;;) co_await sleep(1s);
@@ -148,7 +148,7 @@ TEST(Simulation, gives_up_when_its_time_is_over) {
   EXPECT_EQ(outcome.error().code(), Code::kDeadlineExceeded);
 }
 
-TEST(Simulation, blocking_calls_overtake_each_other_and_take_their_time) {
+TEST(Simulation, blocking_calls_take_time_and_complete_out_of_order) {
   std::set<std::vector<int>> orders;
   for_each_seed(2000, [&](std::uint64_t seed) {
     std::vector<int> order;
@@ -168,7 +168,7 @@ TEST(Simulation, blocking_calls_overtake_each_other_and_take_their_time) {
   EXPECT_EQ(orders.size(), 6U);
 }
 
-TEST(Simulation, leaves_the_thread_its_own_time_and_randomness) {
+TEST(Simulation, preserves_thread_clock_and_randomness) {
   {
     const Simulation simulation;
   }

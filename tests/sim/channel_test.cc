@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Channels and select in every order that a seed gives: the histories of random programs, each of which must have an
-// order of operations that Go's rules allow. The tasks are spread over workers whose steps overtake each other.
+// Channels and select under seeded scheduling: the history of each random program must be linearizable under Go's
+// rules. The tasks are spread over workers whose steps interleave.
 #include <gtest/gtest.h>
 
 #include "skerry/async/testing/channel_history.h"
@@ -11,7 +11,7 @@
 namespace skerry {
 namespace {
 
-TEST(ChannelSimulation, histories_of_random_programs_have_an_order_that_the_rules_allow) {
+TEST(ChannelSimulation, random_program_histories_are_linearizable) {
   sim::for_each_seed(20'000, [](std::uint64_t seed) {
     sim::Simulation simulation({.seed = seed, .workers = 3});
     async_test::RandomProgram program(seed);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Clients that are slow on purpose, against a server with its default limits, in a time that costs nothing to wait for:
-// how long each can hold what it has, and that who is merely quiet is left alone.
+// Deliberately slow clients against a server with default limits, in simulated time. Checks how long each can hold its
+// resources, and that merely idle clients are unaffected.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -18,7 +18,7 @@ using namespace skerry::http::testing;
 
 struct SlowClient {
   const char* trick;
-  /// The limit that ends it, and after how long.
+  /// The limit that cuts the client off, and after how long.
   std::string limit;
   std::chrono::seconds after;
   std::string first;
@@ -49,7 +49,7 @@ std::vector<SlowClient> slow_clients() {
   };
 }
 
-/// A host with a server, and a test on another one.
+/// Runs a server on one host and the test on another.
 class LimitsSimulation {
  public:
   void run(std::function<Task<>(net::Address)> test) {
@@ -57,7 +57,7 @@ class LimitsSimulation {
     const Result<> outcome = simulation_.run([&] { return test(server.address(80)); });
     EXPECT_TRUE(outcome) << outcome.error().to_string();
   }
-  /// How often each limit has bitten.
+  /// How many times each limit was hit.
   std::map<std::string, double> limits() { return counts_by_label(telemetry_.metrics(), "http_server_limits_total"); }
 
  private:
@@ -78,7 +78,7 @@ class LimitsSimulation {
   sim::Simulation simulation_;
 };
 
-TEST(HttpLimitsSimulation, who_is_slow_on_purpose_is_given_up_in_time) {
+TEST(HttpLimitsSimulation, deliberately_slow_clients_time_out) {
   for (const SlowClient& client : slow_clients()) {
     LimitsSimulation simulation;
     simulation.run([&](net::Address server) -> Task<> {
@@ -92,13 +92,13 @@ TEST(HttpLimitsSimulation, who_is_slow_on_purpose_is_given_up_in_time) {
       const std::map<std::string, double> expected{{client.limit, 1}};
       EXPECT_EQ(simulation.limits(), expected) << client.trick;
       EXPECT_GE(steady_now() - start, client.after) << client.trick;
-      // Streams are looked at now and then.
+      // Streams are only checked periodically.
       EXPECT_LE(steady_now() - start, client.after + 12s) << client.trick;
     });
   }
 }
 
-TEST(HttpLimitsSimulation, who_takes_back_its_only_request_may_ask_again_later) {
+TEST(HttpLimitsSimulation, client_can_send_again_after_cancelling_its_only_request) {
   LimitsSimulation simulation;
   simulation.run([&](net::Address server) -> Task<> {
     auto connection = co_await RawConnection::open(server);

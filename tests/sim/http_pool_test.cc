@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The client's pool against two servers in a network that delays, breaks and cuts connections, with servers that are
-// killed, lose their power and stand still. Whatever happens: an answer belongs to its request, a request is handled at
-// most once where it must not be repeated, an error that says "never processed" is right, no more connections are open
-// than allowed, everything works again afterwards, and at the end no connection is left.
+// Tests the client pool against two servers under network delays, broken connections, partitions, kills, power loss and
+// pauses. Invariants: each response matches its request, a non-retryable request is handled at most once, a "never
+// processed" error is accurate, the connection limit is never exceeded, everything recovers afterwards, and no
+// connection is left open at the end.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -32,7 +32,7 @@ constexpr std::size_t kMaxBodyBytes = 100'000;
 
 std::chrono::milliseconds random_ms(std::uint64_t below) { return std::chrono::milliseconds(random_below(below)); }
 
-/// What the server answers to a request: any other answer belongs to another one.
+/// The expected response to a request; any other response belongs to a different request.
 std::string answer_to(const std::string& id) { return id + std::string(std::hash<std::string>()(id) % 3000, '.'); }
 
 class PoolSimulation {
@@ -90,7 +90,7 @@ class PoolSimulation {
       });
       co_await recover(&client);
     }
-    // Long enough for each side's own limits.
+    // Long enough for the timeouts on both sides.
     co_await sleep(10s);
     EXPECT_EQ(simulation_.network().open_streams(simulation_.test_host()), 0U);
     for (const sim::Host* server : servers_) EXPECT_EQ(simulation_.network().open_streams(*server), 0U);
@@ -155,7 +155,7 @@ class PoolSimulation {
     simulation_.network().options().break_chance = 0;
   }
 
-  /// Both servers answer within a few tries.
+  /// Checks that both servers respond within a few attempts.
   Task<> recover(Client* client) {
     for (std::size_t i = 0; i < kServers; ++i) {
       const std::string id = "after-" + std::to_string(i);
@@ -175,15 +175,15 @@ class PoolSimulation {
   std::map<std::string, int> handled_;
 };
 
-TEST(HttpPoolSimulation, http1_requests_get_their_own_answers_through_all_faults) {
+TEST(HttpPoolSimulation, http1_responses_match_requests_under_all_faults) {
   sim::for_each_seed(1000, [](std::uint64_t seed) { PoolSimulation(seed, Protocol::kHttp1).run(); });
 }
 
-TEST(HttpPoolSimulation, http2_requests_get_their_own_answers_through_all_faults) {
+TEST(HttpPoolSimulation, http2_responses_match_requests_under_all_faults) {
   sim::for_each_seed(1000, [](std::uint64_t seed) { PoolSimulation(seed, Protocol::kHttp2).run(); });
 }
 
-TEST(HttpPoolSimulation, one_seed_gives_one_trace) {
+TEST(HttpPoolSimulation, same_seed_produces_same_trace) {
   sim::for_each_seed(20, [](std::uint64_t seed) {
     for (const Protocol protocol : {Protocol::kHttp1, Protocol::kHttp2}) {
       const std::uint64_t trace = PoolSimulation(seed, protocol).run();

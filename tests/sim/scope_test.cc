@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Scopes against a model: random trees of scopes whose members sleep, fail, panic, run into deadlines and clean up
-// shielded. The model says at which millisecond a tree ends and how; where several fail at the same time it accepts
-// each.
+// Model-based test of scopes: random trees of scopes whose members sleep, fail, panic, exceed deadlines and run
+// shielded cleanup. The model predicts how a tree ends and at which millisecond. If several members fail
+// simultaneously, it accepts any of them.
 #include "skerry/async/scope.h"
 
 #include <gtest/gtest.h>
@@ -31,20 +31,20 @@ constexpr int kLatest = 30;
 constexpr unsigned kWorkers = 2;
 constexpr std::string_view kDeadline = "deadline exceeded";
 
-/// A scope: its body works for a time and then ends as it should, beside the children.
+/// A scope whose body runs alongside its children for a while, then ends as specified.
 struct Node {
   enum class End { kSuccess, kError, kPanic } end = End::kSuccess;
   std::string name;
-  /// In milliseconds from the start of the tree. Even, and deadlines are odd, so that these never meet.
+  /// Milliseconds since the tree started. Always even, while deadlines are odd, so they never coincide.
   int works_until = 0;
   int deadline = kNever;
-  /// Its work goes on when it is cancelled.
+  /// The work continues after cancellation.
   bool shielded = false;
   std::vector<Node> children;
 };
 
-/// What goes wrong besides deadlines. Never both: whether a panic is told that comes while a cancelled scope waits for
-/// a shielded member depends on who else was cancelled.
+/// Faults besides deadlines. Shields and panics are never mixed: if a panic occurs while a cancelled scope awaits a
+/// shielded member, whether it is reported depends on which other tasks were cancelled.
 enum class Trouble { kErrorsAndShielded, kErrorsAndPanics };
 
 Node random_tree(Trouble trouble, int depth, int* count) {
@@ -63,14 +63,14 @@ Node random_tree(Trouble trouble, int depth, int* count) {
   return node;
 }
 
-/// How a tree ends that nobody cancels from outside.
+/// The outcome of a tree that is not cancelled externally.
 struct Expected {
   int at = 0;
-  /// Empty for success; else the names of those whose failure may be told.
+  /// Empty on success; otherwise the names of the nodes whose failure may be reported.
   std::set<std::string> failures;
 };
 
-/// When the tree has ended if it is cancelled at `cancelled`.
+/// Returns the tree's end time if it is cancelled at `cancelled`.
 int end_of(const Node& node, int cancelled);
 
 /// The first failure in the scope itself.
@@ -78,7 +78,7 @@ Expected first_failure(const Node& node);
 
 Expected expect(const Node& node) {
   const int at = end_of(node, kNever);
-  // Also when the scope has failed before and still waits for a shielded member.
+  // Applies even if the scope has already failed and is still waiting for a shielded member.
   if (node.deadline <= at) return {at, {std::string(kDeadline)}};
   return {at, first_failure(node).failures};
 }
@@ -152,7 +152,7 @@ Task<std::string> failure_of(Task<> task) {
   }
 }
 
-TEST(ScopeSimulation, trees_of_scopes_end_when_and_as_the_model_says) {
+TEST(ScopeSimulation, scope_tree_timing_and_outcome_match_model) {
   sim::for_each_seed(10'000, [](std::uint64_t seed) {
     sim::Simulation simulation({.seed = seed, .workers = kWorkers});
     int count = 0;
@@ -164,7 +164,7 @@ TEST(ScopeSimulation, trees_of_scopes_end_when_and_as_the_model_says) {
       const auto begun = steady_now();
       const std::string failure = co_await failure_of(running.run(&tree));
       EXPECT_EQ(running.alive(), 0);
-      // A wait of n milliseconds ends with the next one.
+      // A wait of n milliseconds ends at millisecond n + 1.
       EXPECT_EQ(steady_now() - begun, milliseconds(expected.at + 1));
       EXPECT_TRUE(expected.failures.empty() ? failure.empty() : expected.failures.contains(failure)) << failure;
     });

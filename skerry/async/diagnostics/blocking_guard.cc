@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// In debug builds the calls of the C library that do nothing but block are caught when a task makes them on its worker.
-// These definitions stand before the library's own, which they call. Other builds leave it to the watchdog to find what
-// blocks for long; so do the sanitizers, which have definitions of their own.
+// Debug builds catch purely blocking libc calls that a task makes on its worker. These definitions interpose on libc's
+// and forward to them. Other builds rely on the watchdog to detect long blocking calls, as do sanitizer builds, which
+// have their own interceptors.
 #include "skerry/async/blocking.h"
 #include "skerry/async/internal/worker.h"
 #include "skerry/base/check.h"
@@ -54,7 +54,7 @@ int usleep(useconds_t time) {
   return next(time);
 }
 
-// What std::this_thread::sleep_for calls.
+// Called by std::this_thread::sleep_for.
 int nanosleep(const timespec* time, timespec* left) {
   skerry::check_may_block("nanosleep");
   static auto* const next = next_definition<int(const timespec*, timespec*)>("nanosleep");

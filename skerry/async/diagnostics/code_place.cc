@@ -19,10 +19,10 @@
 namespace skerry::internal {
 namespace {
 
-// How many places are remembered; further ones are looked up each time.
+// Maximum number of cached locations; others are looked up each time.
 constexpr std::size_t kMaxKnownPlaces = 10'000;
 
-// What the library finds, without memory of the heap.
+// The library's lookup result, stored without heap allocation.
 struct Found {
   std::array<char, kMaxSymbolName> name_buffer;
   std::string_view function;
@@ -48,7 +48,7 @@ int take_line(void* data, std::uintptr_t, const char* file, int line, const char
   auto& found = *static_cast<Found*>(data);
   if (file == nullptr) return 0;
   std::string_view path(file);
-  // A path below the sources was given from the folder of the build.
+  // Paths in the source tree are relative to the build directory.
   if (const std::size_t up = path.rfind("../"); up != std::string_view::npos) path.remove_prefix(up + 3);
   const std::size_t size = std::min(path.size(), found.file_buffer.size());
   std::memcpy(found.file_buffer.data(), path.data(), size);
@@ -63,7 +63,7 @@ void find(const void* code, Found& found) {
   backtrace_pcinfo(symbols(), address, take_line, ignore_error, &found);
 }
 
-// Null where this is not known; then the handler's own frames are in the stack as well.
+// Returns null if unknown, in which case the stack trace includes the handler's own frames.
 const void* interrupted_code(const void* context) {
   const auto& machine = static_cast<const ucontext_t*>(context)->uc_mcontext;
 #if defined(__x86_64__)
@@ -78,7 +78,7 @@ const void* interrupted_code(const void* context) {
 
 struct StackCapture {
   std::span<const void*> into;
-  /// The first frame that counts; null once it was found.
+  /// The first frame to record; null once found.
   const void* from;
   std::size_t size = 0;
 };
@@ -117,7 +117,7 @@ CodePlace call_place(const void* return_address) {
 std::size_t capture_interrupted_stack(const void* context, std::span<const void*> into) noexcept {
   StackCapture capture{.into = into, .from = interrupted_code(context)};
   _Unwind_Backtrace(take_frame, &capture);
-  // Not to be found from here: better the handler's frames than none.
+  // The interrupted frame was not found: fall back to including the handler's frames.
   if (capture.size == 0 && std::exchange(capture.from, nullptr) != nullptr) _Unwind_Backtrace(take_frame, &capture);
   return capture.size;
 }

@@ -14,19 +14,19 @@ namespace skerry::internal {
 
 class SignalWriter;
 
-/// The place of an address; of null an empty one. Any thread.
+/// Returns the source location of an address, or an empty one for null. Thread-safe.
 CodePlace code_place(const void* code);
-/// The place of a call that returns to this address.
+/// Returns the call site for a return address.
 CodePlace call_place(const void* return_address);
 
-/// How many frames a report shows of a stack.
+/// Maximum number of stack frames in a report.
 inline constexpr std::size_t kMaxStackFrames = 64;
 
-/// For a signal handler with the context that it got (sigaction(2), SA_SIGINFO): writes where the thread was
-/// interrupted, then the addresses that the functions around return to, and gives how many.
+/// Call from a signal handler with its context (sigaction(2), SA_SIGINFO). Stores the interrupted instruction's address
+/// followed by the return addresses, and returns their count.
 std::size_t capture_interrupted_stack(const void* context, std::span<const void*> into) noexcept;
 
-/// Writes what CodePlace::text gives, from a signal handler.
+/// Writes the same text as CodePlace::text, from a signal handler.
 void write_code_place(SignalWriter& out, const void* code) noexcept;
 
 }  // namespace skerry::internal

@@ -14,7 +14,7 @@
 
 namespace skerry::internal {
 
-/// How many awaiting frames reports show.
+/// Maximum number of awaiting frames in a report.
 inline constexpr std::size_t kMaxAwaiters = 64;
 
 struct PanicOrigin {
@@ -22,11 +22,11 @@ struct PanicOrigin {
   std::uint64_t task = 0;
   std::string task_name;
   const void* spawned_at = nullptr;
-  /// As awaiters() gives them.
+  /// As returned by awaiters().
   std::vector<const void*> awaiters;
 };
 
-/// The code of a frame and of those that await it, innermost first. On the fiber's worker.
+/// Returns the code addresses of a frame and its awaiters, innermost first. Call on the fiber's worker.
 std::vector<const void*> awaiters(PromiseBase* frame);
 
 }  // namespace skerry::internal

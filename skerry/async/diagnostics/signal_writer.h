@@ -20,7 +20,7 @@ class SignalWriter {
   void write(std::string_view text) noexcept;
   void write_number(std::uint64_t number, unsigned base = 10) noexcept;
   void write_address(const void* address) noexcept;
-  /// Writes what is there; what the descriptor does not take is lost.
+  /// Writes the buffer; bytes that the descriptor does not accept are dropped.
   void flush() noexcept;
 
  private:

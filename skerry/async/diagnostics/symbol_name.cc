@@ -11,7 +11,7 @@ constexpr std::string_view kAnonymous = "_GLOBAL__N_1";
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
 
-// Reads as much of the grammar as it takes to find the end of what is left out.
+// Parses just enough of the grammar to skip the omitted parts.
 class SymbolReader {
  public:
   SymbolReader(std::string_view rest, std::span<char> out) : rest_(rest), out_(out) {}
@@ -58,7 +58,7 @@ class SymbolReader {
     return true;
   }
 
-  // The name of the function around, its parameters, and the name inside.
+  // The enclosing function's name, its parameters, then the local name.
   bool read_local() {
     if (!read_name() || !skip_to_end()) return false;
     return take("s") || read_name();
@@ -95,13 +95,13 @@ class SymbolReader {
   bool read_identifier() {
     const std::string_view identifier = skip_identifier();
     if (identifier.empty()) return false;
-    // What clang calls a lambda that has no name outside of its file.
+    // Clang's name for a lambda that is not visible outside its file.
     const bool is_lambda = identifier.starts_with("$_");
     write(is_lambda ? "lambda" : identifier == kAnonymous ? "(anonymous namespace)" : identifier);
     return true;
   }
 
-  // A lambda's call operator says nothing more than the lambda.
+  // A lambda's call operator adds no information.
   bool read_operator() {
     const bool is_call = take("cl");
     if (!is_call) rest_.remove_prefix(std::min<std::size_t>(rest_.size(), 2));
@@ -131,10 +131,10 @@ class SymbolReader {
     return true;
   }
 
-  // St, Sa and their like, or S_, S0_ and so on.
+  // St, Sa and similar, or S_, S0_ and so on.
   bool skip_substitution() { return is_lower(peek()) ? next() != '\0' : skip_past('_'); }
 
-  // Template arguments, parameters and the like, to the E that closes what was opened before.
+  // Skips template arguments, parameters and so on, up to the matching E.
   bool skip_to_end() {
     for (int depth = 1; depth > 0;) {
       if (rest_.empty()) return false;
@@ -178,7 +178,7 @@ class SymbolReader {
     return true;
   }
 
-  // A value as a template argument: its type, its digits, E. Or a symbol, which has an end of its own.
+  // A non-type template argument: type, digits, E. Or a symbol, which has its own terminator.
   bool skip_literal() {
     if (take("_Z")) return skip_to_end();
     if (is_digit(peek())) {

@@ -11,10 +11,10 @@
 
 namespace skerry::internal {
 
-/// Enough for the names of real programs; longer ones are cut.
+/// Enough for names in real programs; longer ones are truncated.
 inline constexpr std::size_t kMaxSymbolName = 512;
 
-/// Writes the name into `buffer` and gives what it wrote. A symbol that it cannot read is given as it is.
+/// Writes the name into `buffer` and returns it. Returns an unparsable symbol unchanged.
 std::string_view readable_symbol(std::string_view symbol, std::span<char, kMaxSymbolName> buffer);
 
 }  // namespace skerry::internal

@@ -13,43 +13,43 @@ std::string readable(std::string_view symbol) {
   return std::string(readable_symbol(symbol, buffer));
 }
 
-TEST(SymbolName, leaves_out_parameters) {
+TEST(SymbolName, omits_parameters) {
   EXPECT_EQ(readable("_Z3runv"), "run");
   EXPECT_EQ(readable("_ZN6skerry4http5serveERNS0_6ServerESt10shared_ptrIKNS0_7RequestEE"), "skerry::http::serve");
   EXPECT_EQ(readable("_ZNK6skerry7Runtime6stallsEv"), "skerry::Runtime::stalls");
 }
 
-TEST(SymbolName, leaves_out_template_arguments) {
+TEST(SymbolName, omits_template_arguments) {
   EXPECT_EQ(readable("_ZN6skerry12with_timeoutIiEENS_4TaskIT_EENSt6chrono8durationIlSt5ratioILl1ELl1000000000EEEES3_"),
             "skerry::with_timeout");
   EXPECT_EQ(readable("_ZNSt6vectorIiSaIiEE9push_backEOi"), "std::vector::push_back");
   EXPECT_EQ(readable("_ZN3BoxIXadL_Z3runvEELb1EE4openEv"), "Box::open");
 }
 
-TEST(SymbolName, calls_a_lambda_by_that_word) {
+TEST(SymbolName, prints_closures_as_lambda) {
   EXPECT_EQ(readable("_ZZN4shop5startEvENK3$_0clEv"), "shop::start::lambda");
   EXPECT_EQ(readable("_ZZN4shop5startERKSsENKUliE0_clEi"), "shop::start::lambda");
 }
 
-TEST(SymbolName, names_the_function_of_a_part_of_a_coroutine) {
+TEST(SymbolName, strips_coroutine_suffixes) {
   EXPECT_EQ(readable("_ZN4shop9load_userEi.resume"), "shop::load_user");
   EXPECT_EQ(readable("_ZN4shop12_GLOBAL__N_14loadEi.destroy"), "shop::(anonymous namespace)::load");
 }
 
-TEST(SymbolName, knows_constructors_destructors_and_operators) {
+TEST(SymbolName, handles_constructors_destructors_and_operators) {
   EXPECT_EQ(readable("_ZN4shop4CartC2ERKS0_"), "shop::Cart::Cart");
   EXPECT_EQ(readable("_ZN4shop4CartD1Ev"), "shop::Cart::~Cart");
   EXPECT_EQ(readable("_ZN4shop4CartplEi"), "shop::Cart::operator");
 }
 
-TEST(SymbolName, gives_what_it_cannot_read_as_it_is) {
+TEST(SymbolName, returns_unparsable_symbols_unchanged) {
   for (const char* symbol :
        {"main", "__libc_start_main", "_Z", "_ZN", "_ZN4sh", "_ZN99999999999999999999x", "_ZZ3runvE"}) {
     EXPECT_EQ(readable(symbol), symbol);
   }
 }
 
-TEST(SymbolName, cuts_what_is_too_long) {
+TEST(SymbolName, truncates_long_names) {
   std::string symbol = "_ZN";
   for (int i = 0; i < 100; ++i) symbol += "10abcdefghij";
   EXPECT_EQ(readable(symbol + "Ev").size(), kMaxSymbolName);

@@ -149,7 +149,7 @@ void Watchdog::run() {
   for (;;) {
     std::uint64_t expirations = 0;
     if (::read(timer_.get(), &expirations, sizeof expirations) < 0) continue;
-    // So that the workers stay.
+    // Keeps the workers alive.
     std::lock_guard lock(mutex_);
     if (stopping_) return;
     if (look()) {
@@ -179,7 +179,7 @@ bool Watchdog::all_sleep() const {
 
 bool Watchdog::look() {
   const auto now = steady_now();
-  // A look that comes late was kept from running itself, and so was the worker perhaps.
+  // A late check means that the watchdog was descheduled, and the worker may have been too.
   const auto passed = std::min<Clock::duration>(now - last_look_, 2 * period_);
   last_look_ = now;
   bool all_quiet = true;
@@ -258,7 +258,7 @@ std::string Watchdog::stall_text(const Worker& worker, const StackSample* sample
                                  sample->task_name.data(), worker.index(), limit, kAdvice);
   for (std::size_t i = 0; i < sample->stack_size; ++i) {
     const CodePlace place = call_place(sample->stack[i]);
-    // Below it is the same for all.
+    // The remaining frames are the same for all tasks.
     if (place.function == "skerry::internal::Fiber::resume") break;
     text += "    " + place.text() + "\n";
   }

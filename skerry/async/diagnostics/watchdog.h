@@ -33,13 +33,13 @@ namespace skerry::internal {
 
 struct Inspected;
 
-/// What a worker's thread tells of itself, written in its signal handler.
+/// A sample of a worker thread, written by its signal handler.
 struct StackSample {
   enum class State { kNone, kAsked, kWriting, kWritten };
   std::atomic<State> state{State::kNone};
-  /// The step of the worker that is asked about.
+  /// The worker step to sample.
   std::uint64_t step = 0;
-  /// False when the worker was not in that step any more, or in none of a task.
+  /// False if the worker had already left that step or was not running a task.
   bool found = false;
   std::uint64_t task = 0;
   std::array<char, 64> task_name;
@@ -50,11 +50,11 @@ struct StackSample {
 
 class Watchdog {
  public:
-  /// Stalls are counted all, and reported no more often than this.
+  /// Minimum interval between reports. Every stall is still counted.
   static constexpr std::chrono::seconds kReportInterval{1};
   /// A worker that is held this much longer without answering the signal is reported without the task's name.
   static constexpr std::chrono::seconds kSampleTimeout{1};
-  /// How long nothing must have happened before a deadlock is looked for.
+  /// Idle time before checking for a deadlock.
   static constexpr std::chrono::milliseconds kQuietTime{200};
 
   explicit Watchdog(Runtime& runtime);
@@ -62,11 +62,11 @@ class Watchdog {
   Watchdog(const Watchdog&) = delete;
   Watchdog& operator=(const Watchdog&) = delete;
 
-  /// Begins to look, unless the options say that there is nothing to look for.
+  /// Starts monitoring, unless the options disable all checks.
   void start();
-  /// From its return on the watchdog leaves the workers alone. Any thread; does not wait for the thread to end.
+  /// After this returns, the watchdog no longer accesses the workers. Thread-safe; does not join the thread.
   void stop();
-  /// Waits for the thread's end.
+  /// Joins the thread.
   void join();
 
   /// On the worker's thread, before its first task.
@@ -74,8 +74,8 @@ class Watchdog {
   /// In the signal handler of the worker's thread.
   void answer_signal(const Worker& worker, const void* context);
 
-  /// On a worker that has just woken up, and says so by Worker::is_sleeping. The fence, and the one of rest(), order
-  /// "awake, but does the watchdog rest?" against "resting, but do all workers still sleep?".
+  /// Called by a worker that just woke and updated Worker::is_sleeping. This fence pairs with the one in rest(),
+  /// ordering "awake; is the watchdog parked?" against "parked; are all workers still asleep?".
   void work_begins() {
     std::atomic_thread_fence(std::memory_order_seq_cst);
     if (resting_.load(std::memory_order_relaxed)) end_rest();
@@ -102,16 +102,16 @@ class Watchdog {
   };
 
   void run();
-  /// Sets the timer for the next look.
+  /// Arms the timer for the next check.
   void look_in(std::chrono::nanoseconds time);
-  /// Leaves it to the workers to call for the next look.
+  /// Parks until a worker requests the next check.
   void rest();
   void end_rest();
   bool all_sleep() const;
-  /// Looks at every worker, and for a deadlock after a time in which nothing happened. True when there is nothing more
-  /// to see until a worker wakes up.
+  /// Checks every worker, and checks for a deadlock after an idle period. Returns true if no more checks are needed
+  /// until a worker wakes up.
   bool look();
-  /// True when the worker has done nothing since the last look and sleeps.
+  /// Returns true if the worker is asleep and has been idle since the last check.
   bool look_at(Worker& worker, Watched& watched, std::chrono::steady_clock::duration passed);
   /// Signals the worker. A later look finds the answer: a thread that waits for a CPU or for the disk answers late, but
   /// before its task continues.
@@ -132,12 +132,12 @@ class Watchdog {
   std::atomic<bool> resting_{false};
   std::atomic<std::uint64_t> stalls_{0};
   std::vector<WorkerThread> threads_;
-  // From here on of the thread alone.
+  // The members below are accessed only by the watchdog thread.
   std::vector<Watched> watched_;
   TimePoint last_look_{};
   std::chrono::steady_clock::duration quiet_{};
   bool looked_for_deadlock_ = false;
-  // When the last report was.
+  // Time of the last report.
   TimePoint reported_{};
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tasks that hold their worker, and tasks that wait for each other.
+// Detection of stalled workers and deadlocks.
 #include "skerry/async/diagnostics/watchdog.h"
 
 #include <gtest/gtest.h>
@@ -65,7 +65,7 @@ class Reports {
   std::string text_;
 };
 
-TEST(Watchdog, reports_a_task_that_holds_its_worker_with_its_name_and_stack) {
+TEST(Watchdog, reports_stalling_task_with_name_and_stack) {
   for (const std::size_t worker : {0, 1}) {
     Reports reports;
     Runtime runtime(reports.options({.workers = 2, .stall_threshold = 10ms}));
@@ -85,7 +85,7 @@ TEST(Watchdog, reports_a_task_that_holds_its_worker_with_its_name_and_stack) {
   }
 }
 
-TEST(Watchdog, says_nothing_of_tasks_that_wait_or_take_turns) {
+TEST(Watchdog, ignores_tasks_that_wait_or_yield) {
   Reports reports;
   Runtime runtime(reports.options({.workers = 1, .stall_threshold = 200ms}));
   const Result<> result = runtime.run([]() -> Task<> {
@@ -154,7 +154,7 @@ TEST(Watchdog, does_not_count_time_spent_waiting_for_a_cpu) {
   EXPECT_EQ(runtime.stalls(), 0U);
 }
 
-// Each has what the other waits for.
+// Each task holds the mutex that the other is waiting for.
 Task<> lock_both(Mutex* first, Mutex* second, std::atomic<int>* holding) {
   auto one = co_await first->lock();
   ++*holding;
@@ -162,14 +162,14 @@ Task<> lock_both(Mutex* first, Mutex* second, std::atomic<int>* holding) {
   auto other = co_await second->lock();
 }
 
-TEST(Deadlock, is_reported_with_who_waits_for_whom) {
+TEST(Deadlock, report_lists_waiters_and_holders) {
   Reports reports;
   Runtime runtime(reports.options({.workers = 2, .on_deadlock = OnDeadlock::kReport}));
   const Result<> result = runtime.run([&]() -> Task<> {
     Mutex a;
     Mutex b;
     std::atomic<int> holding = 0;
-    // Lets the test end, and is no task of the runtime, so that the deadlock is one until then.
+    // Unblocks the test. Uses a thread instead of a task, so the deadlock is real until then.
     co_await with_scope([&](Scope& scope) -> Task<> {
       const std::jthread rescue([&] {
         reports.any.wait(false);
@@ -188,7 +188,7 @@ TEST(Deadlock, is_reported_with_who_waits_for_whom) {
   EXPECT_NE(text.find("lock_both at "), std::string::npos) << text;
 }
 
-TEST(DeadlockDeathTest, ends_the_process_where_that_is_asked_for) {
+TEST(DeadlockDeathTest, terminates_the_process_if_configured) {
   const auto run = [] {
     Runtime runtime({.workers = 2, .on_deadlock = OnDeadlock::kAbort});
     (void)runtime.run([]() -> Task<> { (void)co_await Channel<int>(0).receive(); });
@@ -196,7 +196,7 @@ TEST(DeadlockDeathTest, ends_the_process_where_that_is_asked_for) {
   EXPECT_DEATH(run(), "deadlock: all 1 tasks are waiting.*\n.*\"main\".*: channel receive 0x");
 }
 
-TEST(Deadlock, is_none_while_a_timer_or_a_blocking_call_may_wake_a_task) {
+TEST(Deadlock, not_reported_while_timer_or_blocking_call_is_pending) {
   Reports reports;
   Runtime runtime(reports.options({.workers = 2, .on_deadlock = OnDeadlock::kReport}));
   const Result<> result = runtime.run([]() -> Task<> {

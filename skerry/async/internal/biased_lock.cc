@@ -10,7 +10,7 @@
 namespace skerry::internal {
 namespace {
 
-// What the first other thread pays is little beside what was gained by then.
+// After this many acquisitions, the cost of revoking the bias is small compared with the savings.
 constexpr int kTimesInARow = 200;
 
 constinit std::atomic<bool> favourites_possible{false};
@@ -37,7 +37,7 @@ void BiasedLock::lock_shared(const Worker* worker) noexcept {
   if (worker != last_) times_in_a_row_ = 0;
   last_ = worker;
   if (worker == nullptr || ++times_in_a_row_ < kTimesInARow) return;
-  // From the next time on.
+  // Takes effect on the next acquisition.
   had_favourite_ = true;
   if (favourites_possible.load(std::memory_order_relaxed)) favourite_.store(worker, std::memory_order_relaxed);
 }

@@ -24,14 +24,14 @@ class Worker;
 
 namespace skerry::internal {
 
-/// The worker of this thread, or null. Here, because nothing that a worker needs may need it in turn.
+/// This thread's worker, or null. Declared here to avoid a circular dependency on Worker.
 inline constinit thread_local Worker* current_worker = nullptr;
 
 class BiasedLock {
  public:
-  /// Makes favourites possible where the kernel can do it. Call once before threads are started: later it takes long.
+  /// Enables biasing if the kernel supports it. Call once before starting threads; it is slow afterwards.
   static void prepare();
-  /// Has every thread of the process run a memory barrier now. Precondition: there is, or was, a favourite somewhere.
+  /// Runs a memory barrier on every thread of the process. Precondition: some lock is or was biased.
   static void synchronize_threads() noexcept;
 
   constexpr BiasedLock() = default;
@@ -42,7 +42,7 @@ class BiasedLock {
     const Worker* worker = current_worker;
     if (worker != nullptr && favourite_.load(std::memory_order_relaxed) == worker) [[likely]] {
       favourite_inside_.store(true, std::memory_order_relaxed);
-      // For the compiler; for the processor, see the head of this file.
+      // Compiler barrier only; see the file comment for CPU ordering.
       std::atomic_signal_fence(std::memory_order_seq_cst);
       if (favourite_.load(std::memory_order_relaxed) == worker) [[likely]] {
         by_favourite_ = true;
@@ -54,12 +54,12 @@ class BiasedLock {
   }
   void unlock() noexcept {
     const bool by_favourite = by_favourite_;
-    // Always, which harms nobody: the processor need not wait to know where it goes, as it would for one of two stores.
+    // Unconditional, which is harmless: unlike with a choice of two stores, the CPU need not wait for the address.
     favourite_inside_.store(false, std::memory_order_release);
     if (!by_favourite) [[unlikely]]
       shared_.unlock();
   }
-  /// Called inside: whether the worker is the favourite from the next time on, if it is not yet.
+  /// Whether the lock is biased to the worker, now or from the next acquisition. Requires the lock.
   bool favours(const Worker* worker) const noexcept { return favourite_.load(std::memory_order_relaxed) == worker; }
 
  private:
@@ -67,11 +67,11 @@ class BiasedLock {
   void end_favour() noexcept;
 
   std::atomic<const Worker*> favourite_{nullptr};
-  // Who took it last, until there was a favourite.
+  // The last holder; tracked until the lock is first biased.
   const Worker* last_ = nullptr;
   std::uint8_t times_in_a_row_ = 0;
   bool had_favourite_ = false;
-  // Written by whoever is inside.
+  // Written by the lock holder.
   bool by_favourite_ = false;
   std::atomic<bool> favourite_inside_{false};
   ShortLock shared_;

@@ -15,7 +15,7 @@ namespace {
 
 using async_test::run_on;
 
-// Many more than make a favourite.
+// Far above the biasing threshold.
 constexpr int kMany = 10'000;
 
 /// Takes the lock `times` times around a counter that nothing else protects.
@@ -26,7 +26,7 @@ void count(BiasedLock& lock, int& counter, int times) {
   }
 }
 
-TEST(BiasedLock, excludes_other_workers_after_one_has_had_it_for_long) {
+TEST(BiasedLock, excludes_other_workers_once_biased) {
   for (int round = 0; round < 20; ++round) {
     BiasedLock lock;
     int counter = 0;
@@ -47,7 +47,7 @@ TEST(BiasedLock, excludes_other_workers_after_one_has_had_it_for_long) {
   }
 }
 
-TEST(BiasedLock, excludes_threads_that_are_no_workers) {
+TEST(BiasedLock, excludes_non_worker_threads) {
   BiasedLock lock;
   int counter = 0;
   std::thread other;
@@ -62,7 +62,7 @@ TEST(BiasedLock, excludes_threads_that_are_no_workers) {
   EXPECT_EQ(counter, 3 * kMany);
 }
 
-TEST(BiasedLock, excludes_where_nobody_is_a_worker) {
+TEST(BiasedLock, provides_exclusion_without_workers) {
   BiasedLock lock;
   int counter = 0;
   std::vector<std::thread> threads;
@@ -71,7 +71,7 @@ TEST(BiasedLock, excludes_where_nobody_is_a_worker) {
   EXPECT_EQ(counter, 4 * kMany);
 }
 
-TEST(BiasedLock, serves_the_workers_of_one_runtime_after_those_of_another) {
+TEST(BiasedLock, works_across_successive_runtimes) {
   BiasedLock lock;
   int counter = 0;
   for (int round = 0; round < 10; ++round) {

@@ -40,7 +40,7 @@ BlockingPool::~BlockingPool() {
 bool BlockingPool::submit(BlockingJob& job) {
   {
     std::lock_guard lock(mutex_);
-    // The first ones of the queue are those that free threads are about to take.
+    // Jobs that free threads are about to dequeue do not count against the limit.
     if (queued_ >= max_queue_ + (max_threads_ - busy_)) return false;
     job.previous_ = last_;
     job.next_ = nullptr;
@@ -58,19 +58,19 @@ bool BlockingPool::submit(BlockingJob& job) {
   return true;
 }
 
-// Under the lock.
+// Requires the lock.
 bool BlockingPool::start_thread() {
   try {
     threads_.emplace_back([this] { run_thread(); });
   } catch (const std::system_error&) {
-    // The process may have no more threads. Those that run already get to the call in time.
+    // The process hit its thread limit. The existing threads will run the job eventually.
     return false;
   }
   ++running_;
   return true;
 }
 
-// Under the lock. Only the threads' own last steps follow their entry in ended_, so the joins do not wait for work.
+// Requires the lock. Threads in ended_ are about to exit, so the joins never wait for a job.
 void BlockingPool::join_ended() {
   for (const std::thread::id id : std::exchange(ended_, {})) {
     const auto thread = std::ranges::find(threads_, id, &std::thread::get_id);
@@ -87,7 +87,7 @@ bool BlockingPool::withdraw(BlockingJob& job) {
   return true;
 }
 
-// Under the lock.
+// Requires the lock.
 void BlockingPool::unlink(BlockingJob& job) {
   (job.previous_ != nullptr ? job.previous_->next_ : first_) = job.next_;
   (job.next_ != nullptr ? job.next_->previous_ : last_) = job.previous_;
@@ -105,7 +105,7 @@ bool BlockingPool::is_idle() const {
   return queued_ == 0 && busy_ == 0;
 }
 
-// Under the lock.
+// Requires the lock.
 BlockingJob* BlockingPool::take(std::size_t place) {
   BlockingJob* job = first_;
   for (; place > 0 && job != nullptr; --place) job = job->next_;
@@ -130,23 +130,23 @@ void BlockingPool::run_thread() {
   if (!stopping_) ended_.push_back(std::this_thread::get_id());
 }
 
-// Under the lock, but for the call itself.
+// Requires the lock, and releases it while the job runs.
 void BlockingPool::execute(BlockingJob& job, std::unique_lock<std::mutex>& lock) {
   ++busy_;
   lock.unlock();
   Fiber* fiber = job.fiber_;
   {
-    // The waiting task's trace and baggage hold for the call too.
+    // The call inherits the waiting task's trace and baggage.
     const BorrowedValues values(fiber->values);
     job.execute();
   }
   lock.lock();
   --busy_;
-  // The waiting task owns the job and may go on at once. Its wait is never claimed by anyone else after the start.
+  // The waiting task owns the job and may resume immediately. Once the job starts, only this thread claims it.
   if (fiber->try_claim()) fiber->wake();
 }
 
-// This thread is one of the pool meanwhile.
+// This thread temporarily acts as a pool thread.
 void BlockingPool::run_on_this_thread(std::size_t place) {
   Runtime* outer_runtime = std::exchange(blocking_thread_runtime, &runtime_);
   Worker* outer_worker = std::exchange(current_worker, nullptr);

@@ -19,7 +19,7 @@ class Runtime;
 
 namespace skerry::internal {
 
-/// One call. Lives in the frame of the waiting task, which goes on only after execute() has returned.
+/// One blocking call. Lives in the frame of the waiting task, which resumes only after execute() returns.
 class BlockingJob {
  public:
   BlockingJob() = default;
@@ -41,19 +41,19 @@ class BlockingJob {
 class BlockingPool {
  public:
   BlockingPool(Runtime& runtime, std::size_t max_threads, std::size_t max_queue);
-  /// Waits for the running calls. Precondition: no call waits.
+  /// Waits for running calls. Precondition: the queue is empty.
   ~BlockingPool();
   BlockingPool(const BlockingPool&) = delete;
   BlockingPool& operator=(const BlockingPool&) = delete;
 
-  /// Any thread. False when the queue is full, or when there is no thread and the system gives none.
+  /// Thread-safe. Returns false if the queue is full, or if no thread exists and none can be created.
   bool submit(BlockingJob& job);
-  /// Any thread. True if the job had not started and never will.
+  /// Thread-safe. Returns true if the job had not started and never will.
   bool withdraw(BlockingJob& job);
   std::size_t queued() const;
-  /// True when no call runs or waits.
+  /// True if no call is running or queued.
   bool is_idle() const;
-  /// For a simulation, which has no threads: runs the call at this place of the queue.
+  /// For simulations, which have no threads: runs the call at this queue index.
   void run_on_this_thread(std::size_t place);
   /// The runtime whose blocking call runs on this thread, or null.
   static Runtime* runtime_of_thread();
@@ -74,7 +74,7 @@ class BlockingPool {
   BlockingJob* first_ = nullptr;
   BlockingJob* last_ = nullptr;
   std::size_t queued_ = 0;
-  // Threads: all, those that wait for a call, those inside of one.
+  // Thread counts: total, idle and busy.
   std::size_t running_ = 0;
   std::size_t idle_ = 0;
   std::size_t busy_ = 0;

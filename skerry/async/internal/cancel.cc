@@ -60,7 +60,7 @@ void ScopeNode::add_far(Fiber& child) {
 }
 
 void ScopeNode::link(Fiber& child, std::atomic<Fiber*>& first) {
-  // Whoever cancels the scope tells the children that it finds in the lists, after it has marked the scope.
+  // Cancellation first marks the scope, then notifies the children in the lists.
   child.cancel_state_.store(state(), std::memory_order_relaxed);
   Fiber* next = first.load(std::memory_order_relaxed);
   if (next != nullptr) next->sibling_link_ = &child.next_sibling_;
@@ -75,8 +75,8 @@ void ScopeNode::unlink(Fiber& child) {
   child.sibling_link_->store(next, std::memory_order_relaxed);
 }
 
-// The last child wakes the joiner. Which of the two lists becomes empty last is decided under the lock: who comes
-// second sees that the other one is empty.
+// The last child wakes the joiner. The lock decides which of the two lists empties last: the second thread to acquire
+// it sees that the other list is empty.
 void ScopeNode::remove(Fiber& child) {
   if (child.far_child_) [[unlikely]]
     return remove_far(child);

@@ -25,14 +25,14 @@ enum class CancelState : std::uint8_t { kLive, kCancelled, kDeadlineExceeded };
 using Deadline = std::chrono::steady_clock::time_point;
 inline constexpr Deadline kNoDeadline = Deadline::max();
 
-/// The deadline `limit` from now; kNoDeadline when that is further away than a clock can tell.
+/// Returns the deadline `limit` from now, or kNoDeadline on overflow.
 inline Deadline deadline_after(std::chrono::nanoseconds limit) {
   const Deadline now = steady_now();
   return limit > kNoDeadline - now ? kNoDeadline : now + limit;
 }
 
-/// A context inside the fiber's own. It is the fiber's innermost one from its construction until `leave`, and lives in
-/// a frame of the fiber.
+/// A context nested in the fiber's own. It is the fiber's innermost context from construction until `leave`, and lives
+/// in one of the fiber's frames.
 class CancelNode {
  public:
   enum class Link : std::uint8_t { kInherit, kShield };
@@ -42,18 +42,18 @@ class CancelNode {
   CancelNode(const CancelNode&) = delete;
   CancelNode& operator=(const CancelNode&) = delete;
 
-  /// Any thread.
+  /// Thread-safe.
   CancelState state() const;
   Deadline deadline() const { return deadline_; }
-  /// Any thread; idempotent, the first cause stays. Does not wait for anything to end.
+  /// Thread-safe and idempotent; the first cause wins. Does not wait for completion.
   void cancel(CancelState cause);
-  /// The context around this one is the innermost again.
+  /// Restores the enclosing context.
   void leave();
 
   Fiber& fiber() const { return fiber_; }
 
  protected:
-  /// Of the context around this one.
+  /// The deadline of the enclosing context.
   Deadline outer_deadline() const;
 
  private:
@@ -70,22 +70,22 @@ class CancelNode {
   bool has_children_ = false;
 };
 
-/// The context of a scope. Its children are in two lists: those that were started on its worker to run there are linked
-/// and unlinked by that worker alone and need no lock.
+/// A scope's context. Children are kept in two lists: those spawned on the scope's worker to run there are linked and
+/// unlinked only by that worker and need no lock.
 class ScopeNode : public CancelNode {
  public:
   explicit ScopeNode(Fiber& fiber) : CancelNode(fiber, Link::kInherit, kNoDeadline) { has_children_ = true; }
   ~ScopeNode();
 
-  /// On the thread that makes the child.
+  /// Call on the thread that creates the child.
   void add(Fiber& child);
-  /// On the child's worker. The scope may be gone right after it.
+  /// Call on the child's worker. The scope may be destroyed immediately afterwards.
   void remove(Fiber& child);
-  /// Tells the children that the scope is cancelled, once. On its worker.
+  /// Propagates cancellation to the children, once. Call on the scope's worker.
   void cancel_children(CancelState cause);
 
  protected:
-  /// True while there are children: the last one wakes the scope's fiber, which must have begun to wait. Under the
+  /// Returns true if children remain; the last one wakes the scope's fiber, which must already be waiting. Requires the
   /// lock.
   bool await_children();
   ShortLock& lock() { return lock_; }
@@ -101,7 +101,7 @@ class ScopeNode : public CancelNode {
 
   std::atomic<Fiber*> near_{nullptr};
   std::atomic<Fiber*> far_{nullptr};
-  // Guards far_ and what it links, and joined_.
+  // Guards the far_ list and joined_.
   ShortLock lock_;
   bool joined_ = false;
   bool children_cancelled_ = false;

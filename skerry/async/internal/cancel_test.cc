@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Cancelled while waiting, for everything a task can wait for: the wait ends, the frames go, nothing is left behind.
+// Cancellation of every kind of wait: the wait ends, the frames are destroyed and nothing leaks.
 #include "skerry/async/internal/cancel.h"
 
 #include <gtest/gtest.h>
@@ -24,8 +24,8 @@ using async_test::run_on;
 using async_test::until_waiting;
 using skerry::testing::eventually;
 
-/// Runs `wait` in a child, on this worker and on another, cancels it once it waits for `what`, and expects it to end
-/// with its frames freed, not to go on, and not to look at its own cancellation.
+/// Runs `wait` in a child, on this worker and on another, and cancels it once it blocks on `what`. Expects it to end
+/// with its frames freed, without resuming or observing its own cancellation.
 template <class Wait>
 void expect_cancellable(const char* what, Wait wait) {
   for (std::size_t worker : {0, 1}) {
@@ -105,7 +105,7 @@ TEST(Cancel, ends_a_wait_for_an_event) {
   event.set();
 }
 
-TEST(Cancel, a_yield_of_a_cancelled_task_ends_it) {
+TEST(Cancel, yield_ends_a_cancelled_task) {
   bool went_on = false;
   Result<> result = run_on(1, [&]() -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
@@ -118,7 +118,7 @@ TEST(Cancel, a_yield_of_a_cancelled_task_ends_it) {
   EXPECT_FALSE(went_on);
 }
 
-TEST(Cancel, a_join_goes_on_until_the_children_have_ended) {
+TEST(Cancel, join_still_waits_for_children) {
   bool child_ended = false;
   bool went_on = false;
   Result<> result = run_on(2, [&]() -> Task<> {
@@ -142,7 +142,7 @@ TEST(Cancel, a_join_goes_on_until_the_children_have_ended) {
   EXPECT_FALSE(went_on);
 }
 
-/// Holds a thread of the pool until it is opened.
+/// Blocks a pool thread until opened.
 class Gate {
  public:
   void pass() {
@@ -192,7 +192,7 @@ TEST(Cancel, a_blocking_call_that_is_queued_never_runs) {
   EXPECT_FALSE(ran);
 }
 
-TEST(Cancel, a_blocking_call_that_has_started_is_waited_for_and_its_outcome_known) {
+TEST(Cancel, waits_for_started_blocking_call_and_keeps_its_result) {
   Gate gate;
   bool outcome_known = false;
   bool went_on = false;
@@ -219,7 +219,7 @@ TEST(Cancel, a_blocking_call_that_has_started_is_waited_for_and_its_outcome_know
   EXPECT_FALSE(went_on);
 }
 
-TEST(Cancel, of_a_task_that_is_ready_takes_effect_at_its_next_wait) {
+TEST(Cancel, ready_task_is_cancelled_at_its_next_wait) {
   std::vector<int> log;
   Result<> result = run_on(1, [&]() -> Task<> {
     Channel<int> channel(0);
@@ -264,8 +264,8 @@ TEST(Cancel, reaches_every_level_of_a_deep_tree_of_tasks) {
   EXPECT_TRUE(result);
 }
 
-// A cancellation that finds an earlier, unrelated poke under way must not be lost.
-TEST(Cancel, is_not_lost_when_cancellations_from_two_workers_meet) {
+// A cancellation must not be lost when an earlier, unrelated poke is still pending.
+TEST(Cancel, is_not_lost_when_two_workers_cancel_concurrently) {
 #if defined(SKERRY_SANITIZED)
   constexpr int kRounds = 500;
 #else

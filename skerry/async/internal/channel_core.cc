@@ -62,7 +62,7 @@ std::size_t ChannelCore::size() {
 }
 
 void ChannelCore::drop_handle() {
-  // Who has the only handle needs no atomic operation to find that out.
+  // The sole handle can skip the atomic decrement.
   if (handles_.load(std::memory_order_acquire) != 1 && handles_.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
   lock.lock();
   const bool last = --owners_ == 0;
@@ -125,7 +125,7 @@ class SelectWait::LockAll {
   std::size_t count_ = 0;
 };
 
-// Under all locks. With more than one case ready each must be equally likely, so they are tried in a shuffled order.
+// Requires all locks. Cases are tried in shuffled order so that each ready case is equally likely.
 bool SelectWait::choose_ready() {
   std::array<std::uint8_t, kMaxCases> order;
   for (std::size_t i = 0; i < cases_.size(); ++i) {
@@ -177,7 +177,7 @@ bool SelectWait::suspend(PromiseBase* frame) {
   return true;
 }
 
-// Under all locks. From the first push on another worker may see the wait, but has to wait for the lock.
+// Requires all locks. After the first push another worker may see the wait, but blocks on the lock.
 void SelectWait::enqueue() {
   for (SelectCase* each : cases_) {
     if (each->kind() == SelectCase::Kind::kTimer) {
@@ -199,8 +199,8 @@ void SelectWait::enqueue() {
   }
 }
 
-// On the home worker, after the claim: nobody completes a case any more, but others may still come across the waiters.
-// Gives the index of the completed case.
+// Runs on the home worker after the claim: no more cases can complete, but other threads may still see the waiters.
+// Returns the index of the completed case.
 std::size_t SelectWait::leave_queues() noexcept {
   std::size_t completed = kMaxCases;
   for (std::size_t i = 0; i < cases_.size(); ++i) {

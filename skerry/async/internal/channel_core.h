@@ -19,7 +19,7 @@
 
 namespace skerry::internal {
 
-/// A task's place in the queue of one channel. Lives in the waiting frame.
+/// A task's entry in a channel's wait queue. Lives in the waiting frame.
 struct Waiter {
   enum class Direction : std::uint8_t { kSend, kReceive };
   explicit Waiter(Direction of) : direction(of) {}
@@ -32,14 +32,14 @@ struct Waiter {
   /// The value to send, or where to put the received one.
   void* slot = nullptr;
   const Direction direction;
-  /// The task waits for nothing else: whoever holds the lock may claim it.
+  /// This is the task's only waiter, so holding the lock is enough to claim it.
   bool alone = false;
   bool queued = false;
-  /// The operation was done, or was ended by the closing of the channel: then it is not `ok`.
+  /// The operation completed, or the channel was closed, in which case `ok` is false.
   bool completed = false;
   bool ok = false;
 
-  /// Tells the claimed task that its operation is over, and wakes it. The waiting frame may be gone right after it.
+  /// Completes the operation and wakes the claimed task. Its frame may be destroyed immediately afterwards.
   void complete(bool with_value) {
     completed = true;
     ok = with_value;
@@ -47,7 +47,7 @@ struct Waiter {
   }
 };
 
-/// First in, first out. Under the channel's lock.
+/// FIFO queue, guarded by the channel's lock.
 class WaiterQueue {
  public:
   void push(Waiter& waiter) {
@@ -80,7 +80,7 @@ class ChannelCore {
 
   const std::size_t capacity;
   BiasedLock lock;
-  /// Under the lock, as all that follows without a note.
+  /// Guarded by the lock, like everything below unless noted.
   bool closed = false;
 
   virtual std::size_t buffered() const = 0;
@@ -88,16 +88,16 @@ class ChannelCore {
     ++owners_;
     queue_of(waiter).push(waiter);
   }
-  /// Takes out the first waiter whose task could be claimed, or null; those whose task is already woken are dropped on
-  /// the way.
+  /// Dequeues and returns the first waiter whose task can be claimed, or null. Discards waiters whose task has already
+  /// been woken.
   Waiter* claim_sender() { return senders_.first() != nullptr ? claim_first(senders_) : nullptr; }
   Waiter* claim_receiver() { return receivers_.first() != nullptr ? claim_first(receivers_) : nullptr; }
 
-  /// These take the lock.
-  /// A task that waited leaves. False: a waiter that is alone is not in the queue any more, so that its task is
+  /// The following functions acquire the lock. leave() unregisters a task that was waiting. It returns false if the
+  /// waiter is the task's only one (`alone`) and has already been dequeued, which means that its task has already been
   /// claimed.
   bool leave(Waiter& waiter);
-  /// False when the channel was closed before.
+  /// Returns false if the channel was already closed.
   bool close();
   bool is_closed();
   bool is_drained();
@@ -113,17 +113,17 @@ class ChannelCore {
   WaiterQueue& queue_of(const Waiter& waiter) {
     return waiter.direction == Waiter::Direction::kSend ? senders_ : receivers_;
   }
-  // Not inlined: a channel with room in its buffer has nobody waiting.
+  // Not inlined: a channel with free buffer space has no waiters.
   Waiter* claim_first(WaiterQueue& queue);
 
   WaiterQueue senders_;
   WaiterQueue receivers_;
-  // All handles together are one owner; each waiter is one until its task leaves, or is claimed where it waits alone.
+  // All handles count as one owner. Each waiter counts until its task leaves or, if `alone`, is claimed.
   std::uint32_t owners_ = 1;
   std::atomic<std::uint32_t> handles_{1};
 };
 
-/// What a pointer to a channel points to after it was moved from. Nobody uses it.
+/// Sentinel for moved-from channel pointers. Never used as a channel.
 class MovedFromChannel final : public ChannelCore {
  public:
   constexpr MovedFromChannel() : ChannelCore(0) {}
@@ -131,7 +131,7 @@ class MovedFromChannel final : public ChannelCore {
   std::size_t buffered() const override { return 0; }
 };
 extern MovedFromChannel moved_from_channel;
-/// Panics, and names the task that did it.
+/// Panics with the name of the current task.
 [[noreturn]] void used_moved_from_channel();
 
 /// The wait of one send or receive. It does everything in await_suspend, under one lock.
@@ -146,7 +146,7 @@ class ChannelWait : public Wait {
       : Wait(what), channel_(channel), waiter_(direction) {}
   ~ChannelWait() = default;
 
-  /// The operation is done. True when the task has to suspend all the same: its budget is spent.
+  /// Called on completion. Returns true if the task must suspend anyway because its budget is exhausted.
   static bool completed(PromiseBase* frame) {
     Worker* worker = Worker::current();
     if (worker->spend_budget()) [[likely]]
@@ -154,7 +154,7 @@ class ChannelWait : public Wait {
     worker->fiber()->go_to_end_of_queue(frame);
     return true;
   }
-  /// Suspends until somebody completes the operation; on a nil channel, for ever. Under the lock. Returns true.
+  /// Suspends until the operation is completed; forever on a nil channel. Requires the lock. Returns true.
   bool wait(PromiseBase* frame);
 
   ChannelCore* const channel_;
@@ -229,7 +229,7 @@ class SelectWait final : public Wait {
   SelectWait(std::span<SelectCase* const> cases, bool has_default)
       : Wait("select"), cases_(cases), has_default_(has_default) {}
 
-  /// False when a case was completed at once, or the default case was chosen: the task goes on.
+  /// Returns false, without suspending, if a case completed immediately or the default case was chosen.
   bool suspend(PromiseBase* frame);
   /// Delivers the chosen case and returns its index. Panics if that was a send on a closed channel.
   std::size_t finish();

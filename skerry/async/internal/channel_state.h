@@ -13,7 +13,7 @@
 
 namespace skerry::internal {
 
-/// First in, first out, in one block of memory that holds `capacity` values.
+/// A FIFO ring buffer of `capacity` values in a single allocation.
 template <class T>
 class Ring {
  public:
@@ -28,7 +28,7 @@ class Ring {
 
   std::size_t size() const { return size_; }
   T& front() { return items_[first_]; }
-  /// Precondition: there is room.
+  /// Precondition: not full.
   void push(T&& value) {
     const std::size_t place = first_ + size_;
     std::construct_at(items_ + (place < capacity_ ? place : place - capacity_), std::move(value));
@@ -51,14 +51,14 @@ template <class T>
 class ChannelState final : public ChannelCore {
  public:
   explicit ChannelState(std::size_t channel_capacity) : ChannelCore(channel_capacity), buffer_(channel_capacity) {
-    // Here, where T is complete: a type may have channels of its own type as members.
+    // Checked here, where T is complete: a type may have channels of its own type as members.
     static_assert(std::move_constructible<T>,
                   "channel values must be movable: wrap an immovable type in std::unique_ptr");
   }
 
   std::size_t buffered() const override { return buffer_.size(); }
 
-  // Under the lock. Moves the value away and returns true if the send could be completed.
+  // Requires the lock. If the send can complete, moves from the value and returns true.
   [[gnu::always_inline]] bool try_send(T& value) {
     if (closed) return false;
     if (Waiter* receiver = claim_receiver()) {
@@ -71,12 +71,12 @@ class ChannelState final : public ChannelCore {
     return true;
   }
 
-  // Under the lock. True if the receive could be completed: with a value, or empty because the channel is closed.
+  // Requires the lock. Returns true if the receive completed: with a value, or empty if the channel is closed.
   [[gnu::always_inline]] bool try_receive(std::optional<T>& value) {
     if (buffer_.size() > 0) {
       value.emplace(std::move(buffer_.front()));
       buffer_.pop();
-      // The value of the longest waiting sender goes to the tail, so that the order stays first in, first out.
+      // Append the longest-waiting sender's value to preserve FIFO order.
       if (Waiter* sender = claim_sender()) {
         buffer_.push(std::move(*static_cast<T*>(sender->slot)));
         sender->complete(true);
@@ -96,12 +96,12 @@ class ChannelState final : public ChannelCore {
   Ring<T> buffer_;
 };
 
-/// Shares the channel; null for a nil one.
+/// A shared pointer to a channel; null for a nil channel.
 template <class T>
 class ChannelPointer {
  public:
   ChannelPointer() = default;
-  /// Takes over the handle that a channel has from the start.
+  /// Adopts the channel's initial reference.
   explicit ChannelPointer(ChannelState<T>* channel) : channel_(channel) {}
   ChannelPointer(const ChannelPointer& other) : channel_(other.channel_) {
     if (channel_ != nullptr) channel_->add_handle();

@@ -14,7 +14,7 @@ constinit thread_local ContextValues* borrowed_values = nullptr;
 SharedValues::SharedValues(Values values) : copies_(new(allocate_frame(sizeof(Copies))) Copies{std::move(values)}) {}
 
 void SharedValues::drop_reference() noexcept {
-  // Who has the only reference needs no atomic operation to find that out.
+  // The sole owner can skip the atomic decrement.
   if (copies_->references.load(std::memory_order_acquire) != 1 &&
       copies_->references.fetch_sub(1, std::memory_order_acq_rel) != 1)
     return;
@@ -24,7 +24,7 @@ void SharedValues::drop_reference() noexcept {
 
 void ContextValue::leave_from_below() {
   ContextValue** link = &owner_->innermost_;
-  // The copies of those above have this one too.
+  // The cached snapshots of inner values include this value too.
   for (; *link != this; link = &(*link)->outer_) {
     if (!(*link)->replaces_all_) (*link)->shared_ = SharedValues();
   }
@@ -48,7 +48,7 @@ SharedValues ContextValues::share() const {
   return innermost_->shared_;
 }
 
-// Not inlined, so that no caller keeps the address of a thread's variable across a suspension.
+// Not inlined, so that callers cannot cache a thread-local address across a suspension.
 ContextValues& current_values() {
   if (Fiber* fiber = Fiber::current()) return fiber->values;
   if (borrowed_values != nullptr) return *borrowed_values;

@@ -17,10 +17,10 @@ namespace skerry::internal {
 enum class ValueKind : std::uint8_t { kTrace, kBaggage, kCall };
 inline constexpr std::size_t kValueKinds = 3;
 
-/// Copies of a task's values at one moment, which never change. A handle: who copies it shares them, on any thread.
+/// An immutable snapshot of a task's values. Copies of this handle share it, across threads too.
 class SharedValues {
  public:
-  /// By kind; null for what the task does not have.
+  /// Indexed by kind; null if unset.
   using Values = std::array<std::shared_ptr<const void>, kValueKinds>;
 
   /// No values.
@@ -58,23 +58,23 @@ class SharedValues {
 
 class ContextValues;
 
-/// The running task's values; on a thread that runs none, those of the thread. Not to be kept over a suspension.
+/// Returns the current task's values, or the thread's outside a task. Do not hold across a suspension.
 ContextValues& current_values();
 
-/// One value, in force in the running task (or on the thread, outside of tasks) from enter() to leave(), above those
-/// that were there before. Lives in a frame of the task or on a stack.
+/// A value that is active in the current task (or thread, outside tasks) from enter() to leave(), shadowing earlier
+/// values. Lives in a task frame or on a stack.
 class ContextValue {
  public:
   ContextValue(const ContextValue&) = delete;
   ContextValue& operator=(const ContextValue&) = delete;
 
  protected:
-  /// `value` is what find() gives.
+  /// find() returns `value`.
   ContextValue(ValueKind kind, const void* value) : value_(value), kind_(kind) {}
   ~ContextValue() { leave(); }
-  /// Once.
+  /// Call only once.
   void enter() { enter(current_values()); }
-  /// The same for who has asked for the current values already.
+  /// Overload for callers that already have the current values.
   void enter(ContextValues& values);
   /// Idempotent.
   void leave();
@@ -82,22 +82,22 @@ class ContextValue {
  private:
   friend class ContextValues;
   friend class ReplacedValues;
-  /// Instead of all that were there before: those in shared_.
+  /// Replaces all earlier values with those in shared_.
   explicit ContextValue(SharedValues values) : shared_(std::move(values)), replaces_all_(true) {}
-  /// A copy that may outlive this object, or what this object shares.
+  /// Returns a copy that may outlive this object, or the value that it already shares.
   virtual std::shared_ptr<const void> share() const = 0;
   void leave_from_below();
 
   ContextValues* owner_ = nullptr;
   ContextValue* outer_ = nullptr;
   const void* const value_ = nullptr;
-  // Of this value and all below it, once somebody has asked for them.
+  // Lazily created snapshot of this value and all outer ones.
   SharedValues shared_;
   const ValueKind kind_ = ValueKind::kTrace;
   const bool replaces_all_ = false;
 };
 
-/// Puts other values in the place of all that the running task has, for the life of this object.
+/// Replaces all of the current task's values for the lifetime of this object.
 class ReplacedValues final : ContextValue {
  public:
   explicit ReplacedValues(SharedValues values) : ContextValue(std::move(values)) { enter(); }
@@ -113,13 +113,13 @@ class ContextValues {
   ContextValues(const ContextValues&) = delete;
   ContextValues& operator=(const ContextValues&) = delete;
 
-  /// The innermost value of that kind, or null. Valid while it is in force.
+  /// Returns the innermost value of that kind, or null. Valid while the value is active.
   const void* find(ValueKind kind) const;
-  /// The same to be kept.
+  /// Like find(), but returns an owning pointer.
   std::shared_ptr<const void> share(ValueKind kind) const;
-  /// All of them, for another task.
+  /// Returns a snapshot of all values, for another task.
   SharedValues share() const;
-  /// For a task that has not begun.
+  /// Call before the task starts.
   void inherit(const ContextValues& from) {
     if (from.innermost_ != nullptr || !from.inherited_.empty()) inherited_ = from.share();
   }
@@ -137,7 +137,7 @@ inline void ContextValue::enter(ContextValues& values) {
 
 inline void ContextValue::leave() {
   if (owner_ == nullptr) return;
-  // Most leave in the reverse order of their coming.
+  // Most values are removed in LIFO order.
   if (owner_->innermost_ != this) [[unlikely]]
     return leave_from_below();
   owner_->innermost_ = outer_;
@@ -152,8 +152,8 @@ inline const void* ContextValues::find(ValueKind kind) const {
   return inherited_.find(kind);
 }
 
-/// Makes a task's values those of this thread, which runs none, for the life of this object: for a blocking call on
-/// which the task waits.
+/// Installs a task's values on a thread that is not running a task, for the lifetime of this object. Used for a
+/// blocking call that the task awaits.
 class BorrowedValues {
  public:
   explicit BorrowedValues(ContextValues& values);

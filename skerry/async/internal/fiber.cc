@@ -12,7 +12,7 @@ namespace skerry::internal {
 Fiber::Fiber(Worker& home, ScopeNode* scope, SpawnLabel label)
     : Continuation(Delivery::kRoot), home_(&home), label_(label), scope_(scope) {
   StepItem::run = &Fiber::run_step;
-  // Comes last: from then on another worker may cancel the scope and poke this fiber.
+  // Must be last: afterwards another worker may cancel the scope and poke this fiber.
   if (scope_ != nullptr) scope_->add(*this);
 }
 
@@ -33,7 +33,7 @@ void Fiber::poke() {
 }
 
 void Fiber::drop_reference() {
-  // Who has the only reference needs no atomic operation to find that out.
+  // The sole owner can skip the atomic decrement.
   if (references_.load(std::memory_order_acquire) == 1 || references_.fetch_sub(1, std::memory_order_acq_rel) == 1) {
     delete this;
   }
@@ -70,7 +70,7 @@ void Fiber::cancel(CancelState cause) {
 }
 
 void Fiber::context_cancelled() {
-  // On another worker's thread the poke sees to it.
+  // When called from another worker, the poke notifies the children.
   if (Worker::current() == home_) tell_children();
   poke();
 }
@@ -87,8 +87,8 @@ void Fiber::run_step(WorkItem* item) { static_cast<Fiber*>(static_cast<StepItem*
 
 void Fiber::run_poke(WorkItem* item) {
   auto* fiber = static_cast<Fiber*>(static_cast<PokeItem*>(item));
-  // Cleared first: a cancellation from now on pokes again. By an exchange and not a store, so that it is ordered after
-  // the exchange of a poke that found this one pending: what that one reports is seen below.
+  // Clear the flag first, so a later cancellation pokes again. An exchange, unlike a store, synchronizes with a poke
+  // that found this one pending, so that poke's cancellation is visible below.
   fiber->poke_pending_.exchange(false, std::memory_order_acq_rel);
   fiber->tell_children();
   fiber->cancel_wait();
@@ -128,7 +128,7 @@ void Fiber::after_step() {
     return;
   }
   finished();
-  // Nothing of the scope may be used from here on.
+  // The scope must not be accessed after this.
   if (scope_ != nullptr) std::exchange(scope_, nullptr)->remove(*this);
   home_->fiber_ = nullptr;
   home_->remove_live(*this);

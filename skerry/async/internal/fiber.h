@@ -28,14 +28,14 @@ class Worker;
 
 namespace skerry::internal {
 
-/// What reports call a fiber, and the address of the code that started it (null: not known).
+/// A fiber's name in reports, and the address of its spawn site (null if unknown).
 struct SpawnLabel {
   SpawnLabel(const char* task_name, const void* code = nullptr) : name(task_name), spawned_at(code) {}
   const char* name;
   const void* spawned_at;
 };
 
-/// A piece of work in a worker's inbox or ready queue. Intrusive: it lives in what it is about.
+/// An entry in a worker's inbox or ready queue. Intrusive: embedded in its owner.
 struct WorkItem {
   WorkItem* next = nullptr;
   void (*run)(WorkItem*) = nullptr;
@@ -48,16 +48,16 @@ class Wait {
   Wait(const Wait&) = delete;
   Wait& operator=(const Wait&) = delete;
 
-  /// The context of the waiting task was cancelled. Called on the home worker. Returns true after it has claimed the
-  /// fiber and unlinked the wait: the task then ends. Returns false when the wait ends by itself (a claim is under way,
-  /// or the operation has to be waited for).
+  /// Called on the home worker when the waiting task's context is cancelled. Returns true if it claimed the fiber and
+  /// unlinked the wait; the task then ends. Returns false if the wait will finish on its own (a claim is in progress,
+  /// or the operation must run to completion).
   virtual bool cancel() noexcept = 0;
 
   /// What the task waits for, for reports: "channel receive".
   const char* what() const { return what_; }
-  /// What it stands in line at, for reports: the channel, the mutex. Null where there is no one thing.
+  /// The object waited on (channel, mutex), for reports. Null if there is no single object.
   virtual const void* object() const { return nullptr; }
-  /// The id of the task that has what this one waits for; 0 where that is not known.
+  /// The id of the task that holds the awaited resource; 0 if unknown.
   virtual std::uint64_t holder() const { return 0; }
 
  protected:
@@ -67,16 +67,16 @@ class Wait {
   const char* what_;
 };
 
-/// Two items in one object need two types.
+/// Distinct types let one object embed two work items.
 struct StepItem : WorkItem {};
 struct PokeItem : WorkItem {};
 
 class Fiber : public Continuation, private StepItem, private PokeItem {
  public:
-  /// A child of `scope`, which may be null: then nothing cancels the fiber from above.
+  /// Creates a child of `scope`. If `scope` is null, the fiber has no parent to cancel it.
   Fiber(Worker& home, ScopeNode* scope, SpawnLabel label);
   virtual ~Fiber() {
-    // Its end has taken it out of its scope, unless a derived class could not be constructed.
+    // Completion already removed the fiber from its scope, unless a derived constructor threw.
     if (scope_ != nullptr) [[unlikely]]
       scope_->remove(*this);
   }
@@ -84,35 +84,35 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   /// The fiber that runs on this thread; null outside of tasks.
   static Fiber* current();
 
-  /// Suspends: from here until a claim the fiber waits. Call before the wait becomes visible to others.
+  /// Marks the fiber as waiting until it is claimed. Call before publishing the wait.
   void begin_wait(Wait* wait, PromiseBase* frame) {
     wait_ = wait;
     frame_ = frame;
     waiting_.store(true, std::memory_order_release);
   }
-  /// Takes back begin_wait when the wait turned out to be over at once. Nobody may have seen it.
+  /// Undoes begin_wait if the wait completed immediately. The wait must not have been published.
   void abandon_wait() {
     wait_ = nullptr;
     waiting_.store(false, std::memory_order_relaxed);
   }
-  /// Any thread. True for the one caller that may wake the fiber.
+  /// Thread-safe. Returns true to the one caller that may wake the fiber.
   bool try_claim() {
     bool expected = true;
     return waiting_.load(std::memory_order_relaxed) &&
            waiting_.compare_exchange_strong(expected, false, std::memory_order_acq_rel);
   }
-  /// try_claim for whoever alone may claim the fiber now.
+  /// Like try_claim, for a caller that has the exclusive right to claim the fiber.
   void claim() { waiting_.store(false, std::memory_order_relaxed); }
   bool is_waiting() const { return waiting_.load(std::memory_order_acquire); }
 
-  /// Any thread, after a successful claim: the fiber runs again on its worker.
+  /// Reschedules the fiber on its worker. Call from any thread after a successful claim.
   void wake();
-  /// Any thread: lets the fiber see that one of its cancel nodes was cancelled.
+  /// Notifies the fiber that one of its cancel nodes was cancelled. Thread-safe.
   void poke();
 
-  /// On the home worker, instead of a wait: what the fiber wanted is done, and others get their turn before it goes on.
+  /// Yields to other fibers after an operation that completed without waiting. Call on the home worker.
   void go_to_end_of_queue(PromiseBase* frame);
-  /// On the home worker, instead of a wait: the frame ends with the cancellation of the task in the fiber's next step.
+  /// Instead of waiting, ends the frame as cancelled in the fiber's next step. Call on the home worker.
   void end_in_turn(PromiseBase* frame);
 
   /// True when the innermost context of the running task is cancelled.
@@ -120,15 +120,15 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   CancelState cancel_state() const {
     return cancel_top_ != nullptr ? cancel_top_->state() : cancel_state_.load(std::memory_order_acquire);
   }
-  /// `cancelled` for a long computation: looks at all the scopes above, of whose cancellation the fiber is only told
-  /// when its worker has time.
+  /// Like `cancelled`, for long computations: checks all enclosing scopes, whose cancellation otherwise reaches the
+  /// fiber only when its worker is free.
   bool sees_cancellation() const;
-  /// Of the innermost context.
+  /// The deadline of the innermost context.
   Deadline deadline() const {
     if (cancel_top_ != nullptr) return cancel_top_->deadline();
     return scope_ != nullptr ? scope_->deadline() : kNoDeadline;
   }
-  /// Any thread: cancels the whole fiber. See CancelNode::cancel.
+  /// Cancels the whole fiber. Thread-safe. See CancelNode::cancel.
   void cancel(CancelState cause);
   /// The scope that the fiber is a child of, or null.
   ScopeNode* scope() const { return scope_; }
@@ -142,7 +142,7 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   std::uint64_t id() const { return id_; }
   /// The next one in the home worker's list of live fibers.
   const Fiber* next_live() const { return live_next_; }
-  /// When it was started, and when it last stopped running; both to the turn of the worker.
+  /// When the fiber started and when it last stopped running, at the resolution of a worker turn.
   std::chrono::steady_clock::time_point since() const { return since_; }
   std::chrono::steady_clock::time_point stopped_running() const { return stopped_running_; }
   ContextValues values;
@@ -152,16 +152,16 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   void deliver(Error&& error, bool by_cancellation) noexcept final;
 
  protected:
-  /// Makes the root frame; called once, on the home worker, before the first step. Null when that failed.
+  /// Creates the root frame, or returns null on failure. Called once, on the home worker, before the first step.
   virtual PromiseBase* start() = 0;
-  /// The root frame ended: look at its promise, tell whoever waits. Called once, on the home worker.
+  /// Reads the finished root frame's promise and notifies any waiter. Called once, on the home worker.
   virtual void finished() noexcept = 0;
   /// Destroys the root frame if it still exists.
   void destroy_root() noexcept {
     if (PromiseBase* root = std::exchange(root_, nullptr)) root->handle().destroy();
   }
 
-  /// What ended the root frame, which is destroyed by then, or the panic that let none come to be.
+  /// The failure that ended the (already destroyed) root frame, or the panic that prevented its creation.
   struct Failure {
     Failure(std::optional<Error> why, std::exception_ptr thrown) : error(std::move(why)), panic(std::move(thrown)) {}
     ~Failure();
@@ -192,21 +192,21 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   PromiseBase* frame_ = nullptr;
   std::chrono::steady_clock::time_point since_;
   std::chrono::steady_clock::time_point stopped_running_;
-  // The list of live fibers of the home worker: the next one, and what points to this one.
+  // Links in the home worker's list of live fibers: the next fiber, and the pointer to this one.
   Fiber* live_next_ = nullptr;
   Fiber** live_link_ = nullptr;
   CancelNode* cancel_top_ = nullptr;
   ScopeNode* scope_;
-  // The same for the children of the scope.
+  // Links in the scope's list of children.
   std::atomic<Fiber*> next_sibling_{nullptr};
   std::atomic<Fiber*>* sibling_link_ = nullptr;
-  // Small ones last: what a derived class adds may fit behind them. There may be millions of fibers.
+  // Small members last, so derived classes can reuse the tail padding. There may be millions of fibers.
   std::atomic<bool> waiting_{false};
   std::atomic<bool> poke_pending_{false};
   std::atomic<CancelState> cancel_state_{CancelState::kLive};
   NextStep next_step_ = NextStep::kBegin;
   bool far_child_ = false;
-  // Its own and that of a poke. The object lives until the last one is gone.
+  // One reference for the fiber itself and one for a pending poke. The object is deleted at zero.
   std::atomic<std::uint8_t> references_{1};
 };
 

@@ -16,7 +16,7 @@ struct ThreadFrames {
   }
   ThreadFrames(const ThreadFrames&) = delete;
   ThreadFrames& operator=(const ThreadFrames&) = delete;
-  // A frame can still be freed afterwards, while the thread ends.
+  // Frames may still be freed after this, during thread exit.
   ~ThreadFrames() {
     for (FreeFrames& frames : free_frames) {
       frames.room = 0;
@@ -30,7 +30,7 @@ struct ThreadFrames {
 void* new_frame(std::size_t size) { return ::operator new(frame_size_class(size) * 16 + 8); }
 
 void free_frame_without_room(void* frame, std::size_t) noexcept {
-  // Constructed by the first frame that the thread frees, which itself is not kept.
+  // Constructed when the thread first frees a frame; that frame is not cached.
   thread_local const ThreadFrames thread_frames;
   ::operator delete(frame);
 }

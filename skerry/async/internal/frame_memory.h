@@ -18,11 +18,11 @@ inline void free_frame(void* frame, std::size_t size) noexcept { ::operator dele
 
 #else
 
-/// Larger ones are not kept.
+/// Larger frames are not cached.
 inline constexpr std::size_t kMaxKeptFrameSize = 4096;
 
-/// Blocks of 8, 24, 40 and so on: what malloc can give without waste, since it puts 8 bytes before each, in steps of
-/// 16.
+/// Size classes are 8, 24, 40 and so on. These waste no space in malloc, which adds an 8-byte header and rounds up to a
+/// multiple of 16.
 constexpr std::size_t frame_size_class(std::size_t size) { return (size + 7) / 16; }
 
 struct FreeFrames {
@@ -30,16 +30,16 @@ struct FreeFrames {
     Frame* next;
   };
   Frame* first = nullptr;
-  /// For how many more. None until the thread frees its first frame, and again when it has ended.
+  /// Remaining capacity. Zero before the thread frees its first frame and after thread exit.
   std::size_t room = 0;
 };
-// Needs no construction and no destruction, so that to reach it costs one instruction.
+// Needs no constructor or destructor call, so access costs one instruction.
 inline constinit thread_local std::array<FreeFrames, frame_size_class(kMaxKeptFrameSize) + 1> free_frames{};
 
 void* new_frame(std::size_t size);
 void free_frame_without_room(void* frame, std::size_t size) noexcept;
 
-/// Memory for `size` > 0 bytes. Throws std::bad_alloc.
+/// Allocates `size` > 0 bytes. Throws std::bad_alloc.
 inline void* allocate_frame(std::size_t size) {
   if (size <= kMaxKeptFrameSize) [[likely]] {
     FreeFrames& frames = free_frames[frame_size_class(size)];
@@ -52,7 +52,7 @@ inline void* allocate_frame(std::size_t size) {
   return new_frame(size);
 }
 
-/// `size` as it was allocated. Any thread.
+/// `size` must match the allocation. Thread-safe.
 inline void free_frame(void* frame, std::size_t size) noexcept {
   if (size <= kMaxKeptFrameSize) [[likely]] {
     FreeFrames& frames = free_frames[frame_size_class(size)];

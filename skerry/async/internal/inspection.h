@@ -18,17 +18,17 @@ class Worker;
 
 namespace skerry::internal {
 
-/// What was found, in the order of the workers' answers.
+/// Inspection results, in the order in which the workers responded.
 struct Inspected {
   std::vector<TaskInfo> tasks;
   /// A timer or a descriptor may still wake a task.
   bool expects_events = false;
 };
 
-/// Calls `done` on the worker that answers last. Any thread, while the workers run.
+/// Calls `done` on the last worker to respond. Call from any thread while the workers are running.
 void inspect(Runtime& runtime, std::function<void(Inspected)> done);
 
-/// The live tasks of one worker. On that worker.
+/// Appends a worker's live tasks. Call on that worker.
 void append_tasks(const Worker& worker, std::vector<TaskInfo>& tasks);
 
 }  // namespace skerry::internal

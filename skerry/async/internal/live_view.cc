@@ -23,8 +23,8 @@ namespace {
 
 std::atomic<Runtime*> shown_runtime{nullptr};
 
-// A pipe copies memory without a fault: write(2) refuses what is not mapped. By the bare call, because a sanitizer
-// looks at what goes through the library's.
+// Copying through a pipe cannot fault: write(2) rejects unmapped memory. Uses the raw syscall because sanitizers
+// intercept the libc wrapper.
 std::array<int, 2> copy_pipe{-1, -1};
 
 std::size_t copy_memory(const void* from, std::span<std::byte> into) {
@@ -34,7 +34,7 @@ std::size_t copy_memory(const void* from, std::span<std::byte> into) {
   return got > 0 ? static_cast<std::size_t>(got) : 0;
 }
 
-// The bytes of an object that may be gone or changing. Only what lies in the object itself may be looked at.
+// A byte copy of an object that may be freed or changing. Only its inline data is safe to read.
 template <class T>
 class Copy {
  public:
@@ -58,7 +58,7 @@ void write_text_at(SignalWriter& out, const char* from) {
 void write_awaiters(SignalWriter& out, PromiseBase* frame) {
   for (std::size_t i = 0; frame != nullptr && i < kMaxAwaiters; ++i) {
     const Copy<PromiseBase> promise(frame);
-    // The address alone: the frame may be gone.
+    // Use only the address: the frame may have been freed.
     const Copy<const void*> code(static_cast<const void* const*>(frame->handle().address()));
     if (!promise || !code || *code.operator->() == nullptr) return;
     out.write("    ");

@@ -11,18 +11,18 @@ namespace skerry::internal {
 
 class SignalWriter;
 
-/// How many tasks a crash report lists.
+/// Maximum number of tasks in a crash report.
 inline constexpr int kMaxCrashTasks = 200;
 
-/// Opens what reading needs. False when the process has no descriptors left.
+/// Opens the pipe used to read memory. Returns false if the process is out of descriptors.
 bool prepare_live_view();
 
-/// The runtime whose tasks are shown; null for none. The last one that began to run, in a process with several.
+/// Sets the runtime whose tasks are reported, or null. With several runtimes, the last one started wins.
 void set_shown_runtime(Runtime* runtime);
-/// `runtime` is not shown any more, if it was.
+/// Unregisters `runtime` if it is the one being reported.
 void forget_shown_runtime(Runtime* runtime);
 
-/// Writes the running task and the live ones. From a signal handler, after prepare_live_view.
+/// Writes the current task and all live tasks. Call from a signal handler, after prepare_live_view.
 void write_live_tasks(SignalWriter& out) noexcept;
 
 }  // namespace skerry::internal

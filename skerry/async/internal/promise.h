@@ -16,16 +16,16 @@ namespace skerry::internal {
 
 class PromiseBase;
 
-/// How an awaiting frame wants to learn of its child's failure.
+/// How a child's failure is delivered to the awaiting frame.
 enum class Delivery : std::uint8_t {
   kPropagate,  // `co_await task`: the awaiting frame ends with the same error
-  kResult,     // `co_await task.result()`: the frame looks at the error, unless its own cancellation ended the child
-  kBoundary,   // with_timeout and its like: the frame always looks
-  kScope,      // with_scope: the frame always looks, and keeps the child's frame until the scope's children have ended
-  kRoot,       // nobody awaits: the fiber is done
+  kResult,     // `co_await task.result()`: the frame gets the error, unless its own cancellation ended the child
+  kBoundary,   // with_timeout and similar: the frame always gets the error
+  kScope,      // with_scope: like kBoundary, but keeps the child's frame until the scope's children have ended
+  kRoot,       // no awaiter: the fiber is done
 };
 
-/// The link from a running frame to whoever awaits it. It lives in the awaiting frame (or in the fiber, for the root).
+/// Links a running frame to its awaiter. Lives in the awaiting frame (or in the fiber, for the root).
 class Continuation {
  public:
   Continuation(Delivery delivery) : delivery_(delivery) {}
@@ -53,20 +53,20 @@ class PromiseBase {
   Continuation* continuation = nullptr;
 
   std::coroutine_handle<> handle() noexcept { return std::coroutine_handle<PromiseBase>::from_promise(*this); }
-  /// For reports: the address of the function that the frame resumes in, null at its end. By the layout of frames that
-  /// the compilers agree on it is their first word.
+  /// For reports: the address of the frame's resume function, or null once finished. It is the first word in the frame
+  /// layout that the compilers share.
   const void* code() noexcept { return *static_cast<const void* const*>(handle().address()); }
 
   static void* operator new(std::size_t size) { return allocate_frame(size); }
   static void operator delete(void* frame, std::size_t size) noexcept { free_frame(frame, size); }
 };
 
-/// Ends the frame of `promise` with `error`: destroys it and every awaiting frame that propagates, innermost first and
-/// in a loop, then stores the error with the first one that looks. Returns the coroutine to resume. The frame must be
-/// suspended; nothing of it may be touched afterwards.
+/// Ends the frame of `promise` with `error`: iteratively destroys it and every propagating awaiter, innermost first,
+/// then delivers the error to the first frame that handles it. Returns the coroutine to resume. The frame must be
+/// suspended and must not be accessed afterwards.
 std::coroutine_handle<> end_with_error(PromiseBase* promise, Error error, bool by_cancellation) noexcept;
 
-/// The exception that is leaving the frame of `promise`; notes where it came from, see panic_origin.h.
+/// Returns the exception escaping the frame of `promise` and records its origin; see diagnostics/panic_origin.h.
 std::exception_ptr leaving_panic(PromiseBase& promise) noexcept;
 
 }  // namespace skerry::internal

@@ -67,7 +67,7 @@ void Reactor::remove(IoWatch& watch) {
 
 void Reactor::poll(std::chrono::nanoseconds limit) {
   std::array<epoll_event, kMaxEventsPerPoll> events;
-  // Rounded up: the timers have a resolution of a millisecond, and waking before one is due would be for nothing.
+  // Round up: timers have millisecond resolution, and an early wakeup would be wasted.
   const auto limit_ms = std::chrono::ceil<std::chrono::milliseconds>(limit).count();
   const bool forever = limit == std::chrono::nanoseconds::max();
   const int timeout_ms = forever ? -1 : static_cast<int>(std::min<std::int64_t>(limit_ms, kMaxPollMs));

@@ -15,20 +15,20 @@ namespace skerry::internal {
 
 class Fiber;
 
-/// What the reactor knows of one descriptor. Owned by the stream or listener; its address must stay.
+/// Per-descriptor reactor state. Owned by the stream or listener; its address must be stable.
 struct IoWatch {
   int fd = -1;
-  /// An edge came since the flag was last cleared. Clear it, then try the operation; wait only on would-block.
+  /// An edge occurred since the flag was cleared. Clear it, then try the operation; wait only on would-block.
   bool readable = true;
   bool writable = true;
-  /// The peer has closed its side or the descriptor failed: no read waits from now on.
+  /// The peer closed its side or the descriptor failed: reads no longer block.
   bool hung_up = false;
   Fiber* reader = nullptr;
   Fiber* writer = nullptr;
 };
 
-/// An edge came, from the kernel or from a simulation: sets the flag and wakes who waits. On the worker of the waiting
-/// fiber, or while none runs.
+/// Handles an edge from the kernel or a simulation: sets the flag and wakes the waiter. Call on the waiting fiber's
+/// worker, or while none is running.
 void set_readable(IoWatch& watch);
 void set_writable(IoWatch& watch);
 
@@ -37,7 +37,7 @@ class Reactor {
   /// Events taken from the kernel in one call.
   static constexpr int kMaxEventsPerPoll = 128;
 
-  /// `simulated`: has no descriptors, and a simulation tells what is ready in its place.
+  /// If `simulated`, the reactor has no descriptors and the simulation signals readiness instead.
   explicit Reactor(bool simulated = false);
   ~Reactor();
   Reactor(const Reactor&) = delete;
@@ -45,13 +45,13 @@ class Reactor {
 
   /// Starts to watch watch.fd for reading and writing.
   Result<> add(IoWatch& watch);
-  /// Ends the watch. Precondition: nobody waits on it.
+  /// Removes the watch. Precondition: it has no waiters.
   void remove(IoWatch& watch);
   /// How many descriptors are watched.
   std::size_t watched() const { return watched_; }
-  /// Waits up to `limit` for events (zero: looks only; max(): without limit) and wakes the fibers concerned.
+  /// Waits up to `limit` for events (zero: non-blocking; max(): no timeout) and wakes the affected fibers.
   void poll(std::chrono::nanoseconds limit);
-  /// Any thread: ends a poll that waits, or the next one.
+  /// Interrupts the current poll, or the next one. Thread-safe.
   void interrupt();
 
  private:

@@ -33,7 +33,7 @@ class ReadyWait final : public Wait {
   Fiber*& waiter_;
 };
 
-/// Watches a descriptor that somebody else owns, on this worker, for the life of the object. For pipes, signals and
+/// Watches a borrowed descriptor on this worker for the lifetime of this object. Used for pipes, signals and child
 /// processes.
 class ScopedWatch {
  public:

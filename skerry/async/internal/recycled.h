@@ -26,7 +26,7 @@ struct FrameAllocator {
   friend bool operator==(FrameAllocator, FrameAllocator) { return true; }
 };
 
-/// std::make_shared from the same memory.
+/// Like std::make_shared, but uses FrameAllocator.
 template <class T, class... Args>
 std::shared_ptr<T> make_recycled(Args&&... args) {
   static_assert(alignof(T) <= alignof(std::max_align_t));

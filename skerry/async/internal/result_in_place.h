@@ -27,9 +27,9 @@ class ResultInPlace final : public OwnedTask<T> {
     if (this->child_.promise().has_panic()) std::rethrow_exception(this->child_.promise().panic());
     return true;
   }
-  /// After true. May be moved from.
+  /// Valid if await_resume() returned true. May be moved from.
   T& value() { return this->child_.promise().value(); }
-  /// After false.
+  /// Valid if await_resume() returned false.
   const Error& error() const { return *error_; }
 
   void drop_child() noexcept override { std::exchange(this->child_, nullptr).destroy(); }

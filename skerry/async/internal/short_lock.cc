@@ -8,7 +8,7 @@
 namespace skerry::internal {
 namespace {
 
-// A few microseconds: many times what a short section takes.
+// A few microseconds: much longer than a short critical section.
 constexpr int kStepsAwake = 100;
 constexpr timespec kSleep{.tv_sec = 0, .tv_nsec = 20'000};
 
@@ -16,7 +16,7 @@ constexpr timespec kSleep{.tv_sec = 0, .tv_nsec = 20'000};
 
 void ShortWait::step() noexcept {
   if (++steps_ % kStepsAwake == 0) {
-    // Not nanosleep, which debug builds refuse to tasks.
+    // Avoids nanosleep, which debug builds forbid in tasks.
     ::clock_nanosleep(CLOCK_MONOTONIC, 0, &kSleep, nullptr);
   } else {
     relax_processor();

@@ -11,8 +11,8 @@
 
 namespace skerry::internal {
 
-/// For a loop that waits until another thread has left a short section: looks again at once for some microseconds, then
-/// in steps.
+/// Backoff for a loop that waits for another thread to leave a short critical section: spins for a few microseconds,
+/// then sleeps between attempts.
 class ShortWait {
  public:
   void step() noexcept;

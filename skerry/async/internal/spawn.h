@@ -17,8 +17,8 @@
 
 namespace skerry::internal {
 
-/// What go and its like start: a function of these arguments that returns a Task. A Task is none: write go(load, id)
-/// and not go(load(id)).
+/// A callable for go and similar functions: takes these arguments and returns a Task. A Task itself does not qualify:
+/// write go(load, id), not go(load(id)).
 template <class F, class... Args>
 concept TaskFunction =
     requires { typename std::invoke_result_t<std::decay_t<F>&, std::decay_t<Args>...>::promise_type; };
@@ -38,7 +38,7 @@ class SpawnedFiber final : public Fiber {
  public:
   SpawnedFiber(Worker& home, ScopeNode* scope, SpawnLabel label, OnEnd on_end, F function, Args... args)
       : Fiber(home, scope, label), on_end_(std::move(on_end)), call_(std::move(function), std::move(args)...) {}
-  // The call went at the end of the task, and no fiber goes before that.
+  // The call was destroyed when the task ended, which always precedes the fiber's destruction.
   ~SpawnedFiber() override {}
 
   static void* operator new(std::size_t size) { return allocate_frame(size); }
@@ -82,7 +82,7 @@ class SpawnedFiber final : public Fiber {
   }
 
   Promise<T>& promise() { return static_cast<Promise<T>&>(*root_); }
-  // What they hold may refer to the frame of who waits for this end.
+  // The root frame and the call may refer to the frame that is waiting for this task.
   void drop_call() noexcept {
     destroy_root();
     call_.~Call();
@@ -100,9 +100,9 @@ class SpawnedFiber final : public Fiber {
   };
 };
 
-/// Starts f(args...) on the worker as a child of `scope` (null: nothing cancels it but the runtime's end), and calls
-/// on_end(SpawnEnd<T>) on that worker when it has ended. on_end must not throw. Trace and baggage are inherited. Gives
-/// the fiber, which lives until that call has returned.
+/// Starts f(args...) on the worker as a child of `scope` (if null, only runtime shutdown cancels it), and calls
+/// on_end(SpawnEnd<T>) on that worker when it ends. on_end must not throw. Trace and baggage are inherited. Returns the
+/// fiber, which lives until on_end returns.
 template <class OnEnd, class F, class... Args>
 Fiber* spawn_on(Worker& worker, ScopeNode* scope, SpawnLabel label, OnEnd on_end, F&& f, Args&&... args) {
   using T = TaskValue<F, Args...>;

@@ -22,7 +22,7 @@ class TaskOutcome {
   TaskOutcome(const TaskOutcome&) = delete;
   TaskOutcome& operator=(const TaskOutcome&) = delete;
 
-  // Each takes the place of what was there.
+  // Each setter replaces the previous contents.
   template <class... Arguments>
   void set_value(Arguments&&... arguments) {
     clear();
@@ -45,7 +45,7 @@ class TaskOutcome {
     kind_ = Kind::kPanic;
   }
 
-  // Null where it is something else.
+  // These return null if another alternative is active.
   Value* value() { return kind_ == Kind::kValue ? &value_ : nullptr; }
   Task* task() { return kind_ == Kind::kTask ? &task_ : nullptr; }
   Error* error() { return kind_ == Kind::kError ? &error_ : nullptr; }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A node stands on the level of the highest digit (base 64) in which its tick differs from now, in the slot of that
-// digit. Time stops at the beginning of every occupied slot, where its nodes move to lower levels or are due. Hence:
+// A node's level is the highest base-64 digit in which its tick differs from now; its slot is that digit. Advancing
+// stops at the start of each occupied slot, whose nodes cascade to lower levels or expire. Hence:
 //  1. On each level the occupied slots are those after now's own digit: no slot wraps around.
 //  2. Everything on a lower level is due before any slot of a higher level begins.
 #include "skerry/async/internal/timer_wheel.h"

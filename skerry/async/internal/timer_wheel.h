@@ -17,7 +17,7 @@ struct TimerNode {
   std::uint64_t tick = 0;
   std::uint16_t slot = 0;
   bool scheduled = false;
-  /// Called when the time has come; the node is no longer scheduled then and may be scheduled again or destroyed.
+  /// Called on expiry. The node is already unscheduled and may be rescheduled or destroyed.
   void (*expired)(TimerNode*) = nullptr;
 };
 
@@ -29,9 +29,9 @@ class TimerWheel {
 
   /// Schedules the node for `tick`; a tick in the past is due at the next advance. Precondition: not scheduled.
   void schedule(TimerNode& node, std::uint64_t tick);
-  /// Takes the node out if it is scheduled.
+  /// Removes the node if it is scheduled.
   void cancel(TimerNode& node);
-  /// Moves the time on and calls `expired` of every node that is due by then. Time never goes back.
+  /// Advances time and calls `expired` on every node that is due. Time never goes backwards.
   void advance(std::uint64_t now_tick);
   /// No timer is due before this tick; kNever without timers. Never later than the earliest timer.
   std::uint64_t next_tick() const;

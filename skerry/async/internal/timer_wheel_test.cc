@@ -11,7 +11,7 @@
 namespace skerry::internal {
 namespace {
 
-/// A timer that notes when it expired.
+/// A timer that records when it expired.
 struct NotingTimer : TimerNode {
   explicit NotingTimer(TimerWheel& to) : wheel(&to) {
     expired = [](TimerNode* node) {
@@ -67,7 +67,7 @@ TEST(TimerWheel, a_cancelled_timer_never_expires_and_may_be_scheduled_again) {
   EXPECT_EQ(timer.count, 1);
 }
 
-TEST(TimerWheel, reaches_the_last_tick_there_is) {
+TEST(TimerWheel, reaches_the_maximum_tick) {
   TimerWheel wheel;
   NotingTimer last(wheel);
   NotingTimer middle(wheel);
@@ -136,8 +136,8 @@ TEST(TimerWheel, a_callback_may_cancel_others_that_are_due_at_the_same_tick) {
   EXPECT_EQ(wheel.size(), 0U);
 }
 
-// Cheap is: no more than a node each, and one wake-up for all that are due at a time.
-TEST(TimerWheel, holds_a_million_deadlines_and_stops_for_those_that_are_left) {
+// Timers must be cheap: one node each, and one wakeup for all that are due at the same time.
+TEST(TimerWheel, holds_a_million_deadlines_and_wakes_for_uncancelled_ones) {
   constexpr std::size_t kTimers = 1'000'000;
   constexpr std::uint64_t kSpan = 30'000;
   static_assert(sizeof(TimerNode) <= 48);
@@ -158,7 +158,7 @@ TEST(TimerWheel, holds_a_million_deadlines_and_stops_for_those_that_are_left) {
     };
     wheel.schedule(timer, 1 + random() % kSpan);
   }
-  // As with deadlines of calls, nearly all are taken back.
+  // As with call deadlines, nearly all are cancelled.
   for (std::size_t i = 0; i < kTimers; ++i) {
     if (i % 10 != 0) wheel.cancel(timers[i]);
   }
@@ -209,7 +209,7 @@ class WheelAndModel {
   };
   using ByTick = std::multimap<std::uint64_t, Timer*>;
 
-  // Of every order of magnitude, seldom near the end of time.
+  // Covers every order of magnitude, rarely near the maximum tick.
   std::uint64_t random_distance() { return random_() >> (random_() % 40 + 24); }
   Timer& random_timer() { return *timers_[random_() % kTimers]; }
 
@@ -261,7 +261,7 @@ class WheelAndModel {
   ByTick model_;
 };
 
-TEST(TimerWheel, does_what_a_sorted_list_does) {
+TEST(TimerWheel, matches_sorted_list_model) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE(::testing::Message() << "seed " << seed);
     WheelAndModel(seed).play(2000);

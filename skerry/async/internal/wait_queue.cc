@@ -12,7 +12,7 @@ bool QueuedWait::await_ready() noexcept {
   return queue_.first_ == nullptr && queue_.try_take(want_);
 }
 
-// A wait that is over at once goes through the ready queue all the same: grant() wakes it.
+// A wait that completes immediately still goes through the ready queue: grant() wakes it.
 std::coroutine_handle<> QueuedWait::suspend(PromiseBase* frame) noexcept {
   Fiber* fiber = Fiber::current();
   if (fiber->cancelled()) return end_cancelled(frame);
@@ -33,7 +33,7 @@ bool QueuedWait::cancel() noexcept {
   std::lock_guard lock(queue_.mutex_);
   if (!fiber_->try_claim()) return false;
   queue_.unlink(*this);
-  // The one behind may want less than this one did.
+  // The next waiter may need less than this one did.
   queue_.grant();
   return true;
 }

@@ -16,10 +16,10 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// How often a stopping worker looks at stop_limit.
+// How often a worker checks stop_limit during shutdown.
 constexpr std::chrono::milliseconds kStopCheckInterval{20};
 
-// The longest wait for events. A timer may be centuries away, more than a clock can count.
+// Maximum poll timeout. A timer may be centuries away, which would overflow the clock.
 constexpr std::uint64_t kMaxWaitMs = 3'600'000;
 
 // See Worker::spin.
@@ -39,9 +39,9 @@ Worker::~Worker() { SKERRY_CHECK(live_ == nullptr, "worker destroyed while it ha
 
 void Worker::at_end_of_turn(internal::WorkItem& item) { end_of_turn_.push(item); }
 
-// The inbox is a stack of which the owner takes everything at once. Only whoever pushes onto an empty one has to look
-// whether the worker sleeps: the others' items are found with the first. Sequential consistency orders this push
-// against the owner's "sleeping, but is the inbox still empty?".
+// The inbox is a stack that its owner drains in one operation. Only a push onto an empty stack must check whether the
+// worker is asleep: later items are drained with the first. Sequential consistency orders this push against the owner's
+// recheck of the inbox after marking itself asleep.
 void Worker::send(internal::WorkItem& item) {
   internal::WorkItem* head = inbox_.load(std::memory_order_relaxed);
   do {
@@ -90,7 +90,7 @@ void Worker::run_ready() {
 }
 
 void Worker::run_end_of_turn() {
-  // Only what is there now: an item may schedule itself again for the next turn.
+  // Run only the items queued so far: an item may reschedule itself for the next turn.
   Queue due = std::exchange(end_of_turn_, Queue{});
   while (!due.empty()) {
     internal::WorkItem* item = due.pop();
@@ -98,9 +98,9 @@ void Worker::run_end_of_turn() {
   }
 }
 
-// Two workers whose tasks take turns would sleep and wake each other every time, which takes many times as long as the
-// tasks. So after a sleep that was little more than falling asleep and waking up, the worker looks first, and goes on
-// to do so until that was in vain a few times.
+// Two workers whose tasks ping-pong would sleep and wake each other on every exchange, which costs far more than the
+// tasks themselves. So after a very short sleep, the worker spins before sleeping again, and keeps doing so until
+// spinning has failed to find work a few times.
 bool Worker::spin() {
   constexpr int kLooksAtOnce = 16;
   constexpr int kMaxRounds = 200;
@@ -139,8 +139,8 @@ void Worker::wait_for_work() {
   }
 }
 
-// Cancels what lives here; what is started from now on is cancelled in add_live. Children of scopes are left to the
-// scope, which may be shielded.
+// Cancels this worker's live fibers; add_live cancels those started later. Children of a scope are left to the scope,
+// which may be shielded.
 void Worker::begin_stop() {
   stop_begun_ = true;
   for_each_fiber([](internal::Fiber& fiber) {
@@ -148,8 +148,8 @@ void Worker::begin_stop() {
   });
 }
 
-// While stopping: the end has come when no worker has a live task, since a live one may still wake or start others
-// anywhere.
+// Shutdown is complete only when no worker has a live task, since a live task may still wake or spawn tasks on any
+// other worker.
 bool Worker::may_end() {
   runtime_.check_stop_limit();
   if (!ready_.empty() || !end_of_turn_.empty() || inbox_.load(std::memory_order_acquire) != nullptr) return false;

@@ -27,11 +27,11 @@ class WorkerSteps;
 
 class Worker {
  public:
-  /// How many ready fibers run before the worker looks at its inbox, its timers and its sockets again.
+  /// Number of ready fibers to run before checking the inbox, timers and sockets again.
   static constexpr int kStepsPerTurn = 61;
-  /// A worker that always has ready fibers looks at its sockets this often.
+  /// Socket poll interval for a worker that always has ready fibers.
   static constexpr std::chrono::microseconds kPollInterval{20};
-  /// How long a worker that others have just been waking looks at its inbox before it sleeps.
+  /// How long a worker recently woken by other threads spins on its inbox before sleeping.
   static constexpr std::chrono::microseconds kSpinTime{15};
   /// How many operations a fiber may complete without suspending before it goes to the end of the queue.
   static constexpr int kOperationBudget = 128;
@@ -48,29 +48,29 @@ class Worker {
   unsigned index() const { return index_; }
   internal::Fiber* fiber() const { return fiber_; }
   internal::Reactor& reactor() { return reactor_; }
-  /// How many fibers were started here, and how many of them have ended. Any thread. Read the ended ones first: then
-  /// the difference is never less than what lived between the two reads.
+  /// Counts of fibers started and ended on this worker. Thread-safe. Read the ended count first, so that the difference
+  /// never undercounts the fibers alive between the two reads.
   std::uint64_t fibers_ended() const { return fibers_ended_.load(std::memory_order_acquire); }
   std::uint64_t fibers_started() const {
     return fibers_started_here_.load(std::memory_order_acquire) + fibers_sent_.load(std::memory_order_acquire);
   }
-  /// The number of fibers that live on this worker. Any thread.
+  /// The number of live fibers on this worker. Thread-safe.
   std::size_t live_fibers() const {
     const std::uint64_t ended = fibers_ended();
     return fibers_started() - ended;
   }
 
-  /// On this worker: the item runs in turn, after what is ready now.
+  /// Appends the item to the ready queue. Call on this worker.
   void make_ready(internal::WorkItem& item) { ready_.push(item); }
   /// On this worker: the item runs at the end of this turn, after the ready fibers and before the next wait. For writes
   /// that are coalesced. An item that is already scheduled must not be scheduled again.
   void at_end_of_turn(internal::WorkItem& item);
-  /// Any thread: the item runs on this worker. Wakes the worker if it sleeps.
+  /// Schedules the item on this worker, waking the worker if needed. Thread-safe.
   void post(internal::WorkItem& item) {
     if (current() == this) return make_ready(item);
     send(item);
   }
-  /// Any thread: starts the fiber here.
+  /// Starts the fiber on this worker. Thread-safe.
   void start(internal::Fiber& fiber) {
     auto& first_step = static_cast<internal::StepItem&>(fiber);
     if (current() == this) {
@@ -82,32 +82,32 @@ class Worker {
     }
   }
 
-  /// On this worker.
+  /// Call on this worker.
   void schedule(internal::TimerNode& timer, std::chrono::steady_clock::time_point when);
   void cancel(internal::TimerNode& timer) { timers_.cancel(timer); }
 
-  /// When the turn that runs now began: the time without a look at the clock. On this worker.
+  /// Start time of the current turn; avoids reading the clock. Call on this worker.
   std::chrono::steady_clock::time_point turn_time() const { return turn_time_; }
-  /// True when a timer is set or a descriptor watched, so that something from outside may wake a task. On this worker.
+  /// True if a timer or a watched descriptor may still wake a task. Call on this worker.
   bool expects_events() const { return timers_.size() > 0 || reactor_.watched() > 0; }
-  /// How many times a fiber has begun to run here, and whether the worker sleeps. Any thread; for the watchdog.
+  /// The number of fiber steps started here, and whether the worker is asleep. Thread-safe; for the watchdog.
   std::uint64_t steps() const { return steps_.load(std::memory_order_relaxed); }
   bool is_sleeping() const { return sleeping_.load(std::memory_order_relaxed); }
-  /// The thread that runs it. Any thread, while it runs.
+  /// The worker's thread. Call from any thread while the worker is running.
   pthread_t thread() const { return thread_.load(std::memory_order_acquire); }
-  /// Where the last panic on this worker came from; null after none. On this worker. See panic_origin.h.
+  /// Origin of this worker's last panic, or null. Access on this worker. See diagnostics/panic_origin.h.
   std::shared_ptr<const internal::PanicOrigin> panic_origin;
 
   /// One operation completed without suspending. False when the budget of the running fiber is spent: it should yield.
   bool spend_budget() { return --budget_ > 0; }
 
-  /// Runs fibers until stop(), then cancels the live ones and runs on until no worker of the runtime has one.
+  /// Runs fibers until stop(), then cancels the live ones and continues until no worker has any left.
   void run();
-  /// Before run(): forgets an earlier stop().
+  /// Clears an earlier stop(). Call before run().
   void prepare() { stopping_.store(false, std::memory_order_relaxed); }
-  /// Any thread.
+  /// Thread-safe.
   void stop();
-  /// Any thread: ends a wait for events.
+  /// Interrupts a wait for events. Thread-safe.
   void interrupt() { reactor_.interrupt(); }
   /// On this worker: calls `visit` for each live fiber.
   template <class F>
@@ -115,7 +115,7 @@ class Worker {
     for (internal::Fiber* fiber = live_; fiber != nullptr; fiber = fiber->live_next_) visit(*fiber);
   }
 
-  /// The head of their list.
+  /// The head of the list of live fibers.
   const internal::Fiber* first_live() const { return live_; }
 
  private:
@@ -137,12 +137,12 @@ class Worker {
     }
     bool empty() const { return head == nullptr; }
   };
-  // For a counter that is written on this worker alone: no read-modify-write is needed.
+  // For counters that only this worker writes, which need no read-modify-write.
   static void add_one(std::atomic<std::uint64_t>& counter) {
     counter.store(counter.load(std::memory_order_relaxed) + 1, std::memory_order_release);
   }
   void count_step() { add_one(steps_); }
-  // To another thread's worker.
+  // Posts an item from another thread.
   void send(internal::WorkItem& item);
   void drain_inbox();
   void begin_turn();
@@ -168,12 +168,12 @@ class Worker {
   std::atomic<std::uint64_t> steps_{0};
   std::chrono::steady_clock::time_point turn_time_;
   std::chrono::steady_clock::time_point polled_;
-  // How many times in a row it may look in vain before it sleeps at once.
+  // Consecutive failed spins allowed before the worker sleeps without spinning.
   int spins_ = 0;
   internal::Fiber* live_ = nullptr;
   // The id of the last fiber that began here; the worker's index is in the upper 16 bits.
   std::uint64_t last_fiber_;
-  // The live fibers were cancelled, and every new one is.
+  // Live fibers have been cancelled, and new ones are cancelled on start.
   bool stop_begun_ = false;
   std::atomic<std::uint64_t> fibers_ended_{0};
   std::atomic<std::uint64_t> fibers_started_here_{0};

@@ -11,7 +11,7 @@ constexpr std::chrono::years kLongestWait{100};
 
 }  // namespace
 
-/// This thread is the worker meanwhile.
+/// Makes this thread act as the worker while in scope.
 class WorkerSteps::AsWorker {
  public:
   explicit AsWorker(Worker& worker) : outer_(std::exchange(current_worker, &worker)) {}

@@ -17,17 +17,17 @@ class WorkerSteps {
   /// The worker belongs to a runtime with a simulated network (RuntimeOptions) and outlives this object.
   explicit WorkerSteps(Worker& worker) : worker_(worker) { worker_.begin_turn(); }
 
-  /// Takes out what is ready and appends it, oldest first. Each item is to be run once.
+  /// Moves the ready items to the end of `items`, oldest first. The caller must run each one once.
   void take_ready(std::vector<WorkItem*>& items);
   void run(WorkItem& item);
-  /// Whether something waits for the end of the turn, and that end.
+  /// Checks for end-of-turn work, and runs it.
   bool has_end_of_turn() const { return !worker_.end_of_turn_.empty(); }
   void end_turn();
-  /// Makes ready what waits for a time that has passed by steady_now().
+  /// Fires the timers that are due at steady_now().
   void advance_timers();
   /// No timer is due before this time, but one may be due later; nullopt without timers.
   std::optional<std::chrono::steady_clock::time_point> next_timer() const;
-  /// Cancels all tasks, and those that are started from now on.
+  /// Cancels all tasks, including those started later.
   void cancel_all();
 
  private:

@@ -19,7 +19,7 @@
 
 namespace skerry::async_test {
 
-/// One operation as its task saw it. `closes` is the channel that it closes instead.
+/// One operation as observed by its task. If `closes` is set, the operation closes that channel instead.
 struct Recorded : Operation {
   explicit Recorded(const Operation& operation) : Operation(operation) {}
   int closes = kNil;
@@ -30,7 +30,7 @@ struct Recorded : Operation {
 
 using History = std::vector<std::vector<Recorded>>;
 
-/// Looks for an allowed order of a history.
+/// Searches for a valid linearization of a history.
 class AllowedOrder {
  public:
   AllowedOrder(const History& history, std::vector<std::size_t> capacities)
@@ -59,7 +59,7 @@ class AllowedOrder {
     return state.next[task] < history_[task].size() ? &history_[task][state.next[task]] : nullptr;
   }
 
-  // Nothing that has not had its instant yet ended before this one began.
+  // True if no operation still to be linearized ended before this one began.
   bool may_be_next(const State& state, const Recorded& event) const {
     for (std::size_t task = 0; task < history_.size(); ++task) {
       const Recorded* other = next_of(state, task);
@@ -84,7 +84,7 @@ class AllowedOrder {
     return all_done;
   }
 
-  // Without a buffer a send and a receive have their instant together.
+  // An unbuffered send and its receive share a linearization point.
   bool exists_hand_over(const State& state, std::size_t sending, const Recorded& send) {
     if (send.end.kind != End::Kind::kChosen || send.closes != Operation::kNil || send.end.chosen > 1) return false;
     const int channel = send.channels[send.end.chosen];
@@ -131,7 +131,7 @@ class AllowedOrder {
     return false;
   }
 
-  // Whether a partner waited already cannot be seen in a history, so only buffers and closings count.
+  // A history does not show whether a peer was already waiting, so only buffers and closes count.
   bool nothing_ready(const State& state, const Recorded& event) const {
     for (std::size_t i = 0; i < Operation::kCases; ++i) {
       if (event.channels[i] == Operation::kNil) continue;
@@ -162,12 +162,12 @@ class RandomProgram {
       std::vector<Recorded>& events = history_.emplace_back();
       while (events.size() < kOperationsPerTask) {
         const Recorded event(random_operation(random_, channels_.size(), last_value_));
-        // A select without a channel would wait for ever, and here nobody is cancelled.
+        // A select without a channel would block forever, and no task is cancelled here.
         if (event.channels != Operation().channels && event.extra != Operation::Extra::kCancellation)
           events.push_back(event);
       }
     }
-    // The last task closes the channels, after which nothing waits any more.
+    // The last task closes the channels, which unblocks all the others.
     std::vector<Recorded>& closer = history_.emplace_back();
     for (std::size_t i = 0; i < channels_.size(); ++i) closer.emplace_back(Operation()).closes = static_cast<int>(i);
     turns_before_close_ = random_() % 40;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Channels and select over two workers: the histories of random programs. tests/sim/channel_test.cc has the same in the
-// order of a seed.
+// Checks the histories of random channel and select programs on two workers. tests/sim/channel_test.cc does the same
+// with seeded scheduling.
 #include "skerry/async/testing/channel_history.h"
 
 #include <gtest/gtest.h>
@@ -27,7 +27,7 @@ constexpr std::uint64_t kHistorySeeds = 640;
 #else
 constexpr std::uint64_t kHistorySeeds = 10'000;
 #endif
-// Many programs run at once, so that a worker that wakes finds much to do.
+// Many programs run concurrently, so that a waking worker has plenty of work.
 constexpr std::uint64_t kProgramsAtOnce = 32;
 
 Recorded recorded(std::array<int, Operation::kCases> channels, End end, int begun, int ended) {
@@ -40,7 +40,7 @@ Recorded recorded(std::array<int, Operation::kCases> channels, End end, int begu
   return event;
 }
 
-TEST(ChannelHistory, is_refused_where_the_rules_allow_no_order) {
+TEST(ChannelHistory, rejects_non_linearizable_history) {
   constexpr int kNil = Operation::kNil;
   const auto send = [](int begun, int ended) {
     return recorded({0, kNil, kNil, kNil}, {End::Kind::kChosen, 0}, begun, ended);
@@ -62,7 +62,7 @@ TEST(ChannelHistory, is_refused_where_the_rules_allow_no_order) {
   EXPECT_FALSE(allowed({{send(1, 2)}, {takes_default}}, 1)) << "a value was there";
 }
 
-TEST(ChannelHistory, of_random_programs_on_two_workers_has_an_order_that_the_rules_allow) {
+TEST(ChannelHistory, random_programs_on_two_workers_are_linearizable) {
   for (std::uint64_t first = 1; first <= kHistorySeeds; first += kProgramsAtOnce) {
     std::deque<RandomProgram> programs;
     for (std::uint64_t seed = first; seed < first + kProgramsAtOnce; ++seed) programs.emplace_back(seed);

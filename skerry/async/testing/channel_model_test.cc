@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Channels and select against a model: random sends, receives, selects, closes and cancellations are done one at a
-// time, each by a task of its own, and after each the tasks that are done, and with what, must be those that a plain
-// sequential model of Go's rules names. Where more than one case is ready the model accepts any of them.
+// Model-based test of channels and select. Random sends, receives, selects, closes and cancellations run one at a time,
+// each in its own task. After each, the finished tasks and their results must match a sequential model of Go's rules.
+// If several cases are ready, the model accepts any of them.
 #include <gtest/gtest.h>
 
 #include <deque>
@@ -29,7 +29,7 @@ constexpr std::uint64_t kModelSeeds = 12'000;
 #endif
 constexpr int kStepsPerSeed = 40;
 
-/// An operation under way: the model fills `expected`, the task that does it `actual`.
+/// An operation in progress: the model fills in `expected`, and the task fills in `actual`.
 struct Running : Operation {
   explicit Running(const Operation& operation) : Operation(operation) {}
   Scope* scope = nullptr;
@@ -43,7 +43,7 @@ class Model {
     for (std::size_t capacity : capacities) channels_.push_back({capacity});
   }
 
-  /// Applies an operation that was just begun, with what it chose where there was a choice.
+  /// Applies a newly started operation, following its actual choice if several cases were ready.
   void begin(Running& operation) {
     std::set<std::size_t> ready;
     for (std::size_t i = 0; i < Operation::kCases; ++i) {
@@ -63,7 +63,7 @@ class Model {
       }
       return;
     }
-    // An end that is not allowed leaves the expected one at what an allowed choice gives.
+    // If the actual outcome is invalid, expect the outcome of a valid choice.
     const bool allowed = operation.actual.kind == End::Kind::kChosen && ready.contains(operation.actual.chosen);
     complete(operation, allowed ? operation.actual.chosen : *ready.begin());
   }
@@ -162,7 +162,7 @@ class Driver {
     model_ = std::make_unique<Model>(capacities);
   }
 
-  /// Plays random steps; false as soon as channels and model differ.
+  /// Runs random steps; returns false as soon as the channels diverge from the model.
   Task<bool> play(Scope& scope) {
     for (int step = 0; step < kStepsPerSeed; ++step) {
       const std::size_t dice = below(100);
@@ -187,7 +187,7 @@ class Driver {
  private:
   std::size_t below(std::size_t bound) { return random_() % bound; }
 
-  // All tasks are on this worker, and what a step wakes runs in a few turns of the ready queue.
+  // All tasks are on this worker, so those woken by a step run within a few passes of the ready queue.
   static Task<> settle() {
     for (int i = 0; i < 8; ++i) co_await yield();
   }
@@ -236,7 +236,7 @@ class Driver {
   int last_value_ = 0;
 };
 
-TEST(ChannelModel, random_programs_of_channels_and_selects_do_what_the_model_says) {
+TEST(ChannelModel, random_channel_and_select_programs_match_model) {
   Result<> result = async_test::run_on(1, []() -> Task<> {
     for (std::uint64_t seed = 1; seed <= kModelSeeds; ++seed) {
       Driver driver(seed);

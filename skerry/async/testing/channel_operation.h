@@ -15,7 +15,7 @@
 
 namespace skerry::async_test {
 
-/// How an operation ended. `chosen` is the index of the case, as select counts.
+/// The outcome of an operation. `chosen` is the case index that select returns.
 struct End {
   enum class Kind { kPending, kChosen, kPanicked, kCancelled } kind = Kind::kPending;
   std::size_t chosen = 0;
@@ -27,7 +27,7 @@ inline std::ostream& operator<<(std::ostream& out, const End& end) {
   return out << "kind " << static_cast<int>(end.kind) << " case " << end.chosen << " value " << end.value.value_or(-1);
 }
 
-/// Two sends and two receives, each on a channel or on none, and perhaps one case more.
+/// Two sends and two receives, each with an optional channel, plus an optional extra case.
 struct Operation {
   static constexpr std::size_t kCases = 4;
   static constexpr std::size_t kExtraCase = 4;
@@ -35,7 +35,7 @@ struct Operation {
   enum class Extra { kNone, kDefault, kCancellation };
 
   static bool is_send(std::size_t index) { return index < 2; }
-  /// It is a plain send or receive.
+  /// True for a plain send or receive.
   bool is_only(std::size_t index) const {
     if (extra != Extra::kNone) return false;
     for (std::size_t i = 0; i < kCases; ++i) {
@@ -49,7 +49,7 @@ struct Operation {
   Extra extra = Extra::kNone;
 };
 
-/// A plain operation or a select, one as likely as the other. Its values are the next after `last_value`.
+/// Returns a plain operation or a select with equal probability. Its values continue from `last_value`.
 inline Operation random_operation(std::mt19937_64& random, std::size_t channel_count, int& last_value) {
   Operation operation;
   const auto any_channel = [&] { return static_cast<int>(random() % channel_count); };
@@ -66,7 +66,7 @@ inline Operation random_operation(std::mt19937_64& random, std::size_t channel_c
   return operation;
 }
 
-/// Does the operation and tells how it ended.
+/// Performs the operation and returns its outcome.
 inline Task<End> perform(std::vector<Channel<int>> channels, Operation operation) {
   std::array<std::optional<int>, 2> got;
   const auto at = [&](std::size_t i) {

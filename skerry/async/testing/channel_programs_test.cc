@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whole programs of many tasks that talk through channels alone, as Go's tests have them: a chain, two sieves, and
-// arithmetic on endless series.
+// Complete programs whose tasks communicate only through channels, as in Go's tests: a chain, two sieves, and
+// arithmetic on infinite series.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -68,12 +68,12 @@ TEST(ChannelPrograms, a_pipeline_of_filters_finds_the_primes) {
   EXPECT_EQ(*primes, (std::vector<int>{2, 3, 5, 7, 11, 13, 17, 19, 23, 29}));
 }
 
-/// The multiples of a prime from its square on.
+/// The multiples of a prime, starting at its square.
 Task<> multiples(SendChannel<int> out, int prime) {
   for (int i = prime * prime;; i += prime) co_await out.send(i);
 }
 
-// Another sieve: the streams of multiples are merged in order, and what they leave out is prime.
+// Another sieve: the streams of multiples are merged in order, and the gaps are the primes.
 TEST(ChannelPrograms, merged_streams_of_multiples_leave_out_the_primes) {
   struct Stream {
     int head;
@@ -105,7 +105,7 @@ TEST(ChannelPrograms, merged_streams_of_multiples_leave_out_the_primes) {
   EXPECT_EQ(std::accumulate(primes->begin(), primes->end(), 0), 5117);
 }
 
-/// The coefficients of a power series, one for each request. Every series is a task, and runs only when it is asked.
+/// The coefficients of a power series, one per request. Each series is a task that runs on demand.
 struct Series {
   Channel<bool> requests{0};
   Channel<double> terms{0};
@@ -174,7 +174,7 @@ Series product(const Series& a, const Series& b) {
   });
 }
 
-TEST(ChannelPrograms, endless_series_are_computed_term_by_term) {
+TEST(ChannelPrograms, infinite_series_are_computed_term_by_term) {
   Result<std::vector<double>> terms = run_on(1, []() -> Task<std::vector<double>> {
     // The exponential function is its own integral: its tasks wait for each other in a ring.
     Series exponential;

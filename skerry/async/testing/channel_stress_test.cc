@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Channels, select and scopes on several workers at once: hunting for lost wake-ups, lost and doubled values. A lost
-// wake-up shows as a test that does not end.
+// Stress tests of channels, select and scopes on several workers, to detect lost wakeups and lost or duplicated values.
+// A lost wakeup makes the test hang.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -30,7 +30,7 @@ Worker& stress_worker(std::size_t i) {
   return runtime.worker(i % runtime.worker_count());
 }
 
-TEST(ChannelStress, ping_pong_over_two_workers_never_stops) {
+TEST(ChannelStress, ping_pong_across_two_workers_never_hangs) {
   for (std::size_t capacity : {0, 1}) {
     Result<int> rounds = run_on(2, [capacity]() -> Task<int> {
       Channel<int> there(capacity);
@@ -56,7 +56,7 @@ TEST(ChannelStress, ping_pong_over_two_workers_never_stops) {
   }
 }
 
-TEST(ChannelStress, many_producers_and_consumers_lose_and_double_nothing) {
+TEST(ChannelStress, many_producers_and_consumers_never_lose_or_duplicate_values) {
   constexpr int kProducers = 16;
   constexpr int kConsumers = 23;
   constexpr int kPerProducer = 1500 * kStressScale;
@@ -140,7 +140,7 @@ TEST(ChannelStress, selects_and_plain_operations_on_the_same_channels_all_end) {
   for (const Channel<int>& channel : channels) EXPECT_EQ(channel.size(), 0U);
 }
 
-TEST(ChannelStress, a_select_of_which_one_case_is_always_ready_never_takes_the_default) {
+TEST(ChannelStress, select_with_a_ready_case_never_takes_default) {
   std::atomic<int> missed = 0;
   Result<> result = run_on(2, [&]() -> Task<> {
     for (int i = 0; i < 2000 * kStressScale; ++i) {
@@ -168,7 +168,7 @@ TEST(ChannelStress, a_select_of_which_one_case_is_always_ready_never_takes_the_d
   EXPECT_EQ(missed, 0);
 }
 
-TEST(ChannelStress, a_channel_that_is_closed_and_then_emptied_is_ready_at_every_moment) {
+TEST(ChannelStress, closed_then_drained_channel_is_always_ready) {
   std::atomic<int> missed = 0;
   Result<> result = run_on(2, [&]() -> Task<> {
     for (int i = 0; i < 2000 * kStressScale; ++i) {
@@ -191,7 +191,7 @@ TEST(ChannelStress, a_channel_that_is_closed_and_then_emptied_is_ready_at_every_
 }
 
 // Go's MultiConsumer: every item passes one of the workers between two channels.
-TEST(ChannelStress, workers_between_two_channels_pass_every_item_on_once) {
+TEST(ChannelStress, workers_between_two_channels_forward_each_item_once) {
   constexpr std::int64_t kItems = 27'182 * kStressScale;
   Result<std::int64_t> sum = run_on(2, []() -> Task<std::int64_t> {
     Channel<std::int64_t> in(60);
@@ -248,7 +248,7 @@ TEST(ChannelStress, cancellation_and_delivery_race_without_losing_a_value) {
 }
 
 TEST(ChannelStress, workers_that_fall_asleep_are_woken_every_time) {
-  // Long enough pauses that both workers wait for events when the next value comes.
+  // The pauses are long enough for both workers to be asleep when the next value arrives.
   Result<int> got = run_on(2, []() -> Task<int> {
     Channel<int> channel(0);
     int sum = 0;

@@ -14,9 +14,9 @@ namespace {
 
 using net::IoResult;
 
-// How long Linux repeats the first packet before it gives up (tcp_syn_retries).
+// How long Linux retransmits a SYN before giving up (tcp_syn_retries).
 constexpr std::chrono::seconds kOpenLimit{127};
-// One write in so many takes less than would fit, and one in so many arrives in two pieces.
+// One in N writes is short, and one in N is split into two packets.
 constexpr std::uint64_t kShortWrites = 8;
 constexpr std::uint64_t kSplitWrites = 4;
 
@@ -55,7 +55,7 @@ void Connection::send(Side from, Packet packet) {
   schedule_arrival(to);
 }
 
-// One arrival for each packet. They may change places, the packets keep their order.
+// One arrival event per packet. The events may be reordered, but the packets stay in order.
 void Connection::schedule_arrival(Side to) {
   const Timeline::Time now = network_.timeline_.now();
   Timeline::Time& last = ends_[to].last_arrival;
@@ -74,7 +74,7 @@ void Connection::arrive(Side to) {
   const Packet packet = std::move(end.arriving.front());
   end.arriving.pop_front();
   network_.timeline_.trace(packet.bytes);
-  // Without power there is no answer.
+  // A powered-off host does not respond.
   HostNetwork* host = network_.hosts_[end.place.host].up;
   if (host == nullptr) return;
   if (packet.kind == Packet::Kind::kOpen && host->take_connection(shared_from_this())) {
@@ -83,7 +83,7 @@ void Connection::arrive(Side to) {
   } else if (end.open) {
     take(to, packet);
   } else if (packet.kind != Packet::Kind::kReset && (packet.kind <= Packet::Kind::kData || end.host_gone)) {
-    // Nobody knows of this connection any more, or nobody will read what comes.
+    // The host no longer knows this connection, or the data will never be read.
     end.host_gone = false;
     send(to, {Packet::Kind::kReset});
   }
@@ -132,7 +132,7 @@ IoResult Connection::read(Side side, std::span<char> buffer) {
     end.received.clear();
     end.read = 0;
   }
-  // The sender is told seldom, and before its buffer is full.
+  // Window updates are infrequent, but are sent before the sender's buffer fills.
   end.read_untold += size;
   if (end.read_untold >= network_.options_.buffer_bytes / 2) {
     send(side, {.kind = Packet::Kind::kRead, .size = std::exchange(end.read_untold, 0)});
@@ -172,7 +172,7 @@ void Connection::close(Side side) {
   End& end = ends_[side];
   end.watch = nullptr;
   if (!std::exchange(end.open, false) || end.error != 0) return;
-  // What was sent to this end and is not read by now never will be.
+  // Data still unread at this end will never be read.
   if (end.read < end.received.size()) {
     send(side, {Packet::Kind::kReset});
   } else {

@@ -29,54 +29,54 @@ class Connection final : public std::enable_shared_from_this<Connection> {
 
   Connection(Network& network, Place client, Place server);
 
-  /// The client asks the server's listener; its end becomes writable with the answer.
+  /// Connects to the server's listener; the client end becomes writable when the reply arrives.
   void open();
   /// 0, or the errno with which the client's attempt, or the connection, has failed.
   int error(Side side) const { return ends_[side].error; }
   const Place& place(Side side) const { return ends_[side].place; }
-  /// How many of its ends a program of the host has, or is about to get.
+  /// The number of ends that a program on the host owns or is about to receive.
   std::size_t open_ends_at(std::size_t host) const;
 
-  /// What the streams do. `watch` is told of readiness until `close`.
+  /// Stream operations. `watch` receives readiness events until `close`.
   void attach(Side side, internal::IoWatch& watch) { ends_[side].watch = &watch; }
   net::IoResult read(Side side, std::span<char> buffer);
   net::IoResult write(Side side, std::span<const iovec> parts);
   void shutdown_write(Side side);
   void close(Side side);
 
-  /// Both ends are told that the connection broke.
+  /// Breaks the connection and notifies both ends.
   void break_off();
-  /// The host's process is gone.
+  /// Called when the host's process has terminated.
   void host_ended(std::size_t host, bool told);
-  /// The network is whole again: what was held up goes on.
+  /// Called when the partition heals: delivers the delayed packets.
   void release();
 
  private:
   struct Packet {
     enum class Kind : std::uint8_t { kOpen, kAccepted, kData, kRead, kEnd, kReset } kind;
     std::string bytes = {};
-    /// Of kRead: how many bytes were read.
+    /// For kRead: the number of bytes read.
     std::size_t size = 0;
   };
   struct End {
     Place place;
-    /// A program has it, or is about to get it.
+    /// A program owns this end or is about to receive it.
     bool open = false;
     /// The other end has answered.
     bool established = false;
     internal::IoWatch* watch = nullptr;
     int error = 0;
     bool host_gone = false;
-    /// Received, and how much of it was read.
+    /// Received data and the read offset.
     std::string received = {};
     std::size_t read = 0;
-    /// Read, and the sender has not been told.
+    /// Bytes read but not yet acknowledged to the sender.
     std::size_t read_untold = 0;
-    /// Sent, and not known to be read.
+    /// Bytes sent but not yet acknowledged as read.
     std::size_t unread = 0;
     bool write_ended = false;
     bool peer_ended = false;
-    /// On its way here, in order, when the last of it arrives, and arrivals that were held up.
+    /// In-flight inbound packets in order, the arrival time of the last one, and delayed arrivals.
     std::deque<Packet> arriving = {};
     Timeline::Time last_arrival = {};
     std::size_t held_up = 0;

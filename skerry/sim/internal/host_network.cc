@@ -12,7 +12,7 @@
 namespace skerry::sim {
 namespace {
 
-// The range that Linux gives to clients and to port 0 (ip_local_port_range).
+// Linux's ephemeral port range, used for clients and port 0 (ip_local_port_range).
 constexpr std::uint16_t kFirstPort = 32'768;
 constexpr std::uint16_t kLastPort = 60'999;
 
@@ -49,7 +49,7 @@ class SimulatedListener final : public net::Listener {
   }
   ~SimulatedListener() override {
     std::erase(network_.listeners_, this);
-    // As the kernel does it: the streams reset what nobody accepted.
+    // Like the kernel, reset connections that were never accepted.
     for (const std::shared_ptr<Connection>& connection : waiting_) connection->close(Connection::kServer);
   }
 

@@ -19,7 +19,7 @@ class SimulatedListener;
 
 class HostNetwork final : public net::Network {
  public:
-  /// `host` is the place in Network::hosts_.
+  /// `host` is an index into Network::hosts_.
   HostNetwork(sim::Network& network, std::size_t host);
   ~HostNetwork() override;
 
@@ -28,7 +28,7 @@ class HostNetwork final : public net::Network {
   Result<net::ListenAddress> bind_listen_address(const net::Address& address) override;
   Result<std::vector<net::Address>> resolve(const net::HostPort& target) override;
 
-  /// Gives a new connection to one of the port's listeners; false when there is none.
+  /// Passes a new connection to one of the port's listeners; returns false if there is none.
   bool take_connection(const std::shared_ptr<Connection>& connection);
 
  private:

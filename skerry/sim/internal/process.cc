@@ -15,12 +15,12 @@
 namespace skerry::sim {
 namespace {
 
-// Threads for blocking(f): calls that can overtake each other.
+// Threads for blocking(f): the number of calls that can complete out of order.
 constexpr std::size_t kBlockingThreads = 4;
-// What the tasks of a process that ends may do until they are given up.
+// Step limit for the tasks of a terminating process.
 constexpr std::size_t kMaxStepsToEnd = 10'000'000;
 
-/// The process's time is the thread's meanwhile.
+/// Installs the process's clock on this thread while in scope.
 class ClockGuard {
  public:
   explicit ClockGuard(const internal::SimulatedClock& clock) : outer_(internal::set_thread_clock(&clock)) {}

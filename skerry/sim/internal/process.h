@@ -30,21 +30,21 @@ class Process {
 
   Runtime& runtime() { return runtime_; }
 
-  /// How many things could be done next: tasks that are ready, and ends of turns.
+  /// Returns the number of possible next steps: ready tasks and pending ends of turns.
   std::size_t count_choices();
-  /// Does one of them. Precondition: count_choices() was called since the last one, and gave more than `choice`.
+  /// Runs one step. Precondition: count_choices() was called since the last step and returned more than `choice`.
   void run(std::size_t choice, const internal::SimulatedClock& clock);
 
-  /// Calls of blocking(f) that wait for a thread.
+  /// The number of blocking(f) calls waiting for a thread.
   std::size_t blocking_calls();
-  /// Runs one of them, if there still is any.
+  /// Runs one queued call, if any remain.
   void run_blocking_call(const internal::SimulatedClock& clock);
 
   /// When a timer may be due next; nullopt without timers.
   std::optional<std::chrono::steady_clock::time_point> next_timer() const;
   void advance_timers(const internal::SimulatedClock& clock);
 
-  /// Cancels all tasks and runs until the last one has ended, in a time of its own that goes on at once.
+  /// Cancels all tasks and runs them to completion on a private clock that advances immediately.
   void end(internal::SimulatedClock clock);
 
   /// The live tasks and what they wait for.

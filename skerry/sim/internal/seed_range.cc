@@ -17,7 +17,7 @@
 namespace skerry::sim {
 namespace {
 
-// A sanitizer makes each seed an order slower.
+// Sanitizers make each seed an order of magnitude slower.
 #if defined(SKERRY_SANITIZED)
 constexpr std::uint64_t kSeedsPerSanitized = 20;
 #else
@@ -26,7 +26,7 @@ constexpr std::uint64_t kSeedsPerSanitized = 1;
 
 constexpr std::array kFatalSignals{SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGTERM};
 
-// Made before the signal comes: its handler may not do more than write.
+// Formatted in advance, because the signal handler may only write.
 std::array<char, 80> notice{};
 std::array<struct sigaction, kFatalSignals.size()> former_actions{};
 
@@ -45,7 +45,7 @@ void restore_actions() {
   for (std::size_t i = 0; i < kFatalSignals.size(); ++i) ::sigaction(kFatalSignals[i], &former_actions[i], nullptr);
 }
 
-// Whoever handled the signal before does so now: it comes again when this returns.
+// Chains to the previous handler: the signal is delivered again when this returns.
 void tell_seed(int signal) {
   [[maybe_unused]] const auto ignored = ::write(STDERR_FILENO, notice.data(), std::string_view(notice.data()).size());
   restore_actions();

@@ -12,12 +12,12 @@ struct SeedRange {
   std::uint64_t end;
 };
 
-/// 1 to `count` (a twentieth of them under a sanitizer), but for what the environment says: SKERRY_SEED names one,
-/// SKERRY_SEED_FACTOR multiplies their number.
+/// Returns seeds 1 to `count` (a twentieth as many under a sanitizer), unless the environment overrides it: SKERRY_SEED
+/// selects one seed, SKERRY_SEED_FACTOR multiplies the count.
 SeedRange seeds_to_run(std::uint64_t count);
 
-/// While it lives, a signal that ends the process (SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGTERM) first writes the seed to
-/// standard error. One at a time in a process.
+/// While this object exists, a fatal signal (SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGTERM) first writes the seed to
+/// stderr. Only one instance may exist at a time.
 class SeedNotice {
  public:
   explicit SeedNotice(std::uint64_t seed);

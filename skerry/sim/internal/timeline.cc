@@ -11,7 +11,7 @@
 namespace skerry::sim {
 namespace {
 
-// Any moment but zero, which programs take for "never". The date is 2026-01-01.
+// Arbitrary but nonzero, since programs treat zero as "never". The date is 2026-01-01.
 constexpr std::chrono::hours kSteadyStart{1000};
 constexpr std::chrono::seconds kSystemStart{1'767'225'600};
 

@@ -26,18 +26,18 @@ class Timeline {
   Timeline(const Timeline&) = delete;
   Timeline& operator=(const Timeline&) = delete;
 
-  /// Whole milliseconds, as the timers of the runtime count.
+  /// In whole milliseconds, the resolution of the runtime's timers.
   Time now() const { return clock_.steady; }
   const internal::SimulatedClock& clock() const { return clock_; }
 
-  /// Has `what` done when the delay has passed. What is due at the same time is done in random order.
+  /// Schedules `what` to run after the delay. Callbacks due at the same time run in random order.
   void after(Delay delay, std::move_only_function<void()> what);
-  /// When the next of these is due.
+  /// When the next callback is due.
   std::optional<Time> next() const;
-  /// Moves the time on and does what is due by then. Precondition: not back.
+  /// Advances time and runs the callbacks that are due. Precondition: `when` is not in the past.
   void move_to(Time when);
 
-  /// Makes the value, or the bytes, part of the hash.
+  /// Mixes the value or bytes into the hash.
   void trace(std::uint64_t value);
   void trace(std::string_view bytes);
   std::uint64_t trace_hash() const { return trace_hash_; }
