@@ -14,7 +14,7 @@
 namespace skerry::http {
 namespace {
 
-/// What others log for a request that was cancelled before there was an answer.
+/// The conventional status for a request that was cancelled before its response.
 constexpr int kClientGone = 499;
 
 bool is_request_id(std::string_view id) {
@@ -34,7 +34,7 @@ Task<Response> with_id(Request request, Next next) {
   co_return std::move(response);
 }
 
-/// One line of the log, written when it goes.
+/// One log line, written on destruction.
 class Entry {
  public:
   explicit Entry(const Request& request)
@@ -88,7 +88,7 @@ class CountingSink final : public internal::BodySink {
   Entry& entry_;
 };
 
-/// A stream's body, which keeps the entry until it has ended.
+/// A streamed body that keeps the log entry alive until the body ends.
 class CountingReader final : public BodyReader {
  public:
   CountingReader(Body body, std::unique_ptr<Entry> entry) : body_(std::move(body)), entry_(std::move(entry)) {}

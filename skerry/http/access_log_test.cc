@@ -88,7 +88,7 @@ TEST(AccessLog, has_a_line_for_every_request) {
   EXPECT_TRUE(told[3].starts_with("GET /nowhere '' 404 ")) << told[3];
 }
 
-TEST(RequestId, is_the_clients_where_it_is_one) {
+TEST(RequestId, uses_client_id_when_valid) {
   Routes routes;
   routes.use(request_id());
   routes.get("/", [](Request request) -> Task<Response> {

@@ -12,7 +12,7 @@ namespace {
 using testing::PatternReader;
 using testing::run_limited;
 
-TEST(Body, a_complete_body_is_given_as_one_chunk_and_then_ends) {
+TEST(Body, complete_body_yields_one_chunk) {
   run_limited([]() -> Task<> {
     Body body("hello");
     EXPECT_TRUE(body.is_complete());
@@ -36,7 +36,7 @@ TEST(Body, an_empty_body_has_no_chunk) {
   });
 }
 
-TEST(Body, read_all_takes_what_fits_and_refuses_what_does_not) {
+TEST(Body, read_all_enforces_size_limit) {
   run_limited([]() -> Task<> {
     for (const bool streaming : {false, true}) {
       for (const std::size_t limit : {99U, 100U}) {
@@ -53,7 +53,7 @@ TEST(Body, read_all_takes_what_fits_and_refuses_what_does_not) {
   });
 }
 
-TEST(Body, a_size_that_is_known_is_refused_before_anything_is_read) {
+TEST(Body, rejects_known_oversized_body_before_reading) {
   run_limited([]() -> Task<> {
     std::size_t given = 0;
     Body body(std::make_unique<PatternReader>(100, 30, &given), 100);
@@ -64,7 +64,7 @@ TEST(Body, a_size_that_is_known_is_refused_before_anything_is_read) {
   });
 }
 
-TEST(Body, trailers_of_a_complete_body_are_there_at_once) {
+TEST(Body, complete_body_has_trailers_immediately) {
   Headers trailers;
   ASSERT_TRUE(trailers.add("sum", "5"));
   Body body("hello", std::move(trailers));

@@ -12,8 +12,8 @@ namespace {
 
 using internal::hex_value;
 
-/// Fields that steer framing, routing or authentication, and so must stand in the head: a trailer of that name is
-/// refused even when it was announced (RFC 9110 section 6.5.1).
+/// Fields that control framing, routing or authentication must be headers. They are rejected as trailers even if
+/// announced (RFC 9110 section 6.5.1).
 constexpr std::string_view kForbiddenTrailers[] = {
     "authorization", "cache-control",     "connection", "content-encoding", "content-length",
     "content-range", "content-type",      "cookie",     "expect",           "host",
@@ -74,7 +74,7 @@ Result<ChunkedDecoder::Step> ChunkedDecoder::next(std::string_view input) {
       return step;
     }
     if (state_ == State::kDataEnd) {
-      // Refused at the first wrong byte: nothing but CRLF may stand between a chunk and the next size.
+      // Reject at the first invalid byte: only CRLF may separate a chunk from the next size.
       if (!std::string_view("\r\n").starts_with(rest.substr(0, 2))) {
         return fail(http_error(400, "chunk data exceeds the declared chunk size"));
       }
@@ -156,7 +156,7 @@ Result<> ChunkedDecoder::read_trailer(std::string_view line) {
   trailer_bytes_ += line.size() + 2;
   if (line.empty()) {
     state_ = State::kDone;
-    // It may be long, and the next message long in coming.
+    // Free the list: it may be large, and the connection may stay idle for a long time.
     std::string().swap(announced_);
     return {};
   }

@@ -34,7 +34,7 @@ class ClientImpl {
   }
 
   const ClientOptions& options() const { return config_->options; }
-  /// Those of the running task's worker.
+  /// The endpoints of the current worker's pool.
   std::vector<ClientEndpoint> endpoints() {
     const std::shared_ptr<ClientPool>& pool = pool_here();
     return pool ? pool->describe() : std::vector<ClientEndpoint>();
@@ -78,7 +78,7 @@ class ClientImpl {
 
   const std::shared_ptr<const ClientConfig> config_;
   std::once_flag made_;
-  /// One for each worker, made and used there.
+  /// One pool per worker, created and used on that worker.
   std::vector<std::shared_ptr<ClientPool>> pools_;
 };
 

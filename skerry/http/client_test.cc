@@ -18,7 +18,7 @@ using testing::run_served;
 using testing::Served;
 using namespace std::chrono_literals;
 
-// What must hold for both protocols.
+// Tests that run for both protocols.
 class ClientOf : public ::testing::TestWithParam<Protocol> {};
 
 INSTANTIATE_TEST_SUITE_P(Protocols, ClientOf, ::testing::Values(Protocol::kHttp1, Protocol::kHttp2),
@@ -36,7 +36,7 @@ Task<Response> mirror(Request request) {
   co_return std::move(response);
 }
 
-TEST_P(ClientOf, requests_and_responses_arrive_as_they_were_sent) {
+TEST_P(ClientOf, round_trips_requests_and_responses) {
   run_served(mirror, [protocol = GetParam()](Served served) -> Task<> {
     Client client({.protocol = protocol});
     Request request = served.request("PATCH", "/a%20b?c=d", "body");
@@ -53,7 +53,7 @@ TEST_P(ClientOf, requests_and_responses_arrive_as_they_were_sent) {
   });
 }
 
-TEST_P(ClientOf, one_connection_serves_request_after_request) {
+TEST_P(ClientOf, reuses_connection) {
   run_served(mirror, [protocol = GetParam()](Served served) -> Task<> {
     Client client({.protocol = protocol});
     for (int i = 0; i < 50; ++i) {
@@ -66,7 +66,7 @@ TEST_P(ClientOf, one_connection_serves_request_after_request) {
   });
 }
 
-TEST_P(ClientOf, a_body_that_is_all_here_may_come_back_while_it_is_sent) {
+TEST_P(ClientOf, buffered_body_can_be_echoed_while_sending) {
   Handler handler = [](Request request) -> Task<Response> {
     auto body = std::make_shared<Body>(std::move(request.body));
     co_return Response::stream(200, {}, [body](BodyWriter out) -> Task<> {
@@ -114,8 +114,8 @@ TEST_P(ClientOf, a_timeout_cancels_the_request_at_the_server_and_leaves_no_task)
   });
 }
 
-TEST_P(ClientOf, a_body_under_way_ends_with_its_request) {
-  // A source that never comes to its end.
+TEST_P(ClientOf, streaming_body_stops_with_its_request) {
+  // A source that never ends.
   class Endless final : public BodyReader {
    public:
     explicit Endless(Event& ended) : ended_(ended) {}
@@ -153,7 +153,7 @@ TEST_P(ClientOf, a_body_under_way_ends_with_its_request) {
   });
 }
 
-TEST_P(ClientOf, a_refused_connection_is_unavailable_and_safe_to_repeat) {
+TEST_P(ClientOf, refused_connection_is_unavailable_and_retry_safe) {
   run_limited([protocol = GetParam()]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     const std::string url = "http://" + listener->address().to_string() + "/";
@@ -166,7 +166,7 @@ TEST_P(ClientOf, a_refused_connection_is_unavailable_and_safe_to_repeat) {
   });
 }
 
-TEST_P(ClientOf, what_cannot_be_sent_is_refused_before_it_is_sent) {
+TEST_P(ClientOf, rejects_invalid_request_before_sending) {
   run_served(mirror, [protocol = GetParam()](Served served) -> Task<> {
     Client client({.protocol = protocol});
     for (const std::string target : {"no-slash", "/with space", "/line\r\nbreak"}) {
@@ -186,7 +186,7 @@ TEST_P(ClientOf, what_cannot_be_sent_is_refused_before_it_is_sent) {
   });
 }
 
-TEST_P(ClientOf, idle_connections_are_closed_and_made_again) {
+TEST_P(ClientOf, idle_connections_are_closed_and_reopened) {
   run_served(mirror, [protocol = GetParam()](Served served) -> Task<> {
     Client client({.protocol = protocol, .idle_timeout = 10ms});
     for (int i = 1; i <= 3; ++i) {

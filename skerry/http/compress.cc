@@ -17,7 +17,7 @@ using internal::ContentCoding;
 using internal::Encoder;
 using Then = internal::Encoder::Then;
 
-/// Compressed without letting others have their turn: less than a millisecond.
+/// Bytes compressed between yields; takes less than a millisecond.
 constexpr std::size_t kTurnBytes = 32 * 1024;
 
 /// A body, compressed while it is read.

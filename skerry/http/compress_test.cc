@@ -26,7 +26,7 @@ std::string encode(ContentCoding coding, std::string_view text) {
   return out;
 }
 
-/// "!" at the end where the coding's end did not come.
+/// Appends "!" if the compressed stream is incomplete.
 std::string decode(ContentCoding coding, std::string_view bytes) {
   const auto decoder = internal::make_decoder(coding);
   std::string out;
@@ -44,7 +44,7 @@ std::string long_text() {
   return text;
 }
 
-TEST(ContentCoding, is_inverse) {
+TEST(ContentCoding, round_trips) {
   for (const ContentCoding coding : kCodings) {
     for (const std::string& text : {std::string(), std::string("short"), long_text(), std::string(1 << 20, 'a')}) {
       const std::string encoded = encode(coding, text);
@@ -61,7 +61,7 @@ std::string chosen(std::string_view accepted) {
   return coding ? std::string(internal::coding_name(*coding)) : "identity";
 }
 
-TEST(ContentCoding, is_what_the_client_likes_best) {
+TEST(ContentCoding, selects_client_preference) {
   EXPECT_EQ(chosen("gzip, deflate, br, zstd"), "zstd");
   EXPECT_EQ(chosen("gzip, deflate, br"), "br");
   EXPECT_EQ(chosen("br;q=0.5, GZIP;q=0.8"), "gzip");
@@ -75,7 +75,7 @@ TEST(ContentCoding, is_what_the_client_likes_best) {
   }
 }
 
-TEST(Compress, text_is_compressed_for_who_takes_it) {
+TEST(Compress, compresses_text_when_accepted) {
   Routes routes;
   routes.use(compress());
   routes.get("/{type...}", [](Request request) -> Task<Response> {
@@ -101,7 +101,7 @@ TEST(Compress, text_is_compressed_for_who_takes_it) {
             "(none)");
 }
 
-TEST(Compress, what_would_not_gain_or_must_not_change_stays_as_it_is) {
+TEST(Compress, skips_incompressible_and_untransformable_responses) {
   Routes routes;
   routes.use(compress());
   routes.get("/short", [](Request) -> Task<Response> { co_return text("short"); });
@@ -120,7 +120,7 @@ TEST(Compress, what_would_not_gain_or_must_not_change_stays_as_it_is) {
   EXPECT_TRUE(send_request(routes, "GET", "/fixed", {{"accept-encoding", "gzip"}}).body.bytes() == long_text());
 }
 
-TEST(Compress, what_is_streamed_arrives_before_the_end) {
+TEST(Compress, flushes_streamed_chunks) {
   Channel<std::string> lines(0);
   Routes routes;
   routes.use(compress());
@@ -156,7 +156,7 @@ TEST(Compress, what_is_streamed_arrives_before_the_end) {
   });
 }
 
-TEST(Decompress, bodies_are_restored_up_to_their_limit) {
+TEST(Decompress, decompresses_bodies_up_to_limit) {
   Routes routes;
   routes.use(decompress(1 << 20));
   routes.post("/", [](Request request) -> Task<Response> {

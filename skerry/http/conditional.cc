@@ -14,7 +14,7 @@ namespace {
 
 using std::chrono::sys_seconds;
 
-/// Two tags are the same by the strong comparison only when neither is weak.
+/// Under strong comparison, two ETags match only if neither is weak.
 enum class Comparison : std::uint8_t { kWeak, kStrong };
 
 bool same_tag(std::string_view a, std::string_view b, Comparison comparison) {
@@ -25,7 +25,7 @@ bool same_tag(std::string_view a, std::string_view b, Comparison comparison) {
   return !a.empty() && a == b;
 }
 
-/// Whether the list names the tag. A tag may have commas within its quotes.
+/// Whether the list contains the ETag. A quoted ETag may contain commas.
 bool names_tag(std::string_view list, std::string_view tag, Comparison comparison) {
   while (!list.empty()) {
     const std::size_t open = list.find('"');
@@ -63,7 +63,7 @@ Response precondition_failed() {
       412));
 }
 
-/// Takes digits from the front; -1 where there are none.
+/// Consumes leading digits. Returns -1 if there are none.
 int take_number(std::string_view& text, std::size_t max_digits) {
   int number = -1;
   const std::size_t end = std::min(std::min(text.find_first_not_of("0123456789"), text.size()), max_digits);
@@ -139,7 +139,7 @@ void Validators::add_to(Headers& headers) const {
   if (last_modified) (void)headers.set("last-modified", http_date(last_modified->time_since_epoch().count()));
 }
 
-// RFC 9110 section 13.2.2, in its order.
+// Follows the evaluation order of RFC 9110 section 13.2.2.
 std::optional<Response> check_conditions(const RequestHead& request, const Validators& current) {
   const Headers& headers = request.headers;
   if (headers.contains("if-match")) {

@@ -18,13 +18,13 @@ const Validators& current() {
   return validators;
 }
 
-/// The status that the conditions settle the request with; 200 for none.
+/// Returns the status produced by the preconditions, or 200 if the request proceeds.
 int outcome(std::string method, skerry::testing::HeaderList fields, const Validators& validators = current()) {
   const std::optional<Response> settled = check_conditions(make_request(std::move(method), "/", fields), validators);
   return settled ? settled->status : 200;
 }
 
-TEST(Conditional, who_has_this_version_is_not_sent_it_again) {
+TEST(Conditional, returns_304_when_version_matches) {
   EXPECT_EQ(outcome("GET", {{"if-none-match", "\"v2\""}}), 304);
   EXPECT_EQ(outcome("HEAD", {{"if-none-match", "\"v1\", W/\"v2\""}}), 304);
   EXPECT_EQ(outcome("GET", {{"if-none-match", "\"a\"\"b"}, {"if-none-match", "*"}}), 304);
@@ -35,7 +35,7 @@ TEST(Conditional, who_has_this_version_is_not_sent_it_again) {
   EXPECT_EQ(outcome("GET", {{"if-modified-since", "yesterday"}}), 200);
 }
 
-TEST(Conditional, who_wants_to_change_another_version_is_refused) {
+TEST(Conditional, rejects_update_when_version_differs) {
   EXPECT_EQ(outcome("PUT", {{"if-match", "\"v1\", \"v2\""}}), 200);
   EXPECT_EQ(outcome("PUT", {{"if-match", "\"v1\""}}), 412);
   EXPECT_EQ(outcome("PUT", {{"if-match", "W/\"v2\""}}), 412) << "the comparison is strong";
@@ -44,7 +44,7 @@ TEST(Conditional, who_wants_to_change_another_version_is_refused) {
   EXPECT_EQ(outcome("PUT", {{"if-unmodified-since", kEarlier}}), 412);
 }
 
-TEST(Conditional, the_answer_names_the_version) {
+TEST(Conditional, response_includes_validators) {
   const std::optional<Response> settled =
       check_conditions(make_request("GET", "/", {{"if-none-match", "\"v2\""}}), current());
   ASSERT_TRUE(settled);
@@ -52,7 +52,7 @@ TEST(Conditional, the_answer_names_the_version) {
   EXPECT_EQ(settled->headers.get("last-modified"), kTime);
 }
 
-TEST(Conditional, a_range_counts_for_the_version_that_the_client_has_a_part_of) {
+TEST(Conditional, range_applies_only_when_if_range_matches) {
   const auto applies = [](std::string_view condition, const Validators& validators = current()) {
     return range_applies(make_request("GET", "/", {{"if-range", condition}}).headers, validators);
   };
@@ -66,7 +66,7 @@ TEST(Conditional, a_range_counts_for_the_version_that_the_client_has_a_part_of) 
   EXPECT_FALSE(applies("nonsense"));
 }
 
-TEST(Conditional, dates_have_three_forms) {
+TEST(Conditional, parses_three_date_formats) {
   const auto time = std::chrono::sys_days(std::chrono::year(1994) / 11 / 6) + std::chrono::seconds(31777);
   EXPECT_EQ(parse_http_date(kTime), time);
   EXPECT_EQ(parse_http_date("Sunday, 06-Nov-94 08:49:37 GMT"), time);

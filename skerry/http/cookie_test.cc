@@ -14,11 +14,11 @@ std::string set(const Cookie& cookie) {
   return added ? std::string(response.headers.get("set-cookie").value_or("")) : added.error().message();
 }
 
-TEST(Cookie, says_nothing_else_and_is_safe) {
+TEST(Cookie, has_secure_defaults) {
   EXPECT_EQ(set({.name = "session", .value = "a1"}), "session=a1; Path=/; Secure; HttpOnly; SameSite=Lax");
 }
 
-TEST(Cookie, says_what_it_is_told) {
+TEST(Cookie, serializes_attributes) {
   EXPECT_EQ(set({.name = "theme",
                  .value = "dark",
                  .path = "/app",
@@ -33,7 +33,7 @@ TEST(Cookie, says_what_it_is_told) {
   EXPECT_EQ(response.headers.get("set-cookie"), "theme=; Path=/app; Max-Age=0; Secure; HttpOnly; SameSite=Lax");
 }
 
-TEST(Cookie, is_refused_when_a_browser_would_misread_or_drop_it) {
+TEST(Cookie, rejects_cookies_browsers_would_misread_or_drop) {
   for (const Cookie& wrong : std::vector<Cookie>{
            {.name = "a b"},
            {.name = ""},
@@ -55,7 +55,7 @@ TEST(Cookie, is_refused_when_a_browser_would_misread_or_drop_it) {
   }
 }
 
-TEST(Cookie, of_a_request_is_found_in_any_of_its_fields) {
+TEST(Cookie, is_found_in_any_cookie_header) {
   Request request;
   ASSERT_TRUE(request.headers.add("cookie", "a=1; b=\"two\";; nonsense; =3; c = 4 ; a=5"));
   ASSERT_TRUE(request.headers.add("cookie", "d=x=y"));

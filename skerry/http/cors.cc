@@ -11,7 +11,7 @@
 namespace skerry::http {
 namespace {
 
-/// The options in the form in which they are sent.
+/// The options, formatted as header values.
 struct Policy {
   std::vector<std::string> origins;
   bool every_origin = false;
@@ -38,7 +38,7 @@ Policy make_policy(const CorsOptions& options) {
   return policy;
 }
 
-/// Says that the page may read the response. The origin is one of the policy's, or was a field's value before.
+/// Allows the origin to read the response. `origin` comes from the policy or from a header value.
 void allow_origin(const Policy& policy, std::string_view origin, Headers& headers) {
   if (!policy.every_origin) headers.add_validated("vary", "origin");
   const bool allowed = policy.every_origin || std::ranges::find(policy.origins, origin) != policy.origins.end();

@@ -18,7 +18,7 @@ Task<Response> answer_user(Request request) {
   co_return text("user");
 }
 
-TEST(Cors, a_page_of_an_allowed_origin_may_read_answers_and_errors) {
+TEST(Cors, allowed_origin_can_read_responses_and_errors) {
   Routes routes;
   routes.use(cors({.origins = {std::string(kShop)}, .exposed_headers = {"x-total"}, .credentials = true}));
   routes.get("/users/{id}", answer_user);
@@ -37,7 +37,7 @@ TEST(Cors, a_page_of_an_allowed_origin_may_read_answers_and_errors) {
   }
 }
 
-TEST(Cors, a_preflight_request_is_answered_by_the_policy_of_the_route_that_it_is_for) {
+TEST(Cors, preflight_uses_target_route_policy) {
   Routes routes;
   RouteGroup open = routes.group("/open");
   open.use(cors({.origins = {"*"}, .methods = {"PUT"}}));

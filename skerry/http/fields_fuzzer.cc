@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The values of fields that a client writes as it likes: ranges lie within what there is, cookies are parts of their
-// field, a cookie that can be set is read again as it was, dates and parameters have one reading.
+// Fuzzes client-controlled header values: ranges stay in bounds, cookies are substrings of their header, valid cookies
+// round-trip, and dates and parameters parse unambiguously.
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -20,7 +20,7 @@ namespace {
 using internal::FileReader;
 using internal::OpenFile;
 
-/// Files up to this size are read at once, which is quicker than to have them sent.
+/// Files up to this size are read into memory, which is faster than streaming them.
 constexpr std::uint64_t kSmallFileBytes = 32 * 1024;
 
 struct Folder {
@@ -30,11 +30,11 @@ struct Folder {
 
 Error not_found_error() { return Error::not_found("file not found"); }
 
-/// The way below the folder, without a '/' at its end. NOT_FOUND for one that has more than one reading.
+/// Returns the path relative to the root, without a trailing '/'. NOT_FOUND if it is ambiguous.
 Result<std::string> way_of(const Request& request, bool hidden) {
   if (request.parameters.empty()) return fail(Error::internal("the route for files must end in {{path...}}"));
   const std::string_view raw = request.path();
-  // An encoded '/' is a part of a name, which no file has.
+  // An encoded '/' would be part of a file name, which is impossible.
   if (raw.find("%2F") != std::string_view::npos || raw.find("%2f") != std::string_view::npos) {
     return fail(not_found_error());
   }
@@ -115,14 +115,14 @@ Response respond_with_file(const Request& request, OpenFile file, std::string_vi
   }
   if (!response.headers.contains("content-type")) response.headers.add_validated("content-type", content_type);
   response.headers.add_validated("accept-ranges", "bytes");
-  // A browser that guesses types makes a script of what somebody has uploaded as a picture.
+  // With MIME sniffing, a browser could run an uploaded image as a script.
   response.headers.add_validated("x-content-type-options", "nosniff");
   validators.add_to(response.headers);
   if (!options.cache_control.empty()) (void)response.headers.set("cache-control", options.cache_control);
   return response;
 }
 
-/// To the same path with a '/' at its end, without which the links of a folder's index lead elsewhere.
+/// Redirects to the path with a trailing '/', which relative links in a directory index require.
 Response redirect_to_folder(const Request& request) {
   const std::string_view path = request.path();
   std::string location = "./" + std::string(path.substr(path.rfind('/') + 1)) + "/";
@@ -180,7 +180,7 @@ Task<Response> answer_file(const Folder* folder, const Request* request) {
   std::string way = co_await way_of(*request, folder->options.hidden);
   OpenFile file = co_await folder->tree.open(way);
   if (file.is_folder()) co_return co_await answer_folder(folder, request, std::move(way), std::move(file));
-  // What is a file does not answer for a folder of its name.
+  // A directory path does not match a file of the same name.
   if (request->path().ends_with('/')) co_return not_found_error();
   co_return respond_with_file(*request, std::move(file), way, folder->options);
 }

@@ -19,7 +19,7 @@ using skerry::testing::header;
 using skerry::testing::send_request;
 using testing::Served;
 
-/// A folder of files, and beside it what nobody may see.
+/// A served directory, next to data that must stay inaccessible.
 class Files : public ::testing::TestWithParam<Protocol> {
  protected:
   Files() {
@@ -46,7 +46,7 @@ class Files : public ::testing::TestWithParam<Protocol> {
   Routes routes_;
 };
 
-TEST_F(Files, are_answered_with_their_type_and_version) {
+TEST_F(Files, serves_content_type_and_validators) {
   const Response response = send_request(serve({.cache_control = "max-age=60"}), "GET", "/f/a%20b.txt");
   EXPECT_EQ(response.status, 200);
   EXPECT_EQ(response.body.bytes(), "0123456789");
@@ -62,7 +62,7 @@ TEST_F(Files, are_answered_with_their_type_and_version) {
   EXPECT_EQ(send_request(routes_, "POST", "/f/a%20b.txt").status, 405);
 }
 
-TEST_F(Files, nothing_outside_of_the_folder_is_reached) {
+TEST_F(Files, blocks_path_traversal) {
   fs::create_symlink("../outside.txt", root_ / "site/link.txt");
   fs::create_symlink(root_ / "site/index.html", root_ / "site/absolute.html");
   fs::create_directory_symlink("..", root_ / "site/up");
@@ -79,7 +79,7 @@ TEST_F(Files, nothing_outside_of_the_folder_is_reached) {
   EXPECT_EQ(send_request(routes_, "GET", "/f/.well-known/security.txt").status, 200);
 }
 
-TEST_F(Files, links_are_followed_as_far_as_they_may_be) {
+TEST_F(Files, follows_only_permitted_symlinks) {
   fs::create_symlink("../outside.txt", root_ / "site/out.txt");
   fs::create_symlink("index.html", root_ / "site/in.html");
   routes_.files("/inside", root_ / "site");
@@ -94,13 +94,13 @@ TEST_F(Files, links_are_followed_as_far_as_they_may_be) {
   EXPECT_EQ(statuses("/anywhere"), std::pair(200, 200));
 }
 
-TEST_F(Files, what_is_neither_file_nor_folder_is_not_there) {
+TEST_F(Files, special_files_are_not_found) {
   ASSERT_EQ(::mkfifo((root_ / "site/pipe").c_str(), 0600), 0);
   EXPECT_EQ(send_request(serve(), "GET", "/f/pipe").status, 404);
   EXPECT_EQ(send_request(routes_, "GET", "/f/" + std::string(300, 'x')).status, 404);
 }
 
-TEST_F(Files, a_folder_is_answered_by_its_index) {
+TEST_F(Files, serves_directory_index) {
   serve();
   EXPECT_EQ(send_request(routes_, "GET", "/f/").body.bytes(), "<title>home</title>");
   EXPECT_EQ(send_request(routes_, "GET", "/f/docs/").body.bytes(), "docs");
@@ -110,7 +110,7 @@ TEST_F(Files, a_folder_is_answered_by_its_index) {
   EXPECT_EQ(send_request(routes_, "GET", "/f/pictures/").status, 404);
 }
 
-TEST_F(Files, a_folder_may_be_listed) {
+TEST_F(Files, supports_directory_listing) {
   write("site/pictures/<b>&.png", "x");
   write("site/pictures/old/a.png", "x");
   write("site/pictures/.hidden", "x");
@@ -122,14 +122,14 @@ TEST_F(Files, a_folder_may_be_listed) {
       << list.body.bytes();
 }
 
-TEST_F(Files, an_application_with_its_own_routing_gets_its_page_everywhere) {
+TEST_F(Files, serves_single_page_app_fallback) {
   serve({.fallback = "index.html"});
   EXPECT_EQ(send_request(routes_, "GET", "/f/orders/17").body.bytes(), "<title>home</title>");
   EXPECT_EQ(header(send_request(routes_, "GET", "/f/orders/17"), "content-type"), "text/html; charset=utf-8");
   EXPECT_EQ(send_request(routes_, "GET", "/f/docs/").body.bytes(), "docs");
 }
 
-TEST_F(Files, a_range_of_a_file_is_answered_alone) {
+TEST_F(Files, serves_single_range) {
   serve();
   const Response part = send_request(routes_, "GET", "/f/a%20b.txt", {{"range", "bytes=2-4"}});
   EXPECT_EQ(part.status, 206);
@@ -144,7 +144,7 @@ TEST_F(Files, a_range_of_a_file_is_answered_alone) {
   EXPECT_EQ(send_request(routes_, "HEAD", "/f/a%20b.txt", {{"range", "bytes=2-4"}}).status, 200);
 }
 
-TEST_F(Files, several_ranges_are_parts_of_one_body) {
+TEST_F(Files, serves_multiple_ranges_as_multipart) {
   const Response parts = send_request(serve(), "GET", "/f/a%20b.txt", {{"range", "bytes=0-1,-2"}});
   EXPECT_EQ(parts.status, 206);
   const std::string type = header(parts, "content-type");
@@ -160,7 +160,7 @@ TEST_F(Files, several_ranges_are_parts_of_one_body) {
 INSTANTIATE_TEST_SUITE_P(Protocols, Files, ::testing::Values(Protocol::kHttp1, Protocol::kHttp2),
                          [](const auto& info) { return info.param == Protocol::kHttp1 ? "http1" : "http2"; });
 
-TEST_P(Files, large_ones_arrive_whole_and_in_parts) {
+TEST_P(Files, serves_large_files_whole_and_in_ranges) {
   std::string bytes;
   while (bytes.size() < 5'000'000) bytes += std::to_string(bytes.size()) + "\n";
   write("site/large.bin", bytes);
@@ -177,12 +177,12 @@ TEST_P(Files, large_ones_arrive_whole_and_in_parts) {
     Response parts = co_await client.send(std::move(request));
     EXPECT_EQ(parts.status, 206);
     const std::string received = co_await parts.body.read_all(bytes.size());
-    // Each part stands behind a head of its own.
+    // Each part has its own headers.
     const std::size_t first = received.find("\r\n\r\n") + 4;
     EXPECT_EQ(received.compare(first, 2'900'000, bytes, 100'000, 2'900'000), 0);
     const std::size_t second = received.find("\r\n\r\n", first + 2'900'000) + 4;
     EXPECT_EQ(received.compare(second, bytes.size() - 4'000'000, bytes, 4'000'000), 0);
-    // The connection is good for more.
+    // The connection is still usable.
     Response head = co_await client.send(served.request("HEAD", "/f/large.bin"));
     EXPECT_EQ(head.status, 200);
     EXPECT_EQ(served.server.counters().connections, 1U);

@@ -12,7 +12,7 @@
 namespace skerry::http {
 namespace {
 
-/// Room that the first field makes: the fields of an ordinary message fit in.
+/// The initial capacity, enough for the headers of a typical message.
 constexpr std::size_t kFirstCapacity = 256;
 /// Bytes of removed fields that are kept before the buffer is rebuilt.
 constexpr std::size_t kMaxStaleBytes = 1024;
@@ -92,7 +92,7 @@ void Headers::reserve(std::size_t bytes) {
   if (bytes > bytes_) make_room(bytes - bytes_);
 }
 
-// For so many bytes more, and one entry.
+// Reserves `bytes` more bytes and one entry.
 void Headers::make_room(std::size_t bytes) {
   const std::size_t entries = count_ * sizeof(Entry);
   const std::size_t needed = bytes_ + bytes + entries + sizeof(Entry);
@@ -161,7 +161,7 @@ std::size_t Headers::find(std::string_view name, std::size_t from) const {
   return count_;
 }
 
-// That field and all later ones of its name, in one pass: a peer may send a thousand of them.
+// Erases this field and all later ones with the same name in one pass, since a peer may send a thousand.
 void Headers::erase(std::size_t index) {
   const std::string_view name = name_at(index);
   std::size_t kept = index;
@@ -174,7 +174,7 @@ void Headers::erase(std::size_t index) {
 
 Headers::Entry Headers::append(std::string_view name, std::string_view value) {
   SKERRY_CHECK(bytes_ + name.size() + value.size() <= kMaxBytes, "the headers exceed Headers::kMaxBytes");
-  // A name or value that came out of this object would move away when the block grows.
+  // A name or value that points into this object would dangle when the block grows.
   std::string own_copy;
   if (points_into(name) || points_into(value)) {
     own_copy.append(name).append(value);

@@ -24,7 +24,7 @@ std::string text_of(const Headers& headers) {
   return text;
 }
 
-TEST(Headers, finds_names_without_regard_to_case_and_stores_them_in_lower_case) {
+TEST(Headers, lookup_is_case_insensitive_and_names_are_lowercased) {
   const Headers headers = headers_of({{"Content-Type", "text/plain"}});
   EXPECT_EQ(headers.get("content-type"), "text/plain");
   EXPECT_EQ(headers.get("CONTENT-TYPE"), "text/plain");
@@ -33,7 +33,7 @@ TEST(Headers, finds_names_without_regard_to_case_and_stores_them_in_lower_case) 
   EXPECT_FALSE(headers.get("content-type2"));
 }
 
-TEST(Headers, stores_every_character_of_a_name_of_any_length_as_it_is_but_for_capitals) {
+TEST(Headers, lowercases_only_capitals_in_names_of_any_length) {
   for (std::size_t length = 1; length <= 40; ++length) {
     for (int first = 0; first < 256; ++first) {
       std::string name;
@@ -50,7 +50,7 @@ TEST(Headers, stores_every_character_of_a_name_of_any_length_as_it_is_but_for_ca
   }
 }
 
-TEST(Headers, keeps_its_views_when_it_is_moved) {
+TEST(Headers, views_survive_move) {
   Headers headers = headers_of({{"a", "1"}, {"b", std::string(1000, 'x')}});
   const std::string_view value = *headers.get("b");
   Headers moved = std::move(headers);
@@ -64,7 +64,7 @@ TEST(Headers, keeps_its_views_when_it_is_moved) {
   EXPECT_EQ(text_of(headers), "again=usable;");
 }
 
-TEST(Headers, copies_into_room_that_is_there_already) {
+TEST(Headers, copy_reuses_capacity) {
   const Headers small = headers_of({{"a", "1"}});
   Headers large;
   for (int i = 0; i < 100; ++i) large.add_validated("name-" + std::to_string(i), std::to_string(i));
@@ -90,7 +90,7 @@ TEST(Headers, keeps_the_order_and_all_values_of_a_name) {
   EXPECT_TRUE(headers.get_all("c").empty());
 }
 
-TEST(Headers, refuses_values_that_would_split_a_message) {
+TEST(Headers, rejects_values_that_would_split_a_message) {
   using namespace std::string_literals;
   Headers headers;
   for (const std::string& value : {"a\r\nset-cookie: x"s, "a\nb"s, "a\rb"s, "a\0b"s, "\x7f"s, "\x01"s}) {
@@ -102,7 +102,7 @@ TEST(Headers, refuses_values_that_would_split_a_message) {
   EXPECT_TRUE(headers.empty());
 }
 
-TEST(Headers, refuses_names_that_are_not_tokens) {
+TEST(Headers, rejects_non_token_names) {
   using namespace std::string_literals;
   Headers headers;
   for (const std::string& name : {""s, "a b"s, "a:"s, ":path"s, "a\r\n"s, "\xc3\xa4"s, "a\0"s, "(x)"s}) {
@@ -128,14 +128,14 @@ TEST(Headers, set_replaces_all_values_at_the_place_of_the_first) {
   EXPECT_EQ(text_of(headers), "a=5;b=2;c=4;d=6;");
 }
 
-TEST(Headers, remove_tells_how_many_there_were) {
+TEST(Headers, remove_returns_count) {
   Headers headers = headers_of({{"a", "1"}, {"b", "2"}, {"a", "3"}});
   EXPECT_EQ(headers.remove("A"), 2u);
   EXPECT_EQ(headers.remove("a"), 0u);
   EXPECT_EQ(text_of(headers), "b=2;");
 }
 
-TEST(Headers, hold_more_fields_than_fit_in_the_object_itself) {
+TEST(Headers, grows_beyond_inline_capacity) {
   Headers headers;
   std::string expected;
   for (int i = 0; i < 40; ++i) {
@@ -146,7 +146,7 @@ TEST(Headers, hold_more_fields_than_fit_in_the_object_itself) {
   EXPECT_EQ(text_of(headers), expected);
 }
 
-TEST(Headers, can_be_given_their_own_views) {
+TEST(Headers, accepts_views_into_itself) {
   Headers headers = headers_of({{"name", "value"}});
   for (int i = 0; i < 20; ++i) {
     ASSERT_TRUE(headers.add(headers[0].name, headers[0].value));
@@ -157,7 +157,7 @@ TEST(Headers, can_be_given_their_own_views) {
   }
 }
 
-TEST(Headers, do_not_grow_when_one_field_is_set_again_and_again) {
+TEST(Headers, repeated_set_does_not_grow_buffer) {
   Headers headers = headers_of({{"other", "stays"}});
   for (int i = 0; i < 100'000; ++i) ASSERT_TRUE(headers.set("x", std::to_string(i)));
   EXPECT_EQ(text_of(headers), "other=stays;x=99999;");
@@ -183,7 +183,7 @@ TEST(Headers, count_their_size_as_http2_does) {
   EXPECT_EQ(headers_of({{"a", "1"}, {"bb", "22"}}).list_size_bytes(), 2u * 32 + 6);
 }
 
-TEST(Headers, hop_by_hop_fields_are_removed_with_those_that_connection_names) {
+TEST(Headers, removes_hop_by_hop_and_connection_listed_headers) {
   Headers headers = headers_of({{"Connection", "close, X-Private"},
                                 {"connection", "x-second,,"},
                                 {"Keep-Alive", "timeout=5"},
@@ -207,7 +207,7 @@ TEST(Head, splits_the_target_at_the_first_question_mark) {
   EXPECT_EQ(RequestHead{}.query(), "");
 }
 
-TEST(Head, knows_the_phrases_of_statuses) {
+TEST(Head, returns_reason_phrases) {
   EXPECT_EQ(reason_phrase(404), "Not Found");
   EXPECT_EQ(reason_phrase(299), "Unknown");
 }

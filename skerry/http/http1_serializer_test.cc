@@ -37,7 +37,7 @@ TEST(Http1Serializer, framing_fields_of_the_caller_are_never_written) {
   EXPECT_EQ(output, "HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\n");
 }
 
-TEST(Http1Serializer, refuses_requests_that_would_split_or_confuse) {
+TEST(Http1Serializer, rejects_splittable_or_ambiguous_requests) {
   std::string output;
   const auto written = [&](RequestHead head) { return write_request_head(output, head, {}).has_value(); };
   EXPECT_FALSE(written({.method = "GET /x HTTP/1.1\r\n", .authority = "a"}));
@@ -52,7 +52,7 @@ TEST(Http1Serializer, refuses_requests_that_would_split_or_confuse) {
   EXPECT_TRUE(written({.method = "OPTIONS", .target = "*", .authority = "a"}));
 }
 
-TEST(Http1Serializer, says_when_the_connection_closes_or_stays_for_old_receivers) {
+TEST(Http1Serializer, writes_connection_close_and_http10_keep_alive) {
   std::string output;
   ASSERT_TRUE(write_response_head(output, {.status = 404}, {.keep_alive = false, .date = "today"}));
   EXPECT_EQ(output, "HTTP/1.1 404 Not Found\r\nconnection: close\r\ndate: today\r\n\r\n");
@@ -61,7 +61,7 @@ TEST(Http1Serializer, says_when_the_connection_closes_or_stays_for_old_receivers
   EXPECT_EQ(output, "HTTP/1.1 204 No Content\r\nconnection: keep-alive\r\n\r\n");
 }
 
-TEST(Http1Serializer, refuses_statuses_that_are_no_final_response) {
+TEST(Http1Serializer, rejects_non_final_statuses) {
   std::string output;
   for (const int status : {0, 99, 100, 101, 199, 600, 1000, -1}) {
     EXPECT_FALSE(write_response_head(output, {.status = status}, {})) << status;
@@ -77,7 +77,7 @@ TEST(Http1Serializer, writes_chunks_and_never_an_empty_one) {
   EXPECT_EQ(output, "11\r\n0123456789abcdef0\r\n0\r\n\r\n");
 }
 
-TEST(Http1Serializer, writes_only_trailers_that_were_announced_and_may_be_trailers) {
+TEST(Http1Serializer, writes_only_announced_and_permitted_trailers) {
   Headers trailers;
   ASSERT_TRUE(trailers.add("grpc-status", "0"));
   ASSERT_TRUE(trailers.add("x-hidden", "1"));
@@ -87,7 +87,7 @@ TEST(Http1Serializer, writes_only_trailers_that_were_announced_and_may_be_traile
   EXPECT_EQ(output, "0\r\ngrpc-status: 0\r\n\r\n");
 }
 
-TEST(Http1Serializer, writes_dates_as_http_does) {
+TEST(Http1Serializer, formats_http_dates) {
   EXPECT_EQ(http_date(784111777), "Sun, 06 Nov 1994 08:49:37 GMT");
   EXPECT_EQ(http_date(0), "Thu, 01 Jan 1970 00:00:00 GMT");
 }

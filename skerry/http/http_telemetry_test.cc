@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 constexpr std::string_view kTraceId = "4bf92f3577b34da6a3ce929d0e0e4736";
 constexpr std::string_view kTraceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
-// Routes by hand, and says what is current within the handler.
+// Routes manually and reports the handler's current context.
 Task<Response> routed(Request request) {
   if (request.path() == "/panic") panic("a bug");
   if (request.path() == "/error") co_return Error::not_found("nothing here");
@@ -40,7 +40,7 @@ Task<Response> routed(Request request) {
 
 using Spans = std::vector<std::unique_ptr<SpanData>>;
 
-// Runs `body` with a server that has a telemetry of its own, apart from the client's; the server's spans are given.
+// Runs `body` against a server whose Telemetry is separate from the client's. Returns the server's spans.
 Spans run_observed(std::function<Task<>(Served, Telemetry*)> body, bool tracing = true) {
   Telemetry telemetry({.service = "users", .tracing = tracing, .log = {.target = telemetry::LogTarget::kNone}});
   telemetry.spans().open();
@@ -79,7 +79,7 @@ class HttpTelemetry : public ::testing::TestWithParam<Protocol> {};
 INSTANTIATE_TEST_SUITE_P(Protocols, HttpTelemetry, ::testing::Values(Protocol::kHttp1, Protocol::kHttp2),
                          [](const auto& info) { return info.param == Protocol::kHttp1 ? "http1" : "http2"; });
 
-TEST_P(HttpTelemetry, the_handler_runs_in_a_span_below_the_callers) {
+TEST_P(HttpTelemetry, handler_span_is_child_of_caller_span) {
   const Spans spans = run_observed([protocol = GetParam()](Served served, Telemetry*) -> Task<> {
     Client client({.protocol = protocol});
     Headers headers;
@@ -106,7 +106,7 @@ TEST_P(HttpTelemetry, the_handler_runs_in_a_span_below_the_callers) {
   EXPECT_EQ(attribute(span, "network.protocol.version"), GetParam() == Protocol::kHttp1 ? "1.1" : "2");
 }
 
-TEST_P(HttpTelemetry, a_request_without_a_parent_begins_a_trace_that_the_response_names) {
+TEST_P(HttpTelemetry, request_without_parent_starts_trace_and_returns_its_id) {
   const Spans spans = run_observed([protocol = GetParam()](Served served, Telemetry*) -> Task<> {
     Client client({.protocol = protocol});
     Response first;
@@ -122,7 +122,7 @@ TEST_P(HttpTelemetry, a_request_without_a_parent_begins_a_trace_that_the_respons
   EXPECT_FALSE(spans[1]->parent_id.valid());
 }
 
-TEST_P(HttpTelemetry, what_fails_behind_the_head_fails_the_span) {
+TEST_P(HttpTelemetry, failure_after_head_fails_span) {
   const Spans spans = run_observed([protocol = GetParam()](Served served, Telemetry*) -> Task<> {
     Client client({.protocol = protocol});
     Response response = co_await client.get(served.url("/rows"));
@@ -134,7 +134,7 @@ TEST_P(HttpTelemetry, what_fails_behind_the_head_fails_the_span) {
   EXPECT_NE(spans[0]->status.message.find("no more rows"), std::string::npos) << spans[0]->status.message;
 }
 
-TEST(WebSocketTelemetry, a_websocket_that_fails_fails_the_span) {
+TEST(WebSocketTelemetry, websocket_failure_fails_span) {
   const Spans spans = run_observed([](Served served, Telemetry*) -> Task<> {
     WebSocket socket = co_await WebSocket::connect("ws://" + served.address.to_string() + "/chat");
     EXPECT_FALSE(co_await socket.receive());
@@ -145,7 +145,7 @@ TEST(WebSocketTelemetry, a_websocket_that_fails_fails_the_span) {
   EXPECT_EQ(attribute(*spans[0], "http.response.status_code"), "101");
 }
 
-TEST(WebSocketTelemetry, the_server_goes_on_with_the_clients_trace) {
+TEST(WebSocketTelemetry, server_continues_client_trace) {
   Telemetry client_side({.service = "shop", .log = {.target = telemetry::LogTarget::kNone}});
   client_side.spans().open();
   const Spans served_spans = run_observed([&](Served served, Telemetry*) -> Task<> {
@@ -165,7 +165,7 @@ TEST_P(HttpTelemetry, errors_and_panics_carry_the_trace_id_and_panics_fail_the_s
   const Spans spans = run_observed([protocol = GetParam()](Served served, Telemetry*) -> Task<> {
     Client client({.protocol = protocol});
     for (const std::string target : {"/error", "/panic"}) {
-      // Not sampled: the failure is recorded all the same.
+      // The failure is recorded even though the trace is not sampled.
       Headers headers;
       co_await headers.add("traceparent", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00");
       Response response;
@@ -207,12 +207,12 @@ TEST_P(HttpTelemetry, durations_are_counted_by_method_route_and_status) {
     };
     const std::map<std::vector<std::string>, std::uint64_t> expected{
         {{"GET", "/users/{id}", "200"}, 2}, {{"GET", "", "404"}, 1}, {{"_OTHER", "/users/{id}", "200"}, 1}};
-    // The last one is counted when its task ends, which is after its answer was sent.
+    // The last request is counted when its task ends, after the response is sent.
     co_await testing::eventually([&] { return counts() == expected; });
   });
 }
 
-TEST_P(HttpTelemetry, the_client_makes_a_span_and_hands_it_on) {
+TEST_P(HttpTelemetry, client_creates_and_propagates_span) {
   Telemetry client_side({.service = "shop", .log = {.target = telemetry::LogTarget::kNone}});
   client_side.spans().open();
   const Spans served_spans = run_observed([&, protocol = GetParam()](Served served, Telemetry*) -> Task<> {
@@ -237,7 +237,7 @@ TEST_P(HttpTelemetry, the_client_makes_a_span_and_hands_it_on) {
   EXPECT_EQ(client_spans[1]->status.code, telemetry::SpanStatusCode::kError);
 }
 
-TEST_P(HttpTelemetry, without_tracing_the_ids_that_came_are_handed_on) {
+TEST_P(HttpTelemetry, propagates_incoming_ids_when_tracing_is_off) {
   const Spans spans = run_observed(
       [protocol = GetParam()](Served served, Telemetry*) -> Task<> {
         Client client({.protocol = protocol});
@@ -255,7 +255,7 @@ TEST_P(HttpTelemetry, without_tracing_the_ids_that_came_are_handed_on) {
   EXPECT_TRUE(spans.empty());
 }
 
-TEST(HttpTelemetryRaw, requests_that_no_handler_sees_are_answered_with_a_trace_id_and_counted) {
+TEST(HttpTelemetryRaw, requests_rejected_before_handler_get_trace_id_and_are_counted) {
   run_observed([](Served served, Telemetry* telemetry) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     co_await connection->send("nonsense\r\n\r\n");
@@ -270,7 +270,7 @@ TEST(HttpTelemetryRaw, requests_that_no_handler_sees_are_answered_with_a_trace_i
   });
 }
 
-TEST(HttpTelemetryRaw, a_traceparent_that_is_there_twice_or_malformed_is_no_parent) {
+TEST(HttpTelemetryRaw, ignores_duplicate_or_malformed_traceparent) {
   run_observed([](Served served, Telemetry*) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     const std::string line = "traceparent: " + std::string(kTraceparent) + "\r\n";
@@ -283,8 +283,8 @@ TEST(HttpTelemetryRaw, a_traceparent_that_is_there_twice_or_malformed_is_no_pare
   });
 }
 
-// What was said of the first request must not reach its record, which has gone.
-TEST_P(HttpTelemetry, a_call_over_grpc_is_left_alone_after_a_request_on_the_same_connection) {
+// State left by the first request must not access its destroyed record.
+TEST_P(HttpTelemetry, grpc_call_is_not_recorded_after_request_on_same_connection) {
   const Spans spans = run_observed([protocol = GetParam()](Served served, Telemetry*) -> Task<> {
     Client client({.protocol = protocol});
     Response response;

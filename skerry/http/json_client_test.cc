@@ -43,7 +43,7 @@ void add_album(Routes& routes) {
   });
 }
 
-TEST(JsonClient, structs_go_out_and_come_in) {
+TEST(JsonClient, sends_and_receives_structs) {
   Routes routes;
   add_album(routes);
   run_served(routes.handler(), [](Served served) -> Task<> {
@@ -58,7 +58,7 @@ TEST(JsonClient, structs_go_out_and_come_in) {
   });
 }
 
-TEST(JsonClient, what_a_service_fails_with_is_what_its_caller_fails_with) {
+TEST(JsonClient, propagates_service_error_to_caller) {
   Routes routes;
   add_album(routes);
   run_served(routes.handler(), [](Served served) -> Task<> {
@@ -73,7 +73,7 @@ TEST(JsonClient, what_a_service_fails_with_is_what_its_caller_fails_with) {
   });
 }
 
-TEST(JsonClient, an_answer_of_another_kind_is_not_the_callers_mistake) {
+TEST(JsonClient, unexpected_response_is_not_a_caller_error) {
   Routes routes;
   add_album(routes);
   run_served(routes.handler(), [](Served served) -> Task<> {
@@ -85,7 +85,7 @@ TEST(JsonClient, an_answer_of_another_kind_is_not_the_callers_mistake) {
   });
 }
 
-TEST(JsonClient, an_answer_that_says_no_becomes_an_error_if_so_asked) {
+TEST(JsonClient, optionally_converts_error_status_to_error) {
   Routes routes;
   add_album(routes);
   run_served(routes.handler(), [](Served served) -> Task<> {

@@ -73,7 +73,7 @@ std::string lower(std::string_view text) {
   return result;
 }
 
-/// Takes a quoted string (RFC 9110 section 5.6.4) from the front of `text`; nullopt where it is none.
+/// Consumes a leading quoted string (RFC 9110 section 5.6.4). Returns nullopt if it is invalid.
 std::optional<std::string> take_quoted(std::string_view& text) {
   std::string value;
   for (std::size_t i = 1; i < text.size(); ++i) {

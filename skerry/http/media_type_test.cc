@@ -15,14 +15,14 @@ TEST(MediaType, parameters_may_be_quoted) {
   EXPECT_EQ(type->get("q"), std::nullopt);
 }
 
-TEST(MediaType, what_has_two_readings_is_refused) {
+TEST(MediaType, rejects_ambiguous_input) {
   for (const char* wrong : {"a; b", "a; b=", "a; b=\"c", "a; b=\"c\"d", "a; b=c d", "a; b=c; b=d", "a; b =c", "a; =c",
                             "a; b=\"c\\", "a; b=c, d"}) {
     EXPECT_FALSE(ParameterizedValue::parse(wrong)) << wrong;
   }
 }
 
-TEST(MediaType, of_a_file_follows_from_its_extension) {
+TEST(MediaType, is_derived_from_file_extension) {
   EXPECT_EQ(content_type_for("a/b/INDEX.HTML"), "text/html; charset=utf-8");
   EXPECT_EQ(content_type_for("app.min.js"), "text/javascript; charset=utf-8");
   EXPECT_EQ(content_type_for("photo.webp"), "image/webp");
@@ -30,7 +30,7 @@ TEST(MediaType, of_a_file_follows_from_its_extension) {
   EXPECT_EQ(content_type_for("a.xyz"), "application/octet-stream");
 }
 
-TEST(MediaType, text_gets_shorter_and_pictures_do_not) {
+TEST(MediaType, text_is_compressible_and_images_are_not) {
   for (const char* type : {"text/html", "application/json", "image/svg+xml", "application/problem+json"}) {
     EXPECT_TRUE(is_compressible(type)) << type;
   }

@@ -9,7 +9,7 @@
 namespace skerry::http {
 namespace {
 
-TEST(Message, parameters_of_the_query_are_found_decoded) {
+TEST(Message, decodes_query_parameters) {
   Request request;
   request.target = "/search?q=red+shoes&limit=20&empty=";
   EXPECT_EQ(request.query_param("q"), "red shoes");
@@ -22,14 +22,14 @@ TEST(Message, parameters_of_the_query_are_found_decoded) {
   EXPECT_EQ(malformed.error().code(), Code::kInvalidArgument);
 }
 
-TEST(Message, variables_of_the_route_are_found_by_name) {
+TEST(Message, finds_route_variables_by_name) {
   Request request;
   request.parameters = {{"user", "u1"}, {"order", "o2"}};
   EXPECT_EQ(request.param("order"), "o2");
   EXPECT_EQ(request.param("missing"), "");
 }
 
-TEST(Message, the_route_is_told_to_whoever_observes_the_request) {
+TEST(Message, reports_route_to_observer) {
   std::string observed;
   Request request;
   request.observe_route(&observed);
@@ -39,46 +39,46 @@ TEST(Message, the_route_is_told_to_whoever_observes_the_request) {
   EXPECT_EQ(observed, "/users/{id}");
 }
 
-TEST(Message, errors_are_answered_in_one_form) {
+TEST(Message, error_responses_share_one_format) {
   const Response response = error_response(Error::not_found("no \"user\""));
   EXPECT_EQ(response.status, 404);
   EXPECT_EQ(response.headers.get("content-type"), "application/json");
   EXPECT_EQ(response.body.bytes(), R"({"error":{"code":"NOT_FOUND","message":"no \"user\"","trace_id":""}})");
 }
 
-TEST(Message, the_reason_of_an_error_is_answered_with_it) {
+TEST(Message, error_response_includes_reason) {
   const Response response = error_response(Error::failed_precondition("sold").with_detail("reason", "OUT_OF_STOCK"));
   EXPECT_EQ(response.body.bytes(), R"({"error":{"code":"FAILED_PRECONDITION","message":"sold",)"
                                    R"("details":{"reason":"OUT_OF_STOCK"},"trace_id":""}})");
 }
 
-TEST(Message, an_error_says_when_to_come_again) {
+TEST(Message, error_response_includes_retry_after) {
   const Response response = error_response(retry_after(std::chrono::seconds(7), Error::resource_exhausted("busy")));
   EXPECT_EQ(response.status, 429);
   EXPECT_EQ(response.headers.get("retry-after"), "7");
 }
 
-TEST(Message, causes_and_other_details_of_an_error_stay_inside) {
+TEST(Message, error_response_omits_causes_and_details) {
   const Error error = Error::unavailable("try later").with_detail("key", "secret").caused_by(Error::internal("secret"));
   const Response response = error_response(error);
   EXPECT_EQ(response.status, 503);
   EXPECT_EQ(response.body.bytes().find("secret"), std::string::npos);
 }
 
-TEST(Message, statuses_that_no_code_stands_for_are_carried_by_the_error) {
+TEST(Message, error_carries_status_without_matching_code) {
   for (const int status : {405, 408, 413, 415, 417, 429, 431, 501, 505}) {
     EXPECT_EQ(status_of(http_error(status, "x")), status);
   }
-  // What is no status of an error counts for nothing.
+  // A non-error status is ignored.
   EXPECT_EQ(status_of(with_status(Error::not_found("x"), 200)), 404);
 }
 
-TEST(Message, only_marked_errors_are_safe_to_repeat) {
+TEST(Message, only_marked_errors_are_retry_safe) {
   EXPECT_FALSE(is_retry_safe(Error::unavailable("x")));
   EXPECT_TRUE(is_retry_safe(mark_retry_safe(Error::unavailable("x"))));
 }
 
-TEST(Message, methods_that_are_not_allowed_are_answered_with_those_that_are) {
+TEST(Message, method_not_allowed_lists_allowed_methods) {
   Request request;
   request.method = "PUT";
   const Response response = method_not_allowed(request, {"GET", "POST"});

@@ -12,7 +12,7 @@ Error too_large(std::uint64_t max_bytes) {
   return limit_error("limit_body", 413, "the body is larger than {} bytes", max_bytes);
 }
 
-/// Passes a body on up to a limit.
+/// Forwards a body up to a size limit.
 class LimitedReader final : public BodyReader {
  public:
   LimitedReader(Body body, std::uint64_t max_bytes) : body_(std::move(body)), max_bytes_(max_bytes) {}

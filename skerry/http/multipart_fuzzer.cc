@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A form has the same parts however it is cut into pieces, and its data are bytes of the input.
+// A form yields the same parts however it is split, and all part data comes from the input.
 #include <algorithm>
 #include <cstdint>
 #include <string>

@@ -45,7 +45,7 @@ Result<MultipartEvent> MultipartParser::read_start() {
   return read_delimiter();
 }
 
-// What stands behind a boundary: "--" at the end of the form, else a line break.
+// Reads the boundary suffix: "--" at the end of the form, otherwise a line break.
 Result<MultipartEvent> MultipartParser::read_delimiter() {
   if (std::exchange(in_part_, false)) return MultipartEvent::kPartEnd;
   const std::string_view text = rest();
@@ -83,7 +83,7 @@ Result<MultipartEvent> MultipartParser::read_body() {
   const std::string_view text = rest();
   const std::size_t found = text.find(delimiter_);
   const bool is_whole = found != std::string_view::npos;
-  // The end of what is there may be the beginning of a boundary.
+  // The buffer may end with a partial boundary.
   const std::size_t size = is_whole ? found : text.size() - std::min(text.size(), delimiter_.size() - 1);
   if (size > 0) {
     data_ = text.substr(0, size);

@@ -44,14 +44,14 @@ std::string parts_of(std::string_view form, std::size_t piece, MultipartLimits l
   }
 }
 
-TEST(Multipart, parts_are_the_same_however_they_arrive) {
+TEST(Multipart, parsing_is_independent_of_input_split) {
   for (std::size_t piece = 1; piece <= kForm.size(); ++piece) {
     EXPECT_EQ(parts_of(kForm, piece), "[1:A \r\n--x title][2:\r\n\r\n--][1:]") << piece;
   }
   EXPECT_EQ(parts_of("\r\n--xx--", 1), "");
 }
 
-TEST(Multipart, what_is_malformed_is_refused) {
+TEST(Multipart, rejects_malformed_input) {
   for (const std::string_view wrong :
        {"hello\r\n--xx\r\n", "--xy\r\n\r\n", "--xx \r\n\r\n", "--xx\n\n", "--xx\r\nno colon\r\n\r\n",
         "--xx\r\na: b\nc: d\r\n\r\n", "--xx\r\n a: folded\r\n\r\n"}) {

@@ -29,7 +29,7 @@ std::string address_bytes(std::string_view host) {
   return {reinterpret_cast<const char*>(&v6->sin6_addr), sizeof v6->sin6_addr};
 }
 
-/// Whether the host is an address within "10.0.0.0/8".
+/// Whether the host is an address in a CIDR range such as "10.0.0.0/8".
 bool is_in_network(std::string_view host, std::string_view network) {
   const std::size_t slash = network.find('/');
   const std::string inside = address_bytes(host);
@@ -45,12 +45,12 @@ bool is_in_network(std::string_view host, std::string_view network) {
   return differs >> (8 - rest) == 0;
 }
 
-/// Whether an entry of ProxyOptions::direct means this server.
+/// Whether an entry of ProxyOptions::direct matches this server.
 bool is_meant(std::string_view entry, const Authority& server, std::uint16_t port) {
   if (entry == "*") return true;
   if (entry.find('/') != std::string_view::npos) return is_in_network(server.host, entry);
   if (entry.starts_with('.')) entry.remove_prefix(1);
-  // An IPv6 address may stand without its brackets, and has no port then.
+  // An IPv6 address may omit its brackets, in which case it has no port.
   Result<Authority> meant = Authority::parse(entry);
   if (!meant) meant = Authority{.host = std::string(entry), .port = std::nullopt};
   if (meant->port && *meant->port != port) return false;
@@ -60,7 +60,7 @@ bool is_meant(std::string_view entry, const Authority& server, std::uint16_t por
          server.host[server.host.size() - meant->host.size() - 1] == '.';
 }
 
-/// A variable of the environment by either spelling; empty when it is not set.
+/// Reads an environment variable by its lowercase or uppercase name; empty if unset.
 std::string variable(const char* lower, const char* capitals) {
   // The environment is not changed while the process runs.
   const char* value = std::getenv(lower);                                      // NOLINT(concurrency-mt-unsafe)
@@ -72,7 +72,7 @@ std::string variable(const char* lower, const char* capitals) {
 
 Result<Proxy> Proxy::parse(std::string_view url) {
   const auto refuse = [&](std::string_view why) {
-    // Without what may be a password.
+    // Omit the userinfo, which may contain a password.
     return fail(Error::invalid_argument("invalid proxy URL \"{}\": {}", url.substr(url.rfind('@') + 1), why));
   };
   std::string_view rest = url;

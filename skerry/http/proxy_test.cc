@@ -8,7 +8,7 @@
 namespace skerry::http {
 namespace {
 
-TEST(Proxy, is_an_address_with_or_without_credentials) {
+TEST(Proxy, parses_url_with_optional_credentials) {
   const Result<Proxy> plain = Proxy::parse("http://proxy:3128/");
   ASSERT_TRUE(plain);
   EXPECT_EQ(plain->address, (net::HostPort{"proxy", 3128}));
@@ -19,7 +19,7 @@ TEST(Proxy, is_an_address_with_or_without_credentials) {
   EXPECT_EQ(secret->authorization, "Basic dXNlcjpwQHNz");
 }
 
-TEST(Proxy, what_is_none_is_refused_without_telling_the_password) {
+TEST(Proxy, rejects_invalid_url_without_leaking_password) {
   for (const std::string url : {"", "https://a:secret@proxy", "socks5://a:secret@proxy:1080", "http://a:secret@", "a b",
                                 "http://a:secret%zz@proxy"}) {
     const Result<Proxy> proxy = Proxy::parse(url);
@@ -28,7 +28,7 @@ TEST(Proxy, what_is_none_is_refused_without_telling_the_password) {
   }
 }
 
-TEST(Proxy, servers_that_are_excepted_are_reached_directly) {
+TEST(Proxy, excluded_servers_bypass_proxy) {
   const ProxyOptions options{.http = Proxy{{"proxy", 1}},
                              .direct = {"example.org", ".internal", "10.0.0.0/9", "host:81", "::1", "fd00::/8"}};
   const auto is_direct = [&](std::string_view authority) {
@@ -60,7 +60,7 @@ class Variable {
   const char* name_;
 };
 
-TEST(Proxy, the_environment_is_read_as_curl_does) {
+TEST(Proxy, reads_environment_like_curl) {
   const Variable forged("HTTP_PROXY", "http://evil:1");
   const Variable https("HTTPS_PROXY", "http://proxy:3128");
   const Variable none("no_proxy", "example.org, .internal");

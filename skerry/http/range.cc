@@ -12,7 +12,7 @@
 namespace skerry::http {
 namespace {
 
-/// Digits and nothing else; a number past 64 bits is the largest, since no representation is as long.
+/// Accepts digits only. Saturates on 64-bit overflow, since no representation is that long.
 std::optional<std::uint64_t> parse_position(std::string_view text) {
   if (text.empty() || !std::ranges::all_of(text, internal::is_digit)) return std::nullopt;
   std::uint64_t number = 0;
@@ -20,7 +20,7 @@ std::optional<std::uint64_t> parse_position(std::string_view text) {
   return problem == std::errc() ? number : std::numeric_limits<std::uint64_t>::max();
 }
 
-/// One range; of size 0 when nothing of it is there, nullopt when it is malformed.
+/// Parses one range. Returns size 0 if it is unsatisfiable, nullopt if it is malformed.
 std::optional<ByteRange> parse_range(std::string_view text, std::uint64_t size) {
   const std::size_t dash = text.find('-');
   if (dash == std::string_view::npos) return std::nullopt;
@@ -61,7 +61,7 @@ std::optional<std::vector<ByteRange>> parse_ranges(std::string_view value, std::
     left -= range->size;
     ranges.push_back(*range);
   }
-  // Some clients ask for the beginning of everything; of what is empty they get all.
+  // Some clients always request an initial range; serve empty content in full.
   if (count == 0 || size == 0) return std::nullopt;
   return ranges;
 }

@@ -16,7 +16,7 @@ Endpoints endpoints_at(std::initializer_list<std::uint16_t> ports) {
   return endpoints;
 }
 
-TEST(Resolver, an_authority_is_its_own_address) {
+TEST(Resolver, authority_resolves_to_itself) {
   run_limited([]() -> Task<> {
     AuthorityResolver resolver;
     const Live<Endpoints> plain = co_await resolver.resolve("127.0.0.1:8080");
@@ -33,7 +33,7 @@ TEST(Resolver, an_authority_is_its_own_address) {
   });
 }
 
-TEST(Resolver, endpoints_set_by_hand_reach_those_who_asked_before) {
+TEST(Resolver, manual_updates_reach_existing_watchers) {
   run_limited([]() -> Task<> {
     StaticResolver resolver;
     resolver.set("user", endpoints_at({1}));
@@ -63,7 +63,7 @@ TEST(Resolver, equal_endpoints_are_chosen_about_equally) {
   for (const int count : chosen) EXPECT_GT(count, 500);
 }
 
-TEST(Resolver, endpoints_that_are_down_or_have_just_failed_are_taken_only_where_there_is_no_other) {
+TEST(Resolver, down_or_just_failed_endpoints_are_last_resort) {
   PowerOfTwoBalancer balancer;
   const Endpoints endpoints = endpoints_at({1, 2, 3});
   const EndpointState down{.backing_off = true};

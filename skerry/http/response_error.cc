@@ -15,7 +15,7 @@ namespace skerry::http {
 namespace {
 
 constexpr int kMinErrorStatus = 400;
-/// The most of an answer that is read for its error, and that becomes a message.
+/// Limits on the error body that is read, and on the part used as the message.
 constexpr std::size_t kMaxErrorBodyBytes = 64 * 1024;
 constexpr std::size_t kMaxMessageBytes = 200;
 
@@ -51,7 +51,7 @@ Error error_in(int status, const std::string& body) {
   }
   std::string message = fmt::format("the server returned {} {}", status, reason_phrase(status));
   const std::string_view text = std::string_view(body).substr(0, kMaxMessageBytes);
-  // A page for people says nothing in its first lines.
+  // The first lines of an HTML page are not informative.
   if (!text.empty() && !text.starts_with('<')) message.append(": ").append(text);
   return Error(code_of_status(status), std::move(message));
 }

@@ -24,8 +24,8 @@ bool is_variable_name(std::string_view name) {
   });
 }
 
-/// A path in which each byte has one spelling: everything is decoded but '/' and '%', which stay "%2F" and "%25" so
-/// that they are not taken for a separator or an escape. Nullopt for a malformed escape or an encoded NUL.
+/// Canonicalizes a path: decodes everything except "%2F" and "%25", which would be mistaken for a separator or an
+/// escape. Returns nullopt for a malformed escape or an encoded NUL.
 std::optional<std::string> canonical_path(std::string_view path) {
   std::string canonical;
   canonical.reserve(path.size());
@@ -122,14 +122,14 @@ struct RouteTree::Node {
   /// The first bytes of the literal children's texts, in the same order.
   std::string first_bytes;
   std::vector<std::unique_ptr<Node>> literals;
-  /// Where one variable segment leads to.
+  /// The child for a single-segment variable.
   std::unique_ptr<Node> segment;
-  /// Where the rest of the path leads to.
+  /// The child for a rest-of-path variable.
   std::unique_ptr<Node> rest;
   std::vector<Endpoint> endpoints;
 };
 
-/// A look-up on its way. Each node is entered at most once, because there is one way to every node.
+/// The state of a lookup. Each node is visited at most once, because only one path leads to it.
 struct RouteTree::Walk {
   std::string_view method;
   const Node::Endpoint* found = nullptr;

@@ -17,7 +17,7 @@ void add_route(TextRouter& router, const std::string& method, const std::string&
   EXPECT_TRUE(added) << added.error().to_string();
 }
 
-/// What a request finds: the route's value and its variables, or what went wrong.
+/// Returns the matched route's value and variables, or the failure.
 std::string found(const TextRouter& router, std::string_view method, std::string_view path) {
   const TextRouter::Match match = router.find(method, path);
   switch (match.outcome) {
@@ -70,7 +70,7 @@ TEST(Router, the_rest_of_a_path_may_hold_slashes_or_nothing) {
   EXPECT_EQ(found(router, "GET", "/files"), "not found");
 }
 
-TEST(Router, what_is_more_specific_wins_whatever_came_first) {
+TEST(Router, most_specific_route_wins_regardless_of_order) {
   TextRouter router;
   add_route(router, "GET", "/{all...}");
   add_route(router, "GET", "/users/{id}");
@@ -83,7 +83,7 @@ TEST(Router, what_is_more_specific_wins_whatever_came_first) {
   EXPECT_EQ(found(router, "GET", "/users/"), "GET /{all...} all=users/");
 }
 
-TEST(Router, a_choice_that_leads_nowhere_is_taken_back_with_its_variables) {
+TEST(Router, backtracking_discards_captured_variables) {
   TextRouter router;
   add_route(router, "GET", "/{a}/b/c");
   add_route(router, "GET", "/x/{b}/d");
@@ -91,7 +91,7 @@ TEST(Router, a_choice_that_leads_nowhere_is_taken_back_with_its_variables) {
   EXPECT_EQ(found(router, "GET", "/x/b/d"), "GET /x/{b}/d b=b");
 }
 
-TEST(Router, another_method_is_answered_with_the_methods_that_there_are) {
+TEST(Router, method_mismatch_returns_allowed_methods) {
   TextRouter router;
   add_route(router, "GET", "/users/{id}");
   add_route(router, "DELETE", "/users/{id}");
@@ -112,7 +112,7 @@ TEST(Router, a_head_request_finds_a_get_route_unless_there_is_one_for_head) {
   EXPECT_EQ(found(router, "HEAD", "/b"), "HEAD /b");
 }
 
-TEST(Router, a_route_for_any_method_answers_what_no_other_does) {
+TEST(Router, any_method_route_is_fallback) {
   TextRouter router;
   add_route(router, "*", "/a");
   add_route(router, "POST", "/a");
@@ -137,7 +137,7 @@ TEST(Router, malformed_escapes_and_encoded_nul_are_told_apart_from_not_found) {
   for (const char* path : {"/%", "/%4", "/%gg", "/a%00b"}) EXPECT_EQ(found(router, "GET", path), "malformed") << path;
 }
 
-TEST(Router, refuses_patterns_that_are_not_well_formed) {
+TEST(Router, rejects_malformed_patterns) {
   TextRouter router;
   for (const char* pattern :
        {"", "a", "/{}", "/{a", "/a}", "/x{a}", "/{a}x", "/{a...}/b", "/{a-b}", "/{a}/{a}", "/{...}"}) {
@@ -154,7 +154,7 @@ TEST(Router, refuses_patterns_that_are_not_well_formed) {
   EXPECT_EQ(router.size(), 0u);
 }
 
-TEST(Router, refuses_a_second_route_for_the_same_paths) {
+TEST(Router, rejects_duplicate_routes) {
   TextRouter router;
   add_route(router, "GET", "/a/{x}");
   const Result<> added = router.add("GET", "/a/{y}", "");
@@ -179,7 +179,7 @@ TEST(Router, the_cost_of_a_look_up_does_not_grow_with_the_number_of_routes) {
     }
     return best;
   };
-  // A thousand times the routes: a search along them would cost hundreds of times as much.
+  // With 1000 times the routes, a linear search would cost hundreds of times as much.
   EXPECT_LT(time_of_look_ups(10'000), 10 * time_of_look_ups(10));
 }
 

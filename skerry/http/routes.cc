@@ -90,7 +90,7 @@ Result<> Routes::add_route(std::string_view method, const std::string& pattern, 
   return added;
 }
 
-// Not a coroutine, so that the way to the handler costs no frame.
+// Not a coroutine, so dispatch allocates no frame.
 Task<Response> Routes::handle(Request request) const {
   Router<Route>::Match match = router_.find(request.method, request.path());
   if (match.outcome != RouteOutcome::kFound) return handle_unrouted(std::move(request), match.outcome);
@@ -107,7 +107,7 @@ Handler Routes::handler() const {
 
 Task<Response> Routes::handle_unrouted(Request request, RouteOutcome outcome) const {
   if (outcome == RouteOutcome::kMethodNotAllowed && request.method == kOptions) {
-    // A browser asks on behalf of the request that is to follow.
+    // A CORS preflight applies to the request that will follow.
     const std::string_view wanted = request.headers.get("access-control-request-method").value_or("GET");
     const Router<Route>::Match match = router_.find(wanted, request.path());
     if (match.outcome == RouteOutcome::kFound && match.value->options) {

@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 Task<Response> say_route(Request request) { co_return text(request.method + " " + std::string(request.route)); }
 
-/// Writes its letter before and after what is inside.
+/// Writes its letter before and after the inner handler's output.
 Middleware bracket(const std::string& letter) {
   return [letter](Request&& request, Next next) {
     return [](std::string mark, Request inner, Next rest) -> Task<Response> {
@@ -47,7 +47,7 @@ TEST(Routes, groups_have_a_prefix_and_their_own_middleware) {
   EXPECT_EQ(send_request(routes, "GET", "/late").body.bytes(), "a(GET /late)");
 }
 
-TEST(Routes, middleware_may_answer_by_itself) {
+TEST(Routes, middleware_can_short_circuit) {
   Routes routes;
   routes.use([](Request request, Next next) -> Task<Response> {
     if (!request.headers.contains("x-key")) co_return Error::unauthenticated("no key");
@@ -59,7 +59,7 @@ TEST(Routes, middleware_may_answer_by_itself) {
   EXPECT_EQ(send_request(routes, "GET", "/nowhere").status, 401) << "also where there is no route";
 }
 
-TEST(Routes, every_method_of_a_path_is_named_to_who_asks_or_errs) {
+TEST(Routes, options_and_405_list_allowed_methods) {
   Routes routes;
   routes.get("/users/{id}", say_route);
   routes.del("/users/{id}", say_route);
@@ -76,14 +76,14 @@ TEST(Routes, every_method_of_a_path_is_named_to_who_asks_or_errs) {
   EXPECT_EQ(send_request(routes, "HEAD", "/users/7").body.bytes(), "HEAD /users/{id}");
 }
 
-TEST(Routes, a_route_for_options_comes_before_the_answer_that_is_made_for_it) {
+TEST(Routes, options_route_overrides_automatic_response) {
   Routes routes;
   routes.get("/", say_route);
   routes.route("OPTIONS", "/", say_route);
   EXPECT_EQ(send_request(routes, "OPTIONS", "/").body.bytes(), "OPTIONS /");
 }
 
-TEST(Routes, a_pattern_that_is_none_is_told_of_when_the_routes_are_checked) {
+TEST(Routes, check_reports_invalid_pattern) {
   Routes routes;
   routes.group("/api").get("users/{}", say_route);
   routes.get("/", say_route);
@@ -92,7 +92,7 @@ TEST(Routes, a_pattern_that_is_none_is_told_of_when_the_routes_are_checked) {
   EXPECT_NE(checked.error().message().find("/apiusers/{}"), std::string::npos) << checked.error().message();
 }
 
-TEST(Routes, errors_may_have_a_form_of_their_own) {
+TEST(Routes, supports_custom_error_format) {
   Routes routes;
   routes.use(map_errors([](const Error& error) { return text("sorry: " + error.message(), 418); }));
   routes.get("/", [](Request) -> Task<Response> { co_return retry_after(1500ms, Error::internal("no luck")); });
@@ -106,7 +106,7 @@ TEST(Routes, errors_may_have_a_form_of_their_own) {
   EXPECT_EQ(header(wrong, "allow"), "GET, HEAD, OPTIONS");
 }
 
-TEST(Routes, a_route_may_have_a_limit_of_its_own_for_time) {
+TEST(Routes, supports_per_route_timeout) {
   Routes routes;
   Handler slow = [](Request) -> Task<Response> {
     co_await sleep(1h);
@@ -116,7 +116,7 @@ TEST(Routes, a_route_may_have_a_limit_of_its_own_for_time) {
   EXPECT_EQ(send_request(routes, "GET", "/slow").status, 504);
 }
 
-/// Gives "ab" again and again, of a size that nobody knows.
+/// A body of unknown size that repeats "ab".
 class Pieces final : public BodyReader {
  public:
   explicit Pieces(int count) : left_(count) {}
@@ -131,7 +131,7 @@ class Pieces final : public BodyReader {
   Headers trailers_;
 };
 
-TEST(Routes, a_route_may_have_a_limit_of_its_own_for_bodies) {
+TEST(Routes, supports_per_route_body_limit) {
   Routes routes;
   routes.post("/", [](Request request) -> Task<Response> { co_return text(co_await request.body.read_all(1 << 20)); },
               {limit_body(4)});

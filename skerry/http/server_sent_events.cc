@@ -15,7 +15,7 @@ namespace {
 constexpr std::string_view kLineEnds("\r\n\0", 3);
 constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
 
-/// Every line as a field of its own, whatever ends it.
+/// Writes each line as a separate field, for any line terminator.
 void append_lines(std::string& output, std::string_view text) {
   while (true) {
     const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());

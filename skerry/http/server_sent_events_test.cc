@@ -41,7 +41,7 @@ TEST(ServerSentEvents, are_written_as_browsers_read_them) {
             "event: lines\nid: 7\nretry: 250\ndata: one\ndata: two\ndata: three\ndata: four\ndata: \n\n");
 }
 
-TEST(ServerSentEvents, nobody_slips_a_field_in) {
+TEST(ServerSentEvents, prevents_field_injection) {
   EXPECT_EQ(written({.data = "x\nevent: y"}), "data: x\ndata: event: y\n\n");
   for (const std::string& bad : {std::string("a\nb"), std::string("a\rb"), std::string("a\0b", 3)}) {
     EXPECT_EQ(written({.data = "", .event = bad}), "refused");
@@ -49,7 +49,7 @@ TEST(ServerSentEvents, nobody_slips_a_field_in) {
   }
 }
 
-TEST(ServerSentEvents, are_read_however_they_are_cut) {
+TEST(ServerSentEvents, parsing_is_independent_of_input_split) {
   const std::string stream =
       "\xef\xbb\xbf: a comment\n\ndata: one\r\ndata:two\r\nid: 1\r\n\r\nevent: kind\rdata\r\rretry: 10\n\n"
       "data:  spaced\nother: field\nretry: no\n\ndata: never ended\n";
@@ -66,7 +66,7 @@ TEST(ServerSentEvents, are_read_however_they_are_cut) {
   });
 }
 
-TEST(ServerSentEvents, an_event_has_a_largest_size) {
+TEST(ServerSentEvents, enforces_max_event_size) {
   run_limited([]() -> Task<> {
     for (const std::string& line :
          {std::string(EventReader::kMaxEventBytes + 1, 'x'), std::string("data: 0123456789\n")}) {
@@ -82,7 +82,7 @@ TEST(ServerSentEvents, an_event_has_a_largest_size) {
 class ServerSentEventsServed : public ::testing::TestWithParam<Protocol> {};
 INSTANTIATE_TEST_SUITE_P(Protocols, ServerSentEventsServed, ::testing::Values(Protocol::kHttp1, Protocol::kHttp2));
 
-TEST_P(ServerSentEventsServed, go_on_from_the_last_one_and_end_with_the_server) {
+TEST_P(ServerSentEventsServed, resumes_from_last_event_and_ends_on_shutdown) {
   bool gone = false;
   const auto handler = [&gone](const Request& request) -> Response {
     return event_stream(request, [&gone](EventWriter events) -> Task<> {
@@ -101,7 +101,7 @@ TEST_P(ServerSentEventsServed, go_on_from_the_last_one_and_end_with_the_server) 
                EventReader events(std::move(response.body));
                const std::optional<ServerSentEvent> first = co_await events.next();
                EXPECT_EQ(first, (ServerSentEvent{.data = "after 7", .id = "8"}));
-               // It does not hold the server up, and its end is a good one.
+               // The stream does not delay shutdown, and ends cleanly.
                co_await served.server.stop(20s);
                const std::optional<ServerSentEvent> second = co_await events.next();
                EXPECT_FALSE(second);

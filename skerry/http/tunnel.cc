@@ -11,9 +11,9 @@ namespace {
 
 using internal::Connection;
 
-/// What may wait to be sent to one side before the other is not read any more, in bytes.
+/// The maximum bytes queued for one side before reading from the other is paused.
 constexpr std::size_t kMaxTunnelBytes = std::size_t{64} * 1024;
-/// The longest time in which a service takes none of what is sent to it.
+/// The timeout for a service that reads none of the data sent to it.
 constexpr std::chrono::milliseconds kTunnelWriteTimeout{30'000};
 
 /// One end of a tunnel: what it receives goes out at the other.
@@ -24,7 +24,7 @@ class TunnelEnd final : public internal::ConnectionProtocol {
     other_ = &other;
     other.other_ = this;
   }
-  /// Closes the tunnel when neither end has heard anything for so long.
+  /// Closes the tunnel when both ends have been idle for `max_silence`.
   void limit_silence(std::chrono::milliseconds max_silence) {
     max_silence_ = max_silence;
     connection_.set_deadline(steady_now() + max_silence);
@@ -40,7 +40,7 @@ class TunnelEnd final : public internal::ConnectionProtocol {
   void on_written() override {
     if (other_ != nullptr) other_->connection_.resume_reading();
   }
-  /// What came in here and the other end has not taken.
+  /// Bytes received here and not yet written at the other end.
   std::size_t buffered_bytes() const override { return other_ != nullptr ? other_->connection_.unwritten_bytes() : 0; }
   bool on_peer_closed() override { return true; }
   void on_deadline(TimePoint now) override {
@@ -48,7 +48,7 @@ class TunnelEnd final : public internal::ConnectionProtocol {
     if (!std::exchange(heard_, false) && !heard_there) return connection_.close_after_flush();
     connection_.set_deadline(now + max_silence_);
   }
-  /// Nobody here knows what the ends say to each other, so no moment is better than this one.
+  /// The tunneled protocol is opaque, so there is no better time to close.
   void drain() override { connection_.close_after_flush(); }
   void on_closed() override {
     if (other_ == nullptr) return;
@@ -78,7 +78,7 @@ class TunnelUpgrade final : public internal::Upgrade {
     service.set_protocol(far);
     near->on_bytes(first_bytes);
     far->on_bytes(answer_.first_bytes);
-    // It ends after the client's connection, when the last bytes are sent.
+    // The service connection outlives the client's until the last bytes are sent.
     co_await shielded(std::chrono::nanoseconds::max(), service.run());
   }
 

@@ -15,7 +15,7 @@ constexpr std::string_view kJsonType = "application/json";
 constexpr std::string_view kFormType = "application/x-www-form-urlencoded";
 constexpr std::string_view kMultipartType = "multipart/form-data";
 
-/// The error for a body that is not of the type, or compressed.
+/// Returns an error if the body has the wrong content type or is compressed.
 std::optional<Error> wrong_body(const Request& request, std::string_view wanted, bool is_wanted) {
   if (!is_wanted) {
     return http_error(415, "expected a body with content-type {}, got {}", wanted,

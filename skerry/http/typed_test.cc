@@ -42,7 +42,7 @@ BOOST_DESCRIBE_STRUCT(Item, (), (sku, quantity))
 
 constexpr std::string_view kJson = "application/json";
 
-TEST(Typed, parameters_come_from_path_and_query_and_results_go_out_as_json) {
+TEST(Typed, binds_path_and_query_and_returns_json) {
   Routes routes;
   routes.get("/users/{id}", [](FromPath<UserPath> path, FromQuery<Filter> filter) -> Task<Filter> {
     filter->limit += path->id;
@@ -77,7 +77,7 @@ TEST(Typed, an_error_names_the_field_and_what_is_wrong_with_it) {
   EXPECT_EQ(send_request(routes, "GET", "/users/1").status, 204) << "nothing is answered with no content";
 }
 
-TEST(Typed, a_field_that_the_route_has_no_variable_for_is_a_bug) {
+TEST(Typed, field_without_route_variable_is_a_bug) {
   Routes routes;
   routes.get("/users/{user}", [](FromPath<UserPath>) -> Task<> { co_return; });
   const Response response = send_request(routes, "GET", "/users/1");

@@ -21,7 +21,7 @@ std::string lower(std::string_view text) {
   return result;
 }
 
-/// The parts of an authority as they stand in its text; an IPv6 host without its brackets.
+/// The raw parts of an authority. An IPv6 host excludes its brackets.
 struct AuthorityParts {
   std::string_view host;
   std::string_view port;
@@ -108,7 +108,7 @@ std::optional<std::string> decode(std::string_view text, bool plus_is_space) {
   return decoded;
 }
 
-/// "." for a segment that means this place, ".." for the one above, else empty.
+/// Returns "." or ".." if the segment decodes to one of them, otherwise an empty string.
 Result<std::string_view> dot_meaning(std::string_view segment) {
   if (segment.find('%') == std::string_view::npos) {
     return segment == "." || segment == ".." ? segment : std::string_view();
@@ -174,7 +174,7 @@ Result<Uri> Uri::resolve(std::string_view reference) const {
     uri.query.clear();
   }
   if (to.empty()) return uri;
-  // A path that does not begin at the root begins where this one has its last slash.
+  // A relative path is resolved from the base path's last slash.
   const std::string_view folder = std::string_view(path).substr(0, to.starts_with('/') ? 0 : path.rfind('/') + 1);
   Result<std::string> normal = normalize_path(std::string(folder).append(to));
   if (!normal) return fail(std::move(normal));

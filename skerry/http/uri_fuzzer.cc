@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever the bytes: a URI that is accepted is written and read again as the same URI, a normal path stays as it is,
-// percent-coding is inverse, and a route's variables are what the path spells.
+// For any input: accepted URIs round-trip, path normalization is idempotent, percent-encoding round-trips, and route
+// variables match the path.
 #include <cstdint>
 #include <string>
 #include <string_view>

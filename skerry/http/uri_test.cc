@@ -6,7 +6,7 @@
 namespace skerry::http {
 namespace {
 
-TEST(Uri, takes_an_absolute_uri_apart) {
+TEST(Uri, parses_absolute_uri) {
   const Result<Uri> uri = Uri::parse("HTTP://Example.org:8080/a/b%20c?x=1&y=2");
   ASSERT_TRUE(uri);
   EXPECT_EQ(uri->scheme, "http");
@@ -35,13 +35,13 @@ TEST(Uri, writes_ipv6_addresses_in_brackets) {
   EXPECT_EQ(uri->authority(), "[::1]:8080");
 }
 
-TEST(Uri, parameters_are_added_to_its_query) {
+TEST(Uri, appends_query_parameters) {
   EXPECT_EQ(add_query("http://a/b", {{"x y", "1&2"}, {"z", ""}}), "http://a/b?x%20y=1%262&z=");
   EXPECT_EQ(add_query("http://a/b?c", {{"d", "e"}}), "http://a/b?c&d=e");
   EXPECT_EQ(add_query("http://a/b", {}), "http://a/b");
 }
 
-TEST(Uri, references_are_resolved_against_it) {
+TEST(Uri, resolves_relative_references) {
   const Result<Uri> base = Uri::parse("http://a:81/b/c/d?q");
   ASSERT_TRUE(base);
   const std::vector<std::pair<std::string, std::string>> cases{
@@ -62,7 +62,7 @@ TEST(Uri, references_are_resolved_against_it) {
   }
 }
 
-TEST(Uri, refuses_what_is_not_an_absolute_http_uri) {
+TEST(Uri, accepts_only_absolute_http_uris) {
   for (const char* text : {"",
                            "/",
                            "example.org",
@@ -94,7 +94,7 @@ TEST(Uri, refuses_what_is_not_an_absolute_http_uri) {
   EXPECT_FALSE(Uri::parse("http://a/" + std::string(kMaxUriBytes, 'x')));
 }
 
-TEST(Uri, an_authority_is_a_host_and_perhaps_a_port) {
+TEST(Uri, authority_has_host_and_optional_port) {
   EXPECT_EQ(Authority::parse("Localhost:80"), (Authority{.host = "localhost", .port = 80}));
   EXPECT_EQ(Authority::parse("a.b-c_d"), (Authority{.host = "a.b-c_d", .port = std::nullopt}));
   EXPECT_EQ(Authority::parse("[fe80::1]:1"), (Authority{.host = "fe80::1", .port = 1}));
@@ -115,7 +115,7 @@ TEST(Query, decodes_names_and_values_and_keeps_their_order) {
   EXPECT_FALSE(query->get("d"));
 }
 
-TEST(Query, refuses_malformed_escapes_and_too_many_parameters) {
+TEST(Query, rejects_malformed_escapes_and_too_many_parameters) {
   EXPECT_FALSE(Query::parse("a=%"));
   EXPECT_FALSE(Query::parse("%g0=1"));
   std::string many;
@@ -123,7 +123,7 @@ TEST(Query, refuses_malformed_escapes_and_too_many_parameters) {
   EXPECT_FALSE(Query::parse(many));
 }
 
-TEST(Query, text_made_of_a_query_parses_to_the_same) {
+TEST(Query, round_trips) {
   Query query;
   query.add("na me", "a&b=c%+\xc3\xa4");
   query.add("", "");
@@ -132,7 +132,7 @@ TEST(Query, text_made_of_a_query_parses_to_the_same) {
   EXPECT_EQ(again->parameters(), query.parameters());
 }
 
-TEST(Uri, percent_coding_is_inverse_and_strict) {
+TEST(Uri, percent_encoding_round_trips_and_is_strict) {
   std::string all;
   for (int c = 0; c < 256; ++c) all.push_back(static_cast<char>(c));
   EXPECT_EQ(percent_decode(percent_encode(all)), all);
@@ -154,7 +154,7 @@ TEST(Uri, dot_segments_are_resolved_also_when_escaped) {
   EXPECT_EQ(normalize_path("/..a/a..%20"), "/..a/a..%20");
 }
 
-TEST(Uri, a_path_that_climbs_above_the_root_is_refused) {
+TEST(Uri, rejects_path_above_root) {
   EXPECT_FALSE(normalize_path("/.."));
   EXPECT_FALSE(normalize_path("/a/../../b"));
   EXPECT_FALSE(normalize_path("/a/%2e%2e/%2e%2e"));

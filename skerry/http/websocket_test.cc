@@ -32,7 +32,7 @@ Task<> echo(WebSocket& socket) {
   }
 }
 
-/// The code that a client reads at the end.
+/// Returns the close code that the client receives.
 Task<int> end_code(WebSocket& socket) {
   while (co_await socket.receive()) {
   }
@@ -44,7 +44,7 @@ INSTANTIATE_TEST_SUITE_P(Compression, WebSocketMessages,
                          ::testing::Values(WebSocketCompression::kOff, WebSocketCompression::kEachMessage,
                                            WebSocketCompression::kAcrossMessages));
 
-TEST_P(WebSocketMessages, arrive_as_they_were_sent) {
+TEST_P(WebSocketMessages, round_trip_unchanged) {
   const WebSocketLimits limits{.compression = GetParam()};
   run_served(websocket(echo, {.limits = limits}), [&](Served served) -> Task<> {
     WebSocket socket = co_await WebSocket::connect(ws(served), {.limits = limits});
@@ -77,7 +77,7 @@ TEST(WebSocket, many_messages_keep_their_order) {
   });
 }
 
-TEST(WebSocket, tells_the_server_why_it_ended) {
+TEST(WebSocket, server_receives_close_reason) {
   WebSocketClose seen;
   const Handler handler = websocket([&seen](WebSocket& socket) -> Task<> {
     while (co_await socket.receive()) {
@@ -134,7 +134,7 @@ TEST(WebSocket, middleware_sees_the_opening_request) {
   });
 }
 
-/// What a page of this origin gets.
+/// Returns the handshake status for this origin.
 Task<int> status_for(std::string url, std::string origin, std::string forwarded_host = "") {
   WebSocketClientOptions options;
   co_await options.headers.add("origin", origin);
@@ -143,7 +143,7 @@ Task<int> status_for(std::string url, std::string origin, std::string forwarded_
   co_return opened ? 101 : status_of(opened.error());
 }
 
-TEST(WebSocket, pages_of_other_sites_may_not_connect) {
+TEST(WebSocket, rejects_cross_origin_connections) {
   const auto handler = websocket(echo, {.origins = {"https://friend.example"}});
   run_served(handler, [](Served served) -> Task<> {
     const std::string url = ws(served);
@@ -176,7 +176,7 @@ TEST(WebSocket, an_ordinary_request_is_told_to_upgrade) {
   });
 }
 
-TEST(WebSocket, clients_are_told_that_the_server_stops) {
+TEST(WebSocket, notifies_clients_of_shutdown) {
   bool cleaned_up = false;
   const Handler handler = websocket([&cleaned_up](WebSocket& socket) -> Task<> {
     while (co_await socket.receive()) {
@@ -210,7 +210,7 @@ TEST(WebSocket, a_handler_outlives_a_broken_connection_to_clean_up) {
   });
 }
 
-TEST(WebSocket, a_handler_that_does_not_listen_ends_when_its_client_has_gone) {
+TEST(WebSocket, non_reading_handler_ends_on_client_disconnect) {
   bool ended = false;
   const Handler handler = websocket(
       [&ended](WebSocket&) -> Task<> {
@@ -220,17 +220,17 @@ TEST(WebSocket, a_handler_that_does_not_listen_ends_when_its_client_has_gone) {
       {.limits = {.keepalive_interval = 5ms}, .handler_grace = 5ms});
   run_served(handler, [&](Served served) -> Task<> {
     {
-      // More than one message, so that the end of the connection is behind what nobody reads.
+      // Send several messages, so that EOF is queued behind unread data.
       const std::unique_ptr<RawConnection> raw = co_await open_websocket(served.address);
       co_await raw->send(client_frame({.payload = "one"}) + client_frame({.payload = "two"}));
-      // The server has the messages when it asks for a sign of life.
+      // By the time the server pings, it has received the messages.
       co_await raw->receive_through(server_frame({.opcode = WebSocketOpcode::kPing}));
     }
     co_await eventually([&] { return ended; });
   });
 }
 
-TEST(WebSocket, who_does_not_receive_holds_the_sender_back) {
+TEST(WebSocket, stalled_receiver_applies_backpressure) {
   Event receive;
   int received = 0;
   const Handler handler = websocket([&](WebSocket& socket) -> Task<> {
@@ -245,7 +245,7 @@ TEST(WebSocket, who_does_not_receive_holds_the_sender_back) {
       scope.go([&]() -> Task<> {
         for (; sent < kCount; ++sent) co_await socket.send(std::string(500'000, 'x'));
       });
-      // What the sockets of the system hold is far less than all.
+      // The kernel's socket buffers hold far less than the total.
       int before = -1;
       while (before != sent) {
         before = sent;
@@ -259,7 +259,7 @@ TEST(WebSocket, who_does_not_receive_holds_the_sender_back) {
   });
 }
 
-TEST(WebSocket, a_peer_that_is_gone_is_found_out) {
+TEST(WebSocket, detects_dead_peer) {
   run_served(websocket(echo, {.limits = {.keepalive_interval = 20ms}}), [](Served served) -> Task<> {
     WebSocket alive = co_await WebSocket::connect(ws(served));
     const std::unique_ptr<RawConnection> gone = co_await open_websocket(served.address);
@@ -271,7 +271,7 @@ TEST(WebSocket, a_peer_that_is_gone_is_found_out) {
   });
 }
 
-TEST(WebSocket, goes_over_tls) {
+TEST(WebSocket, works_over_tls) {
   const skerry::testing::CertificateAuthority authority;
   ServerOptions options;
   options.tls = *net::TlsServer::make({.certificates = {authority.issue({})}});
@@ -287,7 +287,7 @@ TEST(WebSocket, goes_over_tls) {
       options);
 }
 
-TEST(WebSocket, an_endpoint_that_does_not_answer_is_passed_over) {
+TEST(WebSocket, skips_unresponsive_endpoint) {
   const auto serve = [](sim::Host& host) -> Task<> {
     Server server(websocket(echo));
     co_await server.listen(host.address(80));
@@ -307,13 +307,13 @@ TEST(WebSocket, an_endpoint_that_does_not_answer_is_passed_over) {
       co_await socket.send("hello");
       EXPECT_TRUE(co_await socket.receive());
     }
-    // The broken one was tried first now and then.
+    // The broken endpoint was sometimes tried first.
     EXPECT_GE(steady_now() - began, 3s);
   });
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(WebSocket, a_client_takes_no_other_answer) {
+TEST(WebSocket, client_rejects_invalid_handshake_response) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     const std::string url = "ws://" + listener->address().to_string() + "/";

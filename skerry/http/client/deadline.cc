@@ -8,13 +8,13 @@ namespace {
 
 using TimePoint = std::chrono::steady_clock::time_point;
 
-/// A deadline that is the client's own, and who kept it waiting.
+/// The client's total deadline, and the server it is waiting for.
 struct TotalDeadline {
   TimePoint at;
   std::chrono::milliseconds limit;
   std::string authority;
 
-  /// The task within the deadline. An earlier failure stays as it is.
+  /// Runs the task under the deadline. Earlier failures pass through unchanged.
   template <class T>
   Task<T> keep(Task<T> task) const {
     Result<T> result = co_await with_deadline(at, std::move(task)).result();

@@ -11,7 +11,7 @@ namespace {
 using namespace skerry::http::testing;
 using namespace std::chrono_literals;
 
-/// The request fails, and its error says all of this.
+/// Expects an error with `code` whose message contains all `parts`.
 void expect_error(const Result<Response>& response, Code code, std::initializer_list<std::string> parts) {
   ASSERT_FALSE(response);
   const std::string text = response.error().to_string();
@@ -19,9 +19,9 @@ void expect_error(const Result<Response>& response, Code code, std::initializer_
   for (const std::string& part : parts) EXPECT_NE(text.find(part), std::string::npos) << text;
 }
 
-TEST(ClientDeadline, a_handshake_that_does_not_end_is_told_from_a_connection_that_does_not_come) {
+TEST(ClientDeadline, distinguishes_handshake_timeout_from_connect_timeout) {
   run_limited([]() -> Task<> {
-    // Its kernel accepts, and nobody answers.
+    // The kernel accepts the connection, but the server never responds.
     auto silent = co_await RawListener::open(any_port());
     const std::string host = silent->address().to_string();
     Client client({.tls_timeout = 20ms});
@@ -31,13 +31,13 @@ TEST(ClientDeadline, a_handshake_that_does_not_end_is_told_from_a_connection_tha
   });
 }
 
-TEST(ClientDeadline, the_first_byte_has_a_limit_that_begins_when_the_request_is_sent) {
+TEST(ClientDeadline, first_byte_timeout_starts_after_request_is_sent) {
   Handler handler = [](Request request) -> Task<Response> {
     const std::string body = co_await request.body.read_all(1 << 20);
     if (body.empty()) co_await sleep(1h);
     co_return text(body);
   };
-  // A body that takes longer to send than the answer may take to come.
+  // A body that takes longer to send than the first-byte timeout.
   class SlowReader final : public BodyReader {
    public:
     Task<std::optional<std::string>> read() override {
@@ -60,7 +60,7 @@ TEST(ClientDeadline, the_first_byte_has_a_limit_that_begins_when_the_request_is_
   });
 }
 
-TEST(ClientDeadline, the_total_limit_holds_for_the_answer_and_for_reading_it) {
+TEST(ClientDeadline, total_timeout_covers_response_head_and_body) {
   Handler handler = [](Request request) -> Task<Response> {
     if (request.target == "/late") co_await sleep(1h);
     if (request.target == "/whole") co_return text("whole");

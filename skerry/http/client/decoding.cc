@@ -5,7 +5,7 @@
 namespace skerry::http::internal {
 namespace {
 
-/// The restored body of a response. That a server sends what is not of its coding is no mistake of the caller's.
+/// A decompressed response body. Invalid compressed data is the server's fault, not the caller's.
 class RestoringReader final : public BodyReader {
  public:
   explicit RestoringReader(Body decoded) : body_(std::move(decoded)) {}
@@ -28,7 +28,7 @@ class RestoringReader final : public BodyReader {
 }  // namespace
 
 bool ask_for_compression(RequestHead& request) {
-  // A part of a compressed body cannot be restored, and a HEAD tells of the body that a GET would get.
+  // A range of a compressed body cannot be decompressed, and HEAD describes the body that GET would return.
   if (request.method == "HEAD" || request.headers.contains("range")) return false;
   if (request.headers.contains("accept-encoding")) return false;
   request.headers.add_validated("accept-encoding", kAllCodings);

@@ -12,7 +12,7 @@ namespace {
 using namespace skerry::http::testing;
 using internal::ContentCoding;
 
-/// "/gzip", "/br", "/zstd": a megabyte in that coding, whatever was asked for; "/cut" half of it; "/asked" what was.
+/// "/gzip", "/br", "/zstd": always 1 MB in that coding. "/cut": half of it. "/asked": echoes Accept-Encoding.
 Task<Response> answer_compressed(Request request) {
   if (request.target == "/asked") co_return text(std::string(request.headers.get("accept-encoding").value_or("-")));
   const bool cut = request.target == "/cut";
@@ -25,7 +25,7 @@ Task<Response> answer_compressed(Request request) {
   co_return std::move(response);
 }
 
-TEST(ClientDecoding, compressed_answers_are_restored_while_they_are_read) {
+TEST(ClientDecoding, decompresses_responses_while_reading) {
   run_served(answer_compressed, [](Served served) -> Task<> {
     Client client({.decompress_bytes_max = 1 << 20});
     for (const std::string coding : {"/gzip", "/br", "/zstd"}) {
@@ -39,7 +39,7 @@ TEST(ClientDecoding, compressed_answers_are_restored_while_they_are_read) {
   });
 }
 
-TEST(ClientDecoding, an_answer_that_becomes_too_large_ends_with_an_error) {
+TEST(ClientDecoding, fails_when_decompressed_response_is_too_large) {
   run_served(answer_compressed, [](Served served) -> Task<> {
     Client client({.decompress_bytes_max = (1 << 20) - 1});
     Response response = co_await client.get(served.url("/gzip"));
@@ -52,7 +52,7 @@ TEST(ClientDecoding, an_answer_that_becomes_too_large_ends_with_an_error) {
   });
 }
 
-TEST(ClientDecoding, an_answer_that_is_cut_off_is_the_servers_fault) {
+TEST(ClientDecoding, truncated_response_is_a_server_error) {
   run_served(answer_compressed, [](Served served) -> Task<> {
     Client client({.decompress_bytes_max = 1 << 20});
     Response response = co_await client.get(served.url("/cut"));
@@ -67,7 +67,7 @@ Task<std::string> read_body(Client& client, Request request) {
   co_return co_await response.body.read_all(1 << 20);
 }
 
-TEST(ClientDecoding, who_says_what_it_takes_gets_it_as_it_is) {
+TEST(ClientDecoding, explicit_accept_encoding_disables_decompression) {
   run_served(answer_compressed, [](Served served) -> Task<> {
     Client restoring({.decompress_bytes_max = 1 << 20});
     EXPECT_EQ(co_await read_body(restoring, served.request("GET", "/asked")), "zstd, br, gzip");

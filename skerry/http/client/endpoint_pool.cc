@@ -16,11 +16,11 @@
 namespace skerry::http::internal {
 namespace {
 
-/// Streams that an HTTP/2 connection is counted on to take before it has said how many.
+/// The assumed stream limit of an HTTP/2 connection until the server announces its own.
 constexpr std::size_t kExpectedStreams = 100;
 constexpr std::string_view kHttp2Protocol = "h2";
 
-/// One step towards a connection, whose error says that it was this step that took too long.
+/// Runs one connection setup step with a timeout. The timeout error names the step.
 Task<std::unique_ptr<net::Stream>> within(std::chrono::milliseconds limit, std::string_view step,
                                           Task<std::unique_ptr<net::Stream>> task) {
   Result<std::unique_ptr<net::Stream>> stream = co_await with_timeout(limit, std::move(task)).result();
@@ -121,7 +121,7 @@ Task<std::shared_ptr<ClientExchange>> EndpointPool::start(const RequestHead* hea
   }
   Waiter waiter{.head = head, .end = end};
   const auto place = waiters_.insert(waiters_.end(), &waiter);
-  // Cancelled, the request must not be started any more.
+  // A cancelled request must not be started later.
   Defer leave([&] {
     if (!waiter.result) {
       waiters_.erase(place);
@@ -153,7 +153,7 @@ void EndpointPool::fail_waiters(const Error& error) {
 }
 
 void EndpointPool::serve_waiters() {
-  // Starting a request changes the slots, which leads back here.
+  // Starting a request changes the slots, which re-enters this function.
   if (std::exchange(serving_waiters_, true)) return;
   while (!waiters_.empty()) {
     ClientProtocol* protocol = free_connection();
@@ -174,7 +174,7 @@ void EndpointPool::connect_as_needed() {
   while (!waiters_.empty() && coming_connections() * (speaks_http2_ ? kExpectedStreams : 1) < waiters_.size() &&
          live_.size() + connecting_ < config_->options.max_connections_per_endpoint) {
     if (is_backing_off()) {
-      // With connections at work, one of them will be free some time.
+      // If there are busy connections, one will eventually become free.
       if (live_.empty() && connecting_ == 0) fail_waiters(mark_retry_safe(Error(*last_failure_)));
       return;
     }
@@ -198,7 +198,7 @@ Task<> EndpointPool::keep_connection(std::shared_ptr<EndpointPool> self) {
 Task<std::unique_ptr<net::Stream>> EndpointPool::reach_server() {
   net::DnsCache& dns = *config_->options.dns;
   std::vector<net::Address> addresses = co_await dns.resolve(endpoint_.address);
-  // Where none of them answers, the host may have moved.
+  // If no address responds, the host may have moved.
   Defer moved([&] { dns.forget(endpoint_.address); });
   std::unique_ptr<net::Stream> stream = co_await net::connect_any(std::move(addresses));
   moved.cancel();
@@ -221,7 +221,7 @@ Task<> EndpointPool::run_connection(std::unique_ptr<net::Stream> stream) {
   const bool http2 = config_->options.protocol == Protocol::kHttp2 || (tls && tls->protocol == kHttp2Protocol);
   speaks_http2_ = http2;
   Connection connection(std::move(stream), config_->options.write_timeout);
-  // The protocol needs its events and these need the protocol: the forwarder breaks the circle.
+  // The protocol and its event handler depend on each other; the forwarder breaks the cycle.
   struct Forward final : ClientConnectionEvents {
     LiveConnection* to = nullptr;
     void on_slots_changed() override {
@@ -242,7 +242,7 @@ Task<> EndpointPool::run_connection(std::unique_ptr<net::Stream> stream) {
     std::erase(live_, &live);
     connection_ended(live);
   });
-  // HTTP/1.1 says nothing before it is asked; that the port is open has to do.
+  // An HTTP/1.1 server never sends first, so an open port counts as alive.
   if (!http2) live.on_alive();
   if (closed_) live.protocol.drain();
   serve_waiters();
@@ -259,7 +259,7 @@ void EndpointPool::connect_failed(const Error& error) {
 }
 
 void EndpointPool::connection_ended(const LiveConnection& connection) {
-  // A server that accepts and then does not speak is as good as none.
+  // A server that accepts but sends nothing counts as down.
   if (!connection.alive && !closed_) {
     back_off();
     last_failure_ = connection.connection.broken(endpoint_.address.to_string() + " closed the connection immediately");

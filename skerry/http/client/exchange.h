@@ -17,10 +17,10 @@ namespace skerry::http::internal {
 
 class ClientExchange;
 
-/// The client's side of a protocol: what an exchange asks of its connection.
+/// The client side of a protocol: the connection operations that an exchange needs.
 class ClientProtocol : public ConnectionProtocol {
  public:
-  /// How many requests the connection takes now, beside those that it has.
+  /// The number of additional requests that the connection can accept now.
   virtual std::size_t free_slots() const = 0;
   /// Sends a request. Precondition: free_slots() > 0. InvalidArgument for a head that cannot be sent.
   virtual Result<> start(std::shared_ptr<ClientExchange> exchange, const RequestHead& head, bool end) = 0;
@@ -29,14 +29,14 @@ class ClientProtocol : public ConnectionProtocol {
   virtual bool has_room(const ClientExchange& exchange) const = 0;
   virtual void end_request(ClientExchange& exchange, Headers trailers) = 0;
   virtual void consumed(ClientExchange& exchange, std::size_t bytes) = 0;
-  /// The request is given up.
+  /// Cancels the request.
   virtual void cancel(ClientExchange& exchange) = 0;
 };
 
-/// What a connection tells its pool.
+/// Callbacks from a connection to its pool.
 class ClientConnectionEvents {
  public:
-  /// There are more free slots than before, or fewer: the pool looks again.
+  /// The number of free slots changed; the pool should recheck it.
   virtual void on_slots_changed() = 0;
   /// The peer has shown that it speaks the protocol.
   virtual void on_alive() = 0;
@@ -45,11 +45,11 @@ class ClientConnectionEvents {
   ~ClientConnectionEvents() = default;
 };
 
-/// Whoever wants to know how exchanges end: the endpoint that they go to.
+/// Observes exchange outcomes. Implemented by the target endpoint.
 class ExchangeObserver {
  public:
   virtual ~ExchangeObserver() = default;
-  /// The response's head came, or the exchange failed before it. Called once.
+  /// Called once, when the response head arrives or the exchange fails before that.
   virtual void on_outcome(const Error* error, int status, std::chrono::nanoseconds latency) = 0;
   /// The exchange is over. Called once, last.
   virtual void on_over() = 0;
@@ -60,43 +60,43 @@ class ClientExchange final : public InboundSource, public std::enable_shared_fro
   explicit ClientExchange(std::shared_ptr<ExchangeObserver> observer)
       : inbound_(this), observer_(std::move(observer)), began_at_(steady_now()) {}
 
-  // The connection's side.
+  // Called by the connection.
 
   void attach(ClientProtocol* protocol) { protocol_ = protocol; }
-  /// For the protocol.
+  /// Opaque data for the protocol's use.
   void* context = nullptr;
   void on_head(ResponseHead head);
   Inbound& inbound() { return inbound_; }
   bool has_head() const { return head_seen_; }
   /// There may be room to write again.
   void notify_room() { room_.notify(); }
-  /// The response is complete. What the writer still writes is dropped.
+  /// The response is complete. Further writes are dropped.
   void complete(Headers trailers);
-  /// The exchange failed; nothing more comes.
+  /// The exchange failed; no further events follow.
   void fail(Error error);
-  /// The request was never begun.
+  /// The request was never started.
   void withdraw() { end_observation(); }
   bool is_over() const { return protocol_ == nullptr; }
 
-  // The side of the tasks.
+  // Called by tasks.
 
   Task<> write(std::string chunk);
   void end(Headers trailers);
-  /// Sends a body that is all here. Does not wait: the memory is taken in any case, and the response may have to be
-  /// read before the server reads on.
+  /// Sends a fully buffered body. Does not wait: the memory is already allocated, and the server may not read further
+  /// until the response is read.
   void send_whole(std::string bytes, Headers trailers);
   Task<ResponseHead> head();
-  /// Waits until the whole body of the request was handed over, or is not wanted any more.
+  /// Waits until the whole request body has been submitted or is no longer needed.
   Task<> request_over();
   Task<std::optional<std::string>> read() { return inbound_.read(); }
-  /// Gives the request up if it is still under way.
+  /// Cancels the request if it is still in flight.
   void abandon(const Error& error);
-  /// Set when the connection, used before, was closed before anything of the response came: the server may well not
-  /// have seen the request.
+  /// Set if a reused connection closed before any response bytes arrived, so the server may not have seen the
+  /// request.
   bool stale = false;
-  /// The task that sends a streamed body: it is cancelled when nobody wants the rest. Null when it has ended.
+  /// The task that sends a streamed body; cancelled if the rest is not needed. Null once finished.
   skerry::internal::Fiber* sender = nullptr;
-  /// Whether the whole response is here: read_all can be spared.
+  /// Whether the whole response has arrived, so read_all can be skipped.
   bool is_complete() const { return completed_; }
 
   void on_consumed(std::size_t bytes) override;

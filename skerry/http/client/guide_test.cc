@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The samples of docs/http.md about the client.
+// The client samples in docs/http.md.
 #include <gtest/gtest.h>
 
 #include "skerry/http/compress.h"

@@ -10,10 +10,10 @@
 namespace skerry::http::internal {
 namespace {
 
-/// Bytes of a body that are kept while nobody reads it; more make the server wait.
+/// The maximum unread body bytes buffered before applying backpressure to the server.
 constexpr std::size_t kMaxBufferedBodyBytes = 128 * 1024;
 
-/// One request after the other.
+/// Handles one request at a time.
 class Http1Client final : public ClientProtocol {
  public:
   Http1Client(Connection& connection, ClientConnectionEvents& events, const ClientSettings& settings)
@@ -42,7 +42,7 @@ class Http1Client final : public ClientProtocol {
   void cancel(ClientExchange& exchange) override;
 
  private:
-  /// False when nothing more is to be read.
+  /// Returns false to stop reading.
   bool take_step(const Http1Step& step);
   void read_held();
   void finish_response();
@@ -59,8 +59,8 @@ class Http1Client final : public ClientProtocol {
   std::string announced_trailers_;
   bool request_ended_ = true;
   bool keep_alive_ = true;
-  /// Nothing of the response has come yet, and the connection served another request before: the server may have closed
-  /// it without having seen this one.
+  /// If the connection is reused and no response bytes have arrived, the server may have closed it without seeing this
+  /// request.
   bool reused_ = false;
   bool response_begun_ = false;
   bool closing_ = false;
@@ -133,7 +133,7 @@ void Http1Client::read_held() {
   std::size_t consumed = 0;
   while (!connection_.is_closing()) {
     if (!exchange_) {
-      // Bytes that answer nothing: whatever they are, the next response would be misread.
+      // Unsolicited bytes would corrupt the next response.
       if (consumed < held_.size()) connection_.close_now();
       break;
     }
@@ -172,7 +172,7 @@ void Http1Client::finish_response() {
   const std::shared_ptr<ClientExchange> exchange = std::exchange(exchange_, nullptr);
   exchange->complete(std::move(parser_.trailers()));
   reused_ = true;
-  // A response that came before the request was sent leaves a connection on which the next one would wait behind it.
+  // If the response arrived before the request was fully sent, the next request would queue behind the rest.
   const bool sent = request_ended_ && connection_.unwritten_bytes() == 0;
   if (!keep_alive_ || !sent || closing_) {
     closing_ = true;
@@ -214,7 +214,7 @@ void Http1Client::cancel(ClientExchange& exchange) {
   if (&exchange != exchange_.get()) return;
   exchange_.reset();
   closing_ = true;
-  // In HTTP/1.1 the end of the connection is the only way to say it (RFC 9112 section 9.5).
+  // HTTP/1.1 can only cancel a request by closing the connection (RFC 9112 section 9.5).
   connection_.close_now();
 }
 

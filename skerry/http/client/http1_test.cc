@@ -23,7 +23,7 @@ Request request_to(const RawListener& listener, std::string method, Body body = 
   return Request(std::move(head), std::move(body));
 }
 
-// Sends the request while `play` is the server; the outcome with the whole body read is in `*outcome`.
+// Sends the request with `play` acting as the server. Stores the result, including the body, in `*outcome`.
 Task<> send_against(Client* client, RawListener* listener, Request request, Play play, Outcome* outcome) {
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([&]() -> Task<> { *outcome = co_await client->send(std::move(request)).result(); });
@@ -31,7 +31,7 @@ Task<> send_against(Client* client, RawListener* listener, Request request, Play
   });
 }
 
-TEST(ClientHttp1, the_request_is_written_as_the_specification_says) {
+TEST(ClientHttp1, serializes_request_per_spec) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client;
@@ -72,7 +72,7 @@ TEST(ClientHttp1, a_body_of_unknown_size_is_sent_in_chunks) {
   });
 }
 
-TEST(ClientHttp1, responses_framed_in_every_way_are_read) {
+TEST(ClientHttp1, reads_all_response_framings) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     const std::vector<std::string> responses{
@@ -101,7 +101,7 @@ TEST(ClientHttp1, responses_framed_in_every_way_are_read) {
   });
 }
 
-TEST(ClientHttp1, a_response_that_is_cut_off_is_an_error_of_its_body) {
+TEST(ClientHttp1, truncated_response_fails_body_read) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client;
@@ -141,7 +141,7 @@ TEST(ClientHttp1, a_malformed_response_is_an_error_and_ends_the_connection) {
   });
 }
 
-TEST(ClientHttp1, bytes_after_a_response_are_not_taken_for_the_next_one) {
+TEST(ClientHttp1, trailing_bytes_are_not_parsed_as_next_response) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client;
@@ -173,7 +173,7 @@ TEST(ClientHttp1, bytes_after_a_response_are_not_taken_for_the_next_one) {
   });
 }
 
-TEST(ClientHttp1, a_server_that_dies_within_the_request_is_unavailable_and_not_safe_to_repeat) {
+TEST(ClientHttp1, server_crash_mid_request_is_unavailable_and_not_retry_safe) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client;
@@ -199,7 +199,7 @@ Task<> close_on_second_request(RawListener* server) {
   co_await connection->receive_through(" / HTTP/1.1");
 }
 
-TEST(ClientHttp1, a_request_that_met_a_closing_connection_is_repeated_when_that_is_harmless) {
+TEST(ClientHttp1, retries_idempotent_request_on_stale_connection) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client;
@@ -211,7 +211,7 @@ TEST(ClientHttp1, a_request_that_met_a_closing_connection_is_repeated_when_that_
           second = co_await client.send(request_to(*listener, method)).result();
         });
         co_await close_on_second_request(listener.get());
-        // A GET is sent again on a new connection; a POST may have been carried out, and is not.
+        // A GET is retried on a new connection; a POST is not, since it may have been executed.
         if (method == "POST") co_return;
         auto connection = co_await listener->accept();
         (void)co_await connection->request();
@@ -223,7 +223,7 @@ TEST(ClientHttp1, a_request_that_met_a_closing_connection_is_repeated_when_that_
   });
 }
 
-TEST(ClientHttp1, a_connection_that_the_server_wants_to_close_is_not_used_again) {
+TEST(ClientHttp1, does_not_reuse_connection_after_connection_close) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client;
@@ -243,7 +243,7 @@ TEST(ClientHttp1, a_connection_that_the_server_wants_to_close_is_not_used_again)
   });
 }
 
-TEST(ClientHttp1, a_response_that_nobody_reads_stops_the_server) {
+TEST(ClientHttp1, unread_response_applies_backpressure) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client;

@@ -10,18 +10,18 @@
 namespace skerry::http::internal {
 namespace {
 
-/// Output made in one go; more is made when that was written.
+/// The maximum output per batch. The next batch is produced once this one is written.
 constexpr std::size_t kMaxOutputBytes = 256 * 1024;
-/// How often streams are looked at that may have stalled.
+/// The interval between checks for stalled streams.
 constexpr std::chrono::milliseconds kTickInterval{5000};
-/// Requests that are cancelled on one connection before it takes no more and ends with those that it has. Servers take
-/// who resets many streams for an attacker, and end its connection, with everybody's requests: nghttp2 after 1000, and
-/// then 33 a second.
+/// The cancellations allowed on a connection before it is drained. Servers treat frequent stream resets as an
+/// attack and close the connection, failing all its requests. nghttp2 allows a burst of 1000, then 33 per
+/// second.
 constexpr RateLimit kMaxCancelled{.burst = 800, .per_second = 25};
 
 using HeldExchange = std::shared_ptr<ClientExchange>;
 
-/// The failure that a reset of the stream means for the request (RFC 9113 section 7 and gRPC's table for it).
+/// Maps a stream reset code to a request error (RFC 9113 section 7 and gRPC's mapping table).
 Error reset_error(Http2Error code) {
   const auto detail = [code](Error error) {
     return std::move(error).with_detail(std::string(kHttp2ErrorDetail),
@@ -60,7 +60,7 @@ class Http2Client final : public ClientProtocol, public Http2Events {
   void on_closed() override;
 
   std::size_t free_slots() const override {
-    // Before the server has said how many streams it takes, more than that could be sent, and be refused.
+    // Streams opened before the server announces its limit could exceed it and be refused.
     return !greeted_ || draining_ || connection_.is_closing() ? 0 : session_.available_streams();
   }
   Result<> start(HeldExchange exchange, const RequestHead& head, bool end) override;
@@ -83,7 +83,7 @@ class Http2Client final : public ClientProtocol, public Http2Events {
   static TimePoint now() { return steady_now(); }
   static Http2Stream* stream_of(const ClientExchange& exchange) { return static_cast<Http2Stream*>(exchange.context); }
   static HeldExchange* exchange_of(Http2Stream& stream) { return static_cast<HeldExchange*>(stream.context); }
-  /// Parts the stream and its exchange.
+  /// Detaches the stream from its exchange.
   static HeldExchange detach(Http2Stream& stream);
   void close_if_done();
 
@@ -94,7 +94,7 @@ class Http2Client final : public ClientProtocol, public Http2Events {
   Keepalive keepalive_;
   skerry::internal::TokenBucket cancelled_{kMaxCancelled.burst, kMaxCancelled.per_second};
   bool draining_ = false;
-  /// The server's first SETTINGS have come.
+  /// The server's first SETTINGS frame has arrived.
   bool greeted_ = false;
 };
 
@@ -113,7 +113,7 @@ Result<> Http2Client::start(HeldExchange exchange, const RequestHead& head, bool
   exchange->context = *stream;
   (*stream)->context = std::make_unique<HeldExchange>(std::move(exchange)).release();
   if (session_.open_streams() == 1) {
-    // The silence while nobody asked for anything does not count.
+    // Time spent with no requests does not count toward the keepalive.
     keepalive_.received(now());
     connection_.set_deadline(std::min(now() + kTickInterval, keepalive_.next()));
   }
@@ -178,7 +178,7 @@ void Http2Client::on_end(Http2Stream& stream) {
   const HeldExchange exchange = detach(stream);
   if (!exchange) return;
   exchange->complete(std::move(stream.trailers()));
-  // A response that is complete before its request makes the rest of that useless.
+  // Once the response is complete, the rest of the request is not needed.
   if (!stream.local_ended()) session_.reset(stream, Http2Error::kCancel);
 }
 
@@ -193,7 +193,7 @@ void Http2Client::on_stream_closed(Http2Stream& stream, Http2Error code) {
 }
 
 void Http2Client::on_goaway(std::int32_t, Http2Error) {
-  // The session closes the streams above the last one; the others go on.
+  // The session closes streams above the last stream ID; the others continue.
   draining_ = true;
   events_.on_slots_changed();
 }

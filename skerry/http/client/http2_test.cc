@@ -38,7 +38,7 @@ void answer(RawHttp2& server, std::int32_t id, int status = 200) {
   EXPECT_TRUE(sent);
 }
 
-TEST(ClientHttp2, a_refused_stream_is_sent_again) {
+TEST(ClientHttp2, retries_refused_stream) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2});
@@ -58,7 +58,7 @@ TEST(ClientHttp2, a_refused_stream_is_sent_again) {
   });
 }
 
-TEST(ClientHttp2, refused_again_and_again_it_gives_up) {
+TEST(ClientHttp2, gives_up_after_repeated_refusals) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2, .max_attempts = 2});
@@ -71,7 +71,7 @@ TEST(ClientHttp2, refused_again_and_again_it_gives_up) {
         server->session.reset(*server->seen(id).stream, Http2Error::kRefusedStream);
       }
       co_await server->flush();
-      // Sends what it has before the connection goes.
+      // Flush pending output before the connection closes.
       co_await eventually([&] { return outcome.has_value(); });
     });
     EXPECT_FALSE(*outcome);
@@ -80,7 +80,7 @@ TEST(ClientHttp2, refused_again_and_again_it_gives_up) {
   });
 }
 
-TEST(ClientHttp2, a_stream_reset_for_another_reason_is_not_sent_again) {
+TEST(ClientHttp2, does_not_retry_other_stream_resets) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2});
@@ -99,7 +99,7 @@ TEST(ClientHttp2, a_stream_reset_for_another_reason_is_not_sent_again) {
   });
 }
 
-TEST(ClientHttp2, a_server_that_dies_within_the_request_is_unavailable_and_not_safe_to_repeat) {
+TEST(ClientHttp2, server_crash_mid_request_is_unavailable_and_not_retry_safe) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2});
@@ -115,7 +115,7 @@ TEST(ClientHttp2, a_server_that_dies_within_the_request_is_unavailable_and_not_s
   });
 }
 
-TEST(ClientHttp2, after_goaway_what_was_not_processed_goes_over_a_new_connection) {
+TEST(ClientHttp2, retries_unprocessed_requests_on_new_connection_after_goaway) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2});
@@ -125,7 +125,7 @@ TEST(ClientHttp2, after_goaway_what_was_not_processed_goes_over_a_new_connection
       scope.go(send_into, &client, http2_request(*listener, "POST", "one"), &first);
       auto old_server = co_await accept_http2(listener.get());
       co_await old_server->until([&] { return old_server->seen(1).ended; });
-      // A GOAWAY that admits to the first request alone, while the second one is on its way.
+      // The GOAWAY covers only the first request, while the second is in flight.
       scope.go(send_into, &client, http2_request(*listener, "POST", "two"), &second);
       old_server->session.finish_shutdown();
       co_await old_server->flush();
@@ -200,7 +200,7 @@ TEST(ClientHttp2, a_cancelled_request_resets_its_stream_and_keeps_the_connection
   });
 }
 
-TEST(ClientHttp2, the_servers_limit_of_streams_is_kept_by_opening_connections) {
+TEST(ClientHttp2, opens_more_connections_at_stream_limit) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2, .max_connections_per_endpoint = 2});
@@ -234,7 +234,7 @@ TEST(ClientHttp2, the_servers_limit_of_streams_is_kept_by_opening_connections) {
   });
 }
 
-TEST(ClientHttp2, a_server_that_is_silent_is_pinged_and_given_up) {
+TEST(ClientHttp2, pings_then_disconnects_silent_server) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2, .keepalive_interval = 10ms, .keepalive_timeout = 20ms});
@@ -251,7 +251,7 @@ TEST(ClientHttp2, a_server_that_is_silent_is_pinged_and_given_up) {
   });
 }
 
-TEST(ClientHttp2, a_server_that_never_says_a_word_is_given_up) {
+TEST(ClientHttp2, times_out_when_server_sends_nothing) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     Client client({.protocol = Protocol::kHttp2, .connect_timeout = 20ms});
@@ -262,8 +262,8 @@ TEST(ClientHttp2, a_server_that_never_says_a_word_is_given_up) {
   });
 }
 
-// A gateway, say, whose own clients go away again and again: the server must not end the connection of all others.
-TEST(ClientHttp2, a_connection_on_which_much_was_cancelled_ends_with_the_requests_that_it_has) {
+// For example, a gateway whose clients keep disconnecting: the server must not close the shared connection.
+TEST(ClientHttp2, drains_connection_after_many_cancellations) {
   Event answered;
   ServerOptions options;
   options.http2.resets = {.burst = 900, .per_second = 1};

@@ -15,22 +15,22 @@ namespace {
 
 constexpr std::string_view kHttps = "https";
 
-/// Whose certificate a request asks for; empty without TLS.
+/// The host name to verify the certificate against; empty without TLS.
 std::string tls_host_of(const std::string& scheme, const std::string& authority) {
   if (scheme != kHttps) return {};
   const Result<Authority> parsed = Authority::parse(authority);
   return parsed ? parsed->host : authority;
 }
 
-/// How requests get from here to whoever answers for the authority, by these options.
+/// Returns the route to the authority's server under these options.
 ClientRoute route_to(const std::string& scheme, const std::string& authority, const ClientOptions& options) {
   const bool https = scheme == kHttps;
   ClientRoute route{.tls_host = tls_host_of(scheme, authority)};
   const Result<Authority> parsed = Authority::parse(authority);
-  // What is no authority is refused when the request is sent.
+  // An invalid authority is rejected when the request is sent.
   if (!parsed) return route;
   route.proxy = options.proxies.choose(https, *parsed);
-  // A proxy can be handed HTTP/1.1 alone.
+  // Only HTTP/1.1 can be sent to a proxy without a tunnel.
   if (route.proxy != nullptr && (https || options.protocol == Protocol::kHttp2)) {
     route.tunnel_to = net::HostPort{parsed->host, parsed->port.value_or(default_port(scheme))}.to_string();
   }
@@ -40,7 +40,7 @@ ClientRoute route_to(const std::string& scheme, const std::string& authority, co
 }  // namespace
 
 Result<std::shared_ptr<ClientPool::Target>> ClientPool::target_of(std::string scheme, const std::string& authority) {
-  // What says nothing is plain HTTP.
+  // The default scheme is plain HTTP.
   if (scheme != kHttps) scheme.clear();
   auto found = targets_.find(std::pair(scheme, authority));
   if (found != targets_.end()) return found->second;
@@ -56,7 +56,7 @@ Result<std::shared_ptr<ClientPool::Target>> ClientPool::target_of(std::string sc
 }
 
 Task<std::shared_ptr<ClientPool::Target>> ClientPool::resolved_target(std::shared_ptr<Target> target) {
-  // Requests that come meanwhile wait here for the first one's answer.
+  // Concurrent requests wait here for the first lookup to finish.
   const Mutex::Guard guard = co_await target->resolving.lock();
   if (target->resolved) co_return std::move(target);
   const Proxy* proxy = target->route.proxy;
@@ -78,7 +78,7 @@ Task<> ClientPool::watch(std::shared_ptr<ClientPool> self, std::shared_ptr<Targe
   target->watcher = skerry::internal::Fiber::current();
   const Defer gone([&] { target->watcher = nullptr; });
   Live<Endpoints>::Watcher watcher = live.watch();
-  // What changed between the first look and now.
+  // Apply any changes since the first lookup.
   self->set_endpoints(*target, live.get());
   while (!self->closed_) self->set_endpoints(*target, co_await watcher.changed());
 }
@@ -97,7 +97,7 @@ std::shared_ptr<EndpointPool> ClientPool::pool_of(Endpoint endpoint, const Clien
     endpoint.address.port = default_port(route.tls_host.empty() ? "http" : kHttps);
   }
   std::shared_ptr<EndpointPool>& pool = pools_[{endpoint.address, route}];
-  // A new tag means that the balancer wants to hear of the endpoint under that.
+  // The balancer expects reports for this endpoint under its new tag.
   if (!pool || pool->endpoint().tag != endpoint.tag) {
     if (pool) pool->close();
     pool = std::make_shared<EndpointPool>(config_, std::move(endpoint), route);
@@ -124,7 +124,7 @@ void ClientPool::forget_idle_targets() {
   std::erase_if(targets_, [](const auto& entry) {
     const Target& target = *entry.second;
     const auto is_idle = [](const std::shared_ptr<EndpointPool>& pool) { return pool->is_idle(); };
-    // Without a watcher it is just being resolved.
+    // A target without a watcher is still being resolved.
     if (target.watcher == nullptr || !std::ranges::all_of(target.pools, is_idle)) return false;
     target.watcher->cancel(skerry::internal::CancelState::kCancelled);
     return true;
@@ -132,7 +132,7 @@ void ClientPool::forget_idle_targets() {
   forget_idle_pools();
 }
 
-// None is closed: a request that is between two attempts may still want it.
+// Does not close the pools: a request between attempts may still need one.
 void ClientPool::forget_idle_pools() {
   std::set<std::shared_ptr<EndpointPool>> used;
   for (const auto& [name, target] : targets_) used.insert(target->pools.begin(), target->pools.end());
@@ -171,7 +171,7 @@ Task<std::shared_ptr<ClientExchange>> ClientPool::start_at(Endpoint endpoint, co
   if (pools_.size() >= kMaxClientTargets) {
     co_return Error::resource_exhausted("the HTTP client has reached its limit of {} endpoints", pools_.size());
   }
-  // Who chooses the endpoint wants no proxy.
+  // An explicit endpoint bypasses the proxy.
   const ClientRoute route{.tls_host = tls_host_of(head->scheme, head->authority)};
   const auto found = pools_.find({endpoint.address, route});
   std::shared_ptr<EndpointPool> pool = found != pools_.end() ? found->second : pool_of(std::move(endpoint), route);

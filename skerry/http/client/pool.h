@@ -25,7 +25,7 @@ class ClientPool final : public std::enable_shared_from_this<ClientPool> {
 
   /// Starts a request on one of the authority's endpoints, skipping unreachable ones. `head` must outlive the task.
   Task<std::shared_ptr<ClientExchange>> start(const RequestHead* head, bool end);
-  /// The same on a given endpoint.
+  /// Like `start`, but on the given endpoint.
   Task<std::shared_ptr<ClientExchange>> start_at(Endpoint endpoint, const RequestHead* head, bool end);
   void close();
   std::vector<ClientEndpoint> describe() const;
@@ -34,7 +34,7 @@ class ClientPool final : public std::enable_shared_from_this<ClientPool> {
   std::shared_ptr<RetryBudget> retry_budget(const RequestHead& head);
 
  private:
-  /// The endpoints of one authority, by one scheme.
+  /// The endpoints for one scheme and authority.
   struct Target {
     std::string authority;
     ClientRoute route;
@@ -61,7 +61,7 @@ class ClientPool final : public std::enable_shared_from_this<ClientPool> {
   std::optional<std::size_t> pick(const Target& target, std::optional<std::size_t> avoid);
 
   const std::shared_ptr<const ClientConfig> config_;
-  /// By scheme and authority.
+  /// Keyed by scheme and authority.
   std::map<std::pair<std::string, std::string>, std::shared_ptr<Target>> targets_;
   /// Keyed by address and route, so that a connection verified for one host name is not reused for another.
   std::map<std::pair<net::HostPort, ClientRoute>, std::shared_ptr<EndpointPool>> pools_;

@@ -17,7 +17,7 @@ using testing::run_served;
 using testing::Served;
 using namespace std::chrono_literals;
 
-// A handler that counts the requests in it and holds them until told otherwise.
+// A handler that counts in-flight requests and blocks them until released.
 struct PoolGate {
   Event open;
   std::atomic<int> inside = 0;
@@ -59,7 +59,7 @@ TEST(ClientPool, requests_wait_when_all_connections_are_busy) {
   });
 }
 
-TEST(ClientPool, more_waiting_requests_than_allowed_are_refused) {
+TEST(ClientPool, rejects_requests_when_wait_queue_is_full) {
   PoolGate gate;
   run_served(gate.handler(), [&](Served served) -> Task<> {
     Client client({.max_connections_per_endpoint = 1, .max_waiting_requests = 2});
@@ -100,7 +100,7 @@ TEST(ClientPool, a_request_that_is_cancelled_while_it_waits_is_never_sent) {
   });
 }
 
-TEST(ClientPool, after_the_server_comes_back_requests_reach_it_again) {
+TEST(ClientPool, reconnects_after_server_restart) {
   run_limited([]() -> Task<> {
     const Handler handler = [](Request) -> Task<Response> { co_return text("here"); };
     for (const Protocol protocol : {Protocol::kHttp1, Protocol::kHttp2}) {
@@ -113,7 +113,7 @@ TEST(ClientPool, after_the_server_comes_back_requests_reach_it_again) {
       co_await server->stop(1s);
       const Result<Response> down = co_await client.get(url).result();
       EXPECT_FALSE(down);
-      // Within the pause the answer is given without a try to connect.
+      // During backoff, requests fail without a connection attempt.
       const Result<Response> backing_off = co_await client.get(url).result();
       EXPECT_FALSE(backing_off);
       if (!backing_off) EXPECT_TRUE(is_retry_safe(backing_off.error()));
@@ -131,10 +131,10 @@ TEST(ClientPool, after_the_server_comes_back_requests_reach_it_again) {
   });
 }
 
-TEST(ClientPool, a_failing_endpoint_is_tried_ever_more_rarely) {
+TEST(ClientPool, backs_off_from_failing_endpoint) {
   int accepted = 0;
   sim::Simulation simulation;
-  // HTTP/2 to somebody who hangs up at once: the connection is made, and is none.
+  // An HTTP/2 server that closes immediately: the connection succeeds but is unusable.
   simulation.add_host("server", [&](sim::Host& host) -> Task<> {
     const std::unique_ptr<net::Listener> listener = co_await net::Listener::open({host.address(80), nullptr});
     while (true) {
@@ -157,7 +157,7 @@ TEST(ClientPool, a_failing_endpoint_is_tried_ever_more_rarely) {
   EXPECT_EQ(accepted, 4);
 }
 
-// Says which server it is.
+// Responds with the server's name.
 Handler named_handler(std::string name) {
   return Handler([name](Request) -> Task<Response> {
     return [](std::string who) -> Task<Response> { co_return text(who); }(name);
@@ -199,7 +199,7 @@ TEST(ClientPool, requests_follow_the_resolver) {
       EXPECT_EQ(who, "one");
       resolver->set("shop", {servers.second});
       while (who != "two") who = co_await who_answers(&client);
-      // Its connection to the one that has left is closed.
+      // The connection to the removed endpoint is closed.
       co_await eventually([&] { return servers.one.counters().open_connections == 0; });
       resolver->set("shop", {});
       Result<std::string> nobody = who;
@@ -211,7 +211,7 @@ TEST(ClientPool, requests_follow_the_resolver) {
   });
 }
 
-TEST(ClientPool, requests_are_spread_and_go_around_an_endpoint_that_is_down) {
+TEST(ClientPool, balances_requests_and_skips_down_endpoint) {
   run_limited([]() -> Task<> {
     TwoServers servers;
     co_await TwoServers::start(&servers);
@@ -233,7 +233,7 @@ TEST(ClientPool, requests_are_spread_and_go_around_an_endpoint_that_is_down) {
   });
 }
 
-// Writes down what it is told.
+// Records the calls it receives.
 class RecordingBalancer final : public Balancer {
  public:
   std::optional<std::size_t> pick(const Endpoints& endpoints, const std::vector<EndpointState>& states,
@@ -250,7 +250,7 @@ class RecordingBalancer final : public Balancer {
   std::vector<int> statuses;
 };
 
-TEST(ClientPool, the_balancer_hears_how_requests_end) {
+TEST(ClientPool, reports_request_outcomes_to_balancer) {
   Handler handler = [](Request request) -> Task<Response> {
     if (request.target == "/slow") co_await sleep(1h);
     co_return text("x", request.target == "/bad" ? 503 : 200);
@@ -268,7 +268,7 @@ TEST(ClientPool, the_balancer_hears_how_requests_end) {
   });
 }
 
-TEST(ClientPool, hosts_without_a_connection_are_forgotten_when_there_are_too_many) {
+TEST(ClientPool, evicts_hosts_without_connections_over_limit) {
   run_served(named_handler("shop"), [](Served served) -> Task<> {
     auto resolver = std::make_shared<StaticResolver>();
     const Endpoint server{.address = {served.address.ip(), served.address.port()}};
@@ -285,7 +285,7 @@ TEST(ClientPool, hosts_without_a_connection_are_forgotten_when_there_are_too_man
     }
     Response late = co_await client.get("http://late/");
     EXPECT_EQ(co_await late.body.read_all(10), "shop");
-    // The first one was not forgotten: its connection still serves.
+    // The first host was not evicted: its connection is reused.
     EXPECT_EQ(co_await who_answers(&client), "shop");
     EXPECT_EQ(served.server.counters().connections, 1U);
   });
@@ -293,13 +293,13 @@ TEST(ClientPool, hosts_without_a_connection_are_forgotten_when_there_are_too_man
 
 Task<std::vector<net::Address>> addresses_of(std::vector<net::Address> addresses) { co_return std::move(addresses); }
 
-TEST(ClientPool, a_name_is_looked_up_once_and_the_address_that_answers_is_taken) {
+TEST(ClientPool, resolves_name_once_and_uses_reachable_address) {
   run_served(named_handler("shop"), [](Served served) -> Task<> {
     int look_ups = 0;
     net::DnsCacheOptions options;
     options.look_up = [&](const net::HostPort& target) {
       ++look_ups;
-      // Nobody listens at the first one.
+      // Nothing listens on the first address.
       return addresses_of({*net::Address::from_ip("127.0.0.2", target.port), served.address});
     };
     const auto dns = std::make_shared<net::DnsCache>(std::move(options));
@@ -313,7 +313,7 @@ TEST(ClientPool, a_name_is_looked_up_once_and_the_address_that_answers_is_taken)
   });
 }
 
-TEST(ClientPool, a_given_endpoint_is_used_whatever_the_authority_says) {
+TEST(ClientPool, explicit_endpoint_overrides_authority) {
   run_limited([]() -> Task<> {
     TwoServers servers;
     co_await TwoServers::start(&servers);

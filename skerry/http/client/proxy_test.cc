@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The client through a proxy, which this test plays itself.
+// Tests the client against a fake proxy.
 #include <gtest/gtest.h>
 
 #include "skerry/async/scope.h"
@@ -20,7 +20,7 @@ ClientOptions through(const net::Address& proxy) {
   return options;
 }
 
-TEST(ClientProxy, a_request_for_http_is_handed_to_the_proxy_with_its_whole_uri) {
+TEST(ClientProxy, sends_http_request_to_proxy_with_absolute_uri) {
   run_limited([]() -> Task<> {
     auto proxy = co_await RawListener::open(any_port());
     Client client(through(proxy->address()));
@@ -43,7 +43,7 @@ TEST(ClientProxy, a_request_for_http_is_handed_to_the_proxy_with_its_whole_uri) 
   });
 }
 
-/// Carries bytes one way until the end.
+/// Copies bytes in one direction until EOF.
 Task<> carry(net::Stream* from, net::Stream* to) {
   std::array<char, 16 * 1024> buffer;
   while (true) {
@@ -54,7 +54,7 @@ Task<> carry(net::Stream* from, net::Stream* to) {
   }
 }
 
-/// Opens one tunnel as a proxy does, and gives what it was asked.
+/// Acts as a proxy for one tunnel and records the request in `*asked`.
 Task<> open_one_tunnel(RawListener* proxy, net::Address server, std::string* asked) {
   auto connection = co_await proxy->accept();
   *asked = co_await connection->receive_through("\r\n\r\n");
@@ -68,7 +68,7 @@ Task<> open_one_tunnel(RawListener* proxy, net::Address server, std::string* ask
   });
 }
 
-TEST(ClientProxy, https_goes_through_a_tunnel_that_the_proxy_cannot_look_into) {
+TEST(ClientProxy, https_uses_opaque_tunnel) {
   const skerry::testing::CertificateAuthority authority;
   ServerOptions options;
   options.tls = *net::TlsServer::make({.certificates = {authority.issue({.names = {"shop.test"}})}});
@@ -95,7 +95,7 @@ TEST(ClientProxy, https_goes_through_a_tunnel_that_the_proxy_cannot_look_into) {
       options);
 }
 
-TEST(ClientProxy, a_websocket_goes_through_a_tunnel_without_tls_too) {
+TEST(ClientProxy, websocket_uses_tunnel_even_without_tls) {
   const Handler handler = websocket([](WebSocket& socket) -> Task<> { co_await socket.send("hello"); });
   run_served(handler, [](Served served) -> Task<> {
     auto proxy = co_await RawListener::open(any_port());
@@ -111,7 +111,7 @@ TEST(ClientProxy, a_websocket_goes_through_a_tunnel_without_tls_too) {
   });
 }
 
-TEST(ClientProxy, a_proxy_that_refuses_is_told_from_a_server_that_does) {
+TEST(ClientProxy, distinguishes_proxy_rejection_from_server_rejection) {
   run_limited([]() -> Task<> {
     auto proxy = co_await RawListener::open(any_port());
     Client client(through(proxy->address()));
@@ -132,12 +132,12 @@ TEST(ClientProxy, a_proxy_that_refuses_is_told_from_a_server_that_does) {
   });
 }
 
-TEST(ClientProxy, excepted_hosts_are_reached_directly) {
+TEST(ClientProxy, excluded_hosts_bypass_proxy) {
   const Handler handler = [](Request request) -> Task<Response> { co_return text(request.target); };
   run_served(handler, [](Served served) -> Task<> {
     auto resolver = std::make_shared<StaticResolver>();
     resolver->set("direct", {{.address = {served.address.ip(), served.address.port()}}});
-    // Nobody listens there.
+    // Nothing listens on this port.
     ClientOptions options = through(*net::Address::from_ip("127.0.0.1", 1));
     options.resolver = resolver;
     Client client(options);

@@ -5,10 +5,10 @@
 namespace skerry::http::internal {
 namespace {
 
-/// The most of a redirect's own body that is read, so that its connection can serve the next request.
+/// The maximum bytes of a redirect body that are drained so that the connection can be reused.
 constexpr std::size_t kMaxDrainedBytes = 16 * 1024;
 
-/// Whether the next request is a GET, whatever this one was (RFC 9110 section 15.4, as browsers have it).
+/// Whether the redirect changes the method to GET (RFC 9110 section 15.4, matching browsers).
 bool becomes_get(std::string_view method, int status) {
   if (status == 303) return method != "GET" && method != "HEAD";
   return method == "POST" && (status == 301 || status == 302);
@@ -16,7 +16,7 @@ bool becomes_get(std::string_view method, int status) {
 
 bool is_same_origin(const Uri& a, const Uri& b) { return a.scheme == b.scheme && a.host == b.host && a.port == b.port; }
 
-/// Turns the request into the one that the response asks for.
+/// Rewrites the request to follow the redirect.
 Result<> redirect(Request& request, bool has_body, const Response& response, const RedirectPolicy& policy) {
   const std::string_view location = response.headers.get("location").value_or("");
   const auto refuse = [&](std::string_view why) {

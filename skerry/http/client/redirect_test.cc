@@ -10,7 +10,7 @@ namespace {
 
 using namespace skerry::http::testing;
 
-/// Redirects from "/STATUS/LOCATION" to LOCATION; elsewhere it tells what has come.
+/// Redirects "/STATUS/LOCATION" to LOCATION; describes any other request.
 Task<Response> redirect_or_describe(Request request) {
   const std::string_view target = request.target;
   if (target.starts_with("/3")) {
@@ -36,7 +36,7 @@ Request with_fields(Request request) {
   return request;
 }
 
-TEST(ClientRedirect, the_method_becomes_get_where_browsers_make_it_so) {
+TEST(ClientRedirect, changes_method_to_get_like_browsers) {
   run_served(redirect_or_describe, [](Served served) -> Task<> {
     Client client;
     for (const std::string status : {"301", "302", "303"}) {
@@ -50,12 +50,12 @@ TEST(ClientRedirect, the_method_becomes_get_where_browsers_make_it_so) {
     Request put = with_fields(served.request("PUT", "/302//there", "body"));
     EXPECT_EQ(co_await follow(client, std::move(put)), "PUT /there body type=text/plain key=secret");
     EXPECT_EQ(co_await follow(client, served.request("PUT", "/303//there", "body")), "GET /there  type=- key=-");
-    // All of it went over one connection.
+    // All requests used one connection.
     EXPECT_EQ(served.server.counters().connections, 1U);
   });
 }
 
-TEST(ClientRedirect, credentials_stay_with_the_origin_that_they_are_for) {
+TEST(ClientRedirect, strips_credentials_on_cross_origin_redirect) {
   run_served(redirect_or_describe, [](Served served) -> Task<> {
     auto resolver = std::make_shared<StaticResolver>();
     const Endpoints here{{.address = {served.address.ip(), served.address.port()}}};
@@ -67,13 +67,13 @@ TEST(ClientRedirect, credentials_stay_with_the_origin_that_they_are_for) {
     const auto get = [](std::string target) { return Request({.target = std::move(target), .authority = "mine"}); };
     EXPECT_EQ(co_await follow(client, get("/302/http://mine/a")), "GET /a  type=- key=default");
     EXPECT_EQ(co_await follow(client, get("/302/http://other/a")), "GET /a  type=- key=-");
-    // Not given back to who sends the request home again either.
+    // A redirect back to the first origin does not restore the credentials.
     EXPECT_EQ(co_await follow(client, get("/302/http://other/302/http://mine/a")), "GET /a  type=- key=-");
     EXPECT_EQ(co_await follow(client, with_fields(get("/302/http://other/a"))), "GET /a  type=text/plain key=-");
   });
 }
 
-TEST(ClientRedirect, more_redirects_than_allowed_are_an_error_and_none_are_followed_if_so_asked) {
+TEST(ClientRedirect, enforces_redirect_limit_and_can_be_disabled) {
   run_served(redirect_or_describe, [](Served served) -> Task<> {
     Client two({.redirects = {.max = 2}});
     EXPECT_EQ(co_await follow(two, served.request("GET", "/302//302//a")), "GET /a  type=- key=-");
@@ -104,7 +104,7 @@ TEST(ClientRedirect, a_streamed_body_is_not_sent_twice) {
   });
 }
 
-TEST(ClientRedirect, no_redirect_leads_from_https_to_http_unless_allowed) {
+TEST(ClientRedirect, rejects_https_downgrade_unless_allowed) {
   const skerry::testing::CertificateAuthority authority;
   ServerOptions options;
   options.tls = *net::TlsServer::make({.certificates = {authority.issue({})}});
@@ -124,7 +124,7 @@ TEST(ClientRedirect, no_redirect_leads_from_https_to_http_unless_allowed) {
   });
 }
 
-TEST(ClientRedirect, a_failure_after_a_redirect_is_not_safe_to_repeat) {
+TEST(ClientRedirect, failure_after_redirect_is_not_retry_safe) {
   run_served(redirect_or_describe, [](Served served) -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     const std::string nobody = "http://" + listener->address().to_string() + "/";

@@ -9,7 +9,7 @@
 namespace skerry::http::internal {
 namespace {
 
-/// What stands for an answer that may be another one next time; nullopt for any other answer.
+/// Returns the error for a response with a retryable status, otherwise nullopt.
 std::optional<Error> passing_refusal(const Response& response) {
   if (response.status != 429 && response.status != 502 && response.status != 503 && response.status != 504) {
     return std::nullopt;
@@ -19,17 +19,17 @@ std::optional<Error> passing_refusal(const Response& response) {
   return pause ? retry_after(*pause, std::move(refused)) : std::move(refused);
 }
 
-/// The attempts of one request, and what is known after them.
+/// The retry state of one request.
 class Attempts {
  public:
-  /// Both outlive this.
+  /// Both arguments must outlive this object.
   Attempts(const ClientCall& call, const Request& request)
       : call_(call),
         request_(request),
         repeatable_(is_idempotent(request.method)),
         budget_(call.pool->retry_budget(request)) {}
 
-  /// The client's policy, for a request that may be sent again whatever came of it, or only if no server has seen it.
+  /// The client's policy, adjusted for whether the request is always retryable or only if no server saw it.
   RetryPolicy policy() const {
     RetryPolicy policy = *call_.options().retry;
     if (policy.budget == nullptr) policy.budget = budget_.get();
@@ -47,7 +47,7 @@ class Attempts {
     co_return *std::move(refused);
   }
 
-  /// What the caller gets when there is no better answer: the last one, or the failure.
+  /// The result once retries stop: the last response, or else the error.
   Result<Response> give_up(Error last) {
     if (refusal_) return *std::move(refusal_);
     return fail(maybe_processed_ ? after_attempt(std::move(last)) : std::move(last));

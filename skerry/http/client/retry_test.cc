@@ -34,7 +34,7 @@ ClientOptions patient(RetryPolicy policy = {}) {
   return options;
 }
 
-TEST(ClientRetry, a_request_that_may_be_repeated_is_until_the_answer_is_a_better_one) {
+TEST(ClientRetry, retries_idempotent_request_until_success) {
   for (const int status : {429, 502, 503, 504}) {
     Moody server{.refusals = 2, .status = status};
     run_served(server.handler(), [&](Served served) -> Task<> {
@@ -47,7 +47,7 @@ TEST(ClientRetry, a_request_that_may_be_repeated_is_until_the_answer_is_a_better
   }
 }
 
-TEST(ClientRetry, the_last_answer_is_given_when_the_tries_are_used_up) {
+TEST(ClientRetry, returns_last_response_when_attempts_are_exhausted) {
   Moody server{.refusals = 100};
   run_served(server.handler(), [&](Served served) -> Task<> {
     Client client(patient());
@@ -58,7 +58,7 @@ TEST(ClientRetry, the_last_answer_is_given_when_the_tries_are_used_up) {
   });
 }
 
-TEST(ClientRetry, what_the_server_may_have_done_is_not_repeated) {
+TEST(ClientRetry, does_not_retry_possibly_executed_request) {
   Moody server{.refusals = 100};
   run_served(server.handler(), [&](Served served) -> Task<> {
     Client client(patient());
@@ -76,7 +76,7 @@ TEST(ClientRetry, what_the_server_may_have_done_is_not_repeated) {
   });
 }
 
-TEST(ClientRetry, the_server_says_when_to_come_again) {
+TEST(ClientRetry, honors_retry_after) {
   Moody server{.refusals = 1, .retry_after = "1"};
   run_served(server.handler(), [&](Served served) -> Task<> {
     Client client(patient());
@@ -84,7 +84,7 @@ TEST(ClientRetry, the_server_says_when_to_come_again) {
     const Response response = co_await client.get(served.url("/"));
     EXPECT_EQ(response.status, 200);
     EXPECT_GE(steady_now() - began, 1s);
-    // Who has less time gets the refusal at once.
+    // A caller with a shorter deadline gets the rejection immediately.
     server.asked = 0;
     const Response refused = co_await with_timeout(500ms, client.get(served.url("/")));
     EXPECT_EQ(refused.status, 503);
@@ -92,7 +92,7 @@ TEST(ClientRetry, the_server_says_when_to_come_again) {
   });
 }
 
-TEST(ClientRetry, a_server_that_refuses_everything_is_asked_ever_less) {
+TEST(ClientRetry, throttles_retries_when_server_rejects_everything) {
   Moody server{.refusals = 1'000'000};
   run_served(server.handler(), [&](Served served) -> Task<> {
     Client client(patient());
@@ -101,7 +101,7 @@ TEST(ClientRetry, a_server_that_refuses_everything_is_asked_ever_less) {
   });
 }
 
-TEST(ClientRetry, a_post_that_no_server_has_seen_is_repeated) {
+TEST(ClientRetry, retries_post_that_reached_no_server) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());
     const net::Address address = listener->address();

@@ -16,9 +16,9 @@ namespace skerry::http::internal {
 /// Where the requests of one call go.
 struct ClientCall {
   std::shared_ptr<ClientPool> pool;
-  /// Set by callers that choose by themselves.
+  /// Set by callers that choose the endpoint themselves.
   std::optional<net::HostPort> endpoint = std::nullopt;
-  /// Whether redirects are followed: not to where the caller has chosen an endpoint.
+  /// Whether to follow redirects. Off if the caller chose an endpoint.
   bool follows = !endpoint;
 
   const ClientOptions& options() const { return pool->options(); }
@@ -26,57 +26,57 @@ struct ClientCall {
   Task<std::shared_ptr<ClientExchange>> start(const RequestHead* head, bool end) const;
 };
 
-/// All that Client::send promises.
+/// Implements Client::send.
 Task<Response> send(ClientCall call, Request request);
 
-/// Sends the request, again where no server has looked at it, and follows redirects if the call does.
+/// Sends the request, resends it if no server processed it, and follows redirects if enabled.
 Task<Response> send_once(ClientCall call, Request request);
 
-/// `send_with_retries` if the options have a policy for that, else `send_once`.
+/// Calls `send_with_retries` if a retry policy is set, otherwise `send_once`.
 Task<Response> send_by_policy(ClientCall call, Request request);
 
-/// What is left of the response as a body, in which the exchange lives on.
+/// Returns the rest of the response as a body that keeps the exchange alive.
 Body body_of(std::shared_ptr<ClientExchange> exchange, const Headers& headers);
 
-/// The error of a request that was given up.
+/// The error for an abandoned request.
 Error abandoned();
 
-/// The last error of a request that an earlier attempt may have brought to a server: not safe to repeat, whatever
-/// became of the last attempt.
+/// The final error of a request whose earlier attempt may have reached a server. Never retry-safe, regardless of how
+/// the last attempt failed.
 Error after_attempt(Error error);
 
-/// A copy of a request whose body is all here.
+/// Copies a request with a fully buffered body.
 Request copy_of(const Request& request);
 
-/// Whether a request of this method may be sent twice to the effect of once (RFC 9110 section 9.2.2).
+/// Whether the method is idempotent (RFC 9110 section 9.2.2).
 bool is_idempotent(std::string_view method);
 
-// client_redirect.cc
+// redirect.cc
 
-/// Whether the response sends the request on to somewhere else.
+/// Whether the response is a redirect.
 bool is_redirect(const ResponseHead& response);
-/// Goes where the response says, and on from there, within the client's RedirectPolicy. `has_body`: the request still
-/// has the body that it was sent with.
+/// Follows the redirect chain within the client's RedirectPolicy. `has_body`: the request still holds its original
+/// body.
 Task<Response> follow_redirects(ClientCall call, Request request, bool has_body, Response response);
 
-// client_decoding.cc
+// decoding.cc
 
-/// Asks for a compressed answer if the caller has not said what it takes; gives whether it did.
+/// Adds Accept-Encoding unless the caller set it. Returns whether it was added.
 bool ask_for_compression(RequestHead& request);
-/// Restores the body if it is compressed. The headers then tell of a body that was sent as it is.
+/// Decompresses the body if needed, and updates the headers to describe an uncompressed body.
 void restore_compressed(Response& response, std::uint64_t bytes_max);
 
-// client_deadline.cc
+// deadline.cc
 
-/// Waits for the response's head, for `first_byte_timeout` from now.
+/// Waits up to `first_byte_timeout` for the response head.
 Task<ResponseHead> head_in_time(std::shared_ptr<ClientExchange> exchange, std::string authority,
                                 std::chrono::milliseconds first_byte_timeout);
-/// What `send` does but for the limit, within `total_timeout`, which the response's body keeps to as well.
+/// Sends the request under `total_timeout`, which also covers the response body.
 Task<Response> send_in_time(ClientCall call, Request request);
 
-// client_retry.cc
+// retry.cc
 
-/// `send_once`, again and again by the policy of `ClientOptions::retry`.
+/// Retries `send_once` according to `ClientOptions::retry`.
 Task<Response> send_with_retries(ClientCall call, Request request);
 
 }  // namespace skerry::http::internal

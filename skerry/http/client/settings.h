@@ -15,13 +15,13 @@ namespace skerry::http::internal {
 struct ClientSettings {
   Http1Limits http1;
   Http2Options http2;
-  /// For the server's first words.
+  /// The timeout for the server's first bytes.
   std::chrono::milliseconds connect_timeout{0};
   std::chrono::milliseconds idle_timeout{0};
   std::chrono::milliseconds keepalive_interval{0};
   std::chrono::milliseconds keepalive_timeout{0};
   std::size_t write_buffer_bytes = 0;
-  /// The proxy that is handed the requests; null: they go to their server.
+  /// The proxy to send requests to; null for a direct connection.
   const Proxy* proxy = nullptr;
 };
 

@@ -15,10 +15,10 @@ namespace {
 
 constexpr std::size_t kReadBytes = 4096;
 
-/// What lies between here and each endpoint of one authority.
+/// The proxy and TLS settings for the endpoints of one authority.
 struct Way {
   const Proxy* proxy = nullptr;
-  /// Whose certificate is asked for; empty: no TLS.
+  /// The host name to verify the certificate against; empty without TLS.
   std::string tls_host = {};
   net::TlsClient* tls = nullptr;
 };
@@ -34,7 +34,7 @@ Result<Way> way_to(const RequestHead& head, const UpgradeRoute& route) {
   return way;
 }
 
-/// The connection before TLS. A proxy does not understand what follows, so it opens a tunnel (RFC 6455 section 4.1).
+/// Connects, without TLS. A proxy cannot parse the upgraded protocol, so use a tunnel (RFC 6455 section 4.1).
 Task<std::unique_ptr<net::Stream>> reach(net::HostPort address, const Proxy* proxy) {
   if (proxy == nullptr) co_return co_await net::connect(std::move(address));
   std::unique_ptr<net::Stream> stream = co_await net::connect(proxy->address);
@@ -46,7 +46,7 @@ Task<std::unique_ptr<net::Stream>> connect_to(net::HostPort address, Way way) {
   if (address.port == 0 && !address.is_unix()) address.port = default_port(secure ? "https" : "http");
   std::unique_ptr<net::Stream> stream = co_await reach(std::move(address), way.proxy);
   if (!secure) co_return std::move(stream);
-  // HTTP/2 has another way to upgrade, which few servers know.
+  // HTTP/2 has a different upgrade mechanism, which few servers support.
   if (way.tls != nullptr) co_return co_await way.tls->connect(std::move(stream), std::move(way.tls_host), {"http/1.1"});
   const std::shared_ptr<net::TlsClient> system = net::TlsClient::with_system_authorities();
   co_return co_await system->connect(std::move(stream), std::move(way.tls_host), {"http/1.1"});
@@ -56,7 +56,7 @@ Task<std::unique_ptr<net::Stream>> connect_to(net::HostPort address, Way way) {
 Task<std::unique_ptr<net::Stream>> connect_to_one(const RequestHead* head, UpgradeRoute route) {
   const Way way = co_await way_to(*head, route);
   AuthorityResolver names;
-  // Names are the proxy's to resolve.
+  // The proxy resolves names.
   Resolver* resolver = route.resolver != nullptr && way.proxy == nullptr ? route.resolver : &names;
   const Live<Endpoints> live = co_await resolver->resolve(head->authority);
   const std::shared_ptr<const Endpoints> endpoints = live.get();

@@ -17,30 +17,30 @@
 
 namespace skerry::http::internal {
 
-/// How to get to who answers. What is null stands for nothing special: names are looked up in the DNS, the system's
-/// authorities trusted, no proxy is used. All of it must stay until the task has ended.
+/// How to reach the server. Null members select the defaults: DNS lookup, the system's CAs and no proxy. All referenced
+/// objects must outlive the task.
 struct UpgradeRoute {
   Resolver* resolver = nullptr;
   net::TlsClient* tls = nullptr;
   const ProxyOptions* proxies = nullptr;
-  /// For the connection to an endpoint, TLS included, before the next one is tried. The last one has the caller's time.
+  /// The connect timeout per endpoint, including TLS. The last endpoint uses the caller's deadline.
   std::chrono::milliseconds connect_timeout{3'000};
 };
 
-/// The largest body of an answer that refuses an upgrade, in bytes.
+/// The maximum body size of a response that rejects an upgrade, in bytes.
 inline constexpr std::size_t kMaxRefusalBytes = std::size_t{64} * 1024;
 
 struct UpgradeAnswer {
   /// Complete, with its body.
   Response response;
-  /// Behind the response, but for `first_bytes`.
+  /// Positioned after the response and `first_bytes`.
   std::unique_ptr<net::Stream> stream;
   std::string first_bytes;
 };
 
-/// Connects to one of the endpoints of the request's authority, over TLS where its scheme is https and through a tunnel
-/// where there is a proxy, and asks for what its Upgrade field says. Any status is a success. UNAVAILABLE when no
-/// endpoint can be reached.
+/// Connects to an endpoint of the request's authority, using TLS for https and a tunnel if there is a proxy, and
+/// requests the protocol in the Upgrade header. Succeeds for any response status. Fails with UNAVAILABLE if no endpoint
+/// is reachable.
 Task<UpgradeAnswer> request_upgrade(RequestHead head, UpgradeRoute route);
 
 }  // namespace skerry::http::internal

@@ -23,7 +23,7 @@ inline constexpr std::string_view kAllCodings = "zstd, br, gzip";
 
 /// "gzip", "br", "zstd".
 std::string_view coding_name(ContentCoding coding);
-/// Without regard to case; "x-gzip" is gzip. Nullopt for any other.
+/// Case-insensitive; "x-gzip" means gzip. Returns nullopt for an unknown name.
 std::optional<ContentCoding> coding_from_name(std::string_view name);
 
 /// Chooses by the weights in Accept-Encoding (section 12.5.3); ties prefer zstd, then br, then gzip. Returns nullopt

@@ -14,14 +14,14 @@ namespace {
 
 Error cut_off() { return Error::unavailable("the file was truncated while it was being sent"); }
 
-/// Whether the byte is in memory. File systems that cannot tell are taken to be memory themselves.
+/// Whether the byte is in the page cache. File systems that cannot report this are assumed to be in-memory.
 bool is_cached(int fd, std::uint64_t offset) {
   char byte = 0;
   const iovec part{&byte, 1};
   return ::preadv2(fd, &part, 1, static_cast<off_t>(offset), RWF_NOWAIT) >= 0 || errno != EAGAIN;
 }
 
-/// Reads the range, however long the disk takes.
+/// Reads the range, blocking on disk I/O if necessary.
 Result<std::string> read_blocking(int fd, std::uint64_t offset, std::size_t size) {
   std::string bytes(size, '\0');
   std::size_t read = 0;
@@ -85,7 +85,7 @@ Task<std::optional<net::FileSlice>> FileReader::read_slice() {
   Part* part = current();
   if (part == nullptr) co_return std::nullopt;
   const net::FileSlice slice{.file = file_, .offset = part->offset, .size = std::min(part->size, kSliceBytes)};
-  // A file is brought into memory from its front and dropped from it at random; the ends tell of most.
+  // Files are cached from the front and evicted at random, so checking both ends covers most cases.
   const int fd = slice.file->get();
   if (!is_cached(fd, slice.offset) || !is_cached(fd, slice.offset + slice.size - 1)) {
     co_await blocking([slice] { return load(slice.file->get(), slice.offset, slice.size); });

@@ -19,7 +19,7 @@ namespace skerry::http::internal {
 
 class FileReader final : public BodyReader {
  public:
-  /// A text, then that much of the file.
+  /// Literal text followed by a file range.
   struct Part {
     std::string text = {};
     std::uint64_t offset = 0;
@@ -33,29 +33,29 @@ class FileReader final : public BodyReader {
   Headers& trailers() override { return trailers_; }
   FileReader* file() override { return this; }
 
-  /// The text that comes next; empty when that is a part of the file, or the end.
+  /// Returns the next literal text; empty if a file range is next, or at the end.
   std::string take_text();
-  /// The next bytes of the file, which are in memory: at most kSliceBytes. Nullopt at the end. Precondition:
-  /// take_text() gave nothing.
+  /// Returns the next cached slice of the file, at most kSliceBytes, or nullopt at the end. Precondition: take_text()
+  /// returned an empty string.
   Task<std::optional<net::FileSlice>> read_slice();
 
-  /// What is sent in one go, before others have their turn.
+  /// Bytes sent between yields.
   static constexpr std::uint64_t kSliceBytes = 1024 * 1024;
-  /// What is read in one go.
+  /// Bytes per read.
   static constexpr std::uint64_t kChunkBytes = 128 * 1024;
 
  private:
   /// Moves to the next part with something left; nullptr at the end.
   Part* current();
 
-  /// What is being sent keeps it open, too.
+  /// Shared with in-flight slices, which keep the file open.
   std::shared_ptr<const UniqueFd> file_;
   std::vector<Part> parts_;
   std::size_t index_ = 0;
   Headers trailers_;
 };
 
-/// Reads that much of the file where it is in memory; an empty text where it is not.
+/// Reads the range if it is in the page cache; otherwise returns an empty string.
 std::string read_cached(int fd, std::uint64_t offset, std::size_t size);
 
 }  // namespace skerry::http::internal

@@ -15,7 +15,7 @@
 namespace skerry::http::internal {
 namespace {
 
-/// glibc has no function for it before 2.42.
+/// glibc has no wrapper before 2.42.
 int openat2(int folder, const char* path, std::uint64_t flags, std::uint64_t resolve) {
   open_how how{};
   how.flags = flags | O_CLOEXEC;
@@ -37,7 +37,7 @@ Error open_error(int error) {
   }
 }
 
-/// That what is asked for is not in memory, so that somebody else has to wait for it.
+/// Whether the lookup missed the cache and must block on another thread.
 bool must_wait(const Error& error) { return error.code() == Code::kAborted; }
 
 }  // namespace
@@ -72,7 +72,7 @@ Task<OpenFile> FileTree::open(std::string path) const {
 Result<std::vector<std::string>> list_folder(const OpenFile& folder, bool hidden) {
   std::vector<std::string> names;
   std::error_code error;
-  // The folder that is open, wherever its path leads by now.
+  // List the open directory, even if its path now points elsewhere.
   std::filesystem::directory_iterator entry(fmt::format("/proc/self/fd/{}", folder.fd.get()), error);
   for (; !error && entry != std::filesystem::directory_iterator(); entry.increment(error)) {
     std::string name = entry->path().filename().string();

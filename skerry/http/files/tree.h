@@ -22,15 +22,15 @@ struct OpenFile {
   bool is_folder() const { return S_ISDIR(status.st_mode); }
 };
 
-/// Names in a folder, those of folders with a '/' behind them, sorted. Blocks.
+/// Returns the sorted directory entries; subdirectories have a trailing '/'. Blocks.
 Result<std::vector<std::string>> list_folder(const OpenFile& folder, bool hidden);
 
 class FileTree {
  public:
   FileTree(std::filesystem::path root, SymbolicLinks links) : root_(std::move(root)), links_(links) {}
 
-  /// A file or a folder. `path` is relative: names with '/' between them, or empty for the root. NOT_FOUND for what is
-  /// not there, is neither of the two, may not be read, or is outside. Never waits for the disk on the worker.
+  /// Opens a file or directory. `path` is relative and '/'-separated, or empty for the root. NOT_FOUND if it is
+  /// missing, of another type, unreadable or outside the root. Never blocks the worker on disk I/O.
   Task<OpenFile> open(std::string path) const;
 
  private:

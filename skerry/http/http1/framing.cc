@@ -10,7 +10,7 @@
 namespace skerry::http::internal {
 namespace {
 
-/// The members of a list, one call each; empty members are given too, since some lists must not have them.
+/// Calls `call` for each list member, including empty ones, since some lists forbid them.
 template <class F>
 void for_each_member(std::string_view list, F&& call) {
   while (true) {
@@ -63,7 +63,7 @@ Result<FieldLine> parse_field_line(std::string_view line) {
   const std::size_t colon = line.find(':');
   if (colon == std::string_view::npos) return fail(http_error(400, "a header line has no colon"));
   const FieldLine field{.name = line.substr(0, colon), .value = trim(line.substr(colon + 1))};
-  // This refuses obs-fold and space before the colon too: neither begins or ends a token.
+  // This also rejects obs-fold and a space before the colon: tokens cannot contain whitespace.
   if (!is_valid_field_name(field.name)) return fail(http_error(400, "invalid header name"));
   if (!is_valid_field_value(field.value)) return fail(http_error(400, "a header value has a control character"));
   return field;

@@ -13,9 +13,9 @@
 
 namespace skerry::http::internal {
 
-/// The first line of the input without its CRLF, or nullopt while its end has not arrived. `scanned` remembers how far
-/// the search came, so that input that drips in is not searched again; it is reset once a line was found.
-/// InvalidArgument (400) when a line ends in a bare LF, and limit.status when it is longer than limit.bytes.
+/// Returns the first line without its CRLF, or nullopt if it is incomplete. `scanned` records the search position so
+/// that slowly arriving input is not rescanned; it is reset when a line is found. Fails with InvalidArgument (400) for
+/// a bare LF, and with limit.status if the line exceeds limit.bytes.
 struct LineLimit {
   std::size_t bytes;
   int status;
@@ -29,11 +29,11 @@ struct FieldLine {
   std::string_view value;
 };
 
-/// A field line (RFC 9112 section 5): a token, a colon directly behind it, and a value without control characters.
-/// A line that begins with a space (obs-fold) is refused.
+/// Parses a field line (RFC 9112 section 5): a token, immediately followed by a colon, and a value without control
+/// characters. Rejects a leading space (obs-fold).
 Result<FieldLine> parse_field_line(std::string_view line);
 
-/// Appends the field of a line.
+/// Parses a field line and appends it to `headers`.
 Result<> append_field_line(std::string_view line, Headers& headers);
 
 /// How the end of a body is found (RFC 9112 section 6.3).
@@ -42,21 +42,21 @@ struct Framing {
   std::optional<std::uint64_t> content_length = std::nullopt;
 };
 
-/// The value of a Content-Length field: digits and nothing else, at most kMaxContentLengthDigits. 400 otherwise.
+/// Parses Content-Length: digits only, at most kMaxContentLengthDigits. Fails with 400 otherwise.
 Result<std::uint64_t> parse_content_length(std::string_view value);
 
-/// What Content-Length and Transfer-Encoding say. Refused: both together, a Content-Length that is not a number or
-/// occurs with different values, any transfer coding but a single "chunked" (501 for one that is unknown and followed
-/// by chunked), any transfer coding in HTTP/1.0.
+/// Parses Content-Length and Transfer-Encoding. Rejects: both together, non-numeric or conflicting Content-Length
+/// values, any transfer coding except a single "chunked" (501 for an unknown coding followed by chunked), and any
+/// transfer coding in HTTP/1.0.
 Result<Framing> read_framing(const Headers& headers, bool http10);
 
-/// Whether the connection may carry another message after this one, by its version and Connection field.
+/// Whether the version and Connection header allow reusing the connection.
 bool wants_keep_alive(const Headers& headers, bool http10);
 
-/// Whether the comma-separated list in all fields of that name has this member, without regard to case.
+/// Whether any comma-separated header called `name` contains `member` (case-insensitive).
 bool list_contains(const Headers& headers, std::string_view name, std::string_view member);
 
-/// Whether a comma-separated list has this member, without regard to case.
+/// Whether a comma-separated list contains `member` (case-insensitive).
 bool list_contains(std::string_view list, std::string_view member);
 
 }  // namespace skerry::http::internal

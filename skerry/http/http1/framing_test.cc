@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Request smuggling: the ways in which two implementations can come to different ends of one message. Each must be
-// refused, or read in the one way that the standard allows.
+// Request smuggling: inputs for which two implementations can disagree on where a message ends. Each must be rejected,
+// or parsed in the only way the standard allows.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -26,7 +26,7 @@ std::string post(const std::string& lines, const std::string& body = "") {
   return "POST / HTTP/1.1\r\nHost: h\r\n" + lines + "\r\n" + body;
 }
 
-/// A chunked body behind its head; the answer without the head.
+/// Parses a request with this chunked body and returns the transcript without the head.
 std::string read_chunks(const std::string& body, const Http1Limits& limits = {}) {
   const std::string text =
       read_framed(post("Transfer-Encoding: chunked\r\nTrailer: X-Sum, Content-Length\r\n", body), limits);
@@ -51,7 +51,7 @@ TEST(Http1Framing, rejects_differing_values_of_content_length) {
             "[POST / h content-length=5 content-length=5]'hello'.");
 }
 
-TEST(Http1Framing, rejects_content_lengths_that_are_no_numbers) {
+TEST(Http1Framing, rejects_non_numeric_content_length) {
   for (const char* value : {"", "+5", "-5", "5 5", "0x5", "5.", "5a", "\"5\"", "1e1", "1234567890123456789",
                             "99999999999999999999999", "\t", "5\x0b"}) {
     EXPECT_EQ(read_framed(post(std::string("Content-Length: ") + value + "\r\n", "hello")), "!400") << value;
@@ -65,7 +65,7 @@ TEST(Http1Framing, rejects_a_transfer_encoding_that_does_not_end_in_chunked) {
   }
 }
 
-TEST(Http1Framing, rejects_chunked_twice_and_codings_it_cannot_take_off) {
+TEST(Http1Framing, rejects_duplicate_chunked_and_unsupported_codings) {
   EXPECT_EQ(read_framed(post("Transfer-Encoding: chunked, chunked\r\n", "0\r\n\r\n")), "!400");
   EXPECT_EQ(read_framed(post("Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n", "0\r\n\r\n")), "!400");
   EXPECT_EQ(read_framed(post("Transfer-Encoding: chunked\r\nTransfer-Encoding: identity\r\n", "0\r\n\r\n")), "!400");
@@ -87,7 +87,7 @@ TEST(Http1Framing, rejects_disguised_transfer_encodings) {
             "[POST / h transfer-encoding=CHUNKED].");
 }
 
-TEST(Http1Framing, a_name_that_only_looks_like_a_framing_field_frames_nothing) {
+TEST(Http1Framing, lookalike_headers_do_not_affect_framing) {
   // An underscore is another name; gateways that map it to '-' must not get a body smuggled through us.
   EXPECT_EQ(read_framed(post("Content_Length: 5\r\n")), "[POST / h content_length=5].");
 }
@@ -103,7 +103,7 @@ TEST(Http1Framing, a_body_in_a_get_is_read_as_a_body_and_not_as_the_next_request
             "[GET / h content-length=33]'" + hidden + "'.");
 }
 
-TEST(Http1Framing, a_head_ends_in_crlf_and_in_nothing_else) {
+TEST(Http1Framing, head_must_end_in_crlf) {
   EXPECT_EQ(read_framed("GET / HTTP/1.1\nHost: h\n\n"), "!400");
   EXPECT_EQ(read_framed("GET / HTTP/1.1\r\nHost: h\n\r\n"), "!400");
   EXPECT_EQ(read_framed("GET / HTTP/1.1\r\nHost: h\r\n\n"), "!400");
@@ -140,7 +140,7 @@ TEST(Http1Chunks, rejects_data_that_spills_over_its_chunk) {
   EXPECT_EQ(read_chunks("4\r\nhello\r\n0\r\n\r\n"), "'hell'!400");
 }
 
-TEST(Http1Chunks, parses_extensions_to_the_letter) {
+TEST(Http1Chunks, parses_extensions_strictly) {
   EXPECT_EQ(read_chunks("5;a\r\nhello\r\n0;b=c;d=\"e \\\" ;f\"\r\n\r\n"), "'hello'.");
   EXPECT_EQ(read_chunks("5 ; a = b\r\nhello\r\n0\t;\tc\r\n\r\n"), "'hello'.");
   for (const char* extension : {";", ";;a", ";a=", ";=a", ";a=\"b", ";a=\"b\"c", ";a=b c", "?", ";a b", ";\"a\"",
@@ -165,7 +165,7 @@ TEST(Http1Chunks, bounds_the_size_line_and_all_extensions_together) {
   EXPECT_EQ(read_chunks("1;1234567890\r\nx\r\n1;1234567890\r\nx\r\n0\r\n\r\n", limits), "'x'!400");
 }
 
-TEST(Http1Chunks, gives_trailers_that_were_announced_and_rejects_others) {
+TEST(Http1Chunks, accepts_only_announced_trailers) {
   EXPECT_EQ(read_chunks("0\r\nx-SUM: 7\r\n\r\n"), " x-sum=7.");
   EXPECT_EQ(read_chunks("0\r\nx-other: 7\r\n\r\n"), "!400");
   EXPECT_EQ(read_framed(post("Transfer-Encoding: chunked\r\n", "0\r\nx-sum: 7\r\n\r\n")),
@@ -196,7 +196,7 @@ TEST(Http1Chunks, bounds_trailers_in_number_and_bytes) {
   EXPECT_EQ(read_chunks("0\r\nx-sum: " + std::string(100, 'a'), {.max_trailer_bytes = 20}), "!431");
 }
 
-TEST(Http1Chunks, the_next_request_begins_directly_behind_the_last_chunk) {
+TEST(Http1Chunks, next_request_starts_right_after_last_chunk) {
   const std::string next = "GET /next HTTP/1.1\r\nHost: h\r\n\r\n";
   EXPECT_EQ(read_chunks("1\r\nx\r\n0\r\nx-sum: 1\r\n\r\n" + next), "'x' x-sum=1.[GET /next h].");
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever the bytes: a message reads the same however it is cut into pieces, what was accepted is written and read
-// again as the same message, and no request hides in the body of another. The first byte says how the input is cut.
+// For any input: parsing is independent of how the input is split, accepted messages round-trip, and no request is
+// smuggled in another's body. The first byte selects the split.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -36,7 +36,7 @@ void check_pieces(std::string_view input, std::size_t piece, std::string_view me
   SKERRY_CHECK(read_all<Parser>(input, piece, method) == whole, "a message reads the same in pieces");
 }
 
-/// Reads the first request and answers it as a value; empty when there is none.
+/// The first parsed request; empty if there is none.
 struct Message {
   RequestHead head;
   std::string body;
@@ -81,7 +81,7 @@ void check_round_trip(std::string_view input) {
   const std::size_t end = wire.size();
   wire.append("GET /behind HTTP/1.1\r\nhost: h\r\n\r\n");
   const Message again = read_first(std::string_view(wire).substr(0, end));
-  // What we write may be a little larger than what was read: it spells framing out.
+  // The output may be slightly larger than the input because its framing is explicit.
   if (wire.size() > kLimits.max_head_bytes || first.head.headers.size() + 2 > kLimits.max_fields) return;
   SKERRY_CHECK(again.complete, "what is written is read again");
   SKERRY_CHECK(again.head.target == first.head.target && again.head.method == first.head.method, "the same request");

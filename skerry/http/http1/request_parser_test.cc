@@ -9,7 +9,7 @@
 namespace skerry::http {
 namespace {
 
-/// What the parser makes of the input, which must not depend on how it arrives.
+/// Returns the parser's transcript, which must not depend on how the input is split.
 std::string read_requests(const std::string& input, const Http1Limits& limits = {}) {
   RequestParser whole(limits);
   std::string text = testing::transcript(whole, input, input.size() + 1);
@@ -20,7 +20,7 @@ std::string read_requests(const std::string& input, const Http1Limits& limits = 
   return text;
 }
 
-/// A GET of HTTP/1.1 with these further lines.
+/// An HTTP/1.1 GET with these extra header lines.
 std::string get_with(const std::string& lines) { return "GET / HTTP/1.1\r\nHost: h\r\n" + lines + "\r\n"; }
 std::string post_with(const std::string& lines, const std::string& body) {
   return "POST / HTTP/1.1\r\nHost: h\r\n" + lines + "\r\n" + body;
@@ -37,13 +37,13 @@ TEST(Http1RequestParser, reads_a_body_of_known_length) {
   EXPECT_EQ(read_requests(post_with("Content-Length: 6\r\n", "hello")), "[POST / h content-length=6]'hello'?");
 }
 
-TEST(Http1RequestParser, reads_requests_that_follow_each_other) {
+TEST(Http1RequestParser, reads_pipelined_requests) {
   EXPECT_EQ(read_requests(post_with("Content-Length: 2\r\n", "hi") + get_with("") +
                           post_with("Transfer-Encoding: chunked\r\n", "1\r\nx\r\n0\r\n\r\n") + get_with("a: b\r\n")),
             "[POST / h content-length=2]'hi'.[GET / h].[POST / h transfer-encoding=chunked]'x'.[GET / h a=b].");
 }
 
-TEST(Http1RequestParser, tells_whether_the_connection_stays_open) {
+TEST(Http1RequestParser, reports_keep_alive) {
   EXPECT_EQ(read_requests(get_with("Connection: x, Close\r\n")), "[GET / h close connection=x, Close].");
   EXPECT_EQ(read_requests("GET / HTTP/1.0\r\n\r\n"), "[GET /  1.0 close].");
   EXPECT_EQ(read_requests("GET / HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n"), "[GET /  1.0 connection=Keep-Alive].");
@@ -74,7 +74,7 @@ TEST(Http1RequestParser, an_error_is_final) {
   EXPECT_EQ(status_of(again.error()), 400);
 }
 
-TEST(Http1RequestParser, refuses_request_lines_that_are_not_well_formed) {
+TEST(Http1RequestParser, rejects_malformed_request_lines) {
   for (const char* line : {"GET /",
                            "GET",
                            "",
@@ -103,7 +103,7 @@ TEST(Http1RequestParser, refuses_request_lines_that_are_not_well_formed) {
   }
 }
 
-TEST(Http1RequestParser, refuses_control_characters_everywhere) {
+TEST(Http1RequestParser, rejects_control_characters_everywhere) {
   for (int c = 0; c < 32; ++c) {
     const std::string byte(1, static_cast<char>(c));
     EXPECT_EQ(read_requests("GET /" + byte + " HTTP/1.1\r\nHost: h\r\n\r\n"), "!400") << c;
@@ -120,7 +120,7 @@ TEST(Http1RequestParser, answers_other_versions_with_505) {
   EXPECT_EQ(read_requests("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), "!505");
 }
 
-TEST(Http1RequestParser, does_not_tunnel) {
+TEST(Http1RequestParser, rejects_connect) {
   EXPECT_EQ(read_requests("CONNECT a:1 HTTP/1.1\r\nHost: a:1\r\n\r\n"), "!501");
 }
 
@@ -128,13 +128,13 @@ TEST(Http1RequestParser, asterisk_is_for_options) {
   EXPECT_EQ(read_requests("OPTIONS * HTTP/1.1\r\nHost: h\r\n\r\n"), "[OPTIONS * h].");
 }
 
-TEST(Http1RequestParser, refuses_obsolete_line_folding) {
+TEST(Http1RequestParser, rejects_obsolete_line_folding) {
   EXPECT_EQ(read_requests(get_with("a: b\r\n c\r\n")), "!400");
   EXPECT_EQ(read_requests(get_with("a: b\r\n\tc\r\n")), "!400");
   EXPECT_EQ(read_requests("GET / HTTP/1.1\r\n Host: h\r\n\r\n"), "!400");
 }
 
-TEST(Http1RequestParser, refuses_space_before_the_colon_and_lines_without_one) {
+TEST(Http1RequestParser, rejects_space_before_colon_and_missing_colon) {
   EXPECT_EQ(read_requests(get_with("a : b\r\n")), "!400");
   EXPECT_EQ(read_requests(get_with("Transfer-Encoding\t: chunked\r\n")), "!400");
   EXPECT_EQ(read_requests(get_with("a\r\n")), "!400");
@@ -161,7 +161,7 @@ TEST(Http1RequestParser, an_absolute_target_must_agree_with_host) {
   EXPECT_EQ(read_requests("GET gopher://h/ HTTP/1.1\r\nHost: h\r\n\r\n"), "!400");
 }
 
-TEST(Http1RequestParser, knows_one_expectation) {
+TEST(Http1RequestParser, supports_only_expect_100_continue) {
   EXPECT_EQ(read_requests(post_with("Expect: 100-Continue\r\nContent-Length: 1\r\n", "x")),
             "[POST / h expects-continue expect=100-Continue content-length=1]'x'.");
   EXPECT_EQ(read_requests(get_with("Expect: 100-continue\r\n")), "[GET / h expect=100-continue].");

@@ -43,7 +43,7 @@ TEST(Http1ResponseParser, a_body_without_a_length_lasts_until_the_connection_clo
   EXPECT_TRUE(parser.between_messages());
 }
 
-TEST(Http1ResponseParser, some_responses_have_no_body_whatever_they_say) {
+TEST(Http1ResponseParser, bodiless_responses_ignore_framing_headers) {
   EXPECT_EQ(read_responses("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n", "HEAD"), "[200 content-length=5].");
   EXPECT_EQ(read_responses("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", "HEAD"),
             "[200 transfer-encoding=chunked].");
@@ -58,7 +58,7 @@ TEST(Http1ResponseParser, skips_interim_responses) {
             "[200 continued content-length=0].");
 }
 
-TEST(Http1ResponseParser, tells_of_100_continue_before_the_final_response) {
+TEST(Http1ResponseParser, reports_100_continue_before_final_response) {
   ResponseParser parser;
   parser.expect_response_to("POST");
   ASSERT_TRUE(parser.next("HTTP/1.1 100 Continue\r\n\r\n"));
@@ -75,13 +75,13 @@ TEST(Http1ResponseParser, bounds_interim_responses) {
   EXPECT_EQ(read_responses(input + final_response, "GET", {.max_interim_responses = 3}), "!400");
 }
 
-TEST(Http1ResponseParser, tells_whether_the_connection_stays_open) {
+TEST(Http1ResponseParser, reports_keep_alive) {
   EXPECT_EQ(read_responses("HTTP/1.1 204 x\r\nConnection: close\r\n\r\n"), "[204 close connection=close].");
   EXPECT_EQ(read_responses("HTTP/1.0 204 x\r\n\r\n"), "[204 1.0 close].");
   EXPECT_EQ(read_responses("HTTP/1.0 204 x\r\nConnection: keep-alive\r\n\r\n"), "[204 1.0 connection=keep-alive].");
 }
 
-TEST(Http1ResponseParser, refuses_status_lines_that_are_not_well_formed) {
+TEST(Http1ResponseParser, rejects_malformed_status_lines) {
   for (const char* line : {"", "HTTP/1.1", "HTTP/1.1 20 OK", "HTTP/1.1 2000 OK", "HTTP/1.1 099 x", "HTTP/1.1  200 OK",
                            "HTTP/2.0 200 OK", "http/1.1 200 OK", "HTTP/1.1 abc OK", "HTTP/1.1 200 O\x01K", "ICY 200 OK",
                            "HTTP/1.1 200\tOK", "\r\nHTTP/1.1 200 OK"}) {
@@ -89,7 +89,7 @@ TEST(Http1ResponseParser, refuses_status_lines_that_are_not_well_formed) {
   }
 }
 
-TEST(Http1ResponseParser, refuses_ambiguous_framing) {
+TEST(Http1ResponseParser, rejects_ambiguous_framing) {
   EXPECT_EQ(read_responses("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n"), "!400");
   EXPECT_EQ(read_responses("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Length: 4\r\n\r\n"), "!400");
   EXPECT_EQ(read_responses("HTTP/1.0 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"), "!400");
@@ -97,7 +97,7 @@ TEST(Http1ResponseParser, refuses_ambiguous_framing) {
   EXPECT_EQ(read_responses("HTTP/1.1 200 OK\nContent-Length: 5\r\n\r\n"), "!400");
 }
 
-TEST(Http1ResponseParser, a_connection_that_closes_within_a_response_is_data_loss) {
+TEST(Http1ResponseParser, close_mid_response_is_data_loss) {
   for (const char* input : {"HTTP/1.1 200 OK\r\n", "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhell",
                             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n"}) {
     ResponseParser parser;

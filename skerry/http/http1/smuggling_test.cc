@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Request smuggling: bytes of which two readers can make different requests. Ours has one reading or refuses, and reads
-// nothing that stands behind what it refused.
+// Request smuggling: input that two parsers can read as different requests. Ours parses it unambiguously or rejects it,
+// and reads nothing after rejected input.
 #include <vector>
 
 #include "skerry/http/testing/attack.h"
@@ -11,7 +11,7 @@ namespace {
 
 using namespace skerry::http::testing;
 
-/// What an attacker wants to get past whoever stands in front.
+/// The request that an attacker tries to smuggle past the front end.
 const std::string kHidden = "GET /hidden HTTP/1.1\r\nHost: h\r\n\r\n";
 
 struct Smuggling {
@@ -142,7 +142,7 @@ class Smuggler : public ::testing::TestWithParam<std::vector<Smuggling> (*)()> {
 
 INSTANTIATE_TEST_SUITE_P(Tricks, Smuggler, ::testing::Values(&two_framings, &disguises, &lengths, &chunks, &heads));
 
-TEST_P(Smuggler, is_refused_once_and_nothing_behind_the_trick_is_read) {
+TEST_P(Smuggler, is_rejected_once_and_later_input_is_ignored) {
   std::vector<std::string> seen;
   run_attacked(
       [&](Request request) -> Task<Response> {
@@ -167,7 +167,7 @@ TEST_P(Smuggler, is_refused_once_and_nothing_behind_the_trick_is_read) {
       });
 }
 
-TEST(AttackSmuggling, what_is_in_a_body_is_not_read_as_a_request_whether_the_handler_reads_it_or_not) {
+TEST(AttackSmuggling, read_or_unread_body_is_never_parsed_as_request) {
   std::vector<std::string> seen;
   run_served(
       [&](Request request) -> Task<Response> {
@@ -193,12 +193,12 @@ TEST(AttackSmuggling, what_is_in_a_body_is_not_read_as_a_request_whether_the_han
       });
 }
 
-TEST(AttackSmuggling, nothing_that_a_handler_answers_can_split_its_response) {
+TEST(AttackSmuggling, handler_cannot_cause_response_splitting) {
   run_served(
       [&](Request request) -> Task<Response> {
         Response response = text("ok");
         const std::string value = request.query_param("value").value().value_or("");
-        // Whoever ignores the refusal sends nothing of it.
+        // The header is not sent even if the handler ignores the error.
         (void)response.headers.set("location", value);
         (void)response.headers.add(value, "x");
         (void)response.trailers.add("x-sum", value);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Attacks on HTTP/2 by frames made by hand, over loopback sockets. Each ends the connection, or the one request, and is
-// counted in the metrics under the name of the limit that it ran into.
+// HTTP/2 attacks using raw frames over loopback sockets. Each terminates the connection or the request, and is counted
+// in the metrics under the name of the limit it hit.
 #include "skerry/http/testing/attack.h"
 
 #include <vector>
@@ -19,7 +19,7 @@ std::string open_stream(std::uint32_t id, std::uint8_t flags = kCompleteFlags, c
 std::string reset_stream(std::uint32_t id) { return frame(FrameType::kReset, 0, id, big_endian(8, 4)); }
 std::string setting_entry(std::uint32_t id, std::uint32_t value) { return big_endian(id, 2) + big_endian(value, 4); }
 
-/// The code of the GOAWAY among the frames; none where there is no such frame.
+/// Returns the GOAWAY error code, or nullopt if there is no GOAWAY frame.
 std::optional<std::uint32_t> goodbye_in(std::string_view frames) {
   std::optional<std::uint32_t> code;
   while (frames.size() >= internal::kFrameHeaderBytes) {
@@ -31,7 +31,7 @@ std::optional<std::uint32_t> goodbye_in(std::string_view frames) {
   return code;
 }
 
-/// Sends the frames on a connection of their own, and gives how the server ended it.
+/// Sends the frames on a new connection and returns the server's GOAWAY code.
 Task<std::optional<std::uint32_t>> goodbye_to(Attacked server, std::string frames) {
   auto connection = co_await RawConnection::open(server.address);
   // The server may close before all of it is written.
@@ -89,7 +89,7 @@ TEST(AttackHttp2, a_flood_of_frames_ends_the_connection_with_enhance_your_calm) 
 }
 
 // CVE-2025-8671: the client does not reset its requests, it makes the server do so.
-TEST(AttackHttp2, a_client_that_makes_the_server_reset_streams_is_sent_away) {
+TEST(AttackHttp2, disconnects_client_that_provokes_stream_resets) {
   const std::string window_too_large = big_endian(0x7fffffff, 4);
   const std::vector<std::function<std::string(std::uint32_t)>> faults{
       [](std::uint32_t id) { return open_stream(id) + frame(FrameType::kWindowUpdate, 0, id, big_endian(0, 4)); },
@@ -129,8 +129,8 @@ TEST(AttackHttp2, a_client_that_makes_the_server_reset_streams_is_sent_away) {
   EXPECT_LE(most, std::size_t{2} * options.http2.max_concurrent_streams);
 }
 
-TEST(AttackHttp2, a_head_that_unpacks_to_much_is_answered_with_431) {
-  // A field of 100 bytes goes into the table, and then is sent thousands of times, in a byte each.
+TEST(AttackHttp2, returns_431_for_hpack_bomb) {
+  // Index a 100-byte field, then reference it thousands of times at one byte each.
   const std::string entry = std::string("\x40\x01x\x64") + std::string(100, 'v');
   const std::string bomb = simple_request_block() + entry + std::string(15'000, '\xbe');
   // An empty crumb of a cookie costs a byte too, and counts as a field.
@@ -167,7 +167,7 @@ TEST(AttackHttp2, streams_beyond_the_limit_are_refused_and_counted) {
       options);
 }
 
-TEST(AttackHttp2, an_answer_that_the_client_gives_no_window_for_is_given_up) {
+TEST(AttackHttp2, abandons_response_stalled_by_zero_window) {
   ServerOptions options;
   options.http2.stall_timeout = 50ms;
   const Handler handler = [](Request) -> Task<Response> { co_return text(std::string(1 << 19, 'x')); };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Hostile and broken peers: frames made by hand against the guards of the session.
+// Tests the session's guards with raw frames from hostile and broken peers.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -18,14 +18,14 @@ using testing::Http2Recorder;
 using testing::kEndHeadersFlag;
 using testing::kEndStreamFlag;
 
-/// A server that is given frames by hand.
+/// A server session that is fed raw frames.
 struct AttackedSession {
   explicit AttackedSession(const Http2Options& options = {}) : session(Http2Session::Side::kServer, options, events) {
     events.session = &session;
     send(std::string(testing::kClientPreface) + testing::frame(FrameType::kSettings, 0, 0));
   }
 
-  /// False once the server has given the connection up.
+  /// Returns false once the server has terminated the connection.
   bool send(const std::string& bytes) {
     const bool alive = session.receive(bytes, now).has_value();
     while (session.produce(output, testing::kTestOutputBytes)) {
@@ -68,7 +68,7 @@ TEST(Http2Guard, counts_32_bytes_for_each_field) {
   EXPECT_EQ(server.events.streams[1].refused_with, 431);
 }
 
-TEST(Http2Guard, references_to_the_peers_table_cost_what_they_stand_for) {
+TEST(Http2Guard, indexed_fields_count_at_decoded_size) {
   AttackedSession server({.max_header_list_bytes = 64 * 1024});
   // One field of 3 kB into the dynamic table, then a reference of one byte each, as in an HPACK bomb.
   const std::string big(100, 'v');
@@ -94,7 +94,7 @@ TEST(Http2Guard, the_memory_of_one_connection_is_bounded_over_all_its_streams) {
   EXPECT_EQ(server.events.streams[39].code, Http2Error::kEnhanceYourCalm);
 }
 
-TEST(Http2Guard, ends_a_header_block_without_end) {
+TEST(Http2Guard, terminates_endless_header_block) {
   AttackedSession server({.max_continuations = 8});
   bool alive = server.send(testing::frame(FrameType::kHeaders, 0, 1, testing::simple_request_block()));
   int sent = 0;
@@ -117,14 +117,14 @@ TEST(Http2Guard, ends_a_connection_that_opens_and_resets_streams_in_a_loop) {
     return alive;
   };
   for (int i = 0; i < 50; ++i) ASSERT_TRUE(open_and_reset()) << i;
-  // A second later ten more are welcome.
+  // One second later, ten more are allowed.
   server.now += 1s;
   for (int i = 0; i < 10; ++i) ASSERT_TRUE(open_and_reset()) << i;
   EXPECT_FALSE(open_and_reset());
   EXPECT_TRUE(server.said_goodbye_with(Http2Error::kEnhanceYourCalm));
 }
 
-TEST(Http2Guard, ends_a_connection_that_resets_most_requests_before_their_response_where_asked) {
+TEST(Http2Guard, optionally_closes_connection_with_mostly_early_resets) {
   AttackedSession server({.max_early_reset_ratio = 0.5, .early_reset_minimum = 20});
   bool alive = true;
   int rounds = 0;
@@ -141,7 +141,7 @@ TEST(Http2Guard, ends_a_connection_that_makes_the_server_reset_streams) {
   bool alive = true;
   int rounds = 0;
   for (std::uint32_t id = 1; alive && id < 1001; id += 2, ++rounds) {
-    // A window beyond its maximum is a fault of the stream (RFC 9113 section 6.9.1): the server must reset it.
+    // Window overflow is a stream error (RFC 9113 section 6.9.1): the server must reset the stream.
     alive = server.send(testing::frame(FrameType::kHeaders, kEndHeadersFlag, id, testing::simple_request_block()) +
                         testing::frame(FrameType::kWindowUpdate, 0, id, testing::big_endian(0x7fffffff, 4)));
   }
@@ -167,14 +167,14 @@ TEST(Http2Guard, ends_a_connection_that_pings_and_does_not_read) {
   EXPECT_FALSE(server.session.receive(flood, server.now));
 }
 
-TEST(Http2Guard, refuses_settings_frames_with_too_many_entries) {
+TEST(Http2Guard, rejects_settings_with_too_many_entries) {
   AttackedSession server;
   std::string entries;
   for (int i = 0; i < 40; ++i) entries += std::string("\x00\x04\x00\x01\x00\x00", 6);
   EXPECT_FALSE(server.send(testing::frame(FrameType::kSettings, 0, 0, entries)));
 }
 
-TEST(Http2Guard, tells_its_limit_of_streams_in_the_first_settings_and_keeps_to_it) {
+TEST(Http2Guard, advertises_and_enforces_stream_limit) {
   AttackedSession server({.max_concurrent_streams = 5});
   EXPECT_NE(server.output.find(std::string("\x00\x03\x00\x00\x00\x05", 6)), std::string::npos);
   for (std::uint32_t id = 1; id <= 15; id += 2) server.open(id, "", kEndHeadersFlag);
@@ -184,7 +184,7 @@ TEST(Http2Guard, tells_its_limit_of_streams_in_the_first_settings_and_keeps_to_i
 
 TEST(Http2Guard, resets_a_stream_whose_window_stays_shut) {
   AttackedSession server({.stall_timeout = 10s});
-  // A window of nothing, then a request.
+  // A zero window, then a request.
   server.send(testing::frame(FrameType::kSettings, 0, 0, std::string("\x00\x04\x00\x00\x00\x00", 6)));
   ASSERT_TRUE(server.open(1));
   ASSERT_TRUE(server.session.respond(*server.events.streams[1].stream, {}, "never read", {}, std::nullopt));
@@ -218,7 +218,7 @@ TEST(Http2Guard, a_slow_reader_is_reset_unless_it_makes_progress) {
   }
 }
 
-TEST(Http2Guard, answers_that_nobody_takes_are_given_up_sooner_where_a_connection_keeps_much) {
+TEST(Http2Guard, unread_responses_time_out_sooner_with_large_buffers) {
   AttackedSession server({.max_connection_bytes = 20'000, .stall_timeout = 10s});
   server.send(testing::frame(FrameType::kSettings, 0, 0, std::string("\x00\x04\x00\x00\x00\x00", 6)));
   for (std::uint32_t id = 1; id < 20; id += 2) ASSERT_TRUE(server.open(id));
@@ -243,7 +243,7 @@ TEST(Http2Guard, resets_a_stream_whose_head_does_not_end) {
   EXPECT_TRUE(server.events.streams[1].closed);
 }
 
-TEST(Http2Guard, refuses_malformed_messages_as_a_whole) {
+TEST(Http2Guard, rejects_malformed_messages_entirely) {
   AttackedSession server;
   const std::string blocks[] = {
       testing::literal_field("A", "upper case"),
@@ -263,7 +263,7 @@ TEST(Http2Guard, refuses_malformed_messages_as_a_whole) {
   }
 }
 
-TEST(Http2Guard, a_length_that_does_not_fit_the_body_is_refused) {
+TEST(Http2Guard, rejects_content_length_mismatch) {
   AttackedSession server;
   ASSERT_TRUE(server.open(1, testing::literal_field("content-length", "5"), kEndHeadersFlag));
   server.send(testing::frame(FrameType::kData, kEndStreamFlag, 1, "hello, and more"));
@@ -271,7 +271,7 @@ TEST(Http2Guard, a_length_that_does_not_fit_the_body_is_refused) {
   EXPECT_EQ(server.events.streams[1].code, Http2Error::kProtocolError);
 }
 
-TEST(Http2Guard, requests_that_could_not_be_passed_on_over_http1_are_refused) {
+TEST(Http2Guard, rejects_requests_not_forwardable_over_http1) {
   AttackedSession server;
   const auto request = [&](std::uint32_t id, const std::string& path, const std::string& authority,
                            const std::string& more = "") {
@@ -281,7 +281,7 @@ TEST(Http2Guard, requests_that_could_not_be_passed_on_over_http1_are_refused) {
     return server.events.streams[static_cast<std::int32_t>(id)];
   };
   EXPECT_EQ(request(1, "/ok", "h").refused_with, 0);
-  // Refused with 400, or reset before it comes to that.
+  // Rejected with 400, or reset earlier.
   EXPECT_TRUE(request(3, "/a b", "h").refused_with == 400 || server.events.streams[3].closed);
   EXPECT_TRUE(request(5, "/a#b", "h").refused_with == 400 || server.events.streams[5].closed);
   EXPECT_TRUE(request(7, "/", "a b").refused_with == 400 || !server.events.streams[7].head);
@@ -291,7 +291,7 @@ TEST(Http2Guard, requests_that_could_not_be_passed_on_over_http1_are_refused) {
   EXPECT_TRUE(request(13, "http://h/", "h").refused_with == 400 || !server.events.streams[13].head);
 }
 
-TEST(Http2Guard, bytes_that_are_no_http2_end_the_connection) {
+TEST(Http2Guard, non_http2_input_closes_connection) {
   Http2Recorder events(Http2Session::Side::kServer);
   Http2Session session(Http2Session::Side::kServer, {}, events);
   EXPECT_FALSE(session.receive("GET / HTTP/1.1\r\nHost: h\r\n\r\n", Http2Session::TimePoint(1h)));

@@ -8,9 +8,9 @@
 namespace skerry::http::internal {
 namespace {
 
-/// No number of a block that anybody could mean is larger.
+/// No legitimate header block contains a larger integer.
 constexpr std::size_t kMaxNumber = 0x7fff'ffff;
-/// Room for decoded texts that is kept from one block to the next.
+/// Scratch capacity for decoded strings that is retained between blocks.
 constexpr std::size_t kMaxKeptScratchBytes = 1024;
 constexpr unsigned kTextBits = 7;
 constexpr unsigned kIndexedBits = 7;
@@ -181,7 +181,7 @@ void HpackEncoder::begin(std::string& out) {
 
 void HpackEncoder::add(std::string& out, std::string_view name, std::string_view value, Indexing indexing) {
   const bool is_secret = indexing == Indexing::kNever;
-  // First the table of this connection: it has most fields of a usual message.
+  // Search the dynamic table first: it holds most fields of a typical message.
   const auto append_index = [&out](std::size_t index) { append_number(out, kIndexed, kIndexedBits, index); };
   if (const std::size_t index = is_secret ? 0 : table_.find(name, value); index != 0) {
     return append_index(kHpackStaticEntries + index);

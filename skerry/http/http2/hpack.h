@@ -14,17 +14,17 @@
 
 namespace skerry::http::internal {
 
-/// SETTINGS_HEADER_TABLE_SIZE as it is where nobody says otherwise (RFC 9113 section 6.5.2).
+/// The default SETTINGS_HEADER_TABLE_SIZE (RFC 9113 section 6.5.2).
 inline constexpr std::size_t kHpackDefaultTableBytes = 4096;
 
-/// One decoded field. The views hold until the next call of the decoder.
+/// One decoded field. The views are valid until the next decoder call.
 struct HpackField {
   std::string_view name;
   std::string_view value;
-  /// Name and value stand together in the static table, so they are valid.
+  /// The name and value are a static table entry, so they are valid.
   bool is_static = false;
-  /// A byte that stays with the entry of the table that this field came from or was added to, 0 at first: the reader
-  /// may note what it found out about the field. Null where there is no such entry.
+  /// A byte, initially 0, stored with the table entry that this field came from or was added to. The caller may cache
+  /// facts about the field in it. Null if there is no such entry.
   std::uint8_t* note = nullptr;
 };
 
@@ -36,9 +36,9 @@ class HpackDecoder {
   explicit HpackDecoder(std::size_t max_table_bytes = kHpackDefaultTableBytes)
       : max_table_bytes_(max_table_bytes), table_(max_table_bytes) {}
 
-  /// Begins a whole header block, which must stay until the last `next`.
+  /// Starts decoding a complete header block, which must stay valid until the last `next`.
   void begin(std::string_view block);
-  /// The next field. After kError the decoder is of no more use: a connection error (RFC 9113 section 4.3).
+  /// Decodes the next field. kError is a connection error (RFC 9113 section 4.3) and leaves the decoder unusable.
   Step next(HpackField& field);
 
  private:
@@ -52,9 +52,9 @@ class HpackDecoder {
   const std::size_t max_table_bytes_;
   HpackTable table_;
   std::string_view rest_;
-  /// A size of the table may be told: nothing but such has come of the block.
+  /// A table size update is allowed: the block has contained nothing else so far.
   bool at_start_ = true;
-  /// Where texts are put that are not to be had from the block or the table as they are.
+  /// Scratch space for strings that cannot be referenced directly in the block or the table.
   std::string name_;
   std::string value_;
 };
@@ -63,14 +63,14 @@ class HpackEncoder {
  public:
   enum class Indexing : std::uint8_t {
     kIncremental,  ///< the field enters the peer's table
-    kNameOnly,     ///< its name does: an id that will hardly occur twice, and is not worth the time to compress it
-    kNever,        ///< it must not, at no hop: a secret
+    kNameOnly,     ///< only the name is indexed: for IDs that rarely repeat and are not worth compressing
+    kNever,        ///< never indexed at any hop: for secrets
   };
 
   HpackEncoder();
 
-  /// The SETTINGS_HEADER_TABLE_SIZE of the peer, of which kHpackDefaultTableBytes are used at most. The next block says
-  /// so (RFC 7541 section 4.2).
+  /// Sets the peer's SETTINGS_HEADER_TABLE_SIZE, capped at kHpackDefaultTableBytes. The next block signals the change
+  /// (RFC 7541 section 4.2).
   void set_max_table_bytes(std::size_t bytes);
   /// Begins a header block.
   void begin(std::string& out);
@@ -79,7 +79,7 @@ class HpackEncoder {
 
  private:
   HpackTable table_;
-  /// What the peer was not yet told: the smallest size that there was meanwhile, and that there is a change.
+  /// The pending table size update: the smallest size since the last one, and whether the size changed.
   std::size_t smallest_table_bytes_ = kHpackDefaultTableBytes;
   bool size_changed_ = false;
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever bytes a peer sends as header blocks: they are read or refused, and what was read says the same when it is
-// written again. The first byte of each piece is its size.
+// Any header block is either decoded or rejected, and decoded fields round-trip. The first byte of each piece is its
+// size.
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -10,11 +10,11 @@ namespace {
 constexpr std::size_t kSymbols = 257;
 constexpr std::uint16_t kEndSymbol = 256;
 constexpr unsigned kMaxBits = 30;
-/// Codes up to this length are decoded by one look-up: those of all characters that are usual in fields.
+/// Codes up to this length, which cover all common header characters, are decoded with one lookup.
 constexpr unsigned kLookupBits = 10;
 
-// The lengths say it all: codes of one length are consecutive in the order of their symbols, and follow on those that
-// are shorter.
+// The code is canonical, so the lengths define it: codes of equal length are consecutive in symbol order and follow the
+// shorter codes.
 constexpr std::array<std::uint8_t, kSymbols> kBits{
     13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28,  // 0x00
     28, 28, 28, 28, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 28,  // 0x10
@@ -36,7 +36,7 @@ constexpr std::array<std::uint8_t, kSymbols> kBits{
 
 struct Codes {
   std::array<std::uint32_t, kSymbols> code{};
-  /// For each length the first of its codes, how many there are, and where their symbols stand.
+  /// Per code length: the first code, the number of codes and the offset of their symbols.
   std::array<std::uint32_t, kMaxBits + 1> first{};
   std::array<std::uint32_t, kMaxBits + 1> count{};
   std::array<std::uint32_t, kMaxBits + 1> offset{};
@@ -128,7 +128,7 @@ bool huffman_decode(std::string& out, std::string_view code) {
   std::size_t at = 0;
   for (;;) {
     for (; bits <= 56 && at < code.size(); bits += 8) pending = pending << 8 | static_cast<unsigned char>(code[at++]);
-    // What is missing behind the last bit is taken to be padding: ones.
+    // Pad past the last bit with ones.
     const std::uint64_t window =
         bits >= kMaxBits ? pending >> (bits - kMaxBits) : (pending << (kMaxBits - bits)) | (kMask >> bits);
     const Decoded next = decode_one(static_cast<std::uint32_t>(window & kMask));

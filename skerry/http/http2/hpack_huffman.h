@@ -9,14 +9,14 @@
 
 namespace skerry::http::internal {
 
-/// How many bytes `text` becomes.
+/// Returns the encoded size of `text` in bytes.
 std::size_t huffman_size(std::string_view text);
 
 /// Appends the encoded text, which is huffman_size(text) bytes long.
 void huffman_encode(std::string& out, std::string_view text);
 
-/// Appends the decoded text. False where `code` is none: it holds the end symbol, or its padding is not the beginning
-/// of that or longer than 7 bits.
+/// Appends the decoded text. Returns false if `code` contains EOS, or its padding is longer than 7 bits or not a prefix
+/// of EOS.
 bool huffman_decode(std::string& out, std::string_view code);
 
 }  // namespace skerry::http::internal

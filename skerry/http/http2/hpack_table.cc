@@ -82,7 +82,7 @@ constexpr std::uint64_t ends_of(std::string_view text) {
   return std::uint64_t{read_number(text, 0, 4)} << 32 | read_number(text, text.size() - 4, 4);
 }
 
-/// Both ends and the sizes tell most fields apart; a match is compared in full.
+/// The prefix, suffix and sizes distinguish most fields; a match is compared in full.
 constexpr std::uint32_t hash_of(std::string_view name, std::string_view value) {
   constexpr std::uint64_t kOdd = 0x9e37'79b9'7f4a'7c15;
   std::uint64_t hash = (ends_of(name) ^ name.size() << 16 ^ value.size()) * kOdd;
@@ -93,7 +93,7 @@ constexpr std::uint32_t hash_of(std::string_view name, std::string_view value) {
 constexpr std::size_t kBuckets = 256;
 constexpr std::size_t bucket_of(std::string_view name) { return hash_of(name, "") >> 12 & (kBuckets - 1); }
 
-/// For each name the first of its entries, by open addressing.
+/// An open-addressing index from each name to its first entry.
 constexpr std::array<std::uint8_t, kBuckets> make_index() {
   std::array<std::uint8_t, kBuckets> index{};
   for (std::size_t i = 0; i < kHpackStaticEntries; ++i) {
@@ -123,7 +123,7 @@ HpackMatch find_hpack_static(std::string_view name, std::string_view value) {
   return {};
 }
 
-// The buffer is twice what the table may hold: texts are moved together only once in a table's worth of them.
+// The buffer is twice the table's capacity, so it is compacted only once per table's worth of strings.
 HpackTable::HpackTable(std::size_t max_bytes)
     : max_bytes_(max_bytes), buffer_bytes_(2 * max_bytes), slot_mask_(std::bit_ceil(max_bytes / kOverheadBytes) - 1) {
   SKERRY_CHECK(slot_mask_ < std::numeric_limits<Place>::max(), "the HPACK table is too large to index");
@@ -175,7 +175,7 @@ bool HpackTable::add(std::string_view name, std::string_view value) {
   return true;
 }
 
-// Texts of the entries follow each other without a gap but where old ones were dropped: at the front.
+// Entry strings are contiguous; eviction leaves a gap only at the front.
 void HpackTable::make_room(std::size_t text_bytes) {
   if (!buffer_) {
     buffer_ = std::make_unique_for_overwrite<char[]>(buffer_bytes_);
@@ -188,8 +188,8 @@ void HpackTable::make_room(std::size_t text_bytes) {
   end_ -= gap;
 }
 
-// From a dropped entry on, all others were dropped too: they are older. The place of one may have a new entry of
-// another hash, which leads to older ones as well.
+// Entries chained after an evicted one are older, so they were evicted too. An evicted slot may hold a new entry with a
+// different hash, which also links to older entries.
 template <class F>
 std::size_t HpackTable::find_from(Place place, Place Slot::* older, F matches) const {
   for (std::size_t passed = 0; place != 0;) {

@@ -23,7 +23,7 @@ inline constexpr std::size_t kHpackStaticEntries = 61;
 /// Precondition: 1 <= index <= kHpackStaticEntries.
 const HpackEntry& hpack_static_entry(std::size_t index);
 
-/// Where a field, or else its name, was found. 0: not at all.
+/// The index of a matching field, or else of its name; 0 if not found.
 struct HpackMatch {
   std::size_t field = 0;
   std::size_t name = 0;
@@ -31,34 +31,34 @@ struct HpackMatch {
 
 HpackMatch find_hpack_static(std::string_view name, std::string_view value);
 
-/// The dynamic table. Texts lie in one buffer that is filled from the front and moved together when it is full: memory
-/// is allocated for the first entry, and never again.
+/// The dynamic table. Strings are stored in one buffer that fills from the front and is compacted when full. Memory is
+/// allocated only once, for the first entry.
 class HpackTable {
  public:
-  /// What an entry counts beyond its texts (RFC 7541 section 4.1).
+  /// The per-entry size overhead (RFC 7541 section 4.1).
   static constexpr std::size_t kOverheadBytes = 32;
 
   explicit HpackTable(std::size_t max_bytes);
 
   std::size_t size() const { return count_; }
   std::size_t max_bytes() const { return max_bytes_; }
-  /// Drops what does not fit any more. Precondition: no more than the constructor was told.
+  /// Evicts entries that no longer fit. Precondition: `bytes` does not exceed the constructor's limit.
   void set_max_bytes(std::size_t bytes);
 
-  /// The entry at `index`, 0 being the newest. Views and the note hold until the next `add`. Precondition: index <
-  /// size().
+  /// Returns the entry at `index`; 0 is the newest. The views and note are valid until the next `add`. Precondition:
+  /// index < size().
   HpackEntry entry(std::size_t index) const;
   std::uint8_t& note(std::size_t index) { return slot(index).note; }
-  /// Adds an entry in front; drops old ones for it, all where it is larger than the table. The texts must not be the
-  /// table's own. True when it is in there now.
+  /// Inserts an entry at the front and evicts old ones as needed; an oversized entry empties the table. The strings
+  /// must not point into the table. Returns true if inserted.
   bool add(std::string_view name, std::string_view value);
-  /// The newest such field: its index as of `entry`, plus 1; 0 where there is none.
+  /// Returns the `entry` index of the newest matching field plus 1, or 0 if not found.
   std::size_t find(std::string_view name, std::string_view value) const;
-  /// The same for any field of that name.
+  /// Like `find`, but matches only the name.
   std::size_t find_name(std::string_view name) const;
 
  private:
-  /// A place among the slots, plus 1; 0: none.
+  /// A slot index plus 1; 0 means none.
   using Place = std::uint16_t;
 
   struct Slot {
@@ -66,7 +66,7 @@ class HpackTable {
     std::uint32_t name_size = 0;
     std::uint32_t value_size = 0;
     std::uint32_t hash = 0;
-    /// The next older entry with the same hash of the field, and of the name; it may have been dropped since.
+    /// The next older entries with the same field hash and name hash; they may have been evicted.
     Place older_field = 0;
     Place older_name = 0;
     std::uint8_t note = 0;
@@ -95,7 +95,7 @@ class HpackTable {
   std::size_t newest_ = 0;
   std::size_t count_ = 0;
   std::size_t bytes_ = 0;
-  /// Where the next text goes.
+  /// The offset of the next string.
   std::size_t end_ = 0;
 };
 

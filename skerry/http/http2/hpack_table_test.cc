@@ -12,7 +12,7 @@
 namespace skerry::http::internal {
 namespace {
 
-/// The table as RFC 7541 section 4 tells it, the newest entry first.
+/// A reference model of the table in RFC 7541 section 4, newest entry first.
 struct TableModel {
   std::deque<std::pair<std::string, std::string>> fields;
   std::size_t max_bytes = 0;
@@ -37,10 +37,10 @@ struct TableModel {
 
 class HpackTableModel : public ::testing::TestWithParam<unsigned> {};
 
-TEST_P(HpackTableModel, finds_the_newest_of_what_is_there) {
+TEST_P(HpackTableModel, finds_newest_matching_entry) {
   constexpr std::size_t kMaxBytes = 1000;
   std::mt19937 random(GetParam());
-  // Many have the same ends, which is what the table tells them apart by at first.
+  // Many strings share a prefix and suffix, which is what the table hashes.
   const auto text = [&](const char* begin, const char* end) {
     return begin + std::string(random() % 3, 'a') + std::to_string(random() % 7) + end;
   };

@@ -31,7 +31,7 @@ std::string bytes_of(std::string_view hex) {
   return bytes;
 }
 
-/// Nothing where the block is refused.
+/// Returns nullopt if the block is rejected.
 std::optional<Fields> decode(HpackDecoder& decoder, std::string_view block) {
   Fields fields;
   HpackField field;
@@ -73,7 +73,7 @@ const Fields kThirdRequest{{":method", "GET"},
                            {":authority", "www.example.com"},
                            {"custom-key", "custom-value"}};
 
-TEST(Hpack, reads_the_requests_of_the_standards_examples) {
+TEST(Hpack, decodes_rfc_request_examples) {
   HpackDecoder plain;
   EXPECT_EQ(decode(plain, bytes_of("828684410f7777772e6578616d706c652e636f6d")), kFirstRequest);
   EXPECT_EQ(decode(plain, bytes_of("828684be58086e6f2d6361636865")), kSecondRequest);
@@ -84,7 +84,7 @@ TEST(Hpack, reads_the_requests_of_the_standards_examples) {
   EXPECT_EQ(decode(huffman, bytes_of("828785bf408825a849e95ba97d7f8925a849e95bb8e8b4bf")), kThirdRequest);
 }
 
-TEST(Hpack, reads_the_responses_of_the_standards_examples_with_a_table_that_overflows) {
+TEST(Hpack, decodes_rfc_response_examples_with_eviction) {
   HpackDecoder decoder(256);
   const std::string location = "https://www.example.com";
   EXPECT_EQ(decode(decoder, bytes_of("4882 6402 5885 aec3 771a 4b61 96d0 7abe 9410 54d4 44a8 2005 9504 0b81 66e0 82a6 "
@@ -108,14 +108,14 @@ TEST(Hpack, reads_the_responses_of_the_standards_examples_with_a_table_that_over
                     {"set-cookie", "foo=ASDJKHQKBZXOQWEOPIUAXQWEOIU; max-age=3600; version=1"}}));
 }
 
-TEST(Hpack, writes_the_requests_of_the_standards_examples) {
+TEST(Hpack, encodes_rfc_request_examples) {
   HpackEncoder encoder;
   EXPECT_EQ(encode(encoder, kFirstRequest), bytes_of("828684418cf1e3c2e5f23a6ba0ab90f4ff"));
   EXPECT_EQ(encode(encoder, kSecondRequest), bytes_of("828684be5886a8eb10649cbf"));
   EXPECT_EQ(encode(encoder, kThirdRequest), bytes_of("828785bf408825a849e95ba97d7f8925a849e95bb8e8b4bf"));
 }
 
-TEST(Hpack, refuses_blocks_that_break_a_rule) {
+TEST(Hpack, rejects_invalid_blocks) {
   EXPECT_EQ(decode_alone(""), Fields());
   EXPECT_FALSE(decode_alone("80")) << "index 0";
   EXPECT_FALSE(decode_alone("be")) << "an index beyond the table";
@@ -131,7 +131,7 @@ TEST(Hpack, refuses_blocks_that_break_a_rule) {
   EXPECT_TRUE(decode_alone("3fe11f82")) << "the limit itself";
 }
 
-TEST(Hpack, refuses_huffman_codes_that_break_a_rule) {
+TEST(Hpack, rejects_invalid_huffman_codes) {
   EXPECT_EQ(decode_alone("000161811f"), (Fields{{"a", "a"}})) << "00011 and three bits of padding";
   EXPECT_FALSE(decode_alone("0001618118")) << "padding that is not all ones";
   EXPECT_FALSE(decode_alone("000161821fff")) << "padding of a whole byte";
@@ -139,7 +139,7 @@ TEST(Hpack, refuses_huffman_codes_that_break_a_rule) {
   EXPECT_FALSE(decode_alone("00016184fffffffc")) << "the end symbol, and more";
 }
 
-TEST(Hpack, every_byte_survives_the_huffman_code) {
+TEST(Hpack, huffman_round_trips_every_byte) {
   for (int byte = 0; byte < 256; ++byte) {
     for (const std::size_t count : {1U, 3U, 8U}) {
       const std::string text(count, static_cast<char>(byte));
@@ -153,7 +153,7 @@ TEST(Hpack, every_byte_survives_the_huffman_code) {
   }
 }
 
-TEST(Hpack, a_name_may_be_taken_from_the_entry_that_its_field_drives_out) {
+TEST(Hpack, field_can_reference_name_of_entry_it_evicts) {
   HpackDecoder decoder(80);
   // 32 + 9 + 20 bytes, and then a field of the same name that leaves no room for it.
   const std::string first = std::string("\x40\x09") + "long-name" + "\x14" + std::string(20, 'a');
@@ -186,7 +186,7 @@ TEST(Hpack, a_note_stays_with_the_entry_of_the_table) {
   ASSERT_EQ(decoder.next(field), HpackDecoder::Step::kField);
   EXPECT_EQ(field.note, nullptr);
   EXPECT_TRUE(field.is_static);
-  // A new entry in the same place begins anew.
+  // A new entry in the same slot starts with a cleared note.
   for (int i = 0; i < 300; ++i) ASSERT_TRUE(decode(decoder, std::string("\x40\x01") + "a" + "\x01" + "c"));
   decoder.begin("\xbe");
   ASSERT_EQ(decoder.next(field), HpackDecoder::Step::kField);
@@ -201,18 +201,18 @@ TEST(Hpack, a_field_whose_values_differ_enters_the_table_once) {
   EXPECT_EQ(encode(encoder, {{"a", "b"}}, Indexing::kNameOnly), "\xbe");
 }
 
-TEST(Hpack, a_secret_leaves_the_table_alone) {
+TEST(Hpack, secrets_are_not_indexed) {
   HpackEncoder encoder;
   EXPECT_EQ(encode(encoder, {{"a", "b"}}, Indexing::kNever), std::string("\x10\x01"
                                                                          "a\x01"
                                                                          "b"));
-  // A secret is said in full even where the table has it.
+  // A secret is sent as a literal even if it is in the table.
   encode(encoder, {{"a", "b"}});
   EXPECT_EQ(encode(encoder, {{"a", "b"}}), "\xbe");
   EXPECT_EQ(encode(encoder, {{"a", "b"}}, Indexing::kNever).front(), '\x10');
 }
 
-TEST(Hpack, the_peer_is_told_of_the_smallest_size_of_the_table_and_of_the_last) {
+TEST(Hpack, signals_smallest_and_final_table_size) {
   HpackEncoder encoder;
   encode(encoder, {{"a", "b"}});
   encoder.set_max_table_bytes(0);
@@ -286,7 +286,7 @@ std::string random_text(std::mt19937& random, std::size_t max_size, bool any_byt
   return text;
 }
 
-/// Names and values that come again, of the static table and others, and some that do not.
+/// A mix of unique and repeated names and values, some from the static table.
 Fields random_fields(std::mt19937& random) {
   Fields fields;
   for (std::size_t count = random() % 12; count > 0; --count) {
@@ -309,7 +309,7 @@ Fields random_fields(std::mt19937& random) {
   return fields;
 }
 
-TEST(Hpack, says_what_nghttp2_understands_and_the_other_way_round) {
+TEST(Hpack, interoperates_with_nghttp2) {
   for (unsigned seed = 0; seed < 200; ++seed) {
     std::mt19937 random(seed);
     HpackEncoder encoder;
@@ -330,7 +330,7 @@ TEST(Hpack, says_what_nghttp2_understands_and_the_other_way_round) {
   }
 }
 
-TEST(Hpack, refuses_what_nghttp2_refuses) {
+TEST(Hpack, rejects_same_blocks_as_nghttp2) {
   std::mt19937 random(1);
   int refused = 0;
   for (int round = 0; round < 20'000; ++round) {
@@ -338,7 +338,7 @@ TEST(Hpack, refuses_what_nghttp2_refuses) {
     HpackDecoder decoder;
     HpackEncoder encoder;
     std::string block = encode(encoder, random_fields(random));
-    // Damaged, or anything.
+    // A corrupted or random block.
     if (block.empty() || random() % 4 == 0) block = random_text(random, 20, true);
     for (int i = 0; i < 2 && !block.empty(); ++i) block[random() % block.size()] = static_cast<char>(random() % 256);
     const std::optional<Fields> expected = reference.decode(block);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever frames a peer sends: the server reads the same however the bytes are cut into pieces, keeps to its limits,
-// and what it answers is understood by a client that did nothing wrong. The first byte says how the input is cut.
+// For any frames: the server parses them the same however the input is split, enforces its limits, and produces output
+// that a conforming client accepts. The first byte selects the split.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -23,7 +23,7 @@ constexpr Http2Options kOptions{.max_concurrent_streams = 8,
                                 .resets = {.burst = 20, .per_second = 1},
                                 .glitches = {.burst = 20, .per_second = 1}};
 
-/// The budget for fields, that for bodies and what may be on its way then, a frame and a header block.
+/// The header budget, the body budget plus in-flight data, one frame and one header block.
 constexpr std::size_t kMaxKeptBytes = 2 * 8192 + 100'000 + 3 * 16'384 + 2 * 2048;
 
 const Http2Session::TimePoint kNow(std::chrono::hours(1));
@@ -41,7 +41,7 @@ void describe(testing::Http2Recorder& events, std::string& text) {
   }
 }
 
-/// What a server sees that does not answer.
+/// Returns the events seen by a server that never responds.
 std::string read_all(std::string_view input, std::size_t piece) {
   testing::Http2Recorder events(Http2Session::Side::kServer);
   Http2Session session(Http2Session::Side::kServer, kOptions, events);
@@ -53,14 +53,14 @@ std::string read_all(std::string_view input, std::size_t piece) {
     SKERRY_CHECK(session.used_bytes() <= kOptions.max_connection_bytes, "a connection keeps to its budget");
     SKERRY_CHECK(session.buffered_bytes() <= kMaxKeptBytes, "also with all that is not complete or not read");
   }
-  // After a goodbye a peer should open nothing; whether it is still listened to depends on where the input was cut.
+  // A peer should open no streams after GOAWAY; whether they are processed depends on the input split.
   if (session.goaway_received()) return "";
   std::string text;
   describe(events, text);
   return text;
 }
 
-/// A server that answers everything and consumes what comes.
+/// Runs a server that responds to every request and consumes all data.
 void answer_all(std::string_view input, std::size_t piece) {
   testing::Http2Recorder events(Http2Session::Side::kServer);
   Http2Session session(Http2Session::Side::kServer, kOptions, events);
@@ -85,7 +85,7 @@ void answer_all(std::string_view input, std::size_t piece) {
   }
 }
 
-/// A client that is given the bytes as if a server had sent them.
+/// Feeds the input to a client session.
 void ask(std::string_view input, std::size_t piece) {
   testing::Http2Recorder events(Http2Session::Side::kClient);
   Http2Session session(Http2Session::Side::kClient, kOptions, events);

@@ -8,7 +8,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(Keepalive, silent_peer_is_asked_once_and_given_up_when_nothing_comes) {
+TEST(Keepalive, silent_peer_is_pinged_once_then_times_out) {
   const Keepalive::TimePoint start{};
   Keepalive keepalive(10s, 3s, start);
   EXPECT_EQ(keepalive.step(start + 9s), Keepalive::Step::kWait);
@@ -19,7 +19,7 @@ TEST(Keepalive, silent_peer_is_asked_once_and_given_up_when_nothing_comes) {
   EXPECT_EQ(keepalive.step(start + 14s), Keepalive::Step::kGone);
 }
 
-TEST(Keepalive, anything_that_comes_counts_as_the_answer) {
+TEST(Keepalive, any_input_counts_as_ping_reply) {
   const Keepalive::TimePoint start{};
   Keepalive keepalive(10s, 3s, start);
   keepalive.received(start + 5s);
@@ -30,7 +30,7 @@ TEST(Keepalive, anything_that_comes_counts_as_the_answer) {
   EXPECT_EQ(keepalive.step(start + 26s), Keepalive::Step::kPing);
 }
 
-TEST(Keepalive, interval_of_zero_asks_never) {
+TEST(Keepalive, zero_interval_disables_pings) {
   Keepalive keepalive(0s, 3s, {});
   EXPECT_EQ(keepalive.next(), Keepalive::kNever);
   EXPECT_EQ(keepalive.step(Keepalive::TimePoint() + 1000h), Keepalive::Step::kWait);

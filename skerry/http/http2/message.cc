@@ -67,7 +67,7 @@ Kind pseudo_kind(std::string_view name) {
   return Kind::kMalformed;
 }
 
-/// RFC 9113 section 8.3.2. No protocol is switched in HTTP/2 (section 8.6).
+/// RFC 9113 section 8.3.2. HTTP/2 does not support 101 Switching Protocols (section 8.6).
 bool is_status(std::string_view value) {
   if (value.size() != 3 || value == "101") return false;
   return is_digit(value[0]) && is_digit(value[1]) && is_digit(value[2]) && value[0] != '0';

@@ -26,7 +26,7 @@ class Http2MessageRules {
   Kind check(std::string_view name, std::string_view value, bool is_static, std::uint8_t* note);
   /// Whether a finished request head has all required pseudo-headers.
   bool is_complete_request() const;
-  /// The response has no body whatever its Content-Length says: to HEAD, and 204 and 304.
+  /// For HEAD, 204 and 304 responses, which have no body regardless of Content-Length.
   void expect_no_body() { content_length_ = 0; }
   /// Counts body bytes. Returns false if they exceed Content-Length.
   bool take_body(std::size_t bytes) {
@@ -53,7 +53,7 @@ class Http2MessageRules {
   bool regular_seen_ = false;
   bool is_connect_ = false;
   bool has_host_ = false;
-  /// The pseudo-header fields that were there, a bit for each Kind.
+  /// The pseudo-headers seen, one bit per Kind.
   std::uint8_t seen_ = 0;
   std::size_t fields_ = 0;
   std::size_t bytes_ = 0;

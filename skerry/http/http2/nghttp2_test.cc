@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Our sessions against those of nghttp2, on both sides: random messages over random windows, tables and cuts, each of
-// which has to arrive as it was sent.
+// Interoperability with nghttp2, as client and server: random messages must arrive intact with random window sizes,
+// table sizes and input splits.
 #include <gtest/gtest.h>
 #include <nghttp2/nghttp2.h>
 
@@ -61,7 +61,7 @@ Fields fields_of(const Headers& headers) {
   return fields;
 }
 
-/// One side of a connection, nghttp2's.
+/// The nghttp2 side of a connection.
 class ReferenceSession {
  public:
   struct Stream {
@@ -198,7 +198,7 @@ Http2Options random_options(std::mt19937& random) {
           .connection_window_bytes = static_cast<std::uint32_t>(random() % 200'000)};
 }
 
-/// The bytes both ways, in pieces, until nobody has anything to say.
+/// Transfers bytes in both directions, in pieces, until neither side has output.
 struct Wire {
   Wire(Http2Session& session, ReferenceSession& peer, std::mt19937& random)
       : ours(session), reference(peer), random_(random) {}
@@ -227,7 +227,7 @@ struct Wire {
   std::mt19937& random_;
 };
 
-TEST(Http2AgainstNghttp2, our_server_and_its_client_understand_each_other) {
+TEST(Http2AgainstNghttp2, server_interoperates_with_nghttp2_client) {
   for (unsigned seed = 0; seed < 60; ++seed) {
     SCOPED_TRACE(seed);
     std::mt19937 random(seed);
@@ -287,7 +287,7 @@ TEST(Http2AgainstNghttp2, our_server_and_its_client_understand_each_other) {
   }
 }
 
-TEST(Http2AgainstNghttp2, our_client_and_its_server_understand_each_other) {
+TEST(Http2AgainstNghttp2, client_interoperates_with_nghttp2_server) {
   for (unsigned seed = 0; seed < 60; ++seed) {
     SCOPED_TRACE(seed);
     std::mt19937 random(seed);

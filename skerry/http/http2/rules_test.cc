@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What RFC 9113 calls an error, frame by frame: which end the connection, which the stream, and with what code.
+// The connection errors and stream errors of RFC 9113, and their codes, by frame type.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -36,7 +36,7 @@ std::string window(std::uint32_t id, std::uint32_t bytes) {
   return frame(FrameType::kWindowUpdate, 0, id, big_endian(bytes, 4));
 }
 
-/// A session that is given frames; `request` opens stream 1 where it is a client.
+/// A session that is fed raw frames. On a client, `request` opens stream 1.
 struct Peer {
   explicit Peer(Http2Session::Side side, bool greeted = true) : events(side), session(side, {}, events) {
     events.session = &session;
@@ -84,13 +84,13 @@ void expect_connection_errors(Http2Session::Side side, const std::vector<Case>& 
     EXPECT_FALSE(peer.alive);
     EXPECT_EQ(peer.goodbye(), static_cast<int>(one.code));
     EXPECT_TRUE(peer.session.finished());
-    // Nothing is read or said any more.
+    // The session no longer reads or writes.
     peer.take(frame(FrameType::kPing, 0, 0, "12345678"));
     EXPECT_EQ(peer.output, "");
   }
 }
 
-TEST(Http2Rules, faults_of_the_connection_end_it_with_their_code) {
+TEST(Http2Rules, connection_errors_close_connection_with_their_code) {
   const std::string open = headers(1);
   const std::string whole = headers(1, kEndHeadersFlag | kEndStreamFlag);
   expect_connection_errors(
@@ -158,7 +158,7 @@ TEST(Http2Rules, faults_of_the_connection_end_it_with_their_code) {
       });
 }
 
-TEST(Http2Rules, faults_of_the_server_end_the_clients_connection) {
+TEST(Http2Rules, server_violations_close_client_connection) {
   expect_connection_errors(
       Http2Session::Side::kClient,
       {
@@ -179,7 +179,7 @@ TEST(Http2Rules, the_first_frame_is_settings) {
   }
 }
 
-TEST(Http2Rules, faults_of_a_stream_reset_it_and_no_other) {
+TEST(Http2Rules, stream_errors_reset_only_that_stream) {
   const std::string open = headers(1);
   const std::vector<Case> cases{
       {"DATA behind the end", headers(1, kEndHeadersFlag | kEndStreamFlag) + frame(FrameType::kData, 0, 1, "x"),
@@ -223,13 +223,13 @@ TEST(Http2Rules, faults_of_a_stream_reset_it_and_no_other) {
     EXPECT_EQ(peer.reset(), static_cast<int>(one.code));
     EXPECT_EQ(peer.session.open_streams(), 0u);
     EXPECT_EQ(peer.session.glitches(), 1u);
-    // The table is as the peer thinks, and the next request is served.
+    // The HPACK table is still in sync, and the next request is served.
     peer.take(headers(3, kEndHeadersFlag | kEndStreamFlag));
     EXPECT_TRUE(peer.events.streams[3].ended);
   }
 }
 
-TEST(Http2Rules, a_malformed_field_is_malformed_out_of_the_table_too) {
+TEST(Http2Rules, malformed_field_is_also_rejected_when_indexed) {
   Peer peer(Http2Session::Side::kServer);
   const std::string bad = std::string("\x40\x01") + "a" + "\x02" + "b ";
   peer.take(frame(FrameType::kHeaders, kEndHeadersFlag | kEndStreamFlag, 1, simple_request_block() + bad));
@@ -242,12 +242,12 @@ TEST(Http2Rules, a_malformed_field_is_malformed_out_of_the_table_too) {
     peer.take(frame(FrameType::kHeaders, kEndHeadersFlag | kEndStreamFlag, id, block));
     EXPECT_EQ(peer.events.streams[static_cast<std::int32_t>(id)].request.headers.get("a"), "b");
   }
-  // An ordinary field from the table is a field all the same: no pseudo-header field may follow.
+  // An indexed regular field still counts: no pseudo-header may follow it.
   peer.take(frame(FrameType::kHeaders, kEndHeadersFlag | kEndStreamFlag, 9, "\xbe" + simple_request_block()));
   EXPECT_FALSE(peer.events.streams[9].head);
 }
 
-TEST(Http2Rules, a_grpc_call_may_name_any_host_and_another_request_may_not) {
+TEST(Http2Rules, only_grpc_calls_may_use_arbitrary_host) {
   const std::string block = "\x83\x84\x86" + literal_field(":authority", "http://h:1");
   Peer peer(Http2Session::Side::kServer);
   peer.take(frame(FrameType::kHeaders, kEndHeadersFlag, 1, block));
@@ -274,10 +274,10 @@ TEST(Http2Rules, malformed_responses_are_reset) {
   EXPECT_EQ(early.reset(), static_cast<int>(Http2Error::kProtocolError)) << "a body before its head";
 }
 
-TEST(Http2Rules, late_frames_of_streams_that_were_reset_and_those_of_unknown_types_are_passed_over) {
+TEST(Http2Rules, ignores_unknown_frames_and_late_frames_on_reset_streams) {
   Peer peer(Http2Session::Side::kServer);
-  // An answer before the request has ended resets the stream, which the peer may not know yet. More than are
-  // remembered.
+  // An early response resets the stream, which the peer may not know yet. Reset more streams than the session
+  // tracks.
   std::uint32_t last = 0;
   for (std::size_t i = 0; i <= internal::Http2ResetStreams::kMaxKept; ++i) {
     last = static_cast<std::uint32_t>(2 * i + 1);
@@ -294,7 +294,7 @@ TEST(Http2Rules, late_frames_of_streams_that_were_reset_and_those_of_unknown_typ
   EXPECT_EQ(peer.session.open_streams(), 0u);
 }
 
-TEST(Http2Rules, a_frame_for_a_stream_that_the_peer_knows_to_be_closed_ends_the_connection) {
+TEST(Http2Rules, frame_on_known_closed_stream_closes_connection) {
   // Stream 5 has ended on both sides, 7 was reset by the peer, and 3 can no longer be opened.
   for (const std::uint32_t id : {3U, 5U, 7U}) {
     for (const std::string& late : {frame(FrameType::kData, 0, id, "late"), headers(id)}) {
@@ -302,7 +302,7 @@ TEST(Http2Rules, a_frame_for_a_stream_that_the_peer_knows_to_be_closed_ends_the_
       peer.take(headers(5, kEndHeadersFlag | kEndStreamFlag));
       ASSERT_TRUE(peer.session.respond(*peer.events.streams[5].stream, {}, "", {}, std::nullopt));
       peer.take("");
-      // These may come late all the same.
+      // These frames may still arrive late.
       peer.take(headers(7) + frame(FrameType::kReset, 0, 7, big_endian(8, 4)) + window(5, 1) +
                 frame(FrameType::kReset, 0, 5, big_endian(8, 4)));
       EXPECT_TRUE(peer.alive);
@@ -313,7 +313,7 @@ TEST(Http2Rules, a_frame_for_a_stream_that_the_peer_knows_to_be_closed_ends_the_
   }
 }
 
-TEST(Http2Rules, more_than_the_windows_is_an_error_of_flow_control) {
+TEST(Http2Rules, exceeding_window_is_flow_control_error) {
   Http2Recorder events(Http2Session::Side::kServer);
   const Http2Options options{.stream_window_bytes = 100'000, .connection_window_bytes = 200'000};
   Http2Session session(Http2Session::Side::kServer, options, events);
@@ -330,7 +330,7 @@ TEST(Http2Rules, more_than_the_windows_is_an_error_of_flow_control) {
   EXPECT_FALSE(send(frame(FrameType::kData, 0, 5, data + data))) << "the connection's";
 }
 
-TEST(Http2Rules, padding_is_no_data_and_counts_for_the_windows) {
+TEST(Http2Rules, padding_is_stripped_but_counts_toward_windows) {
   Http2Recorder events(Http2Session::Side::kServer);
   Http2Session session(Http2Session::Side::kServer, {.stream_window_bytes = 70'000, .connection_window_bytes = 70'000},
                        events);
@@ -340,13 +340,13 @@ TEST(Http2Rules, padding_is_no_data_and_counts_for_the_windows) {
                                    "\xff"
                                    "data" +
                                        std::string(255, '\0'));
-  // All of it is given back but for the data, which nobody has consumed.
+  // All window credit is returned except for the unconsumed data.
   for (int i = 0; i < 1000; ++i) ASSERT_TRUE(session.receive(padded, now)) << i;
   EXPECT_EQ(session.glitches(), 0u);
   EXPECT_EQ(events.streams[1].body.size(), 4000u);
 }
 
-TEST(Http2Rules, a_window_that_shrinks_below_zero_holds_the_data_back_until_it_is_open_again) {
+TEST(Http2Rules, negative_window_blocks_data_until_reopened) {
   Peer peer(Http2Session::Side::kServer);
   peer.take(headers(1, kEndHeadersFlag | kEndStreamFlag));
   peer.take(settings(setting(4, 10)));
@@ -376,7 +376,7 @@ TEST(Http2Rules, streams_take_turns) {
   EXPECT_LT(peer.output.find('5'), first_end);
 }
 
-TEST(Http2Rules, a_head_of_many_bytes_goes_out_in_pieces_and_one_of_too_many_not_at_all) {
+TEST(Http2Rules, splits_large_head_and_rejects_oversized_head) {
   testing::Http2Pair pair({.max_header_list_bytes = 900'000}, {.max_header_list_bytes = 900'000});
   Headers large;
   for (int i = 0; i < 90; ++i) ASSERT_TRUE(large.add("name-" + std::to_string(i), std::string(1000, 'v')));

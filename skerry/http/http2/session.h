@@ -43,7 +43,7 @@ class Http2Stream {
   static void operator delete(void* stream, std::size_t size) noexcept { skerry::internal::free_frame(stream, size); }
 
   std::int32_t id() const { return id_; }
-  /// For the owner of the session.
+  /// Opaque data for the session's owner.
   void* context = nullptr;
 
   /// Moves the received head out. Call once, in or after on_head: `take_request` on a server, `take_response` on a
@@ -146,7 +146,7 @@ class Http2Session {
   static constexpr std::size_t kMinTakenBytes = 4096;
   /// The stall timeout is divided by this while the connection exceeds max_connection_bytes.
   static constexpr int kPatienceWhenFull = 10;
-  /// The largest head or trailers that are sent, as RFC 9113 section 6.5.2 counts them.
+  /// The maximum size of outgoing headers or trailers, as defined in RFC 9113 section 6.5.2.
   static constexpr std::size_t kMaxSentHeaderBytes = 1024 * 1024;
 
   /// `events` must outlive the session. The first output of `produce` is the preface and SETTINGS.

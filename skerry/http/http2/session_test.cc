@@ -100,7 +100,7 @@ TEST(Http2Session, a_response_may_be_written_in_parts) {
   EXPECT_TRUE(pair.client_events.streams[id].closed);
 }
 
-TEST(Http2Session, sends_no_more_than_the_windows_allow_until_the_consumer_has_consumed) {
+TEST(Http2Session, sender_blocks_on_window_until_data_is_consumed) {
   Http2Pair pair({.stream_window_bytes = 70'000, .connection_window_bytes = 100'000});
   const std::int32_t first = pair.get("/1").id();
   const std::int32_t second = pair.get("/2").id();
@@ -114,7 +114,7 @@ TEST(Http2Session, sends_no_more_than_the_windows_allow_until_the_consumer_has_c
   auto& two = pair.client_events.streams[second];
   EXPECT_EQ(one.body.size(), 70'000u);
   EXPECT_EQ(two.body.size(), 70'000u);
-  // Consuming one stream opens its window, and nothing for the other.
+  // Consuming one stream opens only that stream's window.
   pair.client.consume(*one.stream, one.body.size());
   pair.pump();
   EXPECT_EQ(one.body.size(), 140'000u);
@@ -138,7 +138,7 @@ TEST(Http2Session, windows_are_larger_than_the_default_on_stream_and_connection_
   EXPECT_EQ(pair.server_events.streams[id].body.size(), 400'000u);
 }
 
-TEST(Http2Session, what_nobody_consumed_of_a_closed_stream_does_not_shrink_the_connections_window) {
+TEST(Http2Session, unconsumed_data_of_closed_stream_returns_to_connection_window) {
   Http2Pair pair({.stream_window_bytes = 60'000, .connection_window_bytes = 70'000});
   for (int i = 0; i < 20; ++i) {
     const std::int32_t id = pair.get("/").id();
@@ -204,11 +204,11 @@ TEST(Http2Session, the_client_opens_no_more_streams_than_the_server_allows) {
   EXPECT_EQ(pair.client.available_streams(), 1u);
 }
 
-TEST(Http2Session, a_graceful_end_is_said_twice_and_loses_no_request) {
+TEST(Http2Session, graceful_shutdown_sends_two_goaways_and_loses_no_request) {
   Http2Pair pair;
   const std::int32_t before = pair.get("/before").id();
   pair.pump();
-  // A request that is on its way while the server begins to shut down.
+  // A request in flight when the server starts to shut down.
   const std::int32_t meanwhile = pair.get("/meanwhile").id();
   pair.server.begin_shutdown();
   pair.pump();
@@ -262,7 +262,7 @@ TEST(Http2Session, interim_responses_are_skipped) {
   EXPECT_EQ(pair.client_events.streams[id].response.status, 200);
 }
 
-TEST(Http2Session, what_belongs_to_one_connection_is_not_sent) {
+TEST(Http2Session, omits_connection_specific_headers) {
   Http2Pair pair;
   RequestHead head{.authority = "h"};
   for (const char* name : {"connection", "keep-alive", "transfer-encoding", "upgrade", "host", "content-length"}) {
@@ -275,7 +275,7 @@ TEST(Http2Session, what_belongs_to_one_connection_is_not_sent) {
   EXPECT_EQ(pair.server_events.streams[id].request.headers, one_field("kept", "y"));
 }
 
-TEST(Http2Session, the_length_of_a_requests_body_is_sent_where_it_is_known) {
+TEST(Http2Session, sends_request_content_length_when_known) {
   Http2Pair pair;
   RequestHead head{.method = "POST", .authority = "h"};
   ASSERT_TRUE(head.headers.add("content-length", "4"));
@@ -288,7 +288,7 @@ TEST(Http2Session, the_length_of_a_requests_body_is_sent_where_it_is_known) {
   EXPECT_TRUE(pair.server_events.streams[id].ended);
 }
 
-TEST(Http2Session, ids_of_traces_drive_no_other_field_out_of_the_peers_table) {
+TEST(Http2Session, trace_ids_do_not_evict_hpack_entries) {
   Http2Pair pair;
   const auto answered_bytes = [&pair](const std::string& name, const std::string& value) {
     const std::int32_t id = pair.get("/").id();
@@ -312,7 +312,7 @@ TEST(Http2Session, te_trailers_is_sent_as_grpc_needs_it) {
   EXPECT_EQ(pair.server_events.streams[id].request.headers, one_field("te", "trailers"));
 }
 
-TEST(Http2Session, refuses_messages_that_cannot_be_sent) {
+TEST(Http2Session, rejects_invalid_outgoing_messages) {
   Http2Pair pair;
   EXPECT_FALSE(pair.client.request({.method = "G T", .authority = "h"}, true));
   EXPECT_FALSE(pair.client.request({.target = "a", .authority = "h"}, true));
@@ -325,7 +325,7 @@ TEST(Http2Session, refuses_messages_that_cannot_be_sent) {
   EXPECT_FALSE(pair.server.respond(stream, {.status = 600}, "", {}, std::nullopt));
 }
 
-TEST(Http2Session, many_fields_go_over_too) {
+TEST(Http2Session, transfers_many_headers) {
   Http2Pair pair;
   RequestHead head{.authority = "h"};
   for (int i = 0; i < 100; ++i) ASSERT_TRUE(head.headers.add("name-" + std::to_string(i), std::to_string(i)));
@@ -334,7 +334,7 @@ TEST(Http2Session, many_fields_go_over_too) {
   EXPECT_EQ(pair.server_events.streams[id].request.headers, head.headers);
 }
 
-TEST(Http2Session, output_is_given_in_bounded_portions) {
+TEST(Http2Session, produces_output_in_bounded_batches) {
   Http2Pair pair;
   const std::int32_t id = pair.get("/").id();
   pair.pump();
@@ -345,7 +345,7 @@ TEST(Http2Session, output_is_given_in_bounded_portions) {
   EXPECT_LT(output.size(), 50'000u + 16'384 + 100);
 }
 
-TEST(Http2Session, streams_that_nobody_reads_do_not_hold_up_the_others_until_they_keep_much) {
+TEST(Http2Session, unread_streams_do_not_block_others_below_buffer_limit) {
   constexpr std::size_t kBodyBytes = 1'000'000;
   const Http2Options options{
       .stream_window_bytes = 100'000, .connection_window_bytes = 200'000, .max_connection_bytes = 1'500'000};
@@ -362,7 +362,7 @@ TEST(Http2Session, streams_that_nobody_reads_do_not_hold_up_the_others_until_the
   EXPECT_GT(received, options.max_connection_bytes);
   EXPECT_LE(received, options.max_connection_bytes + options.connection_window_bytes);
   EXPECT_EQ(pair.client.buffered_bytes(), received + pair.client.used_bytes());
-  // Whoever reads goes on.
+  // Reading resumes the streams.
   pair.client_events.consumes = true;
   for (auto& [id, seen] : pair.client_events.streams) pair.client.consume(*seen.stream, seen.body.size());
   pair.pump();

@@ -15,10 +15,10 @@ namespace skerry::http::internal {
 enum CharacterClass : std::uint8_t {
   kTokenCharacter = 1,       ///< tchar, RFC 9110 section 5.6.2
   kFieldCharacter = 2,       ///< VCHAR, obs-text, SP, HTAB: what a field value may hold, RFC 9110 section 5.5
-  kTargetCharacter = 4,      ///< what may stand in a request target, see `is_target_character`
+  kTargetCharacter = 4,      ///< allowed in a request target, see `is_target_character`
   kUnreservedCharacter = 8,  ///< RFC 3986 section 2.3
-  /// Names and IP literals with their port, RFC 3986 section 3.2, but without the sub-delimiters: no host has them, and
-  /// "a,b" is two hosts to some.
+  /// Host names and IP literals with a port (RFC 3986 section 3.2), excluding sub-delimiters: real hosts never contain
+  /// them, and some parsers read "a,b" as two hosts.
   kHostCharacter = 16,
 };
 
@@ -64,7 +64,7 @@ constexpr char to_lower(char character) {
   return character >= 'A' && character <= 'Z' ? static_cast<char>(character + ('a' - 'A')) : character;
 }
 
-/// The same for eight characters at once.
+/// Lowercases eight characters at a time.
 constexpr std::uint64_t to_lower_word(std::uint64_t characters) {
   constexpr std::uint64_t kEach = 0x0101'0101'0101'0101;
   constexpr std::uint64_t kHighBits = 0x80 * kEach;
@@ -90,11 +90,11 @@ inline void copy_lower(char* to, std::string_view text) {
     return;
   }
   for (std::size_t at = 0; at + kWord < text.size(); at += kWord) copy_word(at);
-  // The last word may repeat some of the one before it.
+  // The last word may overlap the previous one.
   copy_word(text.size() - kWord);
 }
 
-/// Comparison of ASCII text without regard to case.
+/// Case-insensitive ASCII comparison.
 constexpr bool equals_ignoring_case(std::string_view a, std::string_view b) {
   if (a.size() != b.size()) return false;
   for (std::size_t i = 0; i < a.size(); ++i) {

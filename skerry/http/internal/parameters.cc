@@ -17,7 +17,7 @@ bool write_number(std::string_view text, JsonWriter& out) {
   return true;
 }
 
-/// What the text spells; a text that spells nothing stays one, for the mapping to refuse.
+/// Writes the text as a JSON scalar. Unparsable text stays a string, which the mapping rejects.
 void write_scalar(std::string_view text, JsonWriter& out) {
   const bool is_number = !text.empty() && text.find_first_not_of("0123456789+-.eE") == std::string_view::npos;
   if (is_number && write_number<std::int64_t>(text, out)) return;

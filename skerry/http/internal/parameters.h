@@ -20,11 +20,11 @@ using Parameters = std::vector<std::pair<std::string, std::string>>;
 
 struct ParameterField {
   std::string_view name;
-  /// The text is the value itself; else it spells a number, true or false.
+  /// The value is a string; otherwise it is parsed as a number or boolean.
   bool is_text = false;
-  /// An empty text is a value, and not a field that was not filled in.
+  /// An empty string is a value rather than a missing field.
   bool may_be_empty = false;
-  /// All values of the name, not the first alone.
+  /// Takes all values with this name, not only the first.
   bool is_list = false;
   bool is_optional = false;
 };
@@ -68,8 +68,8 @@ constexpr auto parameter_fields() {
 Result<> read_parameters(const Parameters& parameters, std::span<const ParameterField> fields,
                          skerry::internal::JsonVisitor read);
 
-/// INVALID_ARGUMENT that names the field, as parse_json. An empty text is a value for a std::string alone: that is
-/// how browsers send a field that was not filled in.
+/// Fails with INVALID_ARGUMENT naming the field, like parse_json. An empty string counts as a value only for
+/// std::string, because browsers send blank fields that way.
 template <class T>
 Result<T> parse_parameters(const Parameters& parameters) {
   static constexpr auto kFields = parameter_fields<T>();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Requests beyond the limits of a server: each is refused in its way, and counted in the metrics under the limit's
-// name.
+// Requests that exceed server limits: each is rejected appropriately and counted in the metrics under the
+// limit's name.
 #include <sys/resource.h>
 
 #include <vector>
@@ -29,7 +29,7 @@ std::string repeated(const std::string& part, int times) {
   return all;
 }
 
-// Each is beyond a default, or for time beyond what the test sets.
+// Each case exceeds a default limit, or a timeout set by the test.
 std::vector<Excess> excesses() {
   const std::string post = "POST / HTTP/1.1\r\nHost: h\r\n";
   const std::string chunked = post + "Transfer-Encoding: chunked\r\nTrailer: x-sum\r\n\r\n";
@@ -48,7 +48,7 @@ std::vector<Excess> excesses() {
   };
 }
 
-TEST(AttackLimits, what_is_too_large_or_too_slow_is_refused_with_its_status_and_counted_by_its_name) {
+TEST(AttackLimits, oversized_or_slow_requests_are_rejected_and_counted_by_limit) {
   run_attacked(count_body,
                [](Attacked server) -> Task<> {
                  for (const Excess& excess : excesses()) {
@@ -75,7 +75,7 @@ Task<> send_now_and_then(RawConnection* connection, std::string bytes) {
   }
 }
 
-TEST(AttackLimits, a_body_that_comes_byte_by_byte_is_not_waited_for_over_either_version) {
+TEST(AttackLimits, trickled_body_times_out_on_both_protocols) {
   const std::string http1 = "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 1000000\r\n\r\n";
   const std::string http2 = std::string(kClientPreface) + frame(FrameType::kSettings, 0, 0) +
                             frame(FrameType::kHeaders, kEndHeadersFlag, 1, simple_request_block());
@@ -98,7 +98,7 @@ TEST(AttackLimits, a_body_that_comes_byte_by_byte_is_not_waited_for_over_either_
                {.body_timeout = 500ms, .min_body_bytes_per_second = 1'000'000});
 }
 
-TEST(AttackLimits, connections_that_are_too_many_or_idle_are_closed_and_counted) {
+TEST(AttackLimits, excess_and_idle_connections_are_closed_and_counted) {
   run_attacked(count_body,
                [](Attacked server) -> Task<> {
                  auto idle = co_await RawConnection::open(server.address);
@@ -142,7 +142,7 @@ TEST(AttackLimits, a_slow_reader_is_cut_off_and_counted) {
                {.write_timeout = 30ms});
 }
 
-TEST(AttackLimits, a_compression_bomb_in_a_body_is_refused_before_it_is_large) {
+TEST(AttackLimits, rejects_compression_bomb_early) {
   // 32 MB of zeros in some 32 KB.
   std::string bomb;
   const std::unique_ptr<internal::Encoder> encoder = internal::make_encoder(internal::ContentCoding::kGzip);
@@ -158,7 +158,7 @@ TEST(AttackLimits, a_compression_bomb_in_a_body_is_refused_before_it_is_large) {
   });
 }
 
-TEST(AttackLimits, a_limit_of_a_route_is_counted_whoever_answers) {
+TEST(AttackLimits, route_limit_is_counted_regardless_of_responder) {
   const Middleware own = map_errors([](const Error&) { return text("no", 418); });
   run_attacked(wrap(own, wrap(limit_body(10), count_body)), [](Attacked server) -> Task<> {
     auto connection = co_await RawConnection::open(server.address);

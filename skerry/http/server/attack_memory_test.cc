@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Clients that make a server keep things for them: what all of them together get is bounded.
+// Clients that make the server buffer data: total memory across all of them is bounded.
 #include <malloc.h>
 
 #include <vector>
@@ -41,7 +41,7 @@ std::vector<Stall> stalls() {
   const std::string requests = on_ten_streams([](std::uint32_t id) {
     return frame(FrameType::kHeaders, kEndHeadersFlag | kEndStreamFlag, id, simple_request_block());
   });
-  // A field of 100 bytes, and then 400 times the same in a byte each.
+  // A 100-byte field, then 400 one-byte references to it.
   const std::string repeated_field = std::string("\x40\x01x\x64") + std::string(100, 'v') + std::string(400, '\xbe');
   const std::string heads = on_ten_streams([&](std::uint32_t id) {
     return frame(FrameType::kHeaders, kEndHeadersFlag, id, simple_request_block() + repeated_field);
@@ -79,7 +79,7 @@ TEST_P(AttackMemory, many_connections_that_stall_get_no_more_than_the_budget) {
       std::uint64_t most = 0;
       for (std::size_t i = 0; i < stall.connections; ++i) {
         all.push_back(co_await RawConnection::open(server.address));
-        // Whichever keeps most is closed, perhaps this one.
+        // The connection that buffers the most is closed, possibly this one.
         (void)co_await all.back()->send(stall.bytes).result();
         most = std::max(most, kept());
       }
@@ -88,7 +88,7 @@ TEST_P(AttackMemory, many_connections_that_stall_get_no_more_than_the_budget) {
       EXPECT_GT(most, kBudget / 2) << stall.trick;
       // Other workers take a moment to make room.
       if (GetParam() == 1) EXPECT_LE(most, kBudget) << stall.trick;
-      // Whoever is honest is served meanwhile.
+      // Well-behaved clients are still served.
       auto honest = co_await RawConnection::open(server.address);
       co_await honest->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
       const auto answer = co_await honest->response();
@@ -110,7 +110,7 @@ std::vector<std::pair<std::string, std::string>> large_requests() {
   const std::string post = "POST / HTTP/1.1\r\nHost: h\r\n";
   const std::string body(60'000, 'x');
   const std::string trailers = "Trailer: " + std::string(30'000, 'x') + "\r\nTransfer-Encoding: chunked\r\n\r\n";
-  // Huffman codes of 5 bits each: the text is longer than its bytes.
+  // With 5-bit Huffman codes, the decoded text is longer than its encoding.
   std::string block = simple_request_block() + std::string("\x40\x01x\xff\x81\xe9\x03", 7) + std::string(62'720, '\0');
   std::string http2 = std::string(kClientPreface) + frame(FrameType::kSettings, 0, 0);
   http2 += frame(FrameType::kHeaders, kEndStreamFlag, 1, block.substr(0, 16'000));
@@ -123,7 +123,7 @@ std::vector<std::pair<std::string, std::string>> large_requests() {
           {http2, frame(FrameType::kPing, 0, 0, "12345678")}};
 }
 
-TEST(AttackMemoryIdle, who_has_sent_much_and_is_quiet_since_keeps_next_to_nothing) {
+TEST(AttackMemoryIdle, idle_connection_releases_memory_after_large_input) {
   constexpr std::size_t kConnections = 200;
   run_attacked(count_body, [](Attacked server) -> Task<> {
     for (const auto& [most, rest] : large_requests()) {
@@ -140,20 +140,20 @@ TEST(AttackMemoryIdle, who_has_sent_much_and_is_quiet_since_keeps_next_to_nothin
         const ServerCounters now = server.server.counters();
         return now.requests + now.refused_requests == seen + kConnections && now.buffered_bytes == 0;
       });
-      // What an earlier round had may go meanwhile, so that there is less than before.
+      // Memory from an earlier round may be freed meanwhile, so usage can drop.
       EXPECT_LT(allocated_bytes(), before + kConnections * 24'000) << most.substr(0, 100);
     }
   });
 }
 
-TEST(AttackMemoryPipeline, requests_that_are_sent_ahead_wait_until_the_answers_before_them_are_taken) {
+TEST(AttackMemoryPipeline, pipelined_requests_wait_until_earlier_responses_are_read) {
   run_attacked(&answer_much, [](Attacked server) -> Task<> {
     constexpr std::size_t kRequests = 1000;
     auto connection = co_await RawConnection::open(server.address);
     std::string requests;
     for (std::size_t i = 0; i < kRequests; ++i) requests += "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
     co_await connection->send(requests);
-    // A few answers fit into the buffers of the sockets.
+    // A few responses fit in the socket buffers.
     co_await eventually([&] { return server.server.counters().buffered_bytes > 0; });
     const std::size_t served = server.server.counters().requests;
     EXPECT_LT(served, kRequests / 10);
@@ -165,7 +165,7 @@ TEST(AttackMemoryPipeline, requests_that_are_sent_ahead_wait_until_the_answers_b
   });
 }
 
-TEST(AttackMemoryPipeline, a_client_that_has_nothing_more_to_say_still_gets_the_whole_answer) {
+TEST(AttackMemoryPipeline, half_closed_client_receives_full_response) {
   run_attacked(&answer_much, [](Attacked server) -> Task<> {
     auto connection = co_await RawConnection::open(server.address);
     co_await connection->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");

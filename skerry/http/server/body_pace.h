@@ -17,13 +17,13 @@ class BodyPace {
 
   void begin_wait(TimePoint now) { since_ = now; }
   bool is_waiting() const { return since_ != TimePoint(); }
-  /// How long the client has been silent in the wait that lasts.
+  /// How long the client has been silent during the current wait.
   std::chrono::nanoseconds silence(TimePoint now) const { return now - since_; }
   void end_wait(TimePoint now) {
     if (is_waiting()) waited_ += silence(now);
     since_ = {};
   }
-  /// Whether the client is worth waiting for, after which `received` bytes of the body have come.
+  /// Whether the client is sending fast enough, given `received` body bytes so far.
   bool keeps_up(std::uint64_t received, const ServerOptions& options) const {
     if (waited_ <= options.body_timeout) return true;
     const double seconds = std::chrono::duration<double>(waited_).count();
@@ -31,9 +31,9 @@ class BodyPace {
   }
 
  private:
-  /// None while nobody waits.
+  /// Unset when no read is waiting.
   TimePoint since_{};
-  /// In all waits that are over.
+  /// The total duration of completed waits.
   std::chrono::nanoseconds waited_{0};
 };
 

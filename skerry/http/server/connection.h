@@ -20,7 +20,7 @@
 
 namespace skerry::http::internal {
 
-/// A number that one worker adds to and any thread reads.
+/// A counter that one worker increments and any thread may read.
 class WorkerCounter {
  public:
   void add(std::int64_t amount = 1) {
@@ -75,17 +75,17 @@ class ServerExchange {
   virtual ~ServerExchange() = default;
   /// Sends a complete response and consumes it.
   virtual void respond(Response& response) = 0;
-  /// Begins a response whose body follows by `push_chunk`. False when it has no body (HEAD): it is complete then.
+  /// Starts a response whose body follows via `push_chunk`. Returns false if it is already complete (HEAD).
   virtual bool begin_stream(Response& response) = 0;
   virtual void push_chunk(std::string chunk) = 0;
   /// Whether `push_file` (sendfile) is available. Valid once the response has begun.
   virtual bool can_push_files() const { return false; }
   /// Push nothing else until `has_room` is true again.
   virtual void push_file(const net::FileSlice& slice) { (void)slice; }
-  /// Whether the writer need not wait.
+  /// Whether the writer can continue without waiting.
   virtual bool has_room() const = 0;
   virtual void finish_stream(Headers trailers) = 0;
-  /// Makes the client see that the body is not complete.
+  /// Signals to the client that the body is incomplete.
   virtual void abort_stream() = 0;
   /// Sends 101 and runs `response.upgrade` on the connection until it finishes. HTTP/1.1 only.
   virtual Task<> upgrade(Response& response);
@@ -97,16 +97,16 @@ class ServerExchange {
 /// Receives a producer's output. Outlives the exchange if the application keeps the BodyWriter.
 class ServerSink final : public BodySink {
  public:
-  /// `response` has the head, and must stay until the head is sent or the exchange is over.
+  /// `response` holds the head and must stay valid until the head is sent or the exchange ends.
   ServerSink(ServerExchange* exchange, Response* response) : exchange_(exchange), unsent_(response) {}
   Task<> write(std::string chunk) override;
-  /// Sends what is left of the file, and the texts between its parts.
+  /// Sends the rest of the file, including the text between ranges.
   Task<> write_files(FileReader* file);
   void set_trailers(Headers trailers) override { trailers_ = std::move(trailers); }
   ResponseHead* head() override { return unsent_; }
   /// Sends the head unless already sent. Returns false if no body follows or the exchange has ended.
   bool begin();
-  /// Whether `write_files` may be called. Once the response has begun.
+  /// Whether `write_files` may be called. Valid once the response has started.
   bool can_write_files() const { return exchange_ != nullptr && exchange_->can_push_files(); }
   Headers take_trailers() { return std::move(trailers_); }
   /// There may be room again.

@@ -65,7 +65,7 @@ class Http1Server final : public ConnectionProtocol, public ServerExchange, publ
 
   void start_head_clock();
   std::size_t read_messages(std::string_view input);
-  /// False when nothing more is to be read for now.
+  /// Returns false to stop reading for now.
   bool take_step(const Http1Step& step);
   bool may_read() const;
   void take_data(std::string_view data);

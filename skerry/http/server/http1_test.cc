@@ -15,7 +15,7 @@ using testing::run_served;
 using testing::Served;
 using namespace std::chrono_literals;
 
-// Answers with what it understood of the request.
+// Responds with a description of the parsed request.
 Task<Response> describe(Request request) {
   std::string text = request.method + " " + request.target + " '";
   text.append(co_await request.body.read_all(1 << 20));
@@ -30,7 +30,7 @@ Task<RawMessage<ResponseHead>> ask(RawConnection& connection, std::string bytes)
   co_return co_await connection.response();
 }
 
-TEST(ServerHttp1, one_connection_carries_request_after_request) {
+TEST(ServerHttp1, serves_sequential_requests_on_one_connection) {
   run_served(describe, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     for (const std::string target : {"/a", "/b", "/c"}) {
@@ -68,7 +68,7 @@ TEST(ServerHttp1, pipelined_requests_are_answered_in_order) {
   });
 }
 
-TEST(ServerHttp1, a_request_that_drips_in_byte_by_byte_is_understood) {
+TEST(ServerHttp1, parses_request_sent_byte_by_byte) {
   run_served(describe, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     const std::string request =
@@ -83,20 +83,20 @@ TEST(ServerHttp1, a_request_that_drips_in_byte_by_byte_is_understood) {
   });
 }
 
-TEST(ServerHttp1, the_answer_to_head_has_the_length_and_no_body) {
+TEST(ServerHttp1, head_response_has_length_and_no_body) {
   run_served(describe, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     co_await connection->send("HEAD /x HTTP/1.1\r\nHost: h\r\n\r\n");
     const auto head = co_await connection->response("HEAD");
     EXPECT_EQ(head.head.headers.get("content-length"), std::to_string(std::string("HEAD /x ''").size()));
     EXPECT_EQ(head.body, "");
-    // What follows is the next response and not a rest of the first.
+    // The next bytes are the second response, not leftovers from the first.
     const auto next = co_await ask(*connection, "GET /y HTTP/1.1\r\nHost: h\r\n\r\n");
     EXPECT_EQ(next.body, "GET /y ''");
   });
 }
 
-TEST(ServerHttp1, continue_is_said_when_the_handler_wants_the_body) {
+TEST(ServerHttp1, sends_100_continue_when_handler_reads_body) {
   run_served(describe, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     co_await connection->send("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n");
@@ -108,7 +108,7 @@ TEST(ServerHttp1, continue_is_said_when_the_handler_wants_the_body) {
   });
 }
 
-TEST(ServerHttp1, a_handler_that_wants_no_body_answers_without_continue_and_closes) {
+TEST(ServerHttp1, skips_100_continue_and_closes_when_body_is_unread) {
   Handler handler = [](Request) -> Task<Response> { co_return text("no", 403); };
   run_served(handler, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
@@ -122,7 +122,7 @@ TEST(ServerHttp1, a_handler_that_wants_no_body_answers_without_continue_and_clos
   });
 }
 
-TEST(ServerHttp1, continue_comes_before_an_answer_that_streams_while_the_body_is_read) {
+TEST(ServerHttp1, sends_100_continue_before_streaming_response_that_reads_body) {
   Handler echo = [](Request request) -> Task<Response> {
     auto body = std::make_shared<Body>(std::move(request.body));
     co_return Response::stream(200, {}, [body](BodyWriter out) -> Task<> {
@@ -141,7 +141,7 @@ TEST(ServerHttp1, continue_comes_before_an_answer_that_streams_while_the_body_is
   });
 }
 
-TEST(ServerHttp1, a_body_that_nobody_reads_does_not_end_the_connection) {
+TEST(ServerHttp1, unread_body_does_not_close_connection) {
   Handler handler = [](Request request) -> Task<Response> { co_return text(request.target); };
   run_served(handler, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
@@ -165,7 +165,7 @@ TEST(ServerHttp1, connection_close_is_honoured_and_answered) {
   });
 }
 
-TEST(ServerHttp1, a_client_of_http10_gets_a_body_that_ends_with_the_connection) {
+TEST(ServerHttp1, http10_client_gets_close_delimited_body) {
   Handler handler = [](Request) -> Task<Response> {
     co_return Response::stream(200, {}, [](BodyWriter body) -> Task<> {
       co_await body.write("one ");
@@ -181,7 +181,7 @@ TEST(ServerHttp1, a_client_of_http10_gets_a_body_that_ends_with_the_connection) 
   });
 }
 
-TEST(ServerHttp1, a_connection_is_closed_after_the_last_request_that_it_may_carry) {
+TEST(ServerHttp1, closes_connection_at_request_limit) {
   run_served(describe,
              [](Served served) -> Task<> {
                auto connection = co_await RawConnection::open(served.address);
@@ -217,7 +217,7 @@ TEST(ServerHttp1, unknown_paths_and_methods_get_404_and_405) {
   });
 }
 
-TEST(ServerHttp1, an_error_of_the_handler_becomes_its_status) {
+TEST(ServerHttp1, maps_handler_error_to_status) {
   Handler handler = [](Request request) -> Task<Response> {
     if (request.target == "/limit") co_return http_error(429, "slow down");
     co_return Error::not_found("no user u9");
@@ -232,7 +232,7 @@ TEST(ServerHttp1, an_error_of_the_handler_becomes_its_status) {
   });
 }
 
-TEST(ServerHttp1, a_handler_that_throws_is_answered_with_500_and_the_server_lives) {
+TEST(ServerHttp1, handler_exception_returns_500_and_server_survives) {
   Handler handler = [](Request request) -> Task<Response> {
     if (request.target == "/panic") panic("a bug");
     co_return text("fine");
@@ -248,7 +248,7 @@ TEST(ServerHttp1, a_handler_that_throws_is_answered_with_500_and_the_server_live
   });
 }
 
-TEST(ServerHttp1, a_handler_that_answers_with_nonsense_is_answered_with_500) {
+TEST(ServerHttp1, invalid_handler_response_returns_500) {
   Handler handler = [](Request) -> Task<Response> { co_return Response(7); };
   run_served(handler, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
@@ -257,7 +257,7 @@ TEST(ServerHttp1, a_handler_that_answers_with_nonsense_is_answered_with_500) {
   });
 }
 
-TEST(ServerHttp1, the_addresses_of_both_ends_are_known) {
+TEST(ServerHttp1, exposes_local_and_peer_addresses) {
   Handler handler = [](Request request) -> Task<Response> {
     co_return text(request.connection->peer + " " + request.connection->local);
   };

@@ -12,11 +12,11 @@ constexpr std::size_t kMaxOutputBytes = 256 * 1024;
 constexpr std::chrono::milliseconds kTickInterval{1000};
 /// The check interval while no stream is waiting for the client.
 constexpr std::chrono::milliseconds kIdleTickInterval{10'000};
-/// Handlers that still run although their streams were reset, as a multiple of the streams that may be open. Streams
-/// beyond it are refused, so that resetting does not buy more work than the limit of streams allows.
+/// The limit on handlers still running after their streams were reset, as a multiple of the stream limit. Further
+/// streams are refused, so resets cannot be used to bypass the stream limit.
 constexpr std::size_t kMaxHandlersPerStream = 2;
 
-/// gRPC has no use for a date and a length, and would see them as metadata.
+/// gRPC does not need Date or Content-Length, and would treat them as metadata.
 bool is_grpc_response(const Response& response) {
   return response.headers.get("content-type").value_or("").starts_with("application/grpc");
 }

@@ -39,7 +39,7 @@ class Http2Exchange final : public ServerExchange, public InboundSource {
   void on_kept(std::size_t bytes) override;
   void on_abandoned() override;
 
-  /// Fills the request; its body is complete when the stream has ended by now.
+  /// Populates the request. Its body is complete if the stream has already ended.
   void take_request(std::shared_ptr<const ConnectionInfo> info);
   /// The stream is gone, or the response complete.
   void close();
@@ -50,7 +50,7 @@ class Http2Exchange final : public ServerExchange, public InboundSource {
   Http2Server* server_;
   /// Null once the stream is closed.
   Http2Stream* stream_;
-  /// Keeps this object while the stream is open.
+  /// Keeps this object alive while the stream is open.
   std::shared_ptr<Http2Exchange> self_;
   /// Until the handler takes it.
   Request request_;

@@ -37,7 +37,7 @@ TEST(ServerHttp2, both_versions_are_served_on_one_port) {
   });
 }
 
-TEST(ServerHttp2, a_preface_that_drips_in_is_recognised) {
+TEST(ServerHttp2, detects_fragmented_preface) {
   run_served(echo_target, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     for (const char byte : testing::kClientPreface) {
@@ -61,7 +61,7 @@ TEST(ServerHttp2, a_method_that_begins_like_the_preface_is_served_by_http1) {
   });
 }
 
-TEST(ServerHttp2, requests_of_one_connection_are_served_at_once) {
+TEST(ServerHttp2, serves_streams_concurrently) {
   constexpr int kRequests = 100;
   int arrived = 0;
   Event all;
@@ -98,7 +98,7 @@ TEST(ServerHttp2, a_client_with_a_tiny_window_gets_everything_bit_by_bit) {
   });
 }
 
-TEST(ServerHttp2, a_panic_ends_its_stream_and_no_other) {
+TEST(ServerHttp2, panic_affects_only_its_stream) {
   Event release;
   Handler handler([&](Request request) -> Task<Response> {
     if (request.target == "/panic") panic("a bug");
@@ -117,7 +117,7 @@ TEST(ServerHttp2, a_panic_ends_its_stream_and_no_other) {
   });
 }
 
-TEST(ServerHttp2, continue_comes_before_an_answer_that_streams_while_the_body_is_read) {
+TEST(ServerHttp2, sends_100_continue_before_streaming_response_that_reads_body) {
   Handler echo = [](Request request) -> Task<Response> {
     auto body = std::make_shared<Body>(std::move(request.body));
     co_return Response::stream(200, {}, [body](BodyWriter out) -> Task<> {
@@ -126,13 +126,13 @@ TEST(ServerHttp2, continue_comes_before_an_answer_that_streams_while_the_body_is
   };
   run_served(echo, [](Served served) -> Task<> {
     auto connection = co_await testing::RawConnection::open(served.address);
-    // POST / of http, from the static table.
+    // POST, "/" and http from the static table.
     const std::string block =
         "\x83\x84\x86" + testing::literal_field(":authority", "h") + testing::literal_field("expect", "100-continue");
     co_await connection->send(std::string(testing::kClientPreface) +
                               testing::frame(testing::FrameType::kSettings, 0, 0) +
                               testing::frame(testing::FrameType::kHeaders, testing::kEndHeadersFlag, 1, block));
-    // Nothing but the interim response can make a head that is followed by another one.
+    // Only an interim response can account for two HEADERS frames.
     std::vector<char> types;
     while (std::ranges::count(types, static_cast<char>(testing::FrameType::kHeaders)) < 2) {
       types.push_back(co_await connection->receive_frame());
@@ -152,14 +152,14 @@ TEST(ServerHttp2, a_response_before_the_end_of_the_request_stops_the_request) {
     EXPECT_EQ(raw->seen(id).response.status, 403);
     EXPECT_TRUE(raw->seen(id).ended);
     EXPECT_EQ(raw->seen(id).code, Http2Error::kNoError);
-    // The connection goes on.
+    // The connection stays usable.
     const std::int32_t next = raw->get("/").id();
     co_await raw->until([&] { return raw->seen(next).ended; });
     EXPECT_EQ(raw->seen(next).response.status, 403);
   });
 }
 
-TEST(ServerHttp2, a_reset_request_cancels_its_task_and_no_other) {
+TEST(ServerHttp2, reset_cancels_only_its_own_task) {
   Event began;
   Event cancelled;
   Handler handler([&](Request request) -> Task<Response> {
@@ -202,7 +202,7 @@ TEST(ServerHttp2, the_last_request_of_a_connection_is_followed_by_goaway) {
                co_await raw->until([&] { return raw->seen(first).ended; });
                EXPECT_TRUE(raw->events.goaways.empty());
                const std::int32_t last = raw->get("/last").id();
-               // First that there is an end, then, when everything on its way has come, where it is.
+               // The first GOAWAY announces shutdown; the second, after in-flight frames, has the last stream ID.
                co_await raw->until([&] { return raw->events.goaways.size() == 2; });
                EXPECT_EQ(raw->events.goaways[0].first, 0x7fff'ffff);
                EXPECT_EQ(raw->events.goaways[1], std::pair(last, Http2Error::kNoError));

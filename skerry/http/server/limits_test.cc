@@ -19,7 +19,7 @@ Task<Response> read_limited_body(Request request) {
   co_return text(std::to_string(body.size()));
 }
 
-// The status of the answer to these bytes, after which the server has to close.
+// Sends the bytes and returns the response status. The server must then close the connection.
 Task<int> status_of_bytes(Served served, std::string bytes) {
   auto connection = co_await RawConnection::open(served.address);
   // The server may have answered and closed before all of it is written.
@@ -90,7 +90,7 @@ TEST(ServerLimits, a_body_that_the_handler_finds_too_large_gets_413) {
   });
 }
 
-TEST(ServerLimits, an_answer_before_a_long_body_has_come_says_that_the_connection_ends) {
+TEST(ServerLimits, early_response_to_long_body_sets_connection_close) {
   Handler handler = [](Request) -> Task<Response> { co_return text("no, thank you"); };
   run_served(handler, [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
@@ -116,7 +116,7 @@ TEST(ServerLimits, http2_bodies_that_are_too_large_get_413) {
              {.max_body_bytes = 1000});
 }
 
-TEST(ServerLimits, a_head_that_does_not_come_in_time_gets_408) {
+TEST(ServerLimits, head_timeout_returns_408) {
   run_served(read_limited_body,
              [](Served served) -> Task<> {
                const int status = co_await status_of_bytes(served, "GET / HTTP/1.1\r\nHos");
@@ -125,7 +125,7 @@ TEST(ServerLimits, a_head_that_does_not_come_in_time_gets_408) {
              {.header_timeout = 20ms});
 }
 
-TEST(ServerLimits, the_clock_of_a_head_is_not_put_off_by_single_bytes) {
+TEST(ServerLimits, trickled_bytes_do_not_extend_head_timeout) {
   run_served(read_limited_body,
              [](Served served) -> Task<> {
                auto connection = co_await RawConnection::open(served.address);
@@ -141,7 +141,7 @@ TEST(ServerLimits, the_clock_of_a_head_is_not_put_off_by_single_bytes) {
              {.header_timeout = 50ms});
 }
 
-TEST(ServerLimits, a_body_that_does_not_come_in_time_gets_408) {
+TEST(ServerLimits, body_timeout_returns_408) {
   run_served(read_limited_body,
              [](Served served) -> Task<> {
                const int status =
@@ -177,7 +177,7 @@ TEST(ServerLimits, idle_http2_connections_are_closed_with_goaway) {
              {.idle_timeout = 20ms});
 }
 
-TEST(ServerLimits, connections_past_the_limit_are_closed_at_once) {
+TEST(ServerLimits, closes_excess_connections_immediately) {
   run_served(read_limited_body,
              [](Served served) -> Task<> {
                auto first = co_await RawConnection::open(served.address);
@@ -187,7 +187,7 @@ TEST(ServerLimits, connections_past_the_limit_are_closed_at_once) {
                const std::string nothing = co_await third->receive_to_end();
                EXPECT_EQ(nothing, "");
                EXPECT_EQ(served.server.counters().refused_connections, 1U);
-               // When one has gone there is room again.
+               // Closing a connection frees a slot.
                first.reset();
                co_await eventually([&] { return served.server.counters().open_connections == 1; });
                auto fourth = co_await RawConnection::open(served.address);
@@ -198,7 +198,7 @@ TEST(ServerLimits, connections_past_the_limit_are_closed_at_once) {
              {.max_connections = 2});
 }
 
-TEST(ServerLimits, a_client_that_takes_nothing_is_cut_off) {
+TEST(ServerLimits, disconnects_client_that_does_not_read) {
   Handler handler = [](Request) -> Task<Response> { co_return text(std::string(32 << 20, 'x')); };
   run_served(handler,
              [](Served served) -> Task<> {
@@ -210,7 +210,7 @@ TEST(ServerLimits, a_client_that_takes_nothing_is_cut_off) {
              {.write_timeout = 30ms});
 }
 
-TEST(ServerLimits, a_client_that_floods_with_resets_is_sent_away) {
+TEST(ServerLimits, disconnects_client_on_reset_flood) {
   Handler handler = [](Request) -> Task<Response> {
     co_await sleep(10s);
     co_return text("late");

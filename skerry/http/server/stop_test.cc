@@ -127,7 +127,7 @@ TEST(ServerStop, idle_connections_are_closed) {
   });
 }
 
-TEST(ServerStop, what_takes_longer_than_the_limit_is_cancelled) {
+TEST(ServerStop, cancels_requests_after_shutdown_timeout) {
   HeldRequests held;
   run_served(held.handler(), [&](Served served) -> Task<> {
     auto one = co_await RawConnection::open(served.address);
@@ -142,7 +142,7 @@ TEST(ServerStop, what_takes_longer_than_the_limit_is_cancelled) {
   });
 }
 
-TEST(ServerStop, the_limit_is_kept_after_connections_have_come_and_gone) {
+TEST(ServerStop, waits_for_requests_after_earlier_connections_closed) {
   HeldRequests held;
   run_served(held.handler(), [&](Served served) -> Task<> {
     auto first = co_await RawConnection::open(served.address);
@@ -163,7 +163,7 @@ TEST(ServerStop, the_limit_is_kept_after_connections_have_come_and_gone) {
   });
 }
 
-TEST(ServerStop, connection_of_its_full_age_ends_in_good_order_and_others_are_served) {
+TEST(ServerStop, connection_at_max_age_closes_gracefully_and_others_are_served) {
   HeldRequests held;
   const ServerOptions options{.max_connection_age = 20ms};
   run_served(
@@ -192,7 +192,7 @@ TEST(ServerStop, connection_of_its_full_age_ends_in_good_order_and_others_are_se
       options);
 }
 
-TEST(ServerStop, what_outlasts_the_grace_of_an_old_connection_is_cancelled) {
+TEST(ServerStop, cancels_requests_after_max_age_grace_period) {
   HeldRequests held;
   run_served(held.handler(),
              [&](Served served) -> Task<> {
@@ -204,7 +204,7 @@ TEST(ServerStop, what_outlasts_the_grace_of_an_old_connection_is_cancelled) {
              {.max_connection_age = 10ms, .max_connection_age_grace = 10ms});
 }
 
-TEST(ServerStop, client_that_does_not_even_answer_a_ping_is_given_up) {
+TEST(ServerStop, disconnects_client_that_ignores_ping) {
   HeldRequests held;
   run_served(held.handler(),
              [&](Served served) -> Task<> {
@@ -241,7 +241,7 @@ TEST(ServerStop, every_worker_serves_and_stops) {
       {}, 3);
 }
 
-TEST(ServerStop, a_taken_port_is_an_error) {
+TEST(ServerStop, fails_when_port_is_in_use) {
   run_limited([]() -> Task<> {
     const Handler handler = [](Request) -> Task<Response> { co_return text("x"); };
     Server first(handler);
@@ -252,7 +252,7 @@ TEST(ServerStop, a_taken_port_is_an_error) {
     EXPECT_EQ(taken.error().code(), Code::kFailedPrecondition);
     co_await second.stop(1s);
     co_await first.stop(1s);
-    // A server that has stopped gives the port back.
+    // A stopped server releases the port.
     Server third(handler);
     (void)co_await third.listen(address);
     co_await third.stop(1s);

@@ -60,7 +60,7 @@ TEST_P(ServerStream, a_response_larger_than_every_window_arrives_whole) {
   });
 }
 
-TEST_P(ServerStream, bodies_flow_both_ways_at_once) {
+TEST_P(ServerStream, streams_bodies_in_both_directions_concurrently) {
   run_served(echo_stream, [protocol = GetParam()](Served served) -> Task<> {
     Client client({.protocol = protocol});
     Body body(std::make_unique<PatternReader>(8 * kMegabyte, 30'000));
@@ -86,7 +86,7 @@ TEST_P(ServerStream, a_handler_that_does_not_read_stops_the_sender) {
         const std::string counted = co_await response.body.read_all(100);
         EXPECT_EQ(counted, std::to_string(64 * kMegabyte));
       });
-      // The sender comes to a halt: nothing moves for many turns.
+      // Wait until the sender stalls: no progress for many iterations.
       std::size_t before = 1;
       while (given != before || given == 0) {
         before = given;
@@ -175,7 +175,7 @@ TEST_P(ServerStream, trailers_travel_both_ways) {
   });
 }
 
-TEST_P(ServerStream, a_producer_that_fails_cuts_the_body_off_so_that_the_client_notices) {
+TEST_P(ServerStream, producer_failure_visibly_truncates_body) {
   Handler handler = [](Request request) -> Task<Response> {
     co_return Response::stream(200, {}, [target = request.target](BodyWriter body) -> Task<> {
       co_await body.write("beginning");
@@ -238,7 +238,7 @@ TEST_P(ServerStream, head_requests_do_not_run_the_producer) {
   EXPECT_FALSE(ran);
 }
 
-// Waits for ever, and says when it is cancelled.
+// Waits forever and signals when cancelled.
 Handler cancellable(Event& began, Event& cancelled, bool streaming) {
   const auto wait = [](Event* first, Event* last) -> Task<> {
     struct Told {
@@ -285,12 +285,12 @@ TEST(ServerStreamRaw, the_task_is_cancelled_when_the_connection_breaks) {
   });
 }
 
-TEST(ServerStreamRaw, a_body_that_is_kept_after_its_request_is_over_does_not_disturb_the_next_one) {
+TEST(ServerStreamRaw, retained_body_does_not_affect_next_request) {
   Body kept;
   std::size_t begun = 0;
   run_served(
       [&](Request request) -> Task<Response> {
-        // That of the request before; this one's is not complete.
+        // Drop the previous request's body while the current one is incomplete.
         kept = Body();
         ++begun;
         Body body = std::move(request.body);
@@ -311,7 +311,7 @@ TEST(ServerStreamRaw, a_body_that_is_kept_after_its_request_is_over_does_not_dis
   kept = Body();
 }
 
-TEST(ServerStreamRaw, a_client_that_closes_its_direction_still_gets_a_quick_answer) {
+TEST(ServerStreamRaw, half_closed_client_still_gets_fast_response) {
   Handler handler = [](Request) -> Task<Response> {
     co_await sleep(5ms);
     co_return text("fine");

@@ -78,7 +78,7 @@ void ServerTelemetry::observe(std::string_view method, std::string_view route, i
 RequestRecord::RequestRecord(ServerTelemetry& server, Request& request)
     : server_(server), method_(method_label(request.method)), version_(request.version) {
   is_recorded_ = !is_grpc(request);
-  // The object may have been an earlier request's, which had a record of its own.
+  // The object may be reused from an earlier request, which had its own record.
   request.observe_route(is_recorded_ ? &route_ : nullptr);
   if (!is_recorded_) return;
   if (std::optional<telemetry::Baggage> baggage = extract_baggage(request.headers)) {
@@ -128,7 +128,7 @@ void RequestRecord::finish_span() {
 }
 
 Response refusal_response(ServerTelemetry& server, const Error& error) {
-  // Outside of a handler this is a trace of its own: the answer has an id to ask for.
+  // Outside a handler this starts a new trace, so the response has a trace ID to look up.
   telemetry::Span span(server.telemetry(), telemetry::SpanName::outliving(kOtherMethod),
                        {.kind = telemetry::SpanKind::kServer});
   Response response = error_response(server.count_limit_of(error));

@@ -26,12 +26,12 @@ class ServerTelemetry {
   explicit ServerTelemetry(telemetry::Telemetry& telemetry);
 
   telemetry::Telemetry& telemetry() { return telemetry_; }
-  /// Counts a request. `method` as `method_label` gives it; `status` 0 for one that was never answered.
+  /// Counts a request. `method` comes from `method_label`; `status` is 0 if no response was sent.
   void observe(std::string_view method, std::string_view route, int status, std::chrono::nanoseconds duration);
-  /// Counts that a limit has bitten (skerry/http/limit.h).
+  /// Counts an exceeded limit (skerry/http/limit.h).
   void count_limit(std::string_view limit) { limits_.with({limit}).increment(); }
-  /// Counts the limit that the error names, and gives the error to be passed on: it names none, so that whoever answers
-  /// with it does not count it again.
+  /// Counts the limit named by the error. Returns the error without the limit name, so that it is not counted again
+  /// when it becomes a response.
   Error count_limit_of(const Error& error);
 
  private:
@@ -61,31 +61,31 @@ class ServerTelemetry {
   telemetry::Telemetry& telemetry_;
   telemetry::HistogramFamily durations_;
   telemetry::CounterFamily limits_;
-  /// The handles that were used before: looking one up in the registry takes a lock.
+  /// Cached handles, because a registry lookup takes a lock.
   std::unordered_map<Series, telemetry::Histogram, SeriesHash, SeriesEqual> known_;
 };
 
 /// The counters of http_server_limits_total, by `limit`.
 telemetry::CounterFamily limit_counters(telemetry::Metrics& metrics);
 
-/// The method as spans and metrics write it: "_OTHER" for one that is not registered, so that nobody can make labels.
+/// The method label for spans and metrics. Unregistered methods become "_OTHER" to bound cardinality.
 std::string_view method_label(std::string_view method);
 
 /// One request from its head to the end of its response. Lives in the frame of the task that serves it, and makes its
 /// span and the caller's baggage current there.
 class RequestRecord {
  public:
-  /// Takes from the request what is to be recorded; the record hears of its route, and must outlive the handler's task.
+  /// Captures the request's attributes and observes its route. Must outlive the handler's task.
   RequestRecord(ServerTelemetry& server, Request& request);
   ~RequestRecord();
   RequestRecord(const RequestRecord&) = delete;
   RequestRecord& operator=(const RequestRecord&) = delete;
 
-  /// The handler threw this.
+  /// Records an exception thrown by the handler.
   void record_panic(const std::exception_ptr& caught);
-  /// The response that goes out: it is given its trace id.
+  /// Records the outgoing response and adds the trace ID to it.
   void set_response(Response& response);
-  /// What was to follow the head failed: the body, or what the connection went on with.
+  /// Records a failure after the head, in the body or the upgraded protocol.
   void set_failure(const Error& why) {
     if (span_) span_->fail(why);
   }
@@ -98,7 +98,7 @@ class RequestRecord {
   const std::string_view method_;
   const Version version_;
   std::string route_;
-  /// Kept where the span is recorded.
+  /// Stored only if the span is recorded.
   std::string path_;
   std::string peer_;
   int status_ = 0;
@@ -107,7 +107,7 @@ class RequestRecord {
   std::optional<telemetry::Span> span_;
 };
 
-/// Answers a request that no handler sees.
+/// Builds the response for a request rejected before reaching a handler.
 Response refusal_response(ServerTelemetry& server, const Error& error);
 
 }  // namespace skerry::http::internal

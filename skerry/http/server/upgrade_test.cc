@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 constexpr std::string_view kUpgradeRequest =
     "GET / HTTP/1.1\r\nHost: h\r\nConnection: upgrade\r\nUpgrade: echo\r\n\r\n";
 
-/// Sends back what it gets, up to "." or the end of the server.
+/// Echoes its input until "." or server shutdown.
 class EchoProtocol final : public internal::ConnectionProtocol {
  public:
   explicit EchoProtocol(internal::Connection& connection) : connection_(connection) {}
@@ -58,7 +58,7 @@ Handler upgrade_to_echo(bool panics = false) {
   });
 }
 
-TEST(ServerUpgrade, a_connection_goes_on_with_another_protocol) {
+TEST(ServerUpgrade, switches_protocol) {
   run_served(upgrade_to_echo(), [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     co_await connection->send(std::string(kUpgradeRequest) + "early ");
@@ -72,7 +72,7 @@ TEST(ServerUpgrade, a_connection_goes_on_with_another_protocol) {
   });
 }
 
-TEST(ServerUpgrade, what_is_spoken_is_told_that_the_server_stops) {
+TEST(ServerUpgrade, notifies_upgraded_protocol_of_shutdown) {
   run_served(upgrade_to_echo(), [](Served served) -> Task<> {
     auto connection = co_await RawConnection::open(served.address);
     co_await connection->send(std::string(kUpgradeRequest));
@@ -92,7 +92,7 @@ TEST(ServerUpgrade, a_panic_is_counted) {
   });
 }
 
-TEST(ServerUpgrade, one_to_http2_is_passed_over) {
+TEST(ServerUpgrade, ignores_upgrade_to_http2) {
   run_served([](Request) -> Task<Response> { co_return text("as before"); },
              [](Served served) -> Task<> {
                auto connection = co_await RawConnection::open(served.address);
@@ -107,7 +107,7 @@ TEST(ServerUpgrade, one_to_http2_is_passed_over) {
              });
 }
 
-TEST(ServerUpgrade, http2_has_none) {
+TEST(ServerUpgrade, is_unsupported_over_http2) {
   run_served(upgrade_to_echo(), [](Served served) -> Task<> {
     Client client({.protocol = Protocol::kHttp2});
     const Response response = co_await client.get(served.url("/"));

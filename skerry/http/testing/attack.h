@@ -11,7 +11,7 @@
 
 namespace skerry::http::testing {
 
-/// What a counter says, by the value of its one label; without the values that are 0.
+/// Returns a counter's non-zero values, keyed by its only label.
 inline std::map<std::string, double> counts_by_label(const telemetry::Metrics& metrics, std::string_view name) {
   std::map<std::string, double> found;
   for (const telemetry::MetricSnapshot& metric : metrics.snapshot()) {
@@ -23,7 +23,7 @@ inline std::map<std::string, double> counts_by_label(const telemetry::Metrics& m
   return found;
 }
 
-/// How many requests were answered with each status, refused ones among them.
+/// Returns request counts by response status, including rejected requests.
 inline std::map<std::string, std::uint64_t> answers_by_status(const telemetry::Metrics& metrics) {
   std::map<std::string, std::uint64_t> found;
   for (const telemetry::MetricSnapshot& metric : metrics.snapshot()) {
@@ -35,7 +35,7 @@ inline std::map<std::string, std::uint64_t> answers_by_status(const telemetry::M
   return found;
 }
 
-/// A server, and the metrics that are its own.
+/// A server and its metrics.
 struct Attacked : Served {
   const telemetry::Metrics& metrics;
 
@@ -60,7 +60,7 @@ inline Task<> serve_attacked(Handler handler, ServerOptions options, Attack atta
                         [&](Served served) { return attack({served, telemetry.metrics()}); });
 }
 
-/// Runs `attack` against a server; a failure of it, or its taking too long, is a failure of the test.
+/// Runs `attack` against a server. An error or timeout fails the test.
 inline void run_attacked(Handler handler, Attack attack, ServerOptions options = {}, unsigned workers = 1) {
   Runtime runtime({.workers = workers});
   const Result<> outcome = runtime.run([&] { return serve_attacked(std::move(handler), options, std::move(attack)); });

@@ -37,8 +37,8 @@ inline void describe_head(ResponseParser& parser, std::string& text) {
   text.append("]");
 }
 
-/// Everything the parser makes of the input when it arrives in pieces of `piece` bytes: heads in brackets, bodies in
-/// quotes, "." for an end (with trailers), "!STATUS" for a refusal, "?" when more was asked for at the end.
+/// Returns a transcript of parsing the input in `piece`-byte pieces: heads in brackets, bodies in quotes, "." for end
+/// of message (with trailers), "!STATUS" for a rejection, "?" for incomplete input.
 template <class Parser>
 std::string transcript(Parser& parser, std::string_view input, std::size_t piece) {
   std::string text;
@@ -46,7 +46,7 @@ std::string transcript(Parser& parser, std::string_view input, std::size_t piece
   std::size_t arrived = std::min(piece, input.size());
   bool in_body = false;
   while (true) {
-    // A copy of its own size, so that a sanitizer sees a read past the end.
+    // An exact-size copy, so that a sanitizer detects reads past the end.
     const std::string buffer(input.substr(start, arrived - start));
     Result<Http1Step> step = parser.next(buffer);
     if (in_body && !(step && (step->event == Http1Event::kData || step->event == Http1Event::kNeedMore))) {

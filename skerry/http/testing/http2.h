@@ -15,7 +15,7 @@
 
 namespace skerry::http::testing {
 
-/// Keeps what a session said of each stream.
+/// Records a session's events per stream.
 class Http2Recorder final : public Http2Events {
  public:
   struct Seen {
@@ -78,7 +78,7 @@ class Http2Recorder final : public Http2Events {
 
 inline constexpr std::size_t kTestOutputBytes = 1 << 20;
 
-/// A client and a server whose bytes go over at `pump`.
+/// A client and a server that exchange bytes in `pump`.
 struct Http2Pair {
   explicit Http2Pair(const Http2Options& client_options = {}, const Http2Options& server_options = {})
       : client(Http2Session::Side::kClient, client_options, client_events),
@@ -87,7 +87,7 @@ struct Http2Pair {
     server_events.session = &server;
   }
 
-  /// Carries everything over, both ways, until nobody has anything to say. The bytes that went to the server and back.
+  /// Transfers bytes until neither side has output. Returns the byte counts to and from the server.
   std::pair<std::size_t, std::size_t> pump() {
     std::pair<std::size_t, std::size_t> moved{0, 0};
     while (true) {
@@ -163,7 +163,7 @@ inline std::string literal_field(std::string_view name, std::string_view value) 
   return text.append(value);
 }
 
-/// GET / of http, from the static table, with an authority: a complete header block.
+/// A complete header block: GET, "/" and http from the static table, plus an authority.
 inline std::string simple_request_block() { return "\x82\x84\x86" + literal_field(":authority", "h"); }
 
 }  // namespace skerry::http::testing

@@ -30,14 +30,14 @@ namespace skerry::http::testing {
 
 using namespace std::chrono_literals;
 
-/// No test waits for longer than this; far more than one needs under a sanitizer.
+/// The test timeout; generous even under a sanitizer.
 inline constexpr std::chrono::seconds kTestLimit{30};
 
 using skerry::testing::eventually;
 
 inline net::Address any_port() { return *net::Address::from_ip("127.0.0.1", 0); }
 
-/// What a server is tested with.
+/// The server under test.
 struct Served {
   Server& server;
   net::Address address;
@@ -59,7 +59,7 @@ inline Task<> serve_during(Handler handler, ServerOptions options, ServedBody bo
   co_await std::move(outcome);
 }
 
-/// Runs `body` beside a server; a failure of it, or its taking too long, is a failure of the test.
+/// Runs `body` against a server. An error or timeout fails the test.
 inline void run_served(Handler handler, ServedBody body, ServerOptions options = {}, unsigned workers = 1) {
   Runtime runtime({.workers = workers});
   const Result<> outcome = runtime.run([&] { return serve_during(std::move(handler), options, std::move(body)); });
@@ -83,7 +83,7 @@ struct RawMessage {
   bool got_continue = false;
 };
 
-/// A connection on which a test writes what it likes.
+/// A connection on which a test writes arbitrary bytes.
 class RawConnection {
  public:
   explicit RawConnection(std::unique_ptr<net::Stream> stream) : stream_(std::move(stream)) {}
@@ -98,7 +98,7 @@ class RawConnection {
   net::Stream& stream() { return *stream_; }
   std::unique_ptr<net::Stream> release() { return std::move(stream_); }
 
-  /// False at the end of the connection, however it came.
+  /// Returns false when the connection ends for any reason.
   Task<bool> receive_more() {
     std::array<char, 16 * 1024> buffer;
     const Result<std::size_t> size = co_await net::read_some(*stream_, buffer).result();
@@ -113,7 +113,7 @@ class RawConnection {
       if (!more) co_return std::exchange(received_, {});
     }
   }
-  /// What comes up to and with this text.
+  /// Reads up to and including `text`.
   Task<std::string> receive_through(std::string text) {
     std::size_t found = received_.find(text);
     while (found == std::string::npos) {
@@ -126,7 +126,7 @@ class RawConnection {
     co_return std::move(through);
   }
 
-  /// Takes one frame of HTTP/2 and gives its type.
+  /// Reads one HTTP/2 frame and returns its type.
   Task<char> receive_frame() {
     constexpr std::size_t kHeadBytes = 9;
     while (true) {
@@ -180,7 +180,7 @@ class RawConnection {
   std::string received_;
 };
 
-/// A connection on which a WebSocket was just opened, with compression where the server agrees, for frames by hand.
+/// Opens a WebSocket for sending raw frames, with compression if the server accepts it.
 inline Task<std::unique_ptr<RawConnection>> open_websocket(net::Address address) {
   std::unique_ptr<RawConnection> raw = co_await RawConnection::open(std::move(address));
   co_await raw->send(
@@ -210,7 +210,7 @@ class RawListener {
   std::unique_ptr<net::Listener> listener_;
 };
 
-/// One side of an HTTP/2 connection that a test steers itself.
+/// One side of an HTTP/2 connection, driven by the test.
 class RawHttp2 {
  public:
   RawHttp2(std::unique_ptr<net::Stream> stream, Http2Session::Side side, const Http2Options& options = {})
@@ -264,7 +264,7 @@ class RawHttp2 {
   std::unique_ptr<net::Stream> connection_;
 };
 
-/// A body of any size that makes its bytes as they are asked for.
+/// A body of any size, generated on demand.
 class PatternReader final : public BodyReader {
  public:
   PatternReader(std::size_t size, std::size_t chunk, std::size_t* given = nullptr)

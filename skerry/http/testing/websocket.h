@@ -45,14 +45,14 @@ inline std::string describe(WebSocketReader& reader, WebSocketReader::Event even
   }
 }
 
-/// Everything the reader makes of the input when it arrives in pieces of `piece` bytes: texts in quotes, binary
-/// messages in angles, "!CODE" for a refusal, "?" when a frame is not complete at the end.
+/// Returns a transcript of reading the input in `piece`-byte pieces: text in quotes, binary messages in angle brackets,
+/// "!CODE" for a rejection, "?" for an incomplete final frame.
 inline std::string transcript(WebSocketReader& reader, std::string_view input, std::size_t piece) {
   std::string text;
   std::size_t start = 0;
   std::size_t arrived = std::min(piece, input.size());
   while (true) {
-    // A copy of its own size, so that a sanitizer sees a read past the end.
+    // An exact-size copy, so that a sanitizer detects reads past the end.
     const std::string buffer(input.substr(start, arrived - start));
     const auto step = reader.next(buffer);
     if (!step) return text + "!" + std::to_string(step.error().code);

@@ -13,9 +13,9 @@
 namespace skerry::http::internal {
 namespace {
 
-/// Reads without a wait, after which others have their turn.
+/// The maximum consecutive reads before yielding.
 constexpr int kMaxReadsPerTurn = 8;
-/// Buffers for output that a thread keeps for its connections, and their size at most.
+/// The maximum number and size of spare output buffers cached per thread.
 constexpr std::size_t kMaxSpareBuffers = 64;
 constexpr std::size_t kMaxSpareBytes = 64 * 1024;
 
@@ -56,7 +56,7 @@ Connection::~Connection() {
   worker_.cancel(timer_);
   if (!flush_scheduled_) return;
   flush_item_->connection = nullptr;
-  // The worker's queue has it, and it frees itself there.
+  // The item is in the worker's queue and frees itself when it runs.
   (void)flush_item_.release();
 }
 
@@ -71,7 +71,7 @@ Task<> Connection::run() {
   try {
     (void)co_await skerry::internal::at_boundary(read_until_end());
   } catch (...) {
-    // A panic in a protocol's state machine ends its connection, and no other.
+    // A panic in a protocol's state machine closes only its own connection.
     close_now();
   }
   over_ = true;
@@ -108,7 +108,7 @@ bool Connection::handle_read(const net::IoResult& result, std::span<const char> 
       return true;
     case net::IoResult::State::kEnd:
       peer_closed_ = true;
-      // What waits to be written still goes out: the peer may have closed one direction only.
+      // Still flush pending output: the peer may have only half-closed.
       return !lingering_ && (closing_ || !protocol_->on_peer_closed());
     default:
       failure_ = stream_->failure(result, "read");
@@ -239,8 +239,8 @@ void Connection::set_end(TimePoint when, std::chrono::milliseconds grace) {
   schedule_timer();
 }
 
-// The timer is moved only to an earlier time. A later deadline is found out when the timer goes off: most deadlines are
-// put off again and again and never pass.
+// The timer only moves earlier. A later deadline is picked up when the timer fires, since most deadlines are extended
+// repeatedly and never expire.
 void Connection::schedule_timer() {
   const TimePoint due = std::min({deadline_, write_deadline_, end_});
   if (due >= timer_due_) return;

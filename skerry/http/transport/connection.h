@@ -29,7 +29,7 @@ namespace skerry::http::internal {
 
 class Connection;
 
-/// What a connection speaks: a state machine between bytes and messages. All calls come from the connection.
+/// A connection's protocol: a state machine between bytes and messages. Called only by the connection.
 class ConnectionProtocol {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
@@ -40,7 +40,7 @@ class ConnectionProtocol {
   virtual bool on_peer_closed() = 0;
   /// Whether the protocol accepts more input; see Connection::resume_reading.
   virtual bool wants_bytes() const { return true; }
-  /// Appends output that is made only when there is room for it. True when there is more.
+  /// Appends output that is generated only when there is buffer space. Returns true if more remains.
   virtual bool produce(std::string& output) {
     (void)output;
     return false;
@@ -51,7 +51,7 @@ class ConnectionProtocol {
   virtual std::size_t buffered_bytes() const { return 0; }
   /// The deadline that was set last has passed.
   virtual void on_deadline(TimePoint now) = 0;
-  /// The connection should end when the messages under way are complete.
+  /// Closes the connection once in-flight messages are complete.
   virtual void drain() = 0;
   /// The connection is over; called once, before its tasks are cancelled.
   virtual void on_closed() = 0;
@@ -71,9 +71,9 @@ class Connection final {
  public:
   using TimePoint = ConnectionProtocol::TimePoint;
 
-  /// Bytes read from a connection at once.
+  /// The maximum bytes per read.
   static constexpr std::size_t kReadBytes = 64 * 1024;
-  /// Bytes written to a connection in one turn, before others have theirs.
+  /// The maximum bytes written to a connection before yielding.
   static constexpr std::size_t kMaxTurnBytes = 1024 * 1024;
   /// How long to wait for the peer to close after the last byte was sent.
   static constexpr std::chrono::milliseconds kLingerTime{1000};
@@ -100,11 +100,11 @@ class Connection final {
   void set_protocol(std::shared_ptr<ConnectionProtocol> protocol);
   ConnectionProtocol& protocol() { return *protocol_; }
 
-  /// Reads until the connection is over, then ends all tasks that it started. Does not fail. The connection must stay
-  /// until the task has ended.
+  /// Reads until the connection closes, then stops all tasks that it started. Never fails. The connection must outlive
+  /// the task.
   Task<> run();
 
-  /// What is to be written. Append, then schedule_flush.
+  /// The output buffer. Append to it, then call schedule_flush.
   std::string& output() {
     if (!has_buffer()) take_buffer();
     // Drop the written prefix, or the buffer would grow forever on a connection that never fully drains.
@@ -136,7 +136,7 @@ class Connection final {
   }
   /// Updates the budget. Automatic after reads and writes; the protocol calls it for other changes.
   void count_memory() {
-    // The whole of the output stays until its last byte was written.
+    // The whole output buffer is retained until its last byte is written.
     if (budget_ != nullptr && !over_) set_counted_bytes(out_.size() + protocol_->buffered_bytes());
   }
   net::Stream& stream() { return *stream_; }
@@ -158,7 +158,7 @@ class Connection final {
   [[gnu::noinline]] skerry::internal::Fiber* spawn(const char* name, OnEnd on_end, F function, Args... args) {
     using T = skerry::internal::TaskValue<F, Args...>;
     using SpawnedFiber = skerry::internal::SpawnedFiber<T, OnEnd, F, Args...>;
-    // A fiber owns itself from its start on.
+    // A fiber owns itself once started.
     const skerry::internal::SpawnLabel label(name, __builtin_return_address(0));
     auto* fiber = std::make_unique<SpawnedFiber>(worker_, group_, label, std::move(on_end), std::move(function),
                                                  std::move(args)...)
@@ -178,7 +178,7 @@ class Connection final {
   };
 
   Task<> read_until_end();
-  /// False at the end of the connection.
+  /// Returns false when the connection has ended.
   bool handle_read(const net::IoResult& result, std::span<const char> bytes);
   void flush();
   net::IoResult write_some();

@@ -16,18 +16,18 @@
 
 namespace skerry::http::internal {
 
-/// The connection's side: told what the reader does.
+/// Callbacks that notify the connection of reader activity.
 class InboundSource {
  public:
   /// The reader has taken that many bytes; more may come.
   virtual void on_consumed(std::size_t bytes) = 0;
-  /// The reader waits and there is nothing.
+  /// The reader is waiting on an empty buffer.
   virtual void on_wanted() = 0;
-  /// The reader bounds the body itself.
+  /// The reader enforces its own body limits.
   virtual void on_limits_lifted() {}
-  /// The reader keeps so much of what it has taken, until it says otherwise or the body is over.
+  /// The reader retains `bytes` of consumed data, until the next call or the end of the body.
   virtual void on_kept(std::size_t bytes) { (void)bytes; }
-  /// Nobody will read the rest.
+  /// The rest of the body will not be read.
   virtual void on_abandoned() = 0;
 
  protected:
@@ -40,21 +40,21 @@ class Inbound {
   Inbound(const Inbound&) = delete;
   Inbound& operator=(const Inbound&) = delete;
 
-  // The connection's side.
+  // Called by the connection.
 
   void push(std::string_view data);
   void end(Headers trailers);
-  /// What was received before stays readable; then the reader fails with this. The first end or failure counts.
+  /// Buffered data stays readable; then reads fail with `error`. The first end or failure wins.
   void fail(Error error);
-  /// The connection is gone or done with the body: it is told nothing any more.
+  /// Stops notifying the connection, which is closed or done with the body.
   void detach(Error error);
   std::size_t buffered_bytes() const { return data_.size(); }
   bool is_over() const { return ended_ || error_; }
   bool has_waiter() const { return arrived_.has_waiter(); }
-  /// All that came in one piece; empties the buffer without telling the source.
+  /// Returns and clears all buffered data without notifying the source.
   std::string take_buffered() { return std::exchange(data_, std::string()); }
 
-  // The reader's side.
+  // Called by the reader.
 
   Task<std::optional<std::string>> read();
   Headers& trailers() { return trailers_; }

@@ -16,7 +16,7 @@ namespace {
 using namespace skerry::http::testing;
 using skerry::testing::CertificateAuthority;
 
-/// What the handler learns of the connection, as text.
+/// Responds with the connection details visible to the handler.
 Task<Response> describe_tls(Request request) {
   const std::shared_ptr<const net::TlsInfo> tls = request.connection->tls;
   if (!tls) co_return text("plain");
@@ -47,7 +47,7 @@ class HttpsTest : public ::testing::Test {
   const CertificateAuthority authority_;
 };
 
-TEST_F(HttpsTest, an_https_url_is_read_over_http2_where_the_server_speaks_it) {
+TEST_F(HttpsTest, https_uses_http2_when_supported) {
   run_served(
       describe_tls,
       [&](Served served) -> Task<> {
@@ -61,7 +61,7 @@ TEST_F(HttpsTest, an_https_url_is_read_over_http2_where_the_server_speaks_it) {
       server_options());
 }
 
-TEST_F(HttpsTest, a_handler_knows_who_its_client_has_proved_to_be) {
+TEST_F(HttpsTest, handler_sees_verified_client_identity) {
   run_served(
       describe_tls,
       [&](Served served) -> Task<> {
@@ -75,7 +75,7 @@ TEST_F(HttpsTest, a_handler_knows_who_its_client_has_proved_to_be) {
       server_options({.client_ca = authority_.certificate()}));
 }
 
-TEST_F(HttpsTest, handshakes_are_counted_by_how_they_ended) {
+TEST_F(HttpsTest, counts_handshakes_by_outcome) {
   run_attacked(
       describe_tls,
       [&](Attacked server) -> Task<> {
@@ -93,7 +93,7 @@ TEST_F(HttpsTest, handshakes_are_counted_by_how_they_ended) {
       server_options());
 }
 
-TEST_F(HttpsTest, a_client_says_why_it_does_not_trust_a_server) {
+TEST_F(HttpsTest, client_reports_why_verification_failed) {
   run_served(
       describe_tls,
       [&](Served served) -> Task<> {
@@ -124,7 +124,7 @@ TEST_F(HttpsTest, large_bodies_go_both_ways) {
       server_options());
 }
 
-TEST_F(HttpsTest, files_go_out_over_both_versions) {
+TEST_F(HttpsTest, serves_files_over_both_protocols) {
   const disk::TemporaryDirectory directory;
   const std::string content(700'000, 'f');
   std::ofstream(directory.path("file")) << content;
@@ -141,7 +141,7 @@ TEST_F(HttpsTest, files_go_out_over_both_versions) {
       server_options());
 }
 
-TEST_F(HttpsTest, plain_http_to_a_tls_port_is_answered_with_what_is_wrong) {
+TEST_F(HttpsTest, plain_http_to_tls_port_gets_descriptive_error) {
   run_served(
       describe_tls,
       [&](Served served) -> Task<> {
@@ -151,7 +151,7 @@ TEST_F(HttpsTest, plain_http_to_a_tls_port_is_answered_with_what_is_wrong) {
       server_options());
 }
 
-TEST_F(HttpsTest, tls_to_a_plain_port_fails_with_what_is_wrong) {
+TEST_F(HttpsTest, tls_to_plain_port_fails_with_descriptive_error) {
   run_served(describe_tls, [&](Served served) -> Task<> {
     Client client({.tls = trusting(), .max_attempts = 1});
     const Result<std::string> refused = co_await read(client, https(served)).result();
@@ -159,7 +159,7 @@ TEST_F(HttpsTest, tls_to_a_plain_port_fails_with_what_is_wrong) {
   });
 }
 
-TEST_F(HttpsTest, handshakes_that_do_not_end_are_counted_and_cut_off) {
+TEST_F(HttpsTest, stalled_handshakes_are_counted_and_closed) {
   ServerOptions options = server_options();
   options.max_connections = 2;
   options.header_timeout = 200ms;
@@ -186,7 +186,7 @@ TEST_F(HttpsTest, handshakes_that_do_not_end_are_counted_and_cut_off) {
       options);
 }
 
-TEST(HttpOverUnixSocket, a_server_is_found_by_a_name_that_stands_for_its_path) {
+TEST(HttpOverUnixSocket, resolves_name_to_socket_path) {
   const disk::TemporaryDirectory directory;
   run_limited(
       [&]() -> Task<> {

@@ -6,7 +6,7 @@
 namespace skerry::http {
 namespace {
 
-/// The lines of a field that may be divided into several, as one.
+/// Joins the values of a header that may be repeated.
 std::string joined(const Headers& headers, std::string_view name) {
   std::string all;
   for (const std::string_view line : headers.get_all(name)) {
@@ -40,7 +40,7 @@ std::optional<telemetry::Baggage> extract_baggage(const Headers& headers) {
 void inject_trace(Headers& headers) {
   if (const telemetry::SpanContext& span = telemetry::current_span(); span.valid()) {
     char buffer[telemetry::kTraceparentBytes];
-    // Neither text can be refused: both come from a strict parser or from ourselves.
+    // Neither value can be rejected: both are strictly parsed or generated locally.
     (void)headers.set("traceparent", telemetry::write_traceparent(span, buffer));
     headers.remove("tracestate");
     if (!span.state.empty()) (void)headers.set("tracestate", span.state.header());

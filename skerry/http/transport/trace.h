@@ -13,22 +13,22 @@
 
 namespace skerry::http {
 
-/// The field of a response that says which trace its request belongs to, for people who look for it.
+/// The response header that carries the request's trace ID, for manual lookup.
 inline constexpr std::string_view kTraceIdField = "x-trace-id";
 
-/// The trace id of the running task's current span, in hexadecimal; empty outside of any.
+/// The hexadecimal trace ID of the running task's current span; empty if there is no span.
 std::string current_trace_id();
 
 namespace internal {
 
-/// The caller's span; invalid where the fields name none, or more than one.
+/// Returns the caller's span; invalid if the headers specify none or several.
 telemetry::SpanContext extract_span(const Headers& headers);
-/// Nullopt where there is none, or a malformed one.
+/// Returns nullopt if the baggage is missing or malformed.
 std::optional<telemetry::Baggage> extract_baggage(const Headers& headers);
 
-/// Writes the running task's span and baggage, in place of what is there. Without a span the fields stay as they are.
+/// Overwrites the trace headers with the running task's span and baggage. Does nothing without a span.
 void inject_trace(Headers& headers);
-/// Writes the current trace id into kTraceIdField of a response that does not say it by itself.
+/// Sets kTraceIdField to the current trace ID, unless already set.
 void add_trace_id(Headers& headers);
 
 }  // namespace internal

@@ -17,9 +17,9 @@ class Upgrade {
   Upgrade(const Upgrade&) = delete;
   Upgrade& operator=(const Upgrade&) = delete;
 
-  /// Runs in the task of the request, behind the head of the 101. Sets the connection's protocol before it first waits,
-  /// and hands it `first_bytes`, which came behind the request. The connection goes on until that protocol ends it; the
-  /// task is cancelled then.
+  /// Runs in the request's task, after the 101 head. Must set the connection's protocol before first suspending, and
+  /// pass it `first_bytes`, the input that followed the request. The connection stays open until that protocol closes
+  /// it, which cancels the task.
   virtual Task<> run(Connection& connection, std::string first_bytes) = 0;
 };
 

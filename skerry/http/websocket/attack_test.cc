@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Clients that mean ill, against a server.
+// Tests the server against malicious clients.
 #include "skerry/http/testing/attack.h"
 
 #include <gtest/gtest.h>
@@ -26,7 +26,7 @@ std::string bomb() {
   return client_frame({.payload = payload, .is_compressed = true});
 }
 
-TEST(WebSocketAttack, each_broken_rule_ends_the_connection_with_its_code) {
+TEST(WebSocketAttack, protocol_violations_close_with_their_code) {
   const std::vector<std::pair<std::string, int>> attacks{
       {server_frame({.payload = "not masked"}), 1002},
       {client_frame({.opcode = WebSocketOpcode::kPing, .payload = std::string(126, 'x')}), 1002},
@@ -53,10 +53,10 @@ TEST(WebSocketAttack, each_broken_rule_ends_the_connection_with_its_code) {
   });
 }
 
-TEST(WebSocketAttack, who_pings_without_listening_makes_no_heap_of_answers) {
+TEST(WebSocketAttack, ping_flood_does_not_accumulate_pongs) {
   run_served(websocket(receive_all), [](Served served) -> Task<> {
     auto raw = co_await open_websocket(served.address);
-    // More than the sockets of the system hold.
+    // More than the kernel's socket buffers hold.
     constexpr std::size_t kPings = 400'000;
     const std::string filler(110, 'x');
     std::string batch;
@@ -80,7 +80,7 @@ TEST(WebSocketAttack, who_pings_without_listening_makes_no_heap_of_answers) {
   });
 }
 
-TEST(WebSocketAttack, who_takes_nothing_is_given_up) {
+TEST(WebSocketAttack, disconnects_client_that_does_not_read) {
   bool failed = false;
   const Handler handler = websocket(
       [&failed](WebSocket& socket) -> Task<> {
@@ -98,7 +98,7 @@ TEST(WebSocketAttack, who_takes_nothing_is_given_up) {
                {.write_timeout = 50ms});
 }
 
-TEST(WebSocketAttack, empty_frames_without_end_are_a_message_that_never_comes) {
+TEST(WebSocketAttack, endless_empty_frames_count_as_stalled_message) {
   run_served(websocket(receive_all), [](Served served) -> Task<> {
     auto raw = co_await open_websocket(served.address);
     std::string flood = client_frame({.is_last = false});
@@ -110,7 +110,7 @@ TEST(WebSocketAttack, empty_frames_without_end_are_a_message_that_never_comes) {
   });
 }
 
-TEST(WebSocketAttack, halves_of_messages_count_as_memory) {
+TEST(WebSocketAttack, partial_messages_count_toward_memory) {
   constexpr std::size_t kHalfBytes = 500'000;
   run_attacked(websocket(receive_all),
                [](Attacked server) -> Task<> {

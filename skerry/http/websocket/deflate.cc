@@ -18,12 +18,12 @@ constexpr std::string_view kClientKeepsNone = "client_no_context_takeover";
 constexpr std::string_view kServerWindow = "server_max_window_bits";
 constexpr std::string_view kClientWindow = "client_max_window_bits";
 
-/// The largest window; negative: without a head or a checksum of zlib's own.
+/// The largest window. Negating it selects raw deflate, without zlib's header and checksum.
 constexpr int kWindowBits = 15;
 constexpr int kMemoryLevel = 8;
 constexpr int kLevel = 4;
 constexpr std::size_t kStepBytes = 16 * 1024;
-/// What a flush ends with, which is not sent (RFC 7692 section 7.2.1).
+/// The flush marker, which is not sent (RFC 7692 section 7.2.1).
 constexpr std::string_view kFlushEnd("\x00\x00\xff\xff", 4);
 
 /// Takes the next member off the front of a list.
@@ -44,7 +44,7 @@ std::optional<int> window_bits(std::string_view text) {
 
 enum class From : std::uint8_t { kServer, kClient };
 
-/// Nullopt for another extension, and for parameters that are unknown, wrong, there twice or not to be met.
+/// Returns nullopt for other extensions, and for unknown, invalid, duplicate or unsupported parameters.
 std::optional<DeflateTerms> read_terms(std::string_view extension, From from) {
   if (take_member(extension, ';') != kExtension) return std::nullopt;
   DeflateTerms terms;
@@ -61,8 +61,8 @@ std::optional<DeflateTerms> read_terms(std::string_view extension, From from) {
     } else if (name == kClientKeepsNone && !has_value) {
       terms.client_keeps_context = false;
     } else if (name == kServerWindow && from == From::kServer && bits) {
-      // A client that wants to limit our window is not met: ours is the largest, for all connections of the worker.
-      // What a server says of its own fits into that.
+      // Decline a client's request to limit our window: all of the worker's connections use the largest one. Any window
+      // that a server announces fits within it.
     } else if (name != kClientWindow || from == From::kServer || (has_value && !bits)) {
       return std::nullopt;
     }
@@ -127,7 +127,7 @@ struct ZlibStream {
     stream.next_in = zlib_bytes(input);
     stream.avail_in = static_cast<uInt>(input.size());
   }
-  /// Calls zlib once, with room for `size` bytes behind the output.
+  /// Calls zlib once, appending up to `size` bytes to the output.
   int append(std::string& output, std::size_t size) {
     int status = Z_OK;
     const std::size_t before = output.size();
@@ -180,7 +180,7 @@ MessageInflater::Outcome MessageInflater::inflate(std::string_view payload, std:
     do {
       const int status = zlib->append(output, kStepBytes);
       if (output.size() > max_bytes) return Outcome::kTooLarge;
-      // The sender may have ended its data where a flush would do, and adds a byte then (RFC 7692 section 7.2.3.4).
+      // The sender may use a final block instead of a flush, and then adds a byte (RFC 7692 section 7.2.3.4).
       if (status == Z_STREAM_END && zlib->stream.avail_in <= 1) {
         inflateReset(&zlib->stream);
       } else if (status != Z_OK && status != Z_BUF_ERROR) {

@@ -14,10 +14,10 @@
 
 namespace skerry::http::internal {
 
-/// The least size at which compressing is worth its time, in bytes.
+/// The minimum size worth compressing, in bytes.
 inline constexpr std::size_t kMinCompressedBytes = 256;
 
-/// Which ends compress a message with regard to those before it.
+/// Which sides keep their compression context between messages (context takeover).
 struct DeflateTerms {
   bool server_keeps_context = true;
   bool client_keeps_context = true;
@@ -27,21 +27,21 @@ struct DeflateTerms {
 
 /// The value of Sec-WebSocket-Extensions with which a client offers compression. Precondition: not kOff.
 std::string deflate_offer(WebSocketCompression compression);
-/// What a server makes of the extensions that a client offers; nullopt where it takes none of them.
+/// Selects one of the client's extension offers. Returns nullopt if none is acceptable.
 std::optional<DeflateTerms> choose_deflate(std::string_view offers, WebSocketCompression compression);
-/// The value with which it says so.
+/// The server's Sec-WebSocket-Extensions value for these terms.
 std::string deflate_answer(const DeflateTerms& terms);
-/// What a client reads in the server's answer, which is not empty. INVALID_ARGUMENT for what was not offered.
+/// Parses the server's non-empty response. Fails with INVALID_ARGUMENT for terms that were not offered.
 Result<DeflateTerms> read_deflate_answer(std::string_view answer);
 
 struct ZlibStream;
 
-/// One direction of a connection. Small where it keeps no context.
+/// Compresses one direction of a connection. Uses little memory without context takeover.
 class MessageDeflater {
  public:
   explicit MessageDeflater(bool keeps_context);
   ~MessageDeflater();
-  /// Appends the message as the payload of a compressed one. Precondition: not empty.
+  /// Appends the compressed payload of `message`. Precondition: not empty.
   void deflate(std::string_view message, std::string& output);
 
  private:
@@ -53,7 +53,7 @@ class MessageInflater {
   explicit MessageInflater(bool keeps_context);
   ~MessageInflater();
   enum class Outcome : std::uint8_t { kDone, kMalformed, kTooLarge };
-  /// Appends the message that the payload stands for. Never more than `max_bytes`, and a little for kTooLarge.
+  /// Appends the decompressed message: at most `max_bytes`, or slightly more on kTooLarge.
   Outcome inflate(std::string_view payload, std::string& output, std::size_t max_bytes);
 
  private:

@@ -11,7 +11,7 @@
 namespace skerry::http::internal {
 namespace {
 
-/// Sizes up to 125 stand in the second byte; these say that two or eight more bytes have it.
+/// Lengths up to 125 fit in the second byte; these values signal a 2- or 8-byte extended length.
 constexpr unsigned kSizeInTwoBytes = 126;
 constexpr unsigned kSizeInEightBytes = 127;
 
@@ -54,7 +54,7 @@ void apply_mask(std::span<char> bytes, const MaskingKey& key, std::size_t positi
 }
 
 MaskingKey random_masking_key() {
-  // Drawn for many frames at once.
+  // Keys are generated in batches.
   constexpr std::size_t kKeys = 256;
   thread_local std::array<MaskingKey, kKeys> keys;
   thread_local std::size_t left = 0;

@@ -25,20 +25,20 @@ enum class WebSocketOpcode : std::uint8_t {
 /// In the first byte of a frame, beside the opcode.
 inline constexpr unsigned kLastBit = 0x80;
 inline constexpr unsigned kCompressedBit = 0x40;
-/// In the second, beside the size.
+/// In the second byte, next to the length.
 inline constexpr unsigned kMaskBit = 0x80;
 
-/// Close, ping and pong: at most kMaxControlBytes, never in parts, but between the parts of a message.
+/// Close, ping and pong: at most kMaxControlBytes, never fragmented, but allowed between fragments.
 constexpr bool is_control(WebSocketOpcode opcode) { return opcode >= WebSocketOpcode::kClose; }
 inline constexpr std::size_t kMaxControlBytes = 125;
 
-/// What a client hides its bytes with, so that no page can make them look like another protocol.
+/// Masks client payloads so that a web page cannot make them look like another protocol.
 using MaskingKey = std::array<char, 4>;
 
 /// Masks or unmasks bytes, the first of which is at `position` in its frame. A word at a time.
 void apply_mask(std::span<char> bytes, const MaskingKey& key, std::size_t position = 0);
 
-/// A key that nobody can foresee.
+/// Returns an unpredictable key.
 MaskingKey random_masking_key();
 
 struct WebSocketFrame {
@@ -48,10 +48,10 @@ struct WebSocketFrame {
   bool is_last = true;
 };
 
-/// Appends the frame; with a key as a client does.
+/// Appends the frame, masked if `key` is set (client side).
 void write_frame(std::string& output, const WebSocketFrame& frame, const std::optional<MaskingKey>& key);
 
-/// Whether an end may give this code for the end (RFC 6455 section 7.4, with those that were registered since).
+/// Whether an endpoint may send this close code (RFC 6455 section 7.4, plus later registrations).
 constexpr bool is_close_code(std::uint16_t code) {
   return (code >= 1000 && code <= 1003) || (code >= 1007 && code <= 1014) || (code >= 3000 && code <= 4999);
 }

@@ -45,7 +45,7 @@ bool is_allowed_origin(const Request& request, const std::vector<std::string>& a
   if (!origin) return true;
   if (std::ranges::any_of(allowed, [&](const std::string& one) { return one == "*" || one == *origin; })) return true;
   const Result<Uri> page = Uri::parse(*origin);
-  // Behind a gateway the site's name stands in a field that no page can set.
+  // Behind a gateway, the site's host is in a header that web pages cannot set.
   return page && (is_same_site(*page, request.authority) ||
                   is_same_site(*page, request.headers.get("x-forwarded-host").value_or("")));
 }
@@ -97,7 +97,7 @@ Headers answer_opening(const Request& request, const WebSocketAgreement& agreeme
   Headers headers;
   headers.add_validated("upgrade", kProtocolName);
   headers.add_validated(kAcceptField, accept_key(*request.headers.get(kKeyField)));
-  // It is one of those that the client named, so it is a valid value.
+  // The client offered this subprotocol, so it is a valid header value.
   if (!agreement.protocol.empty()) headers.add_validated(kProtocolField, agreement.protocol);
   if (agreement.deflate) headers.add_validated(kExtensionsField, deflate_answer(*agreement.deflate));
   return headers;

@@ -14,24 +14,24 @@
 
 namespace skerry::http::internal {
 
-/// What both ends know when a WebSocket is open.
+/// The parameters negotiated in the opening handshake.
 struct WebSocketAgreement {
   std::string protocol = {};
   std::optional<DeflateTerms> deflate = std::nullopt;
 };
 
-/// What a server agrees to. 400, 403 or 426 for a request that it refuses.
+/// Negotiates on the server side. Rejects a request with 400, 403 or 426.
 Result<WebSocketAgreement> read_opening(const Request& request, const WebSocketServerOptions& options);
-/// The head of the 101 that says so.
+/// Returns the headers of the 101 response.
 Headers answer_opening(const Request& request, const WebSocketAgreement& agreement);
 
-/// A key that a client sends, and the server's answer to it, which shows that it knows what it is asked for.
+/// The client's Sec-WebSocket-Key, and the Sec-WebSocket-Accept that proves the server understood it.
 std::string random_opening_key();
 std::string accept_key(std::string_view key);
 
-/// Adds to a request's headers what asks for a WebSocket.
+/// Adds the WebSocket upgrade headers to a request.
 Result<> add_opening(Headers& headers, std::string_view key, const WebSocketClientOptions& options);
-/// What a client learns from the answer. The error of its status, or UNAVAILABLE for a 101 that does not fit.
+/// Parses the handshake response. Fails with its status's error, or UNAVAILABLE for a mismatched 101.
 Result<WebSocketAgreement> read_answer(const ResponseHead& answer, std::string_view key,
                                        const WebSocketClientOptions& options);
 

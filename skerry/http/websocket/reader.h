@@ -27,12 +27,12 @@ namespace skerry::http::internal {
 class WebSocketReader {
  public:
   enum class Event : std::uint8_t {
-    kNeedMore,  ///< What is not consumed belongs to a frame's head that is not complete.
-    kPart,      ///< A part of a message is complete; call again.
-    kMessage,   ///< `take_message` has it.
-    kPing,      ///< `control` has what is to be sent back.
+    kNeedMore,  ///< Any unconsumed input is an incomplete frame header.
+    kPart,      ///< A message fragment is complete; call again.
+    kMessage,   ///< A message is available from `take_message`.
+    kPing,      ///< `control` holds the payload for the pong.
     kPong,
-    kClose,  ///< `peer_close` says why. Nothing may follow.
+    kClose,  ///< `peer_close` holds the reason. Nothing may follow.
   };
   struct Step {
     Event event = Event::kNeedMore;
@@ -43,7 +43,7 @@ class WebSocketReader {
     /// A client masks what it sends, a server does not.
     bool from_client = true;
     std::size_t max_message_bytes = std::size_t{1} << 20;
-    /// Whether messages may be compressed, and whether the peer does it with regard to those before.
+    /// Whether messages may be compressed, and whether the peer uses context takeover.
     bool may_compress = false;
     bool peer_keeps_context = false;
   };
@@ -51,11 +51,11 @@ class WebSocketReader {
 
   /// Reads until something is complete. Never reads past an error.
   std::expected<Step, WebSocketClose> next(std::string_view input);
-  /// Whether what comes next, `input`, is a part of a message and not a control frame.
+  /// Whether `input` starts with message data rather than a control frame.
   bool is_at_message(std::string_view input) const;
 
   WebSocketMessage take_message() { return std::exchange(message_, {}); }
-  /// What is here of a message that nobody has taken, in bytes.
+  /// The buffered bytes of the message not yet taken.
   std::size_t buffered_bytes() const { return message_.data.size(); }
   const std::string& control() const { return control_; }
   const WebSocketClose& peer_close() const { return peer_close_; }
@@ -63,7 +63,7 @@ class WebSocketReader {
  private:
   using Failure = std::optional<WebSocketClose>;
 
-  /// The size of the frame's head; 0 when it is not all there.
+  /// Returns the frame header's size, or 0 if it is incomplete.
   std::expected<std::size_t, WebSocketClose> read_head(std::string_view input);
   Failure check_first_bytes(unsigned first, unsigned second) const;
   void take_payload(std::string_view piece);
@@ -77,7 +77,7 @@ class WebSocketReader {
   std::string control_;
   WebSocketClose peer_close_;
 
-  /// Of the frame that is being read.
+  /// State of the current frame.
   bool in_frame_ = false;
   WebSocketOpcode opcode_ = WebSocketOpcode::kText;
   bool is_last_ = true;
@@ -85,7 +85,7 @@ class WebSocketReader {
   std::uint64_t size_ = 0;
   std::uint64_t received_ = 0;
 
-  /// Of the message that is being put together.
+  /// State of the message being reassembled.
   bool in_message_ = false;
   bool is_compressed_ = false;
 };

@@ -15,7 +15,7 @@ using testing::transcript;
 using testing::WebSocketOpcode;
 using testing::WebSocketReader;
 
-/// The same in one piece and in all smaller ones.
+/// Returns the transcript, which must not depend on how the input is split.
 std::string read(const std::string& input, WebSocketReader::Rules rules = {}) {
   WebSocketReader whole(rules);
   std::string text = transcript(whole, input, input.size() + 1);
@@ -39,13 +39,13 @@ TEST(WebSocketReader, messages_of_all_sizes_are_read) {
   }
 }
 
-TEST(WebSocketReader, a_frame_is_as_the_rfc_shows_it) {
+TEST(WebSocketReader, matches_rfc_frame_examples) {
   // Section 5.7.
   EXPECT_EQ(read(std::string("\x81\x85\x37\xfa\x21\x3d\x7f\x9f\x4d\x51\x58", 11)), "\"Hello\"");
   EXPECT_EQ(server_frame({.payload = "Hello"}), "\x81\x05Hello");
 }
 
-TEST(WebSocketReader, control_frames_come_between_the_parts_of_a_message) {
+TEST(WebSocketReader, allows_control_frames_between_fragments) {
   const std::string input = client_frame({.payload = "one ", .is_last = false}) +
                             client_frame({.opcode = WebSocketOpcode::kPing, .payload = "p"}) +
                             client_frame({.opcode = WebSocketOpcode::kContinuation, .is_last = false}) +
@@ -62,18 +62,18 @@ TEST(WebSocketReader, a_client_masks_and_a_server_does_not) {
   EXPECT_EQ(read(client_frame({.payload = "x"}), {.from_client = false}), "!1002");
 }
 
-TEST(WebSocketReader, what_means_nothing_is_refused) {
+TEST(WebSocketReader, rejects_reserved_values) {
   for (const unsigned char first : {0x83, 0x87, 0x8b, 0x8f, 0xa1, 0x91, 0xc1, 0xb1}) {
     EXPECT_EQ(read(std::string{static_cast<char>(first), '\x80', 0, 0, 0, 0}), "!1002") << static_cast<int>(first);
   }
 }
 
-TEST(WebSocketReader, control_frames_are_small_and_whole) {
+TEST(WebSocketReader, control_frames_must_be_small_and_unfragmented) {
   EXPECT_EQ(read(client_frame({.opcode = WebSocketOpcode::kPing, .payload = std::string(126, 'x')})), "!1002");
   EXPECT_EQ(read(client_frame({.opcode = WebSocketOpcode::kPing, .is_last = false})), "!1002");
 }
 
-TEST(WebSocketReader, parts_follow_a_beginning) {
+TEST(WebSocketReader, continuation_requires_initial_frame) {
   EXPECT_EQ(read(client_frame({.opcode = WebSocketOpcode::kContinuation})), "!1002");
   EXPECT_EQ(read(client_frame({.is_last = false}) + client_frame({})), "!1002");
 }
@@ -84,13 +84,13 @@ TEST(WebSocketReader, sizes_are_written_in_the_shortest_form) {
   EXPECT_EQ(read(std::string("\x81\xff\x80\x00\x00\x00\x00\x00\x00\x00....", 14)), "!1002");
 }
 
-TEST(WebSocketReader, a_message_has_a_largest_size) {
+TEST(WebSocketReader, enforces_max_message_size) {
   const WebSocketReader::Rules rules{.max_message_bytes = 10};
   EXPECT_EQ(read(client_frame({.payload = "0123456789"}), rules), "\"0123456789\"");
   EXPECT_EQ(read(client_frame({.payload = "0123456789x"}), rules), "!1009");
   const std::string begin = client_frame({.payload = "012345", .is_last = false});
   EXPECT_EQ(read(begin + client_frame({.opcode = WebSocketOpcode::kContinuation, .payload = "6789x"}), rules), "!1009");
-  // Refused by its head: nothing of it is kept.
+  // Rejected from its header, without buffering any payload.
   EXPECT_EQ(read(std::string("\x81\xff\x7f\xff\xff\xff\xff\xff\xff\xff....", 14), rules), "!1009");
 }
 
@@ -107,13 +107,13 @@ TEST(WebSocketReader, text_is_utf8) {
   EXPECT_EQ(read(client_frame({.opcode = WebSocketOpcode::kBinary, .payload = "\xff"})), "<\xff>");
 }
 
-TEST(WebSocketReader, a_character_may_be_parted) {
+TEST(WebSocketReader, character_may_span_fragments) {
   EXPECT_EQ(read(client_frame({.payload = "\xc3", .is_last = false}) +
                  client_frame({.opcode = WebSocketOpcode::kContinuation, .payload = "\xa9"})),
             "\"\xc3\xa9\"");
 }
 
-TEST(WebSocketReader, the_end_has_a_code_that_may_be_sent) {
+TEST(WebSocketReader, validates_close_code) {
   EXPECT_EQ(read(close_frame("")), "close(1005)");
   EXPECT_EQ(read(close_frame("\x0f\xa0why")), "close(4000why)");
   for (const std::string& bad : {std::string("\x03"), std::string("\x03\xed"), std::string("\x03\xee"),
@@ -127,7 +127,7 @@ std::string compressed_frame(std::string_view payload) {
   return client_frame({.payload = payload, .is_compressed = true});
 }
 
-TEST(WebSocketReader, compressed_messages_are_restored) {
+TEST(WebSocketReader, decompresses_messages) {
   const WebSocketReader::Rules rules{.may_compress = true};
   // RFC 7692 sections 7.2.3.1, 7.2.3.3 and 7.2.3.4: one block, one without compression, one that is final.
   EXPECT_EQ(read(compressed_frame("\xf2\x48\xcd\xc9\xc9\x07" + std::string(1, '\0')), rules), "\"Hello\"");
@@ -138,7 +138,7 @@ TEST(WebSocketReader, compressed_messages_are_restored) {
   EXPECT_EQ(read(compressed_frame("x")), "!1002") << "where it was not agreed on";
 }
 
-TEST(WebSocketReader, what_went_before_is_kept_where_that_was_agreed_on) {
+TEST(WebSocketReader, keeps_compression_context_when_negotiated) {
   internal::MessageDeflater deflater(true);
   std::string input;
   std::size_t first_size = 0;
@@ -163,12 +163,12 @@ TEST(WebSocketReader, a_compression_bomb_is_cut_short) {
   EXPECT_EQ(transcript(reader, compressed_frame(bomb), bomb.size() + 100), "!1009");
 }
 
-TEST(WebSocketHandshake, a_server_shows_that_it_knows_what_it_is_asked_for) {
+TEST(WebSocketHandshake, computes_accept_key) {
   // RFC 6455 section 1.3.
   EXPECT_EQ(internal::accept_key("dGhlIHNhbXBsZSBub25jZQ=="), "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
 }
 
-TEST(WebSocketDeflate, a_server_takes_the_first_offer_that_it_can_meet) {
+TEST(WebSocketDeflate, server_accepts_first_supported_offer) {
   using enum WebSocketCompression;
   const auto answer = [](std::string_view offers, WebSocketCompression compression) {
     const auto terms = internal::choose_deflate(offers, compression);

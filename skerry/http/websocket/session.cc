@@ -18,7 +18,7 @@ WebSocketReader::Rules rules_of(const WebSocketSession::Setup& setup) {
   return rules;
 }
 
-/// At most that many bytes, and no part of a character.
+/// Truncates to at most `max_bytes`, at a character boundary.
 std::string_view cut(std::string_view text, std::size_t max_bytes) {
   if (text.size() <= max_bytes) return text;
   while (max_bytes > 0 && (static_cast<unsigned char>(text[max_bytes]) & 0xc0) == 0x80) --max_bytes;
@@ -87,7 +87,7 @@ void WebSocketSession::begin_close(WebSocketClose close) {
     write_close(close);
     connection_->set_deadline(steady_now() + setup_.limits.close_timeout);
   }
-  // The peer's answer is behind its messages.
+  // The peer's close frame follows its pending messages.
   read_held();
 }
 
@@ -141,7 +141,7 @@ void WebSocketSession::take(WebSocketReader::Event event) {
   switch (event) {
     case WebSocketReader::Event::kMessage: {
       WebSocketMessage message = reader_.take_message();
-      // What comes while the end is agreed on is for nobody.
+      // Drop messages that arrive during the closing handshake.
       if (close_sent_) return;
       message_ = std::move(message);
       return arrived_.notify();
@@ -158,7 +158,7 @@ void WebSocketSession::take(WebSocketReader::Event event) {
 
 void WebSocketSession::answer_ping(std::string payload) {
   if (connection_ == nullptr || close_sent_) return;
-  // Whoever asks faster than it listens gets the last answer alone (RFC 6455 section 5.5.3).
+  // A peer that pings faster than it reads gets only the latest pong (RFC 6455 section 5.5.3).
   if (connection_->has_room(setup_.limits.write_buffer_bytes)) {
     write({.opcode = WebSocketOpcode::kPong, .payload = payload});
   } else {
@@ -198,7 +198,7 @@ void WebSocketSession::on_deadline(TimePoint now) {
     bitten_limit_ = "keepalive_interval";
     return connection_->close_now();
   }
-  // While nobody receives no answer can be heard. It is asked for all the same: writing to who is gone fails.
+  // No pong can be read while reading is paused. Ping anyway: writing to a dead peer fails.
   asked_ = !heard && !paused_;
   if (!heard) write({.opcode = WebSocketOpcode::kPing});
   connection_->set_deadline(now + setup_.limits.keepalive_interval);

@@ -26,28 +26,28 @@ class WebSocketSession final : public ConnectionProtocol {
   struct Setup {
     bool is_server = true;
     WebSocketLimits limits = {};
-    /// Where the ends agreed on compression.
+    /// Set if compression was negotiated.
     std::optional<DeflateTerms> deflate = std::nullopt;
     /// The subprotocol; may be empty.
     std::string protocol = {};
   };
-  /// `connection` must stay until on_closed.
+  /// `connection` must stay valid until on_closed.
   WebSocketSession(Connection& connection, Setup setup);
 
-  // The side of the tasks.
+  // Called by tasks.
 
   Task<std::optional<WebSocketMessage>> receive();
   Task<> send(WebSocketOpcode opcode, std::string data);
-  /// Says that nothing more is sent, and drops what comes; the end is there when the peer agrees, or with
+  /// Sends a close frame and drops further messages. The session ends when the peer replies, or after
   /// `close_timeout`.
   void begin_close(WebSocketClose close);
-  /// Why it ended; null while it has not.
+  /// The close reason; null while open.
   const WebSocketClose* closed() const { return closed_ ? &*closed_ : nullptr; }
   /// Set with `closed`, and when the connection is lost, though there may be messages left to receive.
   Event& ended() { return ended_; }
   const std::string& protocol() const { return setup_.protocol; }
 
-  // The connection's side.
+  // Called by the connection.
 
   void on_bytes(std::string_view bytes) override;
   bool on_peer_closed() override { return true; }
@@ -59,18 +59,18 @@ class WebSocketSession final : public ConnectionProtocol {
   void on_closed() override;
 
  private:
-  /// Gives how much of it is done with.
+  /// Returns the number of bytes consumed.
   std::size_t read(std::string_view input);
   void read_held();
   void take(WebSocketReader::Event event);
   void answer_ping(std::string payload);
   void write(const WebSocketFrame& frame);
   void write_close(const WebSocketClose& close);
-  /// The peer has agreed, or is not asked any more.
+  /// The peer has acknowledged the close, or is no longer waited for.
   void finish(WebSocketClose close);
   void end(WebSocketClose close);
 
-  /// Null when it is over.
+  /// Null once the connection is closed.
   Connection* connection_;
   const Setup setup_;
   WebSocketReader reader_;
@@ -78,18 +78,18 @@ class WebSocketSession final : public ConnectionProtocol {
   /// Input from `held_from_` on that could not be read yet.
   std::string held_;
   std::size_t held_from_ = 0;
-  /// A message waits to be received, and the next one is before it.
+  /// Reading is paused at the next message until the waiting one is received.
   bool paused_ = false;
   std::optional<WebSocketMessage> message_;
   Signal arrived_;
   /// There may be room to write again.
   Event room_;
-  /// The payload of the last ping that could not be answered for want of room.
+  /// The payload of the last ping left unanswered because the write buffer was full.
   std::optional<std::string> unanswered_ping_;
   bool heard_ = false;
   bool asked_ = false;
   bool close_sent_ = false;
-  /// What has ended the connection; counted when it is over.
+  /// The limit that terminated the connection; counted on close.
   std::string_view bitten_limit_;
   std::optional<WebSocketClose> closed_;
   Event ended_;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever the bytes: they read the same however they are cut into pieces, a message is never larger than it may be,
-// and what was read is written and read again as the same. The first byte says how the input is cut and by which rules
-// it is read.
+// For any input: the result is the same regardless of how the input is split into pieces, no message exceeds
+// the size limit, and parsed messages round-trip. The first byte selects the input split and the reader's
+// rules.
 #include <cstdint>
 #include <string>
 #include <string_view>
