@@ -15,7 +15,7 @@ using google::protobuf::ServiceDescriptor;
 using google::protobuf::SourceLocation;
 using Comments = std::map<std::string, std::string>;
 
-// The text without the blank that stands behind each "//", and without the line's end behind the last.
+// Strips the space after each "//" and the final newline.
 std::string plain_text(std::string_view comment) {
   std::string text;
   while (!comment.empty()) {

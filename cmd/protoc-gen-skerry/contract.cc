@@ -18,7 +18,7 @@ using google::protobuf::FileDescriptorSet;
 using google::protobuf::MethodDescriptorProto;
 using google::protobuf::ServiceDescriptorProto;
 
-/// What a set of files declares, by full name.
+/// The declarations in a set of files, by full name.
 struct Declared {
   std::map<std::string, const DescriptorProto*> messages;
   std::map<std::string, const EnumDescriptorProto*> enums;
@@ -43,7 +43,7 @@ Declared declared_in(const FileDescriptorSet& files) {
   return declared;
 }
 
-/// The first element that the condition holds for, or null.
+/// The first element that satisfies the condition, or null.
 template <class List, class Condition>
 auto* find_in(const List& list, Condition condition) {
   const auto found = std::find_if(list.begin(), list.end(), condition);
@@ -75,7 +75,7 @@ std::string_view oneof_name(const DescriptorProto& message, const FieldDescripto
   return message.oneof_decl(field.oneof_index()).name();
 }
 
-/// Whether neither the number nor the name can be used again. `end` is the first number behind the range.
+/// Whether both the number and the name are reserved. `end` is the exclusive end of the range.
 template <class Type, class Element, class End>
 bool is_reserved(const Type& type, const Element& element, End end) {
   return find_in(type.reserved_range(),

@@ -12,9 +12,9 @@
 
 namespace skerry::protoc_gen {
 
-/// The changes from `baseline` to `now` that break callers, each as a sentence that names the place and, where there is
-/// one, the way out. Both sets come from protoc, with the names for JSON; files are not told apart, so that a type may
-/// move from one to another.
+/// Returns the breaking changes from `baseline` to `now`, each as a sentence with the location and the remedy,
+/// if any. Both sets come from protoc and include JSON names. File boundaries are ignored, so a type may move
+/// between files.
 std::vector<std::string> breaking_changes(const google::protobuf::FileDescriptorSet& baseline,
                                           const google::protobuf::FileDescriptorSet& now);
 

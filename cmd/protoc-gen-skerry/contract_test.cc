@@ -13,7 +13,7 @@ namespace {
 using google::protobuf::FileDescriptorProto;
 using google::protobuf::FileDescriptorSet;
 
-/// The text of a .proto file as protoc describes it.
+/// Parses .proto source into descriptors, as protoc does.
 FileDescriptorSet described(const std::string& text) {
   google::protobuf::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
   google::protobuf::io::Tokenizer tokenizer(&input, nullptr);
@@ -50,7 +50,7 @@ service Items {
   rpc Watch(Item) returns (stream Item);
 })";
 
-/// What breaks when each first text becomes the second one.
+/// Returns the breaking changes caused by the given (from, to) replacements.
 std::vector<std::string> broken_by(std::vector<std::pair<std::string, std::string>> replacements) {
   std::string now(kBefore);
   for (const auto& [from, to] : replacements) {
@@ -73,7 +73,7 @@ TEST(ProtocContract, additions_and_equivalent_spellings_are_compatible) {
   EXPECT_EQ(broken_by({{"string sku = 1;", "string code = 1 [json_name = \"sku\"];"}}), Changes());
 }
 
-TEST(ProtocContract, field_keeps_its_number_its_type_and_its_name_in_json) {
+TEST(ProtocContract, field_must_keep_number_type_and_json_name) {
   EXPECT_EQ(broken_by({{"int32 unit_price = 2", "int64 unit_price = 2"}}),
             (Changes{"shop.Item.unit_price changed from int32 to int64: use a new field number"}));
   EXPECT_EQ(broken_by({{"repeated string tags", "string tags"}}),
@@ -97,7 +97,7 @@ TEST(ProtocContract, removed_field_must_reserve_its_number_and_name) {
   EXPECT_EQ(broken_by({{"string sku = 1;", "string code = 1;"}}).size(), 1U);
 }
 
-TEST(ProtocContract, value_of_an_enum_keeps_its_number_and_its_name) {
+TEST(ProtocContract, enum_value_must_keep_number_and_name) {
   EXPECT_EQ(broken_by({{"RED = 1;", "RED = 2;"}}), (Changes{"shop.Colour.RED changed from 1 to 2"}));
   EXPECT_EQ(broken_by({{"RED = 1;", "CRIMSON = 1;"}}),
             (Changes{"shop.Colour.RED was renamed to CRIMSON, which breaks JSON clients: keep the old name as an alias "
@@ -108,7 +108,7 @@ TEST(ProtocContract, value_of_an_enum_keeps_its_number_and_its_name) {
   EXPECT_EQ(broken_by({{"RED = 1;", "reserved 1; reserved \"RED\";"}}), Changes());
 }
 
-TEST(ProtocContract, services_methods_and_messages_stay) {
+TEST(ProtocContract, services_methods_and_messages_must_be_kept) {
   EXPECT_EQ(broken_by({{"rpc Get(Item) returns (Item);", ""}}), (Changes{"method shop.Items.Get was removed"}));
   EXPECT_EQ(broken_by({{"returns (stream Item)", "returns (Item)"}}),
             (Changes{"method shop.Items.Watch changed from (shop.Item) returns (stream shop.Item) to (shop.Item) "

@@ -65,7 +65,7 @@ TEST(ProtocGenerated, method_names_that_are_keywords_keep_their_name_on_the_wire
   EXPECT_EQ(Traits::kMethods[0].path, "/skerry.testing.keywords.register/delete");
 }
 
-TEST(ProtocGenerated, fake_answers_with_the_functions_that_are_set) {
+TEST(ProtocGenerated, fake_calls_configured_functions) {
   Runtime runtime({.workers = 1});
   const Result<> outcome = runtime.run([]() -> Task<> {
     v1::EchoServiceFake fake;
@@ -86,7 +86,7 @@ TEST(ProtocGenerated, fake_answers_with_the_functions_that_are_set) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(ProtocGenerated, client_calls_what_is_overridden_and_the_rest_is_unimplemented) {
+TEST(ProtocGenerated, methods_are_unimplemented_unless_overridden) {
   Runtime runtime({.workers = 1});
   const Result<> outcome = runtime.run([]() -> Task<> {
     auto client = grpc::local_client<EchoService>(std::make_shared<OnlyUnary>());

@@ -30,7 +30,7 @@ bool write_file(google::protobuf::compiler::GeneratorContext& context, const std
   return true;
 }
 
-/// A contract and the target of the build that writes it anew.
+/// A contract and the build target that regenerates it.
 struct Contract {
   std::string path;
   std::string target;
@@ -43,7 +43,7 @@ std::optional<Contract> contract_of(const std::string& parameter) {
   return Contract{pairs[0].second, pairs[1].second};
 }
 
-/// Why the files do not keep the contract, and what to do; empty when they do.
+/// Describes how the files violate the contract and how to fix it; empty if they comply.
 std::string contract_problem(const Contract& contract,
                              const std::vector<const google::protobuf::FileDescriptor*>& files) {
   google::protobuf::FileDescriptorSet baseline;

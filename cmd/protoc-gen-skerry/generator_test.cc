@@ -86,7 +86,7 @@ void expect_golden(const std::string& stem) {
 
 TEST(ProtocGenerator, writes_all_four_kinds_with_comments_and_imports) { expect_golden("all_kinds"); }
 
-TEST(ProtocGenerator, escapes_names_that_cpp_keeps_for_itself) { expect_golden("keywords"); }
+TEST(ProtocGenerator, escapes_reserved_cpp_names) { expect_golden("keywords"); }
 
 TEST(ProtocGenerator, writes_a_file_without_a_package_to_the_global_namespace) { expect_golden("no_package"); }
 
@@ -98,13 +98,13 @@ TEST(ProtocGenerator, writes_both_files_for_a_file_without_services) {
   EXPECT_EQ(outcome.files.at("shared.skerry.h").find("namespace"), std::string::npos);
 }
 
-TEST(ProtocGenerator, refuses_a_parameter_that_it_does_not_know) {
+TEST(ProtocGenerator, rejects_unknown_parameter) {
   const Outcome outcome = generate(kTestdata, "no_package.proto", "lite");
   EXPECT_FALSE(outcome.succeeded);
   EXPECT_NE(outcome.error.find("lite"), std::string::npos);
 }
 
-TEST(ProtocGenerator, refuses_a_class_that_would_have_the_name_of_another_type) {
+TEST(ProtocGenerator, rejects_class_name_collision) {
   for (const auto* other :
        {"message AClient {}", "enum AClient { ZERO = 0; }", "service AClient {}", "message AFake {}"}) {
     const Outcome outcome = generate_text(std::string("syntax = \"proto3\"; service A {} ") + other);
@@ -114,7 +114,7 @@ TEST(ProtocGenerator, refuses_a_class_that_would_have_the_name_of_another_type) 
   }
 }
 
-TEST(ProtocGenerator, comment_cannot_swallow_the_line_behind_it) {
+TEST(ProtocGenerator, comment_cannot_swallow_next_line) {
   const Outcome outcome = generate_text(R"(syntax = "proto3"; message M {}
 // ends in a backslash \
 service A {

@@ -23,7 +23,7 @@ std::string message_type(const google::protobuf::Descriptor& message, const goog
 std::string interface_name(const google::protobuf::ServiceDescriptor& service);
 /// The client's name, unqualified: "UserServiceClient".
 std::string client_name(const google::protobuf::ServiceDescriptor& service);
-/// The name of the stand-in for tests, unqualified: "UserServiceFake".
+/// The test fake's name, unqualified: "UserServiceFake".
 std::string fake_name(const google::protobuf::ServiceDescriptor& service);
 /// "::shop::v1::UserService".
 std::string qualified_interface_name(const google::protobuf::ServiceDescriptor& service);
@@ -36,7 +36,7 @@ std::string method_name(const google::protobuf::MethodDescriptor& method);
 /// "shop/user" for "shop/user.proto".
 std::string stem(const google::protobuf::FileDescriptor& file);
 
-/// Says which generated class would have the name of another type of the file, or is empty.
+/// Reports a generated class whose name collides with another type in the file; empty if none does.
 std::string name_conflict(const google::protobuf::FileDescriptor& file);
 
 }  // namespace skerry::protoc_gen

@@ -11,7 +11,7 @@ namespace {
 using google::protobuf::MethodDescriptor;
 using google::protobuf::SourceLocation;
 
-// One line of a comment: the blank after "//" goes, further indentation stays.
+// Formats one comment line: strips the space after "//" and keeps further indentation.
 std::string comment_line(std::string_view line, std::string_view indent) {
   while (line.ends_with(' ') || line.ends_with('\t') || line.ends_with('\r')) line.remove_suffix(1);
   if (line.starts_with(' ')) line.remove_prefix(1);

@@ -41,8 +41,8 @@ std::string parameter_types(const Signature& signature);
 /// ", std::move(request), std::move(responses)".
 std::string moved_arguments(const Signature& signature);
 
-/// The comments on an element of a .proto file (before it and behind it) as lines "/// ..." with this indent.
-/// Falls back to `otherwise` when there is none.
+/// Formats the leading and trailing comments of a .proto element as "/// ..." lines with this indent. Falls back to
+/// `otherwise` if there are none.
 std::string doc_comment(const google::protobuf::SourceLocation* location, std::string_view indent,
                         std::string_view otherwise);
 

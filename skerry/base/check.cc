@@ -16,7 +16,7 @@ void set_check_context(void (*describe)()) { check_context = describe; }
 
 void check_failed(const char* condition, const char* file, int line, const char* message) {
   std::fprintf(stderr, "%s:%d: check failed: %s: %s\n", file, line, condition, message);
-  // Once: a check may fail in there too.
+  // Call the hook only once: it may itself fail a check.
   if (auto* describe = check_context.exchange(nullptr)) describe();
   std::abort();
 }

@@ -11,7 +11,7 @@ namespace {
 using std::chrono::steady_clock;
 using std::chrono::system_clock;
 
-TEST(Clock, tells_the_time_of_the_system) {
+TEST(Clock, returns_system_time) {
   const auto steady = steady_clock::now();
   const auto system = system_clock::now();
   EXPECT_GE(steady_now(), steady);
@@ -19,7 +19,7 @@ TEST(Clock, tells_the_time_of_the_system) {
   EXPECT_GE(system_now() - system, -std::chrono::hours(1));
 }
 
-TEST(Clock, tells_a_thread_the_time_that_it_was_given_and_no_other_thread) {
+TEST(Clock, override_affects_only_its_own_thread) {
   internal::SimulatedClock clock{.steady = steady_clock::time_point(std::chrono::seconds(5)),
                                  .system = system_clock::time_point(std::chrono::seconds(9))};
   EXPECT_EQ(internal::set_thread_clock(&clock), nullptr);

@@ -26,7 +26,7 @@ TEST(Hex, decodes_both_cases) {
   EXPECT_EQ(hex_decode(""), "");
 }
 
-TEST(Hex, refuses_odd_lengths_and_other_characters) {
+TEST(Hex, rejects_odd_length_and_invalid_characters) {
   for (const char* text : {"a", "abc", "0g", "0x", " 0", "+1", "/0", ":0", "@0", "`0"}) {
     EXPECT_EQ(hex_decode(text), std::nullopt) << text;
   }
@@ -44,7 +44,7 @@ TEST(Base64, encodes_the_test_vectors) {
   EXPECT_EQ(base64_encode("\xfb\xff"), "+/8=");
 }
 
-TEST(Base64, leaves_the_padding_out_on_request) {
+TEST(Base64, omits_padding_on_request) {
   EXPECT_EQ(base64_encode("f", false), "Zg");
   EXPECT_EQ(base64_encode("fo", false), "Zm8");
   EXPECT_EQ(base64_encode("foo", false), "Zm9v");
@@ -59,13 +59,13 @@ TEST(Base64, decodes_with_and_without_padding) {
   EXPECT_EQ(base64_decode(""), "");
 }
 
-TEST(Base64, refuses_what_is_not_base64) {
+TEST(Base64, rejects_invalid_input) {
   for (const char* text : {"Z", "Zg=", "Zg===", "=", "==", "====", "Zm9=v", "Zm 9", "Zm9v\n", "-_8=", "Zm9vY"}) {
     EXPECT_EQ(base64_decode(text), std::nullopt) << text;
   }
 }
 
-TEST(Encodings, decode_what_they_encoded) {
+TEST(Encodings, round_trip) {
   for (std::size_t size = 0; size < 100; ++size) {
     const std::string bytes = encoding_test_bytes(size);
     EXPECT_EQ(hex_decode(hex_encode(bytes)), bytes);
@@ -85,7 +85,7 @@ TEST(Crc32c, has_the_published_values) {
   EXPECT_EQ(crc32c(rising), 0x46DD794EU);
 }
 
-TEST(Crc32c, of_the_parts_continues_to_that_of_the_whole) {
+TEST(Crc32c, incremental_matches_one_shot) {
   const std::string bytes = encoding_test_bytes(100);
   for (std::size_t cut = 0; cut <= bytes.size(); ++cut) {
     const std::string_view whole = bytes;

@@ -90,7 +90,7 @@ TEST(Error, details_are_found_by_name_and_the_first_one_wins) {
   ASSERT_EQ(error.details().size(), 2U);
 }
 
-TEST(Error, changing_a_copy_leaves_the_original_alone) {
+TEST(Error, modifying_a_copy_does_not_affect_the_original) {
   const Error original = Error::not_found("no user").with_detail("id", "u9");
   Error copy = original;
   copy = std::move(copy).annotate("order").with_detail("more", "yes").caused_by(Error::internal("deep"));
@@ -100,7 +100,7 @@ TEST(Error, changing_a_copy_leaves_the_original_alone) {
   EXPECT_EQ(copy.message(), "order: no user");
 }
 
-TEST(Error, tells_the_chain_of_causes) {
+TEST(Error, reports_cause_chain) {
   const Error error =
       Error::not_found("no user").caused_by(Error::unavailable("no registry").caused_by(Error::internal("disk")));
   EXPECT_EQ(error.to_string(), "NOT_FOUND: no user (caused by UNAVAILABLE: no registry (caused by INTERNAL: disk))");
@@ -138,13 +138,13 @@ Result<std::string> error_test_quarter_of(int number) {
   return std::to_string(*quarter);
 }
 
-TEST(Result, fail_passes_an_error_on_through_another_result_type) {
+TEST(Result, fail_propagates_error_across_result_types) {
   EXPECT_EQ(error_test_quarter_of(8).value(), "2");
   EXPECT_EQ(error_test_quarter_of(6).error(), Error::invalid_argument("3 is odd"));
   EXPECT_EQ(error_test_quarter_of(5).error(), Error::invalid_argument("5 is odd"));
 }
 
-TEST(Defer, runs_once_on_every_way_out_of_the_scope) {
+TEST(Defer, runs_once_on_every_scope_exit) {
   int runs = 0;
   const auto leave_early = [&runs](bool early) {
     Defer count([&runs] { ++runs; });
@@ -167,7 +167,7 @@ TEST(Defer, does_nothing_once_cancelled) {
 
 bool error_test_is_open(int fd) { return ::fcntl(fd, F_GETFD) != -1; }
 
-TEST(UniqueFd, closes_what_it_owns_and_nothing_else) {
+TEST(UniqueFd, closes_only_owned_descriptor) {
   int ends[2];
   ASSERT_EQ(::pipe(ends), 0);
   UniqueFd write_end(ends[1]);

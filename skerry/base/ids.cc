@@ -20,13 +20,13 @@ class Xoshiro {
   Xoshiro() { seed_by_system(); }
 
   void seed_by_system() {
-    // getrandom only fails for arguments that are wrong; a state of all zeros would be a fixed point.
+    // getrandom only fails on invalid arguments; an all-zero state would be a fixed point.
     SKERRY_CHECK(::getrandom(state_.data(), sizeof state_, 0) == sizeof state_,
                  "getrandom() failed, so the random generator cannot be seeded");
     state_[0] |= 1;
   }
 
-  // By splitmix64, as the authors advise: close seeds give states that have nothing in common.
+  // Uses splitmix64, as the authors advise: similar seeds yield uncorrelated states.
   void seed(std::uint64_t seed) {
     for (std::uint64_t& word : state_) {
       std::uint64_t mixed = seed += 0x9e3779b97f4a7c15;

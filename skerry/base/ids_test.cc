@@ -72,7 +72,7 @@ TEST(Ids, time_ordered_ids_of_a_later_millisecond_sort_later) {
 TEST(Random, a_bounded_number_stays_below_its_bound_and_reaches_every_value) {
   std::array<int, 7> counts{};
   for (int i = 0; i < 70'000; ++i) ++counts.at(random_below(counts.size()));
-  // Binomial with a mean of 10,000 and a deviation below 93: 8 of them are out of reach of chance.
+  // Binomial with mean 10,000 and standard deviation below 93: 8 sigma will not occur by chance.
   for (const int count : counts) {
     EXPECT_GT(count, 10'000 - 8 * 93);
     EXPECT_LT(count, 10'000 + 8 * 93);
@@ -92,7 +92,7 @@ TEST(Random, every_bit_is_set_about_half_of_the_time) {
   }
 }
 
-TEST(Ids, a_seeded_thread_draws_the_same_again_until_it_is_seeded_from_the_system) {
+TEST(Ids, seeded_thread_is_deterministic_until_reseeded_from_system) {
   const auto draw = [] { return std::array{random_u64(), random_u64(), random_u64()}; };
   seed_thread_random(7);
   const auto first = draw();

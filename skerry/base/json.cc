@@ -19,8 +19,8 @@ namespace {
 
 namespace json = boost::json;
 
-// Builds the value from the parser's events, where Boost.JSON's own builder is too lenient: that one lets the last of
-// two equal keys win in silence, rounds reals to a neighbour of the nearest double, and makes infinities.
+// Builds the value from parser events. Boost.JSON's own builder is too lenient: it silently keeps the last duplicate
+// key, rounds reals to a neighbour of the nearest double, and produces infinities.
 class DocumentBuilder {
  public:
   // The limits that the parser asks its handler for; `bytes_max` bounds them all before it starts.
@@ -64,13 +64,13 @@ class DocumentBuilder {
   bool on_comment(json::string_view, json::error_code&) { return true; }
 
   json::value& document() { return document_; }
-  /// What this builder stopped the parser for; empty where the parser itself found the error.
+  /// Why this builder aborted the parse; empty if the parser itself found the error.
   const std::string& problem() const { return problem_; }
 
  private:
   struct Open {
     json::value container;
-    std::string key;  // of the member that is being read, where the container is an object
+    std::string key;  // key of the current member, if the container is an object
   };
 
   bool extend(json::string_view part) {

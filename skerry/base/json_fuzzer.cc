@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever the bytes: a document that is accepted is written and read again as the same document, and a struct that is
-// mapped from it is mapped back to the same struct.
+// For any input, an accepted document must survive a write/parse round trip, and so must a struct mapped from
+// it.
 #include <boost/json/value.hpp>
 
 #include <array>
@@ -33,7 +33,7 @@ struct Sample {
 };
 BOOST_DESCRIBE_STRUCT(Sample, (), (sku, quantity, price, kind, groups, items, extra))
 
-// Structs are read by another parser than documents are.
+// Structs and documents use different parsers.
 void check_parsers(std::string_view text) {
   const auto document = parse_json_value(text);
   const auto read = parse_json<boost::json::value>(text);

@@ -17,7 +17,7 @@ namespace {
 namespace json = boost::json;
 namespace dom = simdjson::dom;
 
-// How much of a value that does not fit is shown in the error.
+// How much of an invalid value the error shows.
 constexpr std::size_t kMaxShownBytes = 64;
 
 bool is_plain_key(std::string_view key) {
@@ -52,7 +52,7 @@ std::string shown(const json::value& value) {
   std::string_view text = value.get_string();
   if (text.size() <= kMaxShownBytes) return json::serialize(value);
   std::size_t length = kMaxShownBytes;
-  // A byte of the form 10xxxxxx continues a character, which is not to be cut in two.
+  // 10xxxxxx is a UTF-8 continuation byte; do not split a character.
   while (length > 0 && (static_cast<unsigned char>(text[length]) & 0xC0U) == 0x80U) --length;
   return json::serialize(json::string(text.substr(0, length))) + "...";
 }
@@ -67,7 +67,7 @@ Error mismatch(const JsonPlace& place, std::string_view expected) {
                      fmt::format("expected {}, got {}", expected, shown(document_of(element_of(place.value)))));
 }
 
-// The number as an integer where it is one: in the form 2 as well as in the forms 2.0 and 2e0.
+// Returns the number as an integer if it is integral: accepts 2, 2.0 and 2e0.
 template <class T>
 std::optional<T> whole_number(const JsonPlace& place) {
   T number{};
@@ -177,7 +177,7 @@ Result<bool> find_members(const JsonPlace& place, std::span<const std::string_vi
   bool others = false;
   std::size_t next = 0;
   for (const dom::key_value_pair member : *object) {
-    // Most texts have the keys in the order of the struct.
+    // Most inputs list the keys in struct order.
     if (next >= keys.size() || keys[next] != member.key) {
       next = static_cast<std::size_t>(std::ranges::find(keys, member.key) - keys.begin());
     }
@@ -211,7 +211,7 @@ Result<> handle_unknown_fields(const JsonPlace& place, std::span<const std::stri
 Error at_place(const JsonPlace& place, Error error) {
   const std::string path = path_of(place);
   if (path.empty()) return error;
-  // invalid_field begins its message with the field, so that "items[2]" and "quantity: too many" join with a point.
+  // invalid_field messages start with the field, so "items[2]" and "quantity: too many" are joined with a dot.
   const std::string_view field = error.detail("field");
   const bool names_field = !field.empty() && error.message().starts_with(field);
   Error placed(error.code(), fmt::format("{}{}{}", path, names_field ? "." : ": ", error.message()));

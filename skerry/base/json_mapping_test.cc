@@ -104,11 +104,11 @@ TEST(JsonMapping, reads_a_whole_document) {
   EXPECT_TRUE(order->gift);
 }
 
-TEST(JsonMapping, nothing_is_no_document) { EXPECT_FALSE(parse_json<int>(std::string_view()).has_value()); }
+TEST(JsonMapping, rejects_empty_input) { EXPECT_FALSE(parse_json<int>(std::string_view()).has_value()); }
 
 TEST(JsonMapping, missing_keys_keep_the_defaults_of_the_struct) { EXPECT_EQ(parse_json<Order>("{}").value(), Order{}); }
 
-TEST(JsonMapping, writes_what_it_reads) {
+TEST(JsonMapping, round_trips) {
   Order order{.user_id = "ä\"\n", .items = {{"pear", 3, "x"}, {"fig", 1, std::nullopt}}, .prices = {{"a b", 0.25}}};
   order.groups["g"] = {1, 2, 3};
   EXPECT_EQ(parse_json<Order>(to_json(order)).value(), order);
@@ -121,7 +121,7 @@ TEST(JsonMapping, writes_the_fields_in_order_and_leaves_absent_ones_out) {
                               R"("balance":"least_loaded","namespace":"public","gift":false})");
 }
 
-TEST(JsonMapping, bytes_that_are_no_utf8_stay_for_a_reader_to_refuse) {
+TEST(JsonMapping, writes_invalid_utf8_unchanged_for_reader_to_reject) {
   const std::string text = to_json(Item{"\xff", 1, std::nullopt});
   EXPECT_EQ(text, "{\"sku\":\"\xff\",\"quantity\":1}");
   EXPECT_FALSE(parse_json<Item>(text).has_value());
@@ -135,7 +135,7 @@ TEST(JsonMapping, maps_vectors_maps_and_leaves_without_a_struct) {
   EXPECT_EQ(to_json(std::vector<bool>{true, false}), "[true,false]");
 }
 
-TEST(JsonMapping, names_the_place_of_a_wrong_type) {
+TEST(JsonMapping, reports_path_of_type_mismatch) {
   EXPECT_EQ(json_mapping_problem<Order>(R"({"items":[{"sku":"a"},{"sku":"b"},{"sku":"c","quantity":"x"}]})"),
             "INVALID_ARGUMENT: items[2].quantity: expected an integer, got \"x\"");
   EXPECT_EQ(json_mapping_problem<Order>(R"({"items":{}})"),
@@ -148,25 +148,25 @@ TEST(JsonMapping, names_the_place_of_a_wrong_type) {
   EXPECT_EQ(json_mapping_problem<Order>("[]"), "INVALID_ARGUMENT: expected an object, got an array");
 }
 
-TEST(JsonMapping, gives_the_place_as_the_detail_field) {
+TEST(JsonMapping, reports_path_in_field_detail) {
   const auto order = parse_json<Order>(R"({"items":[{"sku":1}]})");
   ASSERT_FALSE(order.has_value());
   EXPECT_EQ(order.error().detail("field"), "items[0].sku");
 }
 
-TEST(JsonMapping, shows_no_more_than_the_beginning_of_a_long_value) {
+TEST(JsonMapping, truncates_long_value_in_error) {
   const auto order = parse_json<Order>(R"({"gift":")" + std::string(63, 'x') + "ä" + std::string(5'000, 'y') + "\"}");
   ASSERT_FALSE(order.has_value());
   EXPECT_EQ(order.error().message(), "gift: expected true or false, got \"" + std::string(63, 'x') + "\"...");
 }
 
-TEST(JsonMapping, refuses_a_document_without_a_required_field) {
+TEST(JsonMapping, rejects_missing_required_field) {
   EXPECT_EQ(json_mapping_problem<Order>(R"({"items":[{"quantity":2}]})"),
             "INVALID_ARGUMENT: items[0].sku: this field is required");
   EXPECT_EQ(json_mapping_problem<Item>("{}"), "INVALID_ARGUMENT: sku: this field is required");
 }
 
-TEST(JsonMapping, names_the_enumerators_that_it_knows) {
+TEST(JsonMapping, error_lists_valid_enumerators) {
   EXPECT_EQ(json_mapping_problem<Order>(R"({"balance":"random"})"),
             "INVALID_ARGUMENT: balance: expected one of \"round_robin\", \"least_loaded\", \"plain\", got \"random\"");
   EXPECT_NE(json_mapping_problem<Order>(R"({"balance":0})"), "no error");
@@ -174,7 +174,7 @@ TEST(JsonMapping, names_the_enumerators_that_it_knows) {
   EXPECT_EQ(to_json(Balance::kRoundRobin), "\"round_robin\"");
 }
 
-TEST(JsonMapping, integers_reach_to_both_ends_of_their_type_and_no_further) {
+TEST(JsonMapping, accepts_exactly_the_range_of_each_integer_type) {
   const auto numbers =
       parse_json<Numbers>(R"({"i8":-128,"u8":255,"i64":-9223372036854775808,"u64":18446744073709551615})");
   ASSERT_TRUE(numbers.has_value()) << numbers.error().to_string();
@@ -200,18 +200,18 @@ TEST(JsonMapping, a_number_without_a_fraction_is_an_integer_in_every_notation) {
             "INVALID_ARGUMENT: expected an integer from -2147483648 to 2147483647, got 2.5E0");
 }
 
-TEST(JsonMapping, reals_beyond_their_type_are_refused) {
+TEST(JsonMapping, rejects_out_of_range_reals) {
   EXPECT_EQ(parse_json<Numbers>(R"({"real32":1.5,"real64":7})")->real64, 7);
   EXPECT_NE(json_mapping_problem<Numbers>(R"({"real32":1e39})"), "no error");
   EXPECT_NE(json_mapping_problem<Numbers>(R"({"real64":1e999})"), "no error");
 }
 
-TEST(JsonMapping, a_number_that_json_cannot_say_becomes_null) {
+TEST(JsonMapping, non_finite_number_becomes_null) {
   EXPECT_EQ(to_json(std::numeric_limits<double>::infinity()), "null");
   EXPECT_EQ(to_json(std::nan("")), "null");
 }
 
-TEST(JsonMapping, ignores_unknown_fields_unless_told_otherwise) {
+TEST(JsonMapping, ignores_unknown_fields_by_default) {
   EXPECT_EQ(parse_json<Item>(R"({"sku":"a","color":"red"})").value(), (Item{.sku = "a"}));
 }
 
@@ -231,7 +231,7 @@ TEST(JsonMapping, collects_the_paths_of_unknown_fields) {
   EXPECT_EQ(unknown, (std::vector<std::string>{"items[1].b", "a", "namespace_"}));
 }
 
-TEST(JsonMapping, validate_refuses_a_document_at_the_place_of_the_struct) {
+TEST(JsonMapping, validate_error_reports_struct_path) {
   EXPECT_EQ(json_mapping_problem<Item>(R"({"sku":"a","quantity":1001})"),
             "INVALID_ARGUMENT: quantity: expected at most 1000");
   const auto order = parse_json<Order>(R"({"items":[{"sku":"a","quantity":1001}]})");
@@ -248,14 +248,14 @@ TEST(JsonMapping, validate_keeps_its_own_code_and_details) {
   EXPECT_EQ(order.error().detail("reason"), "void");
 }
 
-TEST(JsonMapping, maps_types_that_contain_themselves_and_raw_values) {
+TEST(JsonMapping, maps_recursive_types_and_raw_values) {
   const auto tree = parse_json<Tree>(R"({"value":1,"children":[{"value":2,"extra":{"x":[1,null]}}]})");
   ASSERT_TRUE(tree.has_value());
   EXPECT_EQ(to_json(*tree),
             R"({"value":1,"children":[{"value":2,"children":[],"extra":{"x":[1,null]}}],"extra":null})");
 }
 
-TEST(JsonMapping, refuses_a_value_built_deeper_than_the_limit) {
+TEST(JsonMapping, rejects_built_value_over_depth_limit) {
   boost::json::value deep{{"value", 1}};
   for (std::size_t i = 0; i < kMaxJsonDepth; ++i) deep = {{"children", boost::json::array{deep}}};
   const auto tree = from_json<Tree>(deep);

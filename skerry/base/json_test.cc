@@ -47,12 +47,12 @@ TEST(JsonParse, joins_the_parts_of_long_strings_and_keys) {
   EXPECT_EQ(std::string_view(value.as_object().begin()->value().as_string()), key + "\\" + key);
 }
 
-TEST(JsonParse, tells_line_and_column_of_a_syntax_error) {
+TEST(JsonParse, reports_line_and_column_of_syntax_error) {
   EXPECT_EQ(json_test_problem("{\n  \"a\": 1,\n  oops\n}"),
             "INVALID_ARGUMENT: not valid JSON at line 3 column 3: syntax error");
 }
 
-TEST(JsonParse, refuses_what_is_not_one_complete_document) {
+TEST(JsonParse, requires_exactly_one_complete_document) {
   for (const char* text :
        {"",   " ",  "{",  "[1,", "[1,]", "{\"a\"}",  "{\"a\":1,}", "1 2",        "{} x",   "nul",     "\"a",
         "01", "+1", ".5", "1.",  "NaN",  "Infinity", "'a'",        "[1] // why", "\"\t\"", "\"\\x\"", "\"\\ud800\""}) {
@@ -62,7 +62,7 @@ TEST(JsonParse, refuses_what_is_not_one_complete_document) {
   }
 }
 
-TEST(JsonParse, refuses_text_that_is_not_utf8) {
+TEST(JsonParse, rejects_invalid_utf8) {
   EXPECT_NE(json_test_problem("\"\xff\""), "no error");
   EXPECT_NE(json_test_problem("\"\xc0\xaf\""), "no error");
   EXPECT_NE(json_test_problem("{\"\xed\xa0\x80\":1}"), "no error");
@@ -76,25 +76,25 @@ TEST(JsonParse, reads_a_real_as_the_nearest_double) {
   EXPECT_EQ(json_test_parsed("1e-999").as_double(), 0.0);
 }
 
-TEST(JsonParse, refuses_a_number_that_no_double_can_hold) {
+TEST(JsonParse, rejects_number_out_of_double_range) {
   EXPECT_EQ(json_test_problem("[1e999]"),
             "INVALID_ARGUMENT: not valid JSON at line 1 column 7: number out of range for a double");
 }
 
-TEST(JsonParse, refuses_a_key_that_stands_twice_in_one_object) {
+TEST(JsonParse, rejects_duplicate_key) {
   EXPECT_EQ(json_test_problem(R"({"a":1,"b":{"a":2},"a":3})"),
             "INVALID_ARGUMENT: not valid JSON at line 1 column 25: duplicate key \"a\"");
   EXPECT_NE(json_test_problem(R"({"a":1,"\u0061":2})"), "no error");
   EXPECT_NE(json_test_problem(R"([{"x":{"a":[],"a":[]}}])"), "no error");
 }
 
-TEST(JsonParse, refuses_a_text_over_the_limit_before_reading_it) {
+TEST(JsonParse, rejects_oversized_input_before_parsing) {
   EXPECT_EQ(json_test_problem("[1,2,3]", {.bytes_max = 6}),
             "RESOURCE_EXHAUSTED: JSON document of 7 bytes exceeds the limit of 6 bytes");
   EXPECT_EQ(json_test_problem("[1,2,3]", {.bytes_max = 7}), "no error");
 }
 
-TEST(JsonParse, refuses_nesting_over_the_limit) {
+TEST(JsonParse, rejects_nesting_over_limit) {
   const auto nested = [](std::size_t depth) { return std::string(depth, '[') + std::string(depth, ']'); };
   EXPECT_EQ(json_test_problem(nested(kMaxJsonDepth)), "no error");
   EXPECT_NE(json_test_problem(nested(kMaxJsonDepth + 1)), "no error");
@@ -111,12 +111,12 @@ TEST(JsonMerge, replaces_everything_else_as_a_whole) {
             R"({"a":[3],"b":null,"d":{"e":1}})");
 }
 
-TEST(JsonMerge, of_an_empty_object_changes_nothing) {
+TEST(JsonMerge, empty_object_is_a_no_op) {
   EXPECT_EQ(json_test_merged(R"({"a":{"b":1}})", "{}"), R"({"a":{"b":1}})");
   EXPECT_EQ(json_test_merged(R"({"a":{"b":1}})", R"({"a":{}})"), R"({"a":{"b":1}})");
 }
 
-TEST(JsonMerge, of_layers_is_the_same_however_they_are_grouped) {
+TEST(JsonMerge, is_associative) {
   boost::json::value left = json_test_parsed(R"({"a":{"x":1,"y":1}})");
   merge_json(left, json_test_parsed(R"({"a":{"y":2,"z":2}})"));
   merge_json(left, json_test_parsed(R"({"a":{"z":3}})"));

@@ -8,13 +8,13 @@
 namespace skerry {
 namespace {
 
-// Room from the start for a text that begins an object or an array.
+// Initial capacity for output that starts with an object or array.
 constexpr std::size_t kUsualBytes = 240;
 
 }  // namespace
 
-// What was written last tells whether a comma is due: outside of strings these characters only stand where a value or
-// a key comes first, and a string ends with a quote.
+// The last character written determines whether a comma is needed: outside strings, these characters only precede a
+// first value or key, and a string ends with a quote.
 void JsonWriter::separate() {
   if (text_.empty()) return;
   const char last = text_.back();

@@ -11,14 +11,14 @@
 namespace skerry {
 namespace {
 
-TEST(JsonWriter, sets_commas_where_they_belong) {
+TEST(JsonWriter, inserts_commas) {
   JsonWriter json;
   json.begin_object().key("a{").begin_array().end_array().key("b").begin_array().value("[").value(":").value(true);
   json.begin_object().end_object().value(1.5).null().end_array().key("c").value(-3).end_object();
   EXPECT_EQ(std::move(json).text(), R"({"a{":[],"b":["[",":",true,{},1.5,null],"c":-3})");
 }
 
-TEST(JsonWriter, writes_numbers_to_both_ends_of_their_types) {
+TEST(JsonWriter, writes_numeric_limits) {
   JsonWriter json;
   json.begin_array().value(std::numeric_limits<std::int64_t>::min()).value(std::numeric_limits<std::uint64_t>::max());
   json.value(std::int8_t{-1}).value(0.1).value(1e300).end_array();

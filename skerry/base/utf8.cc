@@ -11,8 +11,8 @@ constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
 
 bool is_continuation(unsigned char byte) { return (byte & 0xC0) == 0x80; }
 
-// The range of the second byte depends on the first: that is what shuts out overlong forms, surrogates and numbers
-// past U+10FFFF (RFC 3629 section 4).
+// The range of the second byte depends on the first. This excludes overlong forms, surrogates and code points above
+// U+10FFFF (RFC 3629 section 4).
 bool second_byte_allowed(unsigned char first, unsigned char second) {
   switch (first) {
     case 0xE0:
@@ -63,8 +63,8 @@ void append_json_escape(std::string& out, unsigned char c) {
 
 bool is_plain_json(unsigned char c) { return c >= 0x20 && c < 0x80 && c != '"' && c != '\\'; }
 
-// How many bytes at the start a JSON string holds as they are. Looks at eight at a time first: a byte's upper bit is
-// set in `special` where it is none of them (or, which costs only time, where one before it is none).
+// Counts the leading bytes that can be copied verbatim into a JSON string. Scans eight at a time first: a byte's high
+// bit is set in `special` if it cannot be (or if an earlier one cannot, which only costs time).
 std::size_t plain_json_bytes(std::string_view text) {
   constexpr std::uint64_t kOnes = 0x0101010101010101;
   constexpr std::uint64_t kUpperBits = kOnes * 0x80;

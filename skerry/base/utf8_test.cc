@@ -32,7 +32,7 @@ TEST(Utf8, keeps_well_formed_text) {
   EXPECT_FALSE(is_utf8(text + "\xFF"));
 }
 
-TEST(Utf8, replaces_overlong_forms_surrogates_and_numbers_past_the_end) {
+TEST(Utf8, replaces_overlong_forms_surrogates_and_out_of_range_code_points) {
   EXPECT_EQ(valid_utf8("\xC0\xAF"), std::string(kFffd) + kFffd);
   EXPECT_EQ(valid_utf8("\xE0\x80\xAF"), std::string(kFffd) + kFffd + kFffd);
   EXPECT_EQ(valid_utf8("\xED\xA0\x80"), std::string(kFffd) + kFffd + kFffd);
@@ -40,18 +40,18 @@ TEST(Utf8, replaces_overlong_forms_surrogates_and_numbers_past_the_end) {
   EXPECT_EQ(valid_utf8("\xF5"), kFffd);
 }
 
-TEST(Utf8, replaces_a_sequence_that_is_cut_off) {
+TEST(Utf8, replaces_truncated_sequence) {
   EXPECT_EQ(valid_utf8("a\xE2\x82"), std::string("a") + kFffd + kFffd);
   EXPECT_EQ(valid_utf8("\xE2\x28\xA1"), std::string(kFffd) + "(" + kFffd);
 }
 
-TEST(JsonString, escapes_what_json_demands) {
+TEST(JsonString, escapes_special_characters) {
   EXPECT_EQ(json_string("a\"b\\c\n\r\t\x01\x1f/"), R"("a\"b\\c\n\r\t\u0001\u001f/")");
   EXPECT_EQ(json_string(std::string_view("\0", 1)), R"("\u0000")");
   EXPECT_EQ(json_string(""), R"("")");
 }
 
-TEST(JsonString, finds_what_to_escape_at_every_place) {
+TEST(JsonString, escapes_at_every_offset) {
   const std::string plain = "abcdefghijklmnopqrstuvwxyz ~!#[]";
   EXPECT_EQ(json_string(plain), '"' + plain + '"');
   for (std::size_t at = 0; at < plain.size(); ++at) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What every Disk promises, on the real one and on the one in memory; and what the one in memory loses.
+// Tests the Disk contract on the real and in-memory disks, and the in-memory disk's simulated data loss.
 #include "skerry/disk/disk.h"
 
 #include <gtest/gtest.h>
@@ -70,14 +70,14 @@ void behaves_like_a_disk(Disk& disk, const std::string& root) {
   EXPECT_EQ(removed, "hello!");
 }
 
-TEST(Disk, the_real_one_does_what_the_interface_says) {
+TEST(Disk, real_disk_meets_contract) {
   TemporaryDirectory directory;
   PosixDisk disk;
   behaves_like_a_disk(disk, directory.path());
   EXPECT_EQ(disk.list(directory.path("missing")).error().code(), Code::kNotFound);
 }
 
-TEST(Disk, the_one_in_memory_does_what_the_interface_says) {
+TEST(Disk, memory_disk_meets_contract) {
   MemoryDisk disk;
   behaves_like_a_disk(disk, "root");
 }
@@ -96,7 +96,7 @@ TEST(Disk, a_directory_can_be_locked_once) {
   EXPECT_TRUE(DirectoryLock::take(directory.path()));
 }
 
-TEST(Disk, a_lock_goes_with_the_process_that_holds_it) {
+TEST(Disk, lock_is_released_on_process_exit) {
   TemporaryDirectory directory;
   const pid_t child = ::fork();
   if (child == 0) {
@@ -109,7 +109,7 @@ TEST(Disk, a_lock_goes_with_the_process_that_holds_it) {
   EXPECT_TRUE(DirectoryLock::take(directory.path()));
 }
 
-TEST(MemoryDisk, keeps_what_was_synced_and_loses_some_of_what_was_not) {
+TEST(MemoryDisk, keeps_synced_data_and_loses_some_unsynced_data) {
   std::set<std::string> outcomes;
   for (std::uint32_t seed = 0; seed < 100; ++seed) {
     MemoryDisk disk;
@@ -129,7 +129,7 @@ TEST(MemoryDisk, keeps_what_was_synced_and_loses_some_of_what_was_not) {
   EXPECT_GT(outcomes.size(), 10u) << "torn in many ways";
 }
 
-TEST(MemoryDisk, what_was_written_to_reserved_room_is_lost_sector_by_sector_too) {
+TEST(MemoryDisk, writes_to_reserved_space_are_also_lost_per_sector) {
   std::set<std::string> outcomes;
   for (std::uint32_t seed = 0; seed < 100; ++seed) {
     MemoryDisk disk;
@@ -159,7 +159,7 @@ TEST(MemoryDisk, a_name_is_durable_only_after_its_directory_was_synced) {
   EXPECT_EQ(found.size(), 2u);
 }
 
-TEST(MemoryDisk, a_rename_happens_wholly_or_not_at_all) {
+TEST(MemoryDisk, rename_is_atomic) {
   for (std::uint32_t seed = 0; seed < 50; ++seed) {
     MemoryDisk disk;
     ASSERT_TRUE(disk.create("d/new"));
@@ -203,7 +203,7 @@ TEST(MemoryDisk, everything_fails_after_the_crash_until_the_restart) {
   EXPECT_TRUE(disk.list("d"));
 }
 
-TEST(MemoryDisk, a_full_disk_takes_what_fits_and_fails) {
+TEST(MemoryDisk, full_disk_writes_partially_and_fails) {
   MemoryDisk disk;
   disk.set_capacity(3);
   auto file = disk.create("d/file");

@@ -51,7 +51,7 @@ class MemoryDisk::MemoryFile final : public File {
       return fail(Error::internal("input/output error"));
     }
     ++disk_.syncs_;
-    // After a failed sync the kernel takes the pages for clean: a later one succeeds and has written nothing.
+    // After a failed sync the kernel marks the pages clean: a later sync succeeds without writing them.
     if (!inode_->sync_failed) inode_->durable = inode_->current;
     return {};
   }
@@ -184,7 +184,7 @@ std::string MemoryDisk::after_crash(const Inode& inode, std::mt19937& random) {
   const std::string& durable = inode.durable;
   const std::string& current = inode.current;
   if (inode.sync_failed || durable == current) return durable;
-  // A truncation that was not synced has happened or has not.
+  // An unsynced truncation may or may not persist.
   if (current.size() < durable.size()) return random() % 2 == 0 ? current : durable;
   const std::size_t unsynced = current.size() - durable.size();
   // The three cases that matter most are made likely: all of it, none of it, and something between.

@@ -41,13 +41,13 @@ class PosixFile final : public File {
   Result<> append(std::string_view bytes) override { return write_at(end_, bytes); }
 
   Result<> sync() override {
-    // Not repeated on EINTR either: only a call that succeeds has said anything about the data.
+    // No retry, even on EINTR: only a successful call guarantees anything about the data.
     if (::fdatasync(fd_.get()) != 0) return disk_failure("fdatasync", path_);
     return {};
   }
 
-  // The zeros are written and not only allocated: to use a part of what is allocated changes the file's map of blocks,
-  // which sync() would have to make durable.
+  // Writes zeros instead of only allocating: first use of allocated space changes the file's block map, which sync()
+  // would have to make durable.
   Result<> reserve(std::uint64_t size) override {
     static constexpr std::array<char, kZerosAtOnce> kZeros{};
     off_t at = end_;
@@ -69,7 +69,7 @@ class PosixFile final : public File {
   }
 
  private:
-  // Moves `at` behind what was written.
+  // Advances `at` past the written bytes.
   Result<> write_at(off_t& at, std::string_view bytes) {
     while (!bytes.empty()) {
       const ssize_t written = ::pwrite(fd_.get(), bytes.data(), bytes.size(), at);
@@ -103,7 +103,7 @@ class PosixReader final : public Reader {
   }
 
   bool read_cached(std::uint64_t offset, std::span<char> out) const override {
-    // Not every file system knows RWF_NOWAIT; one that does not says so, and then everything is read by read().
+    // File systems without RWF_NOWAIT return an error, and all reads then fall back to read().
     while (!out.empty()) {
       const iovec into{out.data(), out.size()};
       const ssize_t got = ::preadv2(fd_.get(), &into, 1, static_cast<off_t>(offset), RWF_NOWAIT);
@@ -215,7 +215,7 @@ Result<DirectoryLock> DirectoryLock::take(const std::string& directory) {
         "the data directory {} is in use by process {}; stop that process or use another directory", directory,
         length > 0 ? holder : "(unknown)"));
   }
-  // For the message above, and for people; the lock is the flock.
+  // The PID is only for the message above and for operators; the actual lock is the flock.
   const std::string self = std::to_string(::getpid());
   if (::ftruncate(fd.get(), 0) != 0 || ::pwrite(fd.get(), self.data(), self.size(), 0) < 0)
     return disk_failure("write", path);

@@ -102,7 +102,7 @@ Result<> Wal::replay_segments(std::uint64_t first_index, const Replay& replay) {
 Result<> Wal::repair_last(const SegmentScan& scan) {
   const Segment last = segments_.back();
   if (scan.valid_bytes == 0) {
-    // The machine stopped while the segment was being made; nothing can have been written to it.
+    // The machine crashed while creating the segment; nothing can have been written to it.
     if (auto removed = disk_.remove(path_of(last.first_index)); !removed) return removed;
     segments_.pop_back();
     return begin_segment();
@@ -111,18 +111,18 @@ Result<> Wal::repair_last(const SegmentScan& scan) {
   if (!file) return fail(std::move(file));
   file_ = *std::move(file);
   if (scan.end != SegmentScan::End::kClean) {
-    // What is cut off must not come back behind the next frame.
+    // The discarded tail must not reappear after the next frame.
     if (auto cut = file_->truncate(scan.valid_bytes); !cut) return cut;
   }
-  // A process that was killed may have left entries that only the page cache has. They were replayed and will be shown,
-  // so they have to stay.
+  // A killed process may have left entries only in the page cache. They were replayed and will become visible, so they
+  // must be made durable.
   if (auto synced = file_->sync(); !synced) return synced;
   return disk_.sync_directory(directory_);
 }
 
 Result<> Wal::begin_segment() {
   const std::string path = path_of(next_index_);
-  // An earlier attempt may have failed half way; nothing was ever written to what it left.
+  // An earlier attempt may have failed midway; its leftover file holds no entries.
   if (disk_.size(path))
     if (auto removed = disk_.remove(path); !removed) return removed;
   auto file = disk_.create(path);
@@ -153,7 +153,7 @@ Result<> Wal::append(std::span<const std::string> entries) {
 
 void Wal::make_room(std::size_t frame_bytes) {
   if (frame_bytes > reserved_) {
-    // Without room, on a disk that is nearly full, the log only takes longer.
+    // If the reservation fails on a nearly full disk, the log is only slower.
     const bool made = frame_bytes <= kMaxReservingFrame && file_->reserve(kReservedBytes);
     reserved_ = made ? kReservedBytes : frame_bytes;
   }
@@ -163,7 +163,7 @@ void Wal::make_room(std::size_t frame_bytes) {
 Result<> Wal::write(std::string_view frame) {
   make_room(frame.size());
   if (auto written = file_->append(frame); !written) {
-    // Part of the frame may be there. Without it the log is as before, and can go on when there is room again.
+    // The frame may be partly written. Truncating restores the log, which can resume once space is available.
     const bool undone = file_->truncate(segments_.back().bytes) && file_->sync();
     reserved_ = 0;
     if (!undone) broken_ = true;

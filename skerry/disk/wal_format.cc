@@ -37,7 +37,7 @@ std::optional<FrameHead> decode_head(std::string_view bytes) {
   return head;
 }
 
-// The payload of a frame with this head, if it is all there and as it was written.
+// The payload of the frame with this header, if complete and intact.
 std::optional<std::string_view> good_payload(std::string_view bytes, const FrameHead& head) {
   bytes.remove_prefix(kFrameHeadBytes);
   if (bytes.size() < head.payload_bytes) return std::nullopt;
@@ -82,7 +82,7 @@ bool has_unwritten_sector(std::string_view bytes, std::size_t at) {
   return false;
 }
 
-// What the bytes from `at` on are, which are not a good frame.
+// Classifies the bytes starting at `at`, which are not a valid frame.
 SegmentScan::End judge(std::string_view bytes, std::size_t at) {
   const std::string_view rest = bytes.substr(at);
   if (is_unused(rest)) return SegmentScan::End::kUnused;
@@ -90,7 +90,7 @@ SegmentScan::End judge(std::string_view bytes, std::size_t at) {
   const auto head = decode_head(rest);
   const std::size_t frame_bytes = kFrameHeadBytes + (head ? head->payload_bytes : 0);
   if (rest.size() < frame_bytes) return SegmentScan::End::kTorn;
-  // What lies behind the frame says nothing: there may be room for the next one.
+  // Ignore the bytes after the frame: they may be space reserved for the next one.
   const bool torn = has_unwritten_sector(bytes.substr(0, at + frame_bytes), at);
   return torn ? SegmentScan::End::kTorn : SegmentScan::End::kCorrupt;
 }
@@ -162,7 +162,7 @@ SegmentScan scan_segment(std::string_view bytes, std::uint64_t first_index, cons
       scan.problem = fmt::format("invalid frame at byte {}, entry {}", at, scan.next_index);
       return scan;
     }
-    // A frame whose checksums are good and whose contents are not was never written by this program in this place.
+    // This program never wrote a frame with valid checksums but invalid contents at this position.
     if (head->first_index != scan.next_index || !visit_payload(*payload, *head, visit)) {
       scan.end = SegmentScan::End::kCorrupt;
       scan.problem = fmt::format("the frame at byte {} does not start with entry {}", at, scan.next_index);

@@ -34,7 +34,7 @@ std::string two_frames(std::size_t* second_at = nullptr) {
   return bytes;
 }
 
-TEST(WalFormat, gives_back_what_was_written) {
+TEST(WalFormat, round_trips) {
   auto scanned = scan_of(two_frames());
   EXPECT_EQ(scanned.scan.end, End::kClean);
   EXPECT_EQ(scanned.entries, (std::vector<std::string>{"one", "", "three"}));
@@ -48,7 +48,7 @@ TEST(WalFormat, a_segment_without_frames_is_clean) {
   EXPECT_EQ(scanned.scan.next_index, 9u);
 }
 
-TEST(WalFormat, every_cut_in_the_last_frame_is_a_torn_tail) {
+TEST(WalFormat, truncated_last_frame_is_a_torn_tail) {
   std::size_t second_at = 0;
   const std::string bytes = two_frames(&second_at);
   for (std::size_t size = second_at + 1; size < bytes.size(); ++size) {
@@ -60,7 +60,7 @@ TEST(WalFormat, every_cut_in_the_last_frame_is_a_torn_tail) {
   }
 }
 
-TEST(WalFormat, a_cut_in_the_header_is_a_torn_segment) {
+TEST(WalFormat, truncated_header_is_a_torn_segment) {
   const std::string header = encode_segment_header(1);
   for (std::size_t size = 0; size < header.size(); ++size) {
     auto scanned = scan_of(std::string_view(header).substr(0, size));
@@ -69,7 +69,7 @@ TEST(WalFormat, a_cut_in_the_header_is_a_torn_segment) {
   }
 }
 
-TEST(WalFormat, zeros_after_the_last_frame_are_room_that_was_not_used) {
+TEST(WalFormat, trailing_zeros_are_unused_space) {
   for (std::size_t zeros : {1u, 27u, 28u, 5000u}) {
     auto scanned = scan_of(two_frames() + std::string(zeros, '\0'));
     EXPECT_EQ(scanned.scan.end, End::kUnused) << zeros;
@@ -94,7 +94,7 @@ TEST(WalFormat, a_last_frame_with_a_sector_that_was_never_written_is_a_torn_tail
   }
 }
 
-TEST(WalFormat, a_bad_frame_with_a_good_one_behind_it_is_damage) {
+TEST(WalFormat, bad_frame_before_a_valid_one_is_corruption) {
   std::size_t second_at = 0;
   const std::string bytes = two_frames(&second_at);
   for (std::size_t at = kSegmentHeaderBytes; at < second_at; ++at) {
@@ -107,7 +107,7 @@ TEST(WalFormat, a_bad_frame_with_a_good_one_behind_it_is_damage) {
   }
 }
 
-TEST(WalFormat, a_flipped_bit_in_the_last_frame_is_damage_and_not_a_torn_tail) {
+TEST(WalFormat, flipped_bit_in_last_frame_is_corruption_not_a_torn_tail) {
   std::size_t second_at = 0;
   const std::string bytes = two_frames(&second_at);
   for (std::size_t at = second_at; at < bytes.size(); ++at) {
@@ -118,7 +118,7 @@ TEST(WalFormat, a_flipped_bit_in_the_last_frame_is_damage_and_not_a_torn_tail) {
   }
 }
 
-TEST(WalFormat, a_damaged_header_is_damage) {
+TEST(WalFormat, damaged_header_is_corruption) {
   std::string bytes = two_frames();
   bytes[3] = 'x';
   auto scanned = scan_of(bytes);
@@ -126,7 +126,7 @@ TEST(WalFormat, a_damaged_header_is_damage) {
   EXPECT_TRUE(scanned.entries.empty());
 }
 
-TEST(WalFormat, a_segment_of_another_place_is_refused) {
+TEST(WalFormat, rejects_misplaced_segment) {
   EXPECT_EQ(scan_of(two_frames(), 5).scan.end, End::kCorrupt);
   std::string bytes = two_frames();
   append_frame(bytes, 9, std::vector<std::string>{"from elsewhere"});
@@ -135,7 +135,7 @@ TEST(WalFormat, a_segment_of_another_place_is_refused) {
   EXPECT_EQ(scanned.entries.size(), 3u);
 }
 
-TEST(WalFormat, a_frame_is_built_entry_by_entry_where_it_will_lie) {
+TEST(WalFormat, frame_is_built_incrementally_in_place) {
   std::string built = encode_segment_header(1);
   FrameBuilder frame(built, 1);
   const std::size_t first = frame.add("he", "llo");

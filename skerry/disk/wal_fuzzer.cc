@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Any bytes as a log segment: the scan must stay inside them, report consecutive entries, and agree with itself when
-// only the good part is scanned again.
+// Scans arbitrary bytes as a log segment. The scan must stay in bounds, report consecutive entries, and give the same
+// result on just the valid prefix.
 #include <cstdint>
 #include <string>
 #include <string_view>

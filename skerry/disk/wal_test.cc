@@ -51,7 +51,7 @@ TEST(Wal, replays_what_was_appended) {
   EXPECT_EQ(wal->next_index(), 4u);
 }
 
-TEST(Wal, one_append_is_one_sync_however_many_entries) {
+TEST(Wal, syncs_once_per_append) {
   MemoryDisk disk;
   auto wal = open_wal(disk);
   const int before = disk.syncs();
@@ -72,7 +72,7 @@ TEST(Wal, grows_its_file_once_for_many_appends) {
   EXPECT_EQ(disk.used_bytes(), wal->size_bytes()) << "a large entry needs no room before it";
 }
 
-TEST(Wal, a_segment_that_was_closed_with_room_left_is_whole) {
+TEST(Wal, segment_closed_with_unused_space_is_valid) {
   MemoryDisk disk;
   Entries expected;
   {
@@ -83,7 +83,7 @@ TEST(Wal, a_segment_that_was_closed_with_room_left_is_whole) {
   EXPECT_EQ(open_wal(disk, 1, 2000).entries, expected);
 }
 
-TEST(Wal, replay_begins_where_asked) {
+TEST(Wal, replay_starts_at_requested_index) {
   MemoryDisk disk;
   ASSERT_TRUE(open_wal(disk)->append(Entries{"1", "2", "3"}));
   auto wal = open_wal(disk, 3);
@@ -91,7 +91,7 @@ TEST(Wal, replay_begins_where_asked) {
   EXPECT_EQ(open_wal(disk, 4).entries, Entries{});
 }
 
-TEST(Wal, a_log_that_ends_before_the_wanted_entry_is_refused) {
+TEST(Wal, rejects_log_ending_before_requested_entry) {
   MemoryDisk disk;
   ASSERT_TRUE(open_wal(disk)->append(Entries{"1"}));
   auto wal = open_wal(disk, 5);
@@ -99,7 +99,7 @@ TEST(Wal, a_log_that_ends_before_the_wanted_entry_is_refused) {
   EXPECT_EQ(wal.wal.error().code(), Code::kDataLoss);
 }
 
-TEST(Wal, an_error_of_the_replay_ends_the_opening) {
+TEST(Wal, replay_error_fails_open) {
   MemoryDisk disk;
   ASSERT_TRUE(open_wal(disk)->append(Entries{"1", "2"}));
   int calls = 0;
@@ -140,7 +140,7 @@ TEST(Wal, release_removes_segments_that_are_wholly_covered) {
   EXPECT_NE(gap.wal.error().message().find("entries 2 to 4 are missing"), std::string::npos);
 }
 
-TEST(Wal, a_missing_segment_in_the_middle_is_refused) {
+TEST(Wal, rejects_missing_middle_segment) {
   MemoryDisk disk;
   auto wal = open_wal(disk, 1, 1);
   for (int i = 1; i <= 4; ++i) ASSERT_TRUE(wal->append(Entries{std::to_string(i)}));
@@ -148,7 +148,7 @@ TEST(Wal, a_missing_segment_in_the_middle_is_refused) {
   EXPECT_EQ(open_wal(disk).wal.error().code(), Code::kDataLoss);
 }
 
-TEST(Wal, damage_in_an_older_segment_is_refused_with_the_file_named) {
+TEST(Wal, rejects_corrupt_older_segment_and_names_the_file) {
   MemoryDisk disk;
   auto wal = open_wal(disk, 1, 1);
   for (int i = 1; i <= 3; ++i) ASSERT_TRUE(wal->append(Entries{std::string(600, 'x')}));
@@ -160,7 +160,7 @@ TEST(Wal, damage_in_an_older_segment_is_refused_with_the_file_named) {
   EXPECT_NE(opened.wal.error().message().find(path), std::string::npos);
 }
 
-TEST(Wal, a_full_disk_refuses_entries_and_takes_them_again_when_there_is_room) {
+TEST(Wal, full_disk_fails_appends_until_space_is_freed) {
   MemoryDisk disk;
   auto wal = open_wal(disk);
   ASSERT_TRUE(wal->append(Entries{"1"}));
@@ -174,7 +174,7 @@ TEST(Wal, a_full_disk_refuses_entries_and_takes_them_again_when_there_is_room) {
   EXPECT_EQ(open_wal(disk).entries, (Entries{"1", "2"}));
 }
 
-TEST(Wal, a_full_disk_while_a_segment_is_begun_does_no_harm) {
+TEST(Wal, survives_full_disk_during_segment_creation) {
   MemoryDisk disk;
   auto wal = open_wal(disk, 1, 1);
   ASSERT_TRUE(wal->append(Entries{"1"}));
@@ -185,7 +185,7 @@ TEST(Wal, a_full_disk_while_a_segment_is_begun_does_no_harm) {
   EXPECT_EQ(open_wal(disk).entries, (Entries{"1", "2"}));
 }
 
-TEST(Wal, after_a_failed_sync_nothing_is_taken_any_more) {
+TEST(Wal, rejects_appends_after_failed_sync) {
   MemoryDisk disk;
   auto wal = open_wal(disk);
   ASSERT_TRUE(wal->append(Entries{"1"}));
@@ -197,7 +197,7 @@ TEST(Wal, after_a_failed_sync_nothing_is_taken_any_more) {
   EXPECT_EQ(open_wal(disk).entries, Entries{"1"});
 }
 
-TEST(Wal, what_was_replayed_survives_a_power_failure_although_only_the_page_cache_had_it) {
+TEST(Wal, entries_replayed_from_page_cache_survive_power_failure) {
   int replayed_unsynced = 0;
   for (int crash_at = 0; crash_at < 12; ++crash_at) {
     for (std::uint32_t seed = 0; seed < 10; ++seed) {
@@ -218,8 +218,8 @@ TEST(Wal, what_was_replayed_survives_a_power_failure_although_only_the_page_cach
   EXPECT_GT(replayed_unsynced, 0);
 }
 
-// What a power failure at any point may leave: every acknowledged entry, in order, and after them at most those of the
-// one append that was under way; whole appends or nothing.
+// A power failure at any point must leave every acknowledged entry, in order, followed by at most those of the
+// in-flight append. Appends are atomic.
 TEST(Wal, a_crash_at_any_change_loses_no_acknowledged_entry) {
   std::mt19937 random(7);
   for (int crash_at = 0; crash_at < 120; ++crash_at) {
@@ -242,7 +242,7 @@ TEST(Wal, a_crash_at_any_change_loses_no_acknowledged_entry) {
       auto recovered = open_wal(disk, 1, 2000);
       ASSERT_TRUE(recovered.wal) << recovered.wal.error().to_string();
       ASSERT_TRUE(recovered.entries == acknowledged || recovered.entries == attempted);
-      // And once more: what was shown stays, and the log goes on.
+      // Second round: replayed entries persist, and the log remains writable.
       ASSERT_TRUE(recovered->append(Entries{"after"}));
       Entries expected = recovered.entries;
       expected.push_back("after");

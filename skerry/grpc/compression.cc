@@ -33,7 +33,7 @@ bool names_equal(std::string_view text, std::string_view name) {
   return text == name;
 }
 
-// Inflates one step into `out`, which may grow by one byte past the limit: that byte is how too much is noticed.
+// Inflates one step into `out`, which may exceed the limit by one byte so that oversized data is detected.
 int inflate_step(z_stream& stream, std::string& out, std::size_t message_bytes_max) {
   const std::size_t before = out.size();
   const std::size_t room = std::min(kInflateStepBytes, message_bytes_max + 1 - before);

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kLimit = std::size_t{1} << 20;
 
-TEST(GrpcCompression, restores_what_was_compressed) {
+TEST(GrpcCompression, round_trips) {
   std::string noise;
   for (unsigned i = 0, x = 1; i < 100'000; ++i, x = x * 1664525U + 1013904223U) noise += static_cast<char>(x >> 24);
   for (const auto compression : {Compression::kIdentity, Compression::kGzip, Compression::kDeflate}) {
@@ -47,7 +47,7 @@ TEST(GrpcCompression, stops_at_the_limit_of_the_decompressed_size) {
   }
 }
 
-TEST(GrpcCompression, data_cut_short_is_an_error_at_every_length) {
+TEST(GrpcCompression, truncated_data_fails_at_every_length) {
   const std::string data = compress(Compression::kGzip, "a message of some length, not all of it alike");
   for (std::size_t cut = 0; cut < data.size(); ++cut) {
     EXPECT_EQ(decompress(Compression::kGzip, data.substr(0, cut), kLimit).error().code(), Code::kInternal) << cut;
@@ -64,7 +64,7 @@ TEST(GrpcCompression, damaged_data_and_the_wrong_format_are_errors) {
   EXPECT_EQ(decompress(Compression::kDeflate, trailing, kLimit).error().code(), Code::kInternal);
 }
 
-TEST(GrpcCompression, names_are_those_of_the_wire) {
+TEST(GrpcCompression, names_match_wire_format) {
   EXPECT_EQ(compression_from_name("gzip"), Compression::kGzip);
   EXPECT_EQ(compression_from_name("identity"), Compression::kIdentity);
   EXPECT_EQ(compression_from_name("deflate"), Compression::kDeflate);

@@ -6,7 +6,7 @@
 namespace skerry::grpc {
 namespace {
 
-TEST(GrpcContentType, tells_the_protocol_and_the_format_of_messages) {
+TEST(GrpcContentType, identifies_protocol_and_message_format) {
   const std::initializer_list<std::pair<std::string_view, ContentType>> types = {
       {"application/grpc", {Protocol::kGrpc}},
       {"application/grpc+proto ;charset=utf-8", {Protocol::kGrpc}},
@@ -21,7 +21,7 @@ TEST(GrpcContentType, tells_the_protocol_and_the_format_of_messages) {
   for (const auto& [text, type] : types) EXPECT_EQ(parse_content_type(text), type) << text;
 }
 
-TEST(GrpcContentType, other_types_are_no_call) {
+TEST(GrpcContentType, other_types_are_not_rpcs) {
   for (const auto* other : {"", "text/plain", "application/grpc+json", "application/grpcx", "application/jsonp",
                             " application/grpc", "application/grpc-web-text+json", "application/grpc-web+thrift"}) {
     EXPECT_EQ(parse_content_type(other).protocol, Protocol::kNone) << other;

@@ -13,14 +13,14 @@ namespace {
 
 constexpr std::size_t kSlotsPerMethod = 4;
 
-// Details that are about a connection of this process: passed on, they would speak of another one.
+// Hop-by-hop details describe a connection of this process; if forwarded, they would refer to the wrong one.
 bool is_hop_detail(const Error::Detail& detail) {
   return detail.first == http::kRetryDetail || detail.first == http::kStatusDetail;
 }
 
 }  // namespace
 
-// Not inlined: what they need would have room in the frame of each call.
+// Not inlined, so that their locals do not enlarge the frame of every call.
 [[gnu::noinline]] Error visible_error(const Error& error) {
   if (error.cause() == nullptr && std::ranges::none_of(error.details(), is_hop_detail)) return error;
   Error visible(error.code(), error.message());

@@ -37,7 +37,7 @@ ServerInterceptor logging_interceptor(std::string name, std::vector<std::string>
   });
 }
 
-// Refuses calls without a token, and turns NOT_FOUND into PERMISSION_DENIED.
+// Rejects calls without a token, and maps NOT_FOUND to PERMISSION_DENIED.
 Task<> guard_calls(ServerCall& call, ServerNext next) {
   if (!call.metadata().find("token")) co_await Error::unauthenticated("no token");
   Result<> outcome = co_await next().result();
@@ -50,7 +50,7 @@ Task<> send_token(ClientCall& call, ClientNext next) {
   return next();
 }
 
-TEST(GrpcDispatcher, finds_methods_by_path_and_says_what_is_unknown) {
+TEST(GrpcDispatcher, finds_methods_by_path_and_reports_unknown_names) {
   Dispatcher dispatcher;
   dispatcher.add(ServiceTraits<EchoService>::definition(std::make_shared<testing::EchoImplementation>()));
   EXPECT_NE(dispatcher.find("/skerry.testing.EchoService/Echo").definition, nullptr);
@@ -65,7 +65,7 @@ TEST(GrpcDispatcher, finds_methods_by_path_and_says_what_is_unknown) {
   }
 }
 
-TEST(GrpcDispatcher, interceptors_surround_each_other_in_the_order_of_registration) {
+TEST(GrpcDispatcher, interceptors_nest_in_registration_order) {
   std::vector<std::string> log;
   auto dispatcher = std::make_shared<Dispatcher>();
   dispatcher->add(ServiceTraits<EchoService>::definition(std::make_shared<testing::EchoImplementation>()));
@@ -82,7 +82,7 @@ TEST(GrpcDispatcher, interceptors_surround_each_other_in_the_order_of_registrati
                                            "outer before Echo", "inner before Echo", "inner failed", "outer failed"}));
 }
 
-TEST(GrpcDispatcher, interceptor_refuses_calls_and_maps_errors) {
+TEST(GrpcDispatcher, interceptor_rejects_calls_and_maps_errors) {
   auto dispatcher = std::make_shared<Dispatcher>();
   auto implementation = std::make_shared<testing::EchoImplementation>();
   dispatcher->add(ServiceTraits<EchoService>::definition(implementation));
@@ -121,7 +121,7 @@ class Nested final : public EchoService {
   }
 };
 
-TEST(GrpcDispatcher, metadata_reaches_the_call_it_was_given_for_and_no_further) {
+TEST(GrpcDispatcher, metadata_does_not_propagate_to_nested_calls) {
   auto nested = std::make_shared<Nested>();
   nested->self = local_client<EchoService>(std::shared_ptr<EchoService>(nested, nested.get()));
   run_dispatcher_test([&]() -> Task<> {
@@ -137,7 +137,7 @@ TEST(GrpcDispatcher, call_outside_of_a_call_is_a_panic) {
   EXPECT_THROW(call(), Panic);
 }
 
-TEST(GrpcDispatcher, header_after_the_first_message_and_reserved_names_are_refused) {
+TEST(GrpcDispatcher, rejects_late_headers_and_reserved_names) {
   class Probe final : public ServerCall {
    public:
     Probe() : ServerCall(Method{"/a/b"}) {}

@@ -43,7 +43,7 @@ void append_frame(std::string& out, bool compressed, std::string_view message) {
 
 void Deframer::feed(std::string bytes) {
   if (offset_ == buffer_.size()) {
-    // Nothing is left of what came before: the chunk itself becomes the buffer, without a copy.
+    // The buffer is fully consumed: adopt the chunk without copying.
     buffer_ = std::move(bytes);
     offset_ = 0;
     return;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Cuts arbitrary bytes into gRPC messages in two ways, whole and in pieces, and demands the same outcome; then
-// decompresses each message within a bound.
+// Deframes arbitrary bytes both whole and in chunks and requires the same result, then decompresses each message with a
+// size limit.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

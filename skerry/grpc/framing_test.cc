@@ -40,7 +40,7 @@ TEST(GrpcFraming, prefix_is_the_flag_and_the_length_in_big_endian) {
   EXPECT_EQ(std::string(prefix.data(), prefix.size()), std::string("\0\1\2\3\4", 5));
 }
 
-TEST(GrpcFraming, frame_of_a_message_ends_with_it_whatever_its_size_and_what_stands_before) {
+TEST(GrpcFraming, frame_has_no_trailing_bytes_for_any_size_or_offset) {
   testing::EchoResponse part;
   part.set_number(7);
   for (std::size_t size = 0; size < 100; ++size) {
@@ -58,7 +58,7 @@ TEST(GrpcFraming, frame_of_a_message_ends_with_it_whatever_its_size_and_what_sta
   }
 }
 
-TEST(GrpcFraming, messages_come_out_whole_however_the_stream_is_cut) {
+TEST(GrpcFraming, reassembles_messages_for_any_chunking) {
   const std::vector<std::string> sent{"first", "", std::string(kTestLimit, 'x'), "\0\0\0", "last"};
   std::string stream;
   for (const std::string& message : sent) append_frame(stream, false, message);
@@ -93,7 +93,7 @@ TEST(GrpcFraming, message_of_exactly_the_limit_is_accepted) {
   EXPECT_EQ((*frame)->payload.size(), kTestLimit);
 }
 
-TEST(GrpcFraming, unknown_flag_fails_and_the_failure_stays) {
+TEST(GrpcFraming, unknown_flag_is_a_sticky_error) {
   Deframer deframer(kTestLimit);
   deframer.feed(std::string("\2\0\0\0\1x", 6));
   EXPECT_EQ(deframer.next().error().code(), Code::kInternal);
@@ -102,7 +102,7 @@ TEST(GrpcFraming, unknown_flag_fails_and_the_failure_stays) {
   EXPECT_EQ(deframer.finish().error().code(), Code::kInternal);
 }
 
-TEST(GrpcFraming, end_inside_a_message_is_an_error_and_between_messages_is_not) {
+TEST(GrpcFraming, eof_is_an_error_only_inside_a_message) {
   const std::string stream = framed("message");
   for (std::size_t cut = 1; cut < stream.size(); ++cut) {
     Deframer deframer(kTestLimit);
@@ -115,7 +115,7 @@ TEST(GrpcFraming, end_inside_a_message_is_an_error_and_between_messages_is_not) 
   EXPECT_TRUE(Deframer(kTestLimit).finish().has_value());
 }
 
-TEST(GrpcFraming, bytes_that_were_given_out_are_not_kept) {
+TEST(GrpcFraming, releases_consumed_bytes) {
   Deframer deframer(kTestLimit);
   for (int i = 0; i < 1000; ++i) {
     deframer.feed(framed(std::string(100, 'x')) + framed("tail").substr(0, 4));
@@ -126,7 +126,7 @@ TEST(GrpcFraming, bytes_that_were_given_out_are_not_kept) {
   }
 }
 
-TEST(GrpcFraming, single_frame_wants_exactly_one_message) {
+TEST(GrpcFraming, single_frame_requires_exactly_one_message) {
   const std::string one = framed("hello");
   const auto frame = single_frame(one, kTestLimit);
   ASSERT_TRUE(frame);

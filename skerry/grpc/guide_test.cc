@@ -59,7 +59,7 @@ struct Shelf final : ShelfService {
   }
 };
 
-/// What the service of the guide has around it: a server, and a client over the network.
+/// Runs the guide's service with a server and a network client.
 void run_guide(std::function<Task<>(ShelfService& shelf, std::string address)> body) {
   Runtime runtime({.workers = 1});
   const Result<> outcome = runtime.run([&]() -> Task<> {

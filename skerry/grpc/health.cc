@@ -41,7 +41,7 @@ class HealthService final : public wire::Health {
   }
 
   Task<> Watch(wire::HealthCheckRequest request, Sender<wire::HealthCheckResponse> responses) override {
-    // Watching starts before the first look, so that no change falls between the two.
+    // Start watching before the first read so that no change is missed.
     auto watcher = health_->statuses().watch();
     auto statuses = health_->statuses().get();
     std::optional<ServingStatus> last = status_in(*statuses, request.service());

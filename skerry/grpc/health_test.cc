@@ -42,7 +42,7 @@ Task<> expect_next(Receiver<HealthCheckResponse>& statuses, HealthCheckResponse:
   if (next) EXPECT_EQ(next->status(), expected);
 }
 
-TEST(GrpcHealth, check_gives_the_status_of_a_known_service_and_not_found_otherwise) {
+TEST(GrpcHealth, check_returns_status_or_not_found) {
   run_health_test([](std::shared_ptr<HealthStatuses> health, std::shared_ptr<wire::Health> client) -> Task<> {
     health->set("", ServingStatus::kServing);
     health->set("shop.Users", ServingStatus::kNotServing);
@@ -56,7 +56,7 @@ TEST(GrpcHealth, check_gives_the_status_of_a_known_service_and_not_found_otherwi
   });
 }
 
-TEST(GrpcHealth, watch_gives_the_status_at_once_and_each_change_of_its_own_service) {
+TEST(GrpcHealth, watch_sends_initial_status_and_changes_of_its_service) {
   run_health_test([](std::shared_ptr<HealthStatuses> health, std::shared_ptr<wire::Health> client) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       auto statuses = open(scope, *client, &wire::Health::Watch, health_request("a"));
@@ -70,7 +70,7 @@ TEST(GrpcHealth, watch_gives_the_status_at_once_and_each_change_of_its_own_servi
   });
 }
 
-TEST(GrpcHealth, stop_turns_everything_down_and_stays) {
+TEST(GrpcHealth, stop_permanently_marks_all_services_down) {
   run_health_test([](std::shared_ptr<HealthStatuses> health, std::shared_ptr<wire::Health> client) -> Task<> {
     health->set("a", ServingStatus::kServing);
     health->stop();

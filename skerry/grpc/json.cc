@@ -36,16 +36,16 @@ std::string field_path(std::string_view report) {
 
 Error json_error(std::string_view report) {
   const std::string path = field_path(report);
-  // Behind the first line stands an excerpt of the input with a marker.
+  // The first line is followed by an excerpt of the input with a marker.
   const Error error = Error::invalid_argument("malformed JSON: {}", report.substr(0, report.find('\n')));
   return path.empty() ? error : Error(error).with_detail("field", path);
 }
 
-/// What protobuf's reader may make of a text, as a multiple of its size.
+/// Maximum factor by which protobuf's parser may expand the input.
 constexpr std::size_t kMaxMaskGrowth = 32;
 
-/// The character at the beginning of a string's rest, and how much of it that is. Of the escapes only those are told
-/// apart that a field mask gives a meaning to.
+/// Returns the next character of a string and its encoded length. Only escapes that are significant in a field mask are
+/// distinguished.
 std::pair<char, std::size_t> next_character(std::string_view text) {
   if (text.front() != '\\') return {text.front(), 1};
   if (!text.starts_with("\\u")) return {'x', 2};
@@ -55,8 +55,8 @@ std::pair<char, std::size_t> next_character(std::string_view text) {
   return {digits == "002c" || digits == "002C" ? ',' : 'x', 6};
 }
 
-/// Whether a string of the document would grow without measure if it were a google.protobuf.FieldMask: protobuf reads
-/// "a(b,c)" there as "a.b" and "a.c", so that a long "a" and many of the others, kilobytes together, become gigabytes.
+/// Whether any string would expand excessively as a google.protobuf.FieldMask. protobuf expands "a(b,c)" to "a.b" and
+/// "a.c", so a long prefix with many suffixes turns kilobytes into gigabytes.
 bool has_growing_mask(std::string_view json) {
   if (!json.contains('(') && !json.contains("\\u0028")) return false;
   const std::size_t max_growth = kMaxMaskGrowth * json.size();
@@ -68,7 +68,7 @@ bool has_growing_mask(std::string_view json) {
     const auto [character, size] = next_character(json);
     json.remove_prefix(std::min(size, json.size()));
     if (quote == '\0' || (character == quote && size == 1)) {
-      // protobuf takes both kinds of quotes.
+      // protobuf accepts single and double quotes.
       const bool opens = quote == '\0' && (character == '"' || character == '\'');
       quote = opens ? character : '\0';
       segment = 0;

@@ -41,7 +41,7 @@ TEST(GrpcJson, error_names_the_field_with_its_path) {
   EXPECT_EQ(outermost.error().detail("field"), "color");
 }
 
-TEST(GrpcJson, text_that_is_no_json_object_is_an_error_without_a_field) {
+TEST(GrpcJson, non_object_input_fails_without_a_field) {
   for (const auto* text : {"", "{", "[]", "null", "{\"text\":", "text", "{\"text\": \"a: b\"", "\"a: b\""}) {
     testing::EchoRequest request;
     const auto parsed = message_from_json(text, request);
@@ -59,7 +59,7 @@ TEST(GrpcJson, message_without_a_json_form_is_internal) {
   EXPECT_EQ(message_to_json(any).error().code(), Code::kInternal);
 }
 
-TEST(GrpcJson, deep_nesting_is_an_error_and_no_crash) {
+TEST(GrpcJson, deep_nesting_fails_without_crashing) {
   std::string text;
   for (int i = 0; i < 100'000; ++i) text += R"({"nestedType":[)";
   google::protobuf::DescriptorProto message;
@@ -67,7 +67,7 @@ TEST(GrpcJson, deep_nesting_is_an_error_and_no_crash) {
 }
 
 // "a(b,c)" stands for "a.b,a.c".
-TEST(GrpcJson, field_mask_that_would_grow_without_measure_is_refused) {
+TEST(GrpcJson, rejects_field_mask_with_excessive_expansion) {
   google::protobuf::FieldMask mask;
   ASSERT_TRUE(message_from_json(R"("author(name,alive),pages")", mask));
   EXPECT_EQ(mask.paths_size(), 3);
@@ -85,7 +85,7 @@ TEST(GrpcJson, field_mask_that_would_grow_without_measure_is_refused) {
   }
 }
 
-TEST(GrpcJson, text_may_have_all_the_parentheses_it_likes) {
+TEST(GrpcJson, plain_strings_allow_any_parentheses) {
   std::string program;
   for (int i = 0; i < 10'000; ++i) program += "if (f(a, g(b, c), (d))) { print(':('); } ";
   testing::EchoRequest request;

@@ -31,7 +31,7 @@ class LocalChannel final : public Channel {
     const auto entry = dispatcher_->find(call.method.path);
     if (entry.definition == nullptr) co_await dispatcher_->unknown_method(call.method.path);
     auto served = std::make_shared<LocalCall>(entry.definition->method, call.options.metadata);
-    // Also when the call fails, and when its task is cancelled.
+    // Also runs on failure and on cancellation.
     Defer hand_over([&] {
       if (call.options.received != nullptr) *call.options.received = {served->headers(), served->trailers()};
     });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a call within the process has beside what it has in common with one over the network (typed_suite.h): the
-// service's method is awaited with next to nothing around it.
+// Behaviour specific to in-process calls, which await the service's method almost directly. See testing/typed_suite.h
+// for behaviour shared with network calls.
 #include "skerry/grpc/local.h"
 
 #include <gtest/gtest.h>
@@ -24,7 +24,7 @@ using testing::EchoService;
 
 using EchoMethod = std::function<Task<EchoResponse>(EchoRequest request)>;
 
-/// A service whose Echo is this function: a coroutine, or not.
+/// A service whose Echo is this function, which need not be a coroutine.
 struct ScriptedService final : EchoService {
   explicit ScriptedService(EchoMethod method) : echo(std::move(method)) {}
   Task<EchoResponse> Echo(EchoRequest request) override { return echo(std::move(request)); }
@@ -53,7 +53,7 @@ void run_local_test(std::function<Task<>()> body) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(GrpcLocal, response_comes_however_the_call_is_awaited) {
+TEST(GrpcLocal, returns_response_however_awaited) {
   run_local_test([]() -> Task<> {
     const std::shared_ptr<EchoService> client = client_of(mirror);
     EXPECT_EQ((co_await client->Echo(with_text("plain"))).text(), "plain");
@@ -65,7 +65,7 @@ TEST(GrpcLocal, response_comes_however_the_call_is_awaited) {
   });
 }
 
-TEST(GrpcLocal, response_comes_through_services_that_call_others) {
+TEST(GrpcLocal, returns_response_through_nested_calls) {
   run_local_test([]() -> Task<> {
     const std::shared_ptr<EchoService> last = client_of(mirror);
     const std::shared_ptr<EchoService> waits =
@@ -76,10 +76,10 @@ TEST(GrpcLocal, response_comes_through_services_that_call_others) {
   });
 }
 
-TEST(GrpcLocal, method_runs_when_its_call_is_awaited_and_knows_the_metadata) {
+TEST(GrpcLocal, method_runs_when_awaited_and_sees_metadata) {
   run_local_test([]() -> Task<> {
     std::vector<std::string> log;
-    // No coroutine: all of it runs when the method is called.
+    // Not a coroutine: runs to completion when the method is called.
     const std::shared_ptr<EchoService> client = client_of([&log](EchoRequest request) {
       log.emplace_back(call().metadata().find("x-tenant").value_or("none"));
       return mirror(std::move(request));
@@ -102,7 +102,7 @@ TEST(GrpcLocal, method_that_throws_before_there_is_a_task_fails_the_call) {
   });
 }
 
-TEST(GrpcLocal, call_is_over_when_its_caller_goes_on) {
+TEST(GrpcLocal, call_finishes_before_caller_resumes) {
   run_local_test([]() -> Task<> {
     const std::shared_ptr<EchoService> client = client_of([](EchoRequest request) -> Task<EchoResponse> {
       EXPECT_NE(find_call(), nullptr);

@@ -21,7 +21,7 @@ TEST(GrpcMetadata, append_keeps_both_values_of_a_key) {
   EXPECT_EQ(metadata, (Metadata{{"a", "1"}, {"a", "2"}, {"b", "3"}}));
 }
 
-TEST(GrpcMetadata, binary_values_travel_as_base64_without_padding) {
+TEST(GrpcMetadata, binary_values_are_sent_as_unpadded_base64) {
   EXPECT_EQ(encode_metadata_value("trace-bin", std::string("\0\xff", 2)), "AP8");
   EXPECT_EQ(encode_metadata_value("trace", "plain"), "plain");
 }
@@ -32,13 +32,13 @@ TEST(GrpcMetadata, received_binary_values_may_be_padded_unpadded_and_joined) {
   EXPECT_EQ(metadata.find_all("key-bin"), (std::vector<std::string_view>{std::string_view("\0\xff", 2), "a", "b"}));
 }
 
-TEST(GrpcMetadata, received_binary_value_that_is_no_base64_is_left_out) {
+TEST(GrpcMetadata, drops_received_binary_value_with_invalid_base64) {
   Metadata metadata;
   add_received_header(metadata, "key-bin", "YQ,***,Yg");
   EXPECT_EQ(metadata.find_all("key-bin"), (std::vector<std::string_view>{"a", "b"}));
 }
 
-TEST(GrpcMetadata, received_text_is_trimmed_and_not_cut_at_commas) {
+TEST(GrpcMetadata, received_text_is_trimmed_and_not_split_at_commas) {
   Metadata metadata;
   add_received_header(metadata, "accept-language", "  de, en \t");
   EXPECT_EQ(metadata.find("accept-language"), "de, en");
@@ -50,7 +50,7 @@ TEST(GrpcMetadata, received_text_outside_ascii_is_kept) {
   EXPECT_EQ(metadata.find("name"), "J\xc3\xb6rg");
 }
 
-TEST(GrpcMetadata, reserved_headers_are_no_metadata) {
+TEST(GrpcMetadata, excludes_reserved_headers) {
   Metadata metadata;
   for (const auto* name :
        {":path", ":status", "grpc-timeout", "grpc-anything", "content-type", "te", "user-agent", "host"}) {
@@ -69,11 +69,11 @@ TEST(GrpcMetadata, binary_round_trip_of_every_byte) {
   EXPECT_EQ(metadata.find("all-bin"), bytes);
 }
 
-TEST(GrpcMetadata, check_accepts_what_can_be_sent) {
+TEST(GrpcMetadata, check_accepts_valid_metadata) {
   EXPECT_TRUE(check_metadata({{"a-z_0.9", "printable ~ ASCII"}, {"k-bin", std::string("\0\n", 2)}, {"empty", ""}}));
 }
 
-TEST(GrpcMetadata, check_refuses_what_would_break_the_header_block) {
+TEST(GrpcMetadata, check_rejects_invalid_header_fields) {
   for (const Metadata& bad :
        {Metadata{{"", "x"}}, Metadata{{"sp ace", "x"}}, Metadata{{"new\nline", "x"}}, Metadata{{":path", "/x"}},
         Metadata{{"grpc-status", "0"}}, Metadata{{"content-type", "x"}}, Metadata{{"key", "a\r\nset-cookie: b"}},

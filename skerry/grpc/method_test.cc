@@ -12,14 +12,14 @@ TEST(GrpcMethod, service_and_name_are_parts_of_the_path) {
   EXPECT_EQ(method.name(), "GetUser");
 }
 
-TEST(GrpcMethod, path_is_cut_into_service_and_method) {
+TEST(GrpcMethod, splits_path_into_service_and_method) {
   const auto path = parse_method_path("/pkg.Service/Method");
   ASSERT_TRUE(path.has_value());
   EXPECT_EQ(path->service, "pkg.Service");
   EXPECT_EQ(path->method, "Method");
 }
 
-TEST(GrpcMethod, path_of_another_form_is_refused) {
+TEST(GrpcMethod, rejects_malformed_path) {
   for (const auto* path : {"", "/", "//", "/a", "/a/", "//b", "a/b", "/a/b/", "/a/b/c", "/a/b?x=1", "/a/b#c"}) {
     EXPECT_FALSE(parse_method_path(path).has_value()) << path;
   }

@@ -23,7 +23,7 @@ using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::MethodDescriptor;
 
-/// The methods that a path of the document can have.
+/// The HTTP methods allowed on an OpenAPI path.
 constexpr std::array<std::string_view, 8> kMethods{"get", "put", "post", "delete", "options", "head", "patch", "trace"};
 
 /// "/files/{path...}" as "/files/{path}".
@@ -41,13 +41,13 @@ std::string openapi_path(std::string_view pattern) {
   }
 }
 
-/// What the pattern of a path template calls the variable for a field.
+/// The name of a field's variable in a path template's pattern.
 std::string pattern_name(std::string field) {
   std::ranges::replace(field, '.', '_');
   return field;
 }
 
-/// The names between braces, each with what `schema_of` gives for it.
+/// The names in braces, each with its schema from `schema_of`.
 template <class SchemaOf>
 array path_parameters(std::string_view path, SchemaOf schema_of) {
   array parameters;
@@ -59,7 +59,7 @@ array path_parameters(std::string_view path, SchemaOf schema_of) {
   return parameters;
 }
 
-/// The path without the names in it.
+/// The path with parameter names removed.
 std::string shape_of(std::string_view path) {
   std::string shape;
   for (bool inside = false; const char c : path) {
@@ -80,7 +80,7 @@ void rename_parameters(object& operation, std::string_view path) {
 }
 
 object content(boost::json::value schema) {
-  // google.api.HttpBody alone is binary: a body of any type.
+  // Only google.api.HttpBody is binary: a body of any content type.
   const boost::json::value* format = schema.as_object().if_contains("format");
   const bool is_binary = format != nullptr && format->as_string() == "binary";
   const std::string_view type = is_binary ? "*/*" : "application/json";
@@ -106,7 +106,7 @@ class Document {
       rules.push_back({"POST", fmt::format("/{}/{}", method.service()->full_name(), method.name()), "*"});
     }
     for (std::size_t i = 0; i < rules.size(); ++i) {
-      // The id names one operation, and each binding is one.
+      // Each binding is a separate operation and needs a unique id.
       add_rule(method, rules[i], method.full_name() + (i == 0 ? "" : fmt::format("_{}", i + 1)));
     }
   }
@@ -135,7 +135,7 @@ class Document {
     const Descriptor& request = *method.input_type();
     const Result<PathTemplate> parsed = PathTemplate::parse(rule.path);
     if (!parsed) return;
-    // Its pattern has a parameter for each segment, since callers would escape the slash in one for several.
+    // One parameter per segment, since callers would escape the slashes in a multi-segment parameter.
     const std::string path = openapi_path(parsed->pattern()) + (parsed->verb().empty() ? "" : ":" + parsed->verb());
     const std::vector<std::string> in_path = parsed->fields();
     object operation{{"tags", array{method.service()->full_name()}}, {"operationId", id}};
@@ -162,13 +162,13 @@ class Document {
     add_operation(rule.method, path, std::move(operation));
   }
 
-  /// The first of two for the same path stays.
+  /// For duplicate operations on a path, the first wins.
   void add_operation(std::string_view method, std::string_view path, object operation) {
     std::string name(method == "*" ? "post" : method);
     std::ranges::transform(name, name.begin(),
                            [](char c) { return static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c); });
     if (std::ranges::find(kMethods, name) == kMethods.end()) return;
-    // Paths that differ in the names of their parameters alone are one path; those of the first count.
+    // Paths that differ only in parameter names are the same path; the first one's names win.
     const std::string& known = path_of_shape_.try_emplace(shape_of(path), path).first->second;
     if (known != path) rename_parameters(operation, known);
     boost::json::value& operations = paths_[known];
@@ -200,7 +200,7 @@ std::string document_of(const http::Routes& routes, const Dispatcher& dispatcher
   return std::move(document).text(title);
 }
 
-/// Made when it is first asked for; all routes are there then.
+/// Built on first request, when all routes are registered.
 struct Written {
   std::once_flag once;
   std::string text;

@@ -39,7 +39,7 @@ class GrpcOpenApi : public ::testing::Test {
   boost::json::value document_;
 };
 
-TEST_F(GrpcOpenApi, methods_stand_at_their_rest_routes_with_parameters_and_comments) {
+TEST_F(GrpcOpenApi, lists_methods_at_rest_routes_with_parameters_and_comments) {
   EXPECT_EQ(at("/openapi"), R"("3.0.3")");
   EXPECT_EQ(at("/info/title"), R"("library")");
   EXPECT_EQ(at("/paths/~1v1~1books~1{name}/get/description"),
@@ -65,13 +65,13 @@ TEST_F(GrpcOpenApi, schemas_follow_the_json_mapping) {
   EXPECT_EQ(at("/components/schemas/Error/properties/error/type"), R"("object")");
 }
 
-TEST_F(GrpcOpenApi, other_routes_stand_there_with_their_paths) {
+TEST_F(GrpcOpenApi, lists_other_routes_by_path) {
   EXPECT_EQ(at("/paths/~1files~1{path}/get/parameters/0/name"), R"("path")");
   // One path, whatever its parameter is called.
   EXPECT_EQ(at("/paths/~1v1~1books~1{name}/delete/parameters/0/name"), R"("name")");
 }
 
-TEST_F(GrpcOpenApi, each_way_to_a_method_stands_there_once_with_an_id_of_its_own) {
+TEST_F(GrpcOpenApi, lists_each_binding_once_with_unique_id) {
   std::set<std::string> ids;
   std::set<std::string> paths;
   for (const auto& [path, operations] : document_.at("paths").as_object()) {
@@ -88,7 +88,7 @@ TEST_F(GrpcOpenApi, each_way_to_a_method_stands_there_once_with_an_id_of_its_own
   EXPECT_EQ(ids.size(), 8U);
 }
 
-TEST_F(GrpcOpenApi, a_body_of_any_type_has_no_json) {
+TEST_F(GrpcOpenApi, raw_body_is_not_described_as_json) {
   EXPECT_EQ(at("/paths/~1v1~1covers~1{name}/post/requestBody/content"),
             R"({"*/*":{"schema":{"type":"string","format":"binary"}}})");
 }

@@ -36,7 +36,7 @@ TEST(GrpcPipe, messages_come_out_in_order_and_before_the_end) {
   });
 }
 
-TEST(GrpcPipe, message_with_a_part_that_was_encoded_before_comes_out_whole) {
+TEST(GrpcPipe, delivers_partly_pre_encoded_message_intact) {
   run_pipe_test([]() -> Task<> {
     auto [sender, receiver] = make_pipe<testing::EchoResponse>(1);
     testing::EchoResponse part;
@@ -65,7 +65,7 @@ TEST(GrpcPipe, full_pipe_makes_the_sender_wait) {
   });
 }
 
-TEST(GrpcPipe, sender_that_goes_without_close_fails_the_receiver) {
+TEST(GrpcPipe, dropping_sender_without_close_fails_receiver) {
   run_pipe_test([]() -> Task<> {
     auto [sender, receiver] = make_pipe<int>(4);
     co_await sender.send(1);
@@ -80,7 +80,7 @@ TEST(GrpcPipe, sender_that_goes_without_close_fails_the_receiver) {
   });
 }
 
-TEST(GrpcPipe, first_end_stays) {
+TEST(GrpcPipe, first_end_wins) {
   run_pipe_test([]() -> Task<> {
     auto [sender, receiver] = make_pipe<int>(1);
     sender.fail(Error::aborted("first"));
@@ -92,7 +92,7 @@ TEST(GrpcPipe, first_end_stays) {
   });
 }
 
-TEST(GrpcPipe, send_after_close_and_after_the_receiver_went_fails) {
+TEST(GrpcPipe, send_fails_after_close_or_receiver_drop) {
   run_pipe_test([]() -> Task<> {
     auto closed = make_pipe<int>(1);
     closed.sender.close();
@@ -107,7 +107,7 @@ TEST(GrpcPipe, send_after_close_and_after_the_receiver_went_fails) {
   });
 }
 
-TEST(GrpcPipe, receiver_that_goes_wakes_a_waiting_sender) {
+TEST(GrpcPipe, dropping_receiver_wakes_waiting_sender) {
   run_pipe_test([]() -> Task<> {
     auto pipe = make_pipe<int>(0);
     co_await with_scope([&](Scope& scope) -> Task<> {

@@ -27,7 +27,7 @@ const FileDescriptor* find_extension(const std::string& type, int number) {
   return extension != nullptr ? extension->file() : nullptr;
 }
 
-// Answers the requests of one stream, which gets each file once.
+// Serves the requests of one stream, sending each file only once.
 template <class Request, class Response>
 class Reflector {
  public:
@@ -81,7 +81,7 @@ class Reflector {
     if (!first_time && !asked_for) return;
     google::protobuf::FileDescriptorProto proto;
     file.CopyTo(&proto);
-    // Tools write JSON by these.
+    // Tools use these names to write JSON.
     file.CopyJsonNameTo(&proto);
     response.mutable_file_descriptor_response()->add_file_descriptor_proto(proto.SerializeAsString());
     for (int i = 0; i < file.dependency_count(); ++i) add_with_imports(*file.dependency(i), false, response);

@@ -18,7 +18,7 @@ namespace {
 namespace v1 = ::grpc::reflection::v1;
 namespace v1alpha = ::grpc::reflection::v1alpha;
 
-/// Asks a server with health and reflection these questions on one stream.
+/// Sends these requests on one stream to a server with health and reflection.
 template <class Service, class Request, class Response>
 std::vector<Response> reflect(std::vector<Request> questions) {
   std::vector<Response> answers;
@@ -81,7 +81,7 @@ TEST(GrpcReflection, lists_the_services_of_the_server_in_both_versions) {
   EXPECT_EQ(old_answers[0].list_services_response().service_size(), 3);
 }
 
-TEST(GrpcReflection, gives_the_file_of_a_service_a_method_and_a_message) {
+TEST(GrpcReflection, finds_file_by_service_method_or_message) {
   for (const auto* symbol :
        {"grpc.health.v1.Health", "grpc.health.v1.Health.Check", "grpc.health.v1.HealthCheckRequest"}) {
     const auto names = file_names(reflect_v1({symbol_question(symbol)})[0]);
@@ -90,14 +90,14 @@ TEST(GrpcReflection, gives_the_file_of_a_service_a_method_and_a_message) {
   }
 }
 
-TEST(GrpcReflection, gives_a_file_by_the_name_that_it_gave_before) {
+TEST(GrpcReflection, finds_file_by_previously_returned_name) {
   const auto name = file_names(reflect_v1({symbol_question("grpc.health.v1.Health")})[0]).at(0);
   v1::ServerReflectionRequest by_name;
   by_name.set_file_by_filename(name);
   EXPECT_EQ(file_names(reflect_v1({by_name})[0]), std::vector<std::string>{name});
 }
 
-TEST(GrpcReflection, unknown_names_are_errors_in_the_answer_and_the_stream_goes_on) {
+TEST(GrpcReflection, unknown_names_return_errors_without_ending_stream) {
   v1::ServerReflectionRequest file;
   file.set_file_by_filename("no_such_file.proto");
   const auto answers = reflect_v1({symbol_question("no.such.Symbol"), file, v1::ServerReflectionRequest(),

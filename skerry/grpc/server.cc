@@ -18,7 +18,7 @@ ContentType content_type_of(const http::Request& request) {
   return parse_content_type(request.headers.get("content-type").value_or(""));
 }
 
-/// The response to a call whose outcome is known; `reply` is a frame where there is one.
+/// Builds the response to a finished call; `reply` is the response frame, if any.
 http::Response respond(HttpServerCall& call, Result<> outcome, std::string reply) {
   http::Response response(200);
   http::ResponseHead* head = &response;
@@ -40,12 +40,12 @@ http::Response respond(HttpServerCall& call, Result<> outcome, std::string reply
 
 http::Response refuse(HttpServerCall& call, const Error& error) {
   http::Response response = respond(call, fail(error), {});
-  // So that a client that compressed in an unknown way can try another one.
+  // Lets a client that used an unsupported encoding retry with another.
   response.headers.add_validated("grpc-accept-encoding", kAcceptEncoding);
   return response;
 }
 
-/// The frames in a body that is one message, before its end. What is referred to outlives the task.
+/// Reads the frames of a single-message body, up to decode_end(). Reference arguments must outlive the task.
 Task<std::string> read_frames(HttpServerCall& call, http::Body& body) {
   const std::size_t bytes_max = call.message_bytes_max() + kMessagePrefixBytes;
   std::string frames;
@@ -60,7 +60,7 @@ Task<std::string> read_frames(HttpServerCall& call, http::Body& body) {
   co_return std::move(frames);
 }
 
-/// The message of a request whose whole body `frames` is; that has what the view refers to, then too.
+/// Returns the single message in `frames`, the whole request body. The returned view points into `frames`.
 Result<std::string_view> only_message(HttpServerCall& call, std::string& frames) {
   const Result<std::string> rest = call.decode_end();
   if (!rest) return fail(rest.error());
@@ -75,8 +75,8 @@ Result<std::string_view> only_message(HttpServerCall& call, std::string& frames)
   return frames;
 }
 
-// The following make one unary call, up to the frame of the reply, which takes the place of the request's frames. What
-// is referred to outlives their tasks.
+// These functions run one unary call and replace the request frames with the response frame. Reference arguments must
+// outlive their tasks.
 
 Task<> run_unary(const Dispatcher& dispatcher, const Dispatcher::Entry& entry, std::shared_ptr<HttpServerCall> call,
                  std::string& frames) {
@@ -92,7 +92,7 @@ Task<> read_and_run_unary(const Dispatcher* dispatcher, Dispatcher::Entry entry,
   co_await run_unary(*dispatcher, entry, std::move(call), frames);
 }
 
-/// Most bodies are all here, and their calls need no frame for reading them.
+/// Most bodies are already fully buffered, so reading them needs no coroutine frame.
 Task<> begin_unary(const Dispatcher& dispatcher, const Dispatcher::Entry& entry, std::shared_ptr<HttpServerCall> call,
                    http::Body& body, std::string& frames) {
   if (!body.is_complete()) return read_and_run_unary(&dispatcher, entry, std::move(call), body, frames);

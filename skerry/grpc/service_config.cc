@@ -128,7 +128,7 @@ std::optional<nanoseconds> CallRetry::next_delay(Code code, std::optional<std::s
   }
   const bool refused = pushback && !milliseconds;
   if (!policy_.has(code) && !refused) return std::nullopt;
-  // The throttle counts the failure also when it is final.
+  // The throttle counts the failure even if it is final.
   const bool affordable = throttle_ == nullptr || throttle_->failed();
   const RetryPolicy policy = policy_.to_policy();
   if (refused || !affordable || !policy.has_attempts_left(attempts_)) return std::nullopt;

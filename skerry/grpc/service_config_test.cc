@@ -80,7 +80,7 @@ TEST(GrpcCallRetry, policy_converts_to_the_common_retry_policy) {
   EXPECT_FALSE(policy.retryable(Error::internal("bug")));
 }
 
-TEST(GrpcCallRetry, waits_longer_each_time_until_the_attempts_are_used_up) {
+TEST(GrpcCallRetry, backs_off_until_attempts_are_exhausted) {
   CallRetry retry(kFourTimes, nullptr);
   EXPECT_EQ(retry.next_delay(Code::kUnavailable, std::nullopt), 100ms);
   EXPECT_EQ(retry.next_delay(Code::kUnavailable, std::nullopt), 200ms);

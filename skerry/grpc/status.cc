@@ -26,7 +26,7 @@ int digit_value(char c) {
   return -1;
 }
 
-// The longest beginning of `text` that is within the limit and ends between two UTF-8 characters.
+// The longest prefix of `text` that fits the limit and ends on a UTF-8 character boundary.
 std::string_view cut_at_character(std::string_view text, std::size_t bytes_max) {
   if (text.size() <= bytes_max) return text;
   std::size_t end = bytes_max;
@@ -89,7 +89,7 @@ Result<> status_from_trailers(const StatusTrailers& trailers, int http_status) {
   if (!trailers.details_bin) return fail(std::move(error));
   const auto bytes = base64_decode(*trailers.details_bin);
   if (!bytes) return fail(std::move(error));
-  // The details are an addition: the code and the message are those of the plain trailers.
+  // The details are supplementary: the code and message come from the plain trailers.
   for (auto& [name, value] : internal::parse_status_details(*bytes)) {
     error = std::move(error).with_detail(std::move(name), std::move(value));
   }

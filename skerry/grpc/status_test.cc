@@ -40,7 +40,7 @@ TEST(GrpcStatus, decoding_a_message_never_fails) {
   EXPECT_EQ(decode_status_message("%%41"), "%A");
 }
 
-TEST(GrpcStatus, long_message_is_cut_between_characters) {
+TEST(GrpcStatus, truncates_long_message_at_character_boundary) {
   const std::string text = encode_status_message(std::string(kStatusMessageBytesMax - 1, 'a') + "\xc3\xbc tail");
   EXPECT_EQ(decode_status_message(text), std::string(kStatusMessageBytesMax - 1, 'a'));
 }
@@ -67,14 +67,14 @@ TEST(GrpcStatus, details_named_reason_and_domain_survive_too) {
   EXPECT_EQ(status_round_trip(error), error);
 }
 
-TEST(GrpcStatus, cause_does_not_travel) {
+TEST(GrpcStatus, cause_is_not_sent) {
   const Error error = Error::unavailable("store is down").caused_by(Error::internal("secret path /var/lib"));
   const Error received = status_round_trip(error);
   EXPECT_EQ(received.message(), "store is down");
   EXPECT_EQ(received.cause(), nullptr);
 }
 
-TEST(GrpcStatus, details_that_are_too_large_are_left_out) {
+TEST(GrpcStatus, omits_oversized_details) {
   const Error error = Error::internal("m").with_detail("dump", std::string(kStatusDetailsBytesMax, 'x'));
   EXPECT_EQ(encode_status_details(error), "");
   EXPECT_EQ(encode_status_details(Error::internal("m")), "");
@@ -103,7 +103,7 @@ TEST(GrpcStatus, details_of_other_services_are_read) {
                                                                                 {"retry_after", "2"}}));
 }
 
-TEST(GrpcStatus, the_time_to_come_again_travels_in_the_form_that_others_read) {
+TEST(GrpcStatus, retry_delay_is_sent_in_standard_format) {
   using namespace std::chrono_literals;
   const Error busy = retry_after(1500ms, Error::unavailable("busy"));
   const std::string status = internal::serialize_status(busy, "busy");
@@ -111,7 +111,7 @@ TEST(GrpcStatus, the_time_to_come_again_travels_in_the_form_that_others_read) {
   EXPECT_EQ(internal::parse_status_details(status), busy.details());
 }
 
-TEST(GrpcStatus, malformed_details_leave_code_and_message) {
+TEST(GrpcStatus, malformed_details_preserve_code_and_message) {
   for (const auto* details : {"***", "", "Gg", "/////w", "GgUKA2Fi"}) {
     const auto outcome = status_from_trailers({"5", "gone", details}, 200);
     ASSERT_FALSE(outcome);
@@ -126,11 +126,11 @@ TEST(GrpcStatus, number_of_details_from_a_peer_is_bounded) {
   EXPECT_EQ(internal::parse_status_details(internal::serialize_status(error, "m")).size(), internal::kStatusDetailsMax);
 }
 
-TEST(GrpcStatus, status_zero_is_success_whatever_the_rest_says) {
+TEST(GrpcStatus, status_zero_is_always_success) {
   EXPECT_TRUE(status_from_trailers({"0", "ignored", std::nullopt}, 200));
 }
 
-TEST(GrpcStatus, status_that_is_no_known_number_is_unknown) {
+TEST(GrpcStatus, unrecognised_status_is_unknown) {
   for (const auto* status : {"", "x", "5x", "17", "-1", "99999999999999999999", " 5"}) {
     const auto outcome = status_from_trailers({status, "m", std::nullopt}, 200);
     ASSERT_FALSE(outcome) << status;
@@ -139,14 +139,14 @@ TEST(GrpcStatus, status_that_is_no_known_number_is_unknown) {
   }
 }
 
-TEST(GrpcStatus, http_status_counts_only_without_a_grpc_status) {
+TEST(GrpcStatus, http_status_is_used_only_without_grpc_status) {
   EXPECT_TRUE(status_from_trailers({"0", std::nullopt, std::nullopt}, 503));
   const auto outcome = status_from_trailers({}, 503);
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code(), Code::kUnavailable);
 }
 
-TEST(GrpcStatus, http_statuses_map_as_the_protocol_says) {
+TEST(GrpcStatus, http_statuses_map_per_spec) {
   EXPECT_EQ(code_for_http_status(400), Code::kInternal);
   EXPECT_EQ(code_for_http_status(401), Code::kUnauthenticated);
   EXPECT_EQ(code_for_http_status(403), Code::kPermissionDenied);
@@ -157,7 +157,7 @@ TEST(GrpcStatus, http_statuses_map_as_the_protocol_says) {
   }
 }
 
-TEST(GrpcStatus, http2_error_codes_map_as_the_protocol_says) {
+TEST(GrpcStatus, http2_error_codes_map_per_spec) {
   for (const unsigned internal_error : {0x0U, 0x1U, 0x2U, 0x3U, 0x4U, 0x6U, 0x9U, 0xaU}) {
     EXPECT_EQ(code_for_http2_error(internal_error), Code::kInternal) << internal_error;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What generated clients hand to a channel, seen from a channel that makes the call by itself.
+// Checks what generated clients pass to a channel, using a channel that handles the call itself.
 #include "skerry/grpc/stub.h"
 
 #include <gtest/gtest.h>
@@ -80,7 +80,7 @@ TEST(GrpcStub, responses_of_a_stream_are_pushed_as_bytes_and_end_with_the_call) 
       });
 }
 
-TEST(GrpcStub, bytes_that_are_no_message_fail_the_push) {
+TEST(GrpcStub, unparsable_message_fails_the_push) {
   run_stub_test(
       [](ClientCall& call) -> Task<> {
         const std::string garbage = "\xff\xff";
@@ -99,7 +99,7 @@ TEST(GrpcStub, bytes_that_are_no_message_fail_the_push) {
       });
 }
 
-TEST(GrpcStub, requests_of_a_stream_come_as_frames_and_then_their_end) {
+TEST(GrpcStub, streamed_requests_arrive_as_frames_then_eof) {
   std::vector<std::string> texts;
   run_stub_test(
       [&](ClientCall& call) -> Task<> {

@@ -18,7 +18,7 @@ using Spans = std::vector<std::unique_ptr<SpanData>>;
 
 class GrpcTelemetry : public GrpcTyped {
  protected:
-  // Runs the body below a span "test", with telemetry on both sides of the calls, and gives the spans that ended.
+  // Runs the body under a "test" span with client and server telemetry; returns the finished spans.
   Spans record(EchoBody body) {
     telemetry_.spans().open();
     Runtime runtime({.workers = 1});
@@ -94,7 +94,7 @@ TEST_P(GrpcTelemetry, error_marks_the_server_only_when_it_is_the_servers_fault) 
   }
 }
 
-TEST_P(GrpcTelemetry, panic_is_recorded_on_the_span_and_not_told_to_the_caller) {
+TEST_P(GrpcTelemetry, panic_is_recorded_on_span_and_hidden_from_caller) {
   const Spans spans = record([](EchoSetup setup) -> Task<> {
     EchoRequest request = echo_request("m");
     request.set_panic(true);
@@ -125,7 +125,7 @@ TEST_P(GrpcTelemetry, calls_are_counted_by_method_and_code) {
   }
 }
 
-TEST_P(GrpcTelemetry, calls_of_a_trace_that_is_not_sampled_are_counted_and_their_failures_have_spans) {
+TEST_P(GrpcTelemetry, unsampled_calls_are_counted_and_their_failures_have_spans) {
   telemetry_.sampler().set_new_traces_per_second(0);
   const Spans spans = record([](EchoSetup setup) -> Task<> {
     co_await setup.client->Echo(echo_request("m"));

@@ -21,14 +21,14 @@ TEST(GrpcTimeout, formats_in_the_coarsest_exact_unit) {
   EXPECT_EQ(format_timeout(hours(24)), "24H");
 }
 
-TEST(GrpcTimeout, rounds_up_what_eight_digits_cannot_express) {
+TEST(GrpcTimeout, rounds_up_to_fit_eight_digits) {
   EXPECT_EQ(format_timeout(nanoseconds(99'999'999)), "99999999n");
   EXPECT_EQ(format_timeout(nanoseconds(100'000'001)), "100001u");
   EXPECT_EQ(format_timeout(seconds(1000) + nanoseconds(1)), "1000001m");
   EXPECT_EQ(format_timeout(nanoseconds::max()), "2562048H");
 }
 
-TEST(GrpcTimeout, time_that_has_passed_is_zero) {
+TEST(GrpcTimeout, expired_timeout_is_zero) {
   EXPECT_EQ(format_timeout(nanoseconds(0)), "0n");
   EXPECT_EQ(format_timeout(seconds(-5)), "0n");
   EXPECT_EQ(format_timeout(nanoseconds::min()), "0n");
@@ -45,13 +45,13 @@ TEST(GrpcTimeout, parses_every_unit) {
   EXPECT_EQ(parse_timeout("00000001S"), seconds(1));
 }
 
-TEST(GrpcTimeout, value_beyond_the_range_of_nanoseconds_is_the_largest) {
+TEST(GrpcTimeout, saturates_on_nanosecond_overflow) {
   EXPECT_EQ(parse_timeout("99999999H"), nanoseconds::max());
   EXPECT_EQ(parse_timeout("2562047H"), hours(2562047));
   EXPECT_EQ(parse_timeout("2562048H"), nanoseconds::max());
 }
 
-TEST(GrpcTimeout, refuses_other_forms) {
+TEST(GrpcTimeout, rejects_malformed_values) {
   for (const auto* text : {"", "S", "1", "1s", "1h", "-1S", "+1S", " 1S", "1S ", "1.5S", "123456789n", "1SS", "0x1n"}) {
     EXPECT_EQ(parse_timeout(text), std::nullopt) << text;
   }

@@ -26,7 +26,7 @@ Task<http::Response> greet(http::Request request) {
   co_return http::text("hello " + tls->peer->common_name);
 }
 
-/// The certificates that the guide speaks of, as files.
+/// Provides the certificate files used in the guide.
 class TlsGuide : public ::testing::Test {
  protected:
   TlsGuide() {
@@ -45,7 +45,7 @@ class TlsGuide : public ::testing::Test {
   const net::TlsCertificate billing_ = authority_.issue({.common_name = "billing"});
 };
 
-TEST_F(TlsGuide, both_sides_show_a_certificate_over_http_and_grpc) {
+TEST_F(TlsGuide, mutual_tls_over_http_and_grpc) {
   Runtime runtime({.workers = 1});
   const Result<> outcome = runtime.run([&]() -> Task<> {
     grpc::Server calls;

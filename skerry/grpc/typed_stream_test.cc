@@ -23,7 +23,7 @@ EchoRequest counted_request(std::string text, int count) {
   return request;
 }
 
-TEST_P(GrpcTypedStream, server_stream_gives_all_responses_in_order_and_then_its_end) {
+TEST_P(GrpcTypedStream, server_stream_delivers_responses_in_order_then_eof) {
   run([](EchoSetup setup) -> Task<> {
     for (const int count : {0, 1, 1000}) {
       co_await with_scope([&](Scope& scope) -> Task<> {
@@ -43,7 +43,7 @@ TEST_P(GrpcTypedStream, server_stream_gives_all_responses_in_order_and_then_its_
   });
 }
 
-TEST_P(GrpcTypedStream, server_stream_that_fails_gives_the_error_after_its_messages) {
+TEST_P(GrpcTypedStream, failed_server_stream_delivers_error_after_messages) {
   run([](EchoSetup setup) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       EchoRequest request = counted_request("gone", 3);
@@ -62,7 +62,7 @@ TEST_P(GrpcTypedStream, server_stream_that_fails_gives_the_error_after_its_messa
   });
 }
 
-TEST_P(GrpcTypedStream, server_stream_waits_for_a_slow_receiver_and_ends_when_it_goes) {
+TEST_P(GrpcTypedStream, server_stream_waits_for_slow_receiver_and_ends_when_dropped) {
   run([](EchoSetup setup) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       {
@@ -82,7 +82,7 @@ TEST_P(GrpcTypedStream, server_stream_waits_for_a_slow_receiver_and_ends_when_it
   });
 }
 
-TEST_P(GrpcTypedStream, receiver_that_goes_ends_a_stream_that_sends_nothing) {
+TEST_P(GrpcTypedStream, dropping_receiver_ends_idle_stream) {
   run([](EchoSetup setup) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       EchoRequest request = counted_request("m", 1);
@@ -100,7 +100,7 @@ TEST_P(GrpcTypedStream, receiver_that_goes_ends_a_stream_that_sends_nothing) {
   });
 }
 
-TEST_P(GrpcTypedStream, server_stream_works_with_ends_of_ones_own) {
+TEST_P(GrpcTypedStream, server_stream_works_with_caller_supplied_ends) {
   run([](EchoSetup setup) -> Task<> {
     Pipe<EchoResponse> pipe = make_pipe<EchoResponse>();
     int count = 0;
@@ -137,7 +137,7 @@ TEST_P(GrpcTypedStream, client_stream_collects_what_was_sent_until_close) {
   });
 }
 
-TEST_P(GrpcTypedStream, client_stream_without_messages_gives_a_response) {
+TEST_P(GrpcTypedStream, empty_client_stream_returns_response) {
   run([](EchoSetup setup) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       auto upload = open(scope, *setup.client, &EchoService::Collect);
@@ -148,7 +148,7 @@ TEST_P(GrpcTypedStream, client_stream_without_messages_gives_a_response) {
   });
 }
 
-TEST_P(GrpcTypedStream, client_stream_that_the_service_refuses_fails_before_it_is_closed) {
+TEST_P(GrpcTypedStream, rejected_client_stream_fails_before_close) {
   run([](EchoSetup setup) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       auto upload = open(scope, *setup.client, &EchoService::Collect);
@@ -158,7 +158,7 @@ TEST_P(GrpcTypedStream, client_stream_that_the_service_refuses_fails_before_it_i
       Result<std::optional<EchoResponse>> response = co_await upload.response.receive().result();
       EXPECT_FALSE(response);
       if (!response) EXPECT_EQ(response.error().code(), Code::kResourceExhausted);
-      // The sender learns of it as well, at the latest when nothing more fits on the way.
+      // The sender also sees the failure, at the latest when the buffers fill up.
       bool refused = false;
       for (int i = 0; i < 1000 && !refused; ++i) {
         Result<> sent = co_await upload.requests.send(echo_request("more")).result();
@@ -169,7 +169,7 @@ TEST_P(GrpcTypedStream, client_stream_that_the_service_refuses_fails_before_it_i
   });
 }
 
-TEST_P(GrpcTypedStream, half_an_upload_is_no_upload) {
+TEST_P(GrpcTypedStream, incomplete_upload_fails) {
   run([](EchoSetup setup) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       auto upload = open(scope, *setup.client, &EchoService::Collect);
@@ -187,7 +187,7 @@ TEST_P(GrpcTypedStream, half_an_upload_is_no_upload) {
   });
 }
 
-TEST_P(GrpcTypedStream, both_directions_play_ping_pong) {
+TEST_P(GrpcTypedStream, bidi_stream_ping_pong) {
   run([](EchoSetup setup) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       auto chat = open(scope, *setup.client, &EchoService::Chat);
@@ -203,7 +203,7 @@ TEST_P(GrpcTypedStream, both_directions_play_ping_pong) {
   });
 }
 
-TEST_P(GrpcTypedStream, both_directions_flow_at_the_same_time) {
+TEST_P(GrpcTypedStream, bidi_stream_is_full_duplex) {
   run([](EchoSetup setup) -> Task<> {
     constexpr int kMessages = 3000;
     int received = 0;
@@ -223,7 +223,7 @@ TEST_P(GrpcTypedStream, both_directions_flow_at_the_same_time) {
   });
 }
 
-TEST_P(GrpcTypedStream, error_in_a_conversation_comes_after_the_answers_before_it) {
+TEST_P(GrpcTypedStream, bidi_error_follows_earlier_responses) {
   run([](EchoSetup setup) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       auto chat = open(scope, *setup.client, &EchoService::Chat);
@@ -254,7 +254,7 @@ TEST_P(GrpcTypedStream, panic_in_a_stream_is_internal) {
   });
 }
 
-TEST_P(GrpcTypedStream, deadline_ends_a_conversation_on_both_sides) {
+TEST_P(GrpcTypedStream, deadline_ends_bidi_stream_on_both_sides) {
   run([](EchoSetup setup) -> Task<> {
     Pipe<EchoRequest> requests = make_pipe<EchoRequest>();
     Pipe<EchoResponse> responses = make_pipe<EchoResponse>();

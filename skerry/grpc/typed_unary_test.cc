@@ -14,7 +14,7 @@ using testing::EchoResponse;
 INSTANTIATE_TEST_SUITE_P(Unary, GrpcTyped, ::testing::ValuesIn(echo_transports()),
                          [](const auto& info) { return info.param.name; });
 
-TEST_P(GrpcTyped, unary_call_gives_the_response) {
+TEST_P(GrpcTyped, unary_call_returns_response) {
   run([](EchoSetup setup) -> Task<> {
     EchoResponse response = co_await setup.client->Echo(echo_request("hello"));
     EXPECT_EQ(response.text(), "hello");
@@ -46,7 +46,7 @@ TEST_P(GrpcTyped, every_code_arrives) {
   });
 }
 
-TEST_P(GrpcTyped, panic_is_internal_and_the_service_goes_on) {
+TEST_P(GrpcTyped, panic_is_internal_and_service_survives) {
   run([](EchoSetup setup) -> Task<> {
     EchoRequest request = echo_request("m");
     request.set_panic(true);
@@ -70,7 +70,7 @@ TEST_P(GrpcTyped, method_that_is_not_overridden_is_unimplemented) {
 
 TEST_P(GrpcTyped, deadline_ends_the_call_on_both_sides) {
   run([](EchoSetup setup) -> Task<> {
-    // By then the connection is there, however long that takes.
+    // Establish the connection first, however long that takes.
     co_await setup.client->Echo(echo_request("first"));
     EchoRequest request = echo_request("late");
     request.set_delay_ms(60'000);
@@ -94,7 +94,7 @@ TEST_P(GrpcTyped, remaining_time_reaches_the_service) {
   });
 }
 
-TEST_P(GrpcTyped, deadline_that_has_passed_fails_without_a_call) {
+TEST_P(GrpcTyped, expired_deadline_fails_without_a_call) {
   run([](EchoSetup setup) -> Task<> {
     Result<EchoResponse> response =
         co_await with_deadline(std::chrono::steady_clock::now() - 1s, setup.client->Echo(echo_request("m"))).result();
@@ -121,7 +121,7 @@ TEST_P(GrpcTyped, cancelled_caller_cancels_the_service) {
   });
 }
 
-TEST_P(GrpcTyped, metadata_travels_both_ways) {
+TEST_P(GrpcTyped, metadata_is_sent_both_ways) {
   run([](EchoSetup setup) -> Task<> {
     ResponseMetadata received;
     const std::string bytes("\0\xff,\n", 4);
@@ -145,7 +145,7 @@ TEST_P(GrpcTyped, metadata_comes_with_an_error_too) {
   });
 }
 
-TEST_P(GrpcTyped, nested_options_add_up) {
+TEST_P(GrpcTyped, nested_options_are_merged) {
   run([](EchoSetup setup) -> Task<> {
     ResponseMetadata received;
     auto inner = with_metadata({{"x-echo", "inner"}}, setup.client->Echo(echo_request("m")));
@@ -156,7 +156,7 @@ TEST_P(GrpcTyped, nested_options_add_up) {
   });
 }
 
-TEST_P(GrpcTyped, metadata_that_cannot_be_sent_fails_the_call) {
+TEST_P(GrpcTyped, invalid_metadata_fails_the_call) {
   run([](EchoSetup setup) -> Task<> {
     for (const Metadata& bad : {Metadata{{"grpc-status", "0"}}, Metadata{{"x", "a\r\nb: c"}}}) {
       Result<EchoResponse> response = co_await with_metadata(bad, setup.client->Echo(echo_request("m"))).result();
@@ -167,7 +167,7 @@ TEST_P(GrpcTyped, metadata_that_cannot_be_sent_fails_the_call) {
   });
 }
 
-TEST_P(GrpcTyped, calls_run_at_the_same_time) {
+TEST_P(GrpcTyped, calls_run_concurrently) {
   run([](EchoSetup setup) -> Task<> {
     constexpr int kCalls = 200;
     int answered = 0;

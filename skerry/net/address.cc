@@ -100,7 +100,7 @@ Result<Address> Address::from_ip(const std::string& ip, std::uint16_t port) {
 Result<Address> Address::from_path(std::string_view path) {
   sockaddr_un unix_address{};
   if (path.empty()) return fail(Error::invalid_argument("the socket path is empty"));
-  // One byte ends the path.
+  // Reserve one byte for the NUL terminator.
   constexpr std::size_t kMaxPathBytes = sizeof unix_address.sun_path - 1;
   if (path.size() > kMaxPathBytes) {
     return fail(Error::invalid_argument("a socket path may have at most {} bytes, but this one has {}", kMaxPathBytes,
@@ -119,7 +119,7 @@ std::uint16_t Address::port() const {
 
 std::string Address::path() const {
   if (!is_unix()) return {};
-  // The system leaves the path out where there is none, and may leave out its last byte.
+  // The kernel omits the path of an unnamed socket, and may omit the NUL terminator.
   constexpr std::size_t kPathOffset = offsetof(sockaddr_un, sun_path);
   if (size_ <= kPathOffset) return {};
   const char* path = reinterpret_cast<const sockaddr_un*>(&storage_)->sun_path;

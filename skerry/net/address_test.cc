@@ -14,7 +14,7 @@ TEST(HostPort, parses_names_and_addresses) {
   EXPECT_EQ(*HostPort::parse("[::1]:65535"), (HostPort{"::1", 65535}));
 }
 
-TEST(HostPort, says_what_is_wrong_with_a_text) {
+TEST(HostPort, reports_parse_errors) {
   EXPECT_NE(HostPort::parse("localhost").error().message().find("the port is missing"), std::string::npos);
   EXPECT_NE(HostPort::parse(":80").error().message().find("host is empty"), std::string::npos);
   EXPECT_NE(HostPort::parse("::1:80").error().message().find("brackets"), std::string::npos);
@@ -41,7 +41,7 @@ TEST(Address, keeps_ip_and_port) {
   EXPECT_FALSE(Address::from_ip("localhost", 80));
 }
 
-TEST(Resolve, gives_a_literal_back_and_finds_localhost) {
+TEST(Resolve, resolves_literals_and_localhost) {
   Runtime runtime({.workers = 1});
   Result<std::vector<Address>> literal = runtime.run([] { return resolve({"127.0.0.1", 9}); });
   ASSERT_EQ(literal->size(), 1U);

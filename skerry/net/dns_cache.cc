@@ -13,7 +13,7 @@ namespace skerry::net {
 
 using Addresses = std::vector<Address>;
 
-/// Stays while a look-up is under way.
+/// Kept alive while a lookup is in flight.
 struct DnsCache::State {
   struct Entry {
     Result<Addresses> answer;

@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A name service that counts what it is asked: each name has the address 10.0.0.N at the Nth look-up.
+/// A fake resolver that counts lookups: the Nth returns 10.0.0.N for any name.
 struct NameService {
   int look_ups = 0;
   bool down = false;
@@ -40,7 +40,7 @@ Task<std::string> first_of(DnsCache& cache, std::string host) {
   co_return found.front().to_string();
 }
 
-TEST(DnsCache, a_name_is_looked_up_again_when_its_time_is_over_or_it_was_forgotten) {
+TEST(DnsCache, resolves_again_after_expiry_or_invalidation) {
   run_simulated([]() -> Task<> {
     NameService names;
     DnsCache cache(names.options());
@@ -56,7 +56,7 @@ TEST(DnsCache, a_name_is_looked_up_again_when_its_time_is_over_or_it_was_forgott
   });
 }
 
-TEST(DnsCache, all_who_ask_at_once_share_one_look_up) {
+TEST(DnsCache, concurrent_callers_share_one_lookup) {
   run_simulated([]() -> Task<> {
     NameService names;
     DnsCache cache(names.options());
@@ -70,7 +70,7 @@ TEST(DnsCache, all_who_ask_at_once_share_one_look_up) {
   });
 }
 
-TEST(DnsCache, a_failure_is_kept_for_a_short_time) {
+TEST(DnsCache, caches_failures_briefly) {
   run_simulated([]() -> Task<> {
     NameService names;
     names.down = true;
@@ -86,7 +86,7 @@ TEST(DnsCache, a_failure_is_kept_for_a_short_time) {
   });
 }
 
-TEST(DnsCache, no_more_names_are_kept_than_allowed) {
+TEST(DnsCache, enforces_entry_limit) {
   run_simulated([]() -> Task<> {
     NameService names;
     DnsCache cache(names.options());

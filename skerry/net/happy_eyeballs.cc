@@ -28,9 +28,9 @@ Task<std::unique_ptr<Stream>> connect_any(std::vector<Address> addresses) {
   if (addresses.size() == 1) co_return co_await connect(addresses.front());
   std::unique_ptr<Stream> winner;
   std::optional<Error> last_failure;
-  // Room for all: who fails does not wait.
+  // One slot per attempt, so that reporting a failure never blocks.
   Channel<bool> failed(addresses.size());
-  // That the losers were cancelled is the scope's error and says nothing.
+  // Ignore the scope's error: it only reports that the losing attempts were cancelled.
   (void)co_await with_scope([&](Scope& scope) -> Task<> {
     for (const Address& next : interleave_families(addresses)) {
       scope.go(

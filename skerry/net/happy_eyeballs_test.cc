@@ -71,7 +71,7 @@ TEST(HappyEyeballs, an_unreachable_address_costs_the_attempt_delay) {
   });
 }
 
-TEST(HappyEyeballs, after_a_refusal_the_next_address_is_tried_at_once) {
+TEST(HappyEyeballs, tries_next_address_immediately_after_refusal) {
   TwoHosts hosts;
   hosts.run([&]() -> Task<> {
     co_await sleep(1s);

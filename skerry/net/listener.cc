@@ -49,7 +49,7 @@ class SocketListener final : public Listener {
   const Address& address() const override { return address_; }
 
  private:
-  /// A Unix domain socket is one for all workers.
+  /// A Unix domain socket is shared by all workers.
   std::shared_ptr<UniqueFd> fd_;
   Address address_;
   internal::IoWatch watch_;

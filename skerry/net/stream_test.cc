@@ -50,7 +50,7 @@ Task<std::string> read_until_end(Stream& stream) {
   }
 }
 
-TEST(Listener, gives_the_connections_that_wait_and_no_more) {
+TEST(Listener, returns_only_pending_connections) {
   const Result<> outcome = run_net([]() -> Task<> {
     ListenAddress bound = co_await bind_listen_address(*Address::from_ip("127.0.0.1", 0));
     std::unique_ptr<Listener> listener = co_await Listener::open(bound);
@@ -99,7 +99,7 @@ TEST(Stream, a_writer_waits_for_a_slow_reader_and_loses_nothing) {
   EXPECT_EQ(*received, big.size());
 }
 
-TEST(Stream, sees_the_end_that_came_with_the_last_bytes) {
+TEST(Stream, detects_eof_arriving_with_last_bytes) {
   Result<std::string> all = run_net([]() -> Task<std::string> {
     Pair pair = co_await connected_pair();
     co_await write_all(*pair.client, "last words");
@@ -109,7 +109,7 @@ TEST(Stream, sees_the_end_that_came_with_the_last_bytes) {
   EXPECT_EQ(*all, "last words");
 }
 
-TEST(Stream, a_timeout_ends_a_read_and_the_stream_is_as_before) {
+TEST(Stream, remains_usable_after_read_timeout) {
   Result<std::string> after = run_net([]() -> Task<std::string> {
     Pair pair = co_await connected_pair();
     std::array<char, 16> buffer;
@@ -122,7 +122,7 @@ TEST(Stream, a_timeout_ends_a_read_and_the_stream_is_as_before) {
   EXPECT_EQ(*after, "still there");
 }
 
-TEST(Stream, connecting_to_a_port_where_nobody_listens_is_unavailable) {
+TEST(Stream, connecting_to_closed_port_is_unavailable) {
   Result<> result = run_net([]() -> Task<> {
     ListenAddress bound = co_await bind_listen_address(*Address::from_ip("127.0.0.1", 0));
     co_await connect(bound.address);
@@ -139,7 +139,7 @@ TEST(Stream, a_write_to_a_closed_peer_fails_and_does_not_kill_the_process) {
   EXPECT_EQ(result.error().code(), Code::kUnavailable);
 }
 
-TEST(Stream, a_file_to_a_closed_peer_fails_and_does_not_kill_the_process) {
+TEST(Stream, sendfile_to_closed_peer_fails_without_killing_process) {
   const Result<> result = run_net([]() -> Task<> {
     Pair pair = co_await connected_pair();
     pair.server.reset();
@@ -151,7 +151,7 @@ TEST(Stream, a_file_to_a_closed_peer_fails_and_does_not_kill_the_process) {
   EXPECT_TRUE(result) << result.error().to_string();
 }
 
-TEST(Listener, a_taken_port_is_an_error_that_says_so) {
+TEST(Listener, reports_port_in_use) {
   Result<> result = run_net([]() -> Task<> {
     ListenAddress bound = co_await bind_listen_address(*Address::from_ip("127.0.0.1", 0));
     std::unique_ptr<Listener> listener = co_await Listener::open(bound);

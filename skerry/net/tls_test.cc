@@ -27,7 +27,7 @@ class Tls : public ::testing::Test {
     EXPECT_TRUE(client) << client.error().to_string();
     return *std::move(client);
   }
-  /// Why a client does not talk to a server with this certificate.
+  /// Returns why a client rejects a server with this certificate.
   std::string refusal(const CertificateAuthority::Subject& subject, const std::string& host = "localhost",
                       const CertificateAuthority* issuer = nullptr) const {
     std::string message = "connected";
@@ -43,7 +43,7 @@ class Tls : public ::testing::Test {
   const CertificateAuthority authority_;
 };
 
-TEST_F(Tls, carries_bytes_both_ways_and_ends_in_good_order) {
+TEST_F(Tls, transfers_both_ways_and_shuts_down_cleanly) {
   run_tls([&]() -> Task<> {
     const auto server = make_server();
     const StreamPair pair = co_await tls_pair(*server, *make_client());
@@ -51,7 +51,7 @@ TEST_F(Tls, carries_bytes_both_ways_and_ends_in_good_order) {
     EXPECT_EQ(co_await read_text(*pair.client), "pong");
     pair.client->shutdown_write();
     EXPECT_EQ(co_await read_to_end(*pair.server), "");
-    // The other direction goes on.
+    // The other direction stays open.
     co_await write_all(*pair.server, "last words");
     pair.server->shutdown_write();
     EXPECT_EQ(co_await read_to_end(*pair.client), "last words");
@@ -61,7 +61,7 @@ TEST_F(Tls, carries_bytes_both_ways_and_ends_in_good_order) {
   });
 }
 
-TEST_F(Tls, tells_what_was_agreed_on) {
+TEST_F(Tls, reports_negotiated_parameters) {
   run_tls([&]() -> Task<> {
     const StreamPair pair = co_await tls_pair(*make_server(), *make_client());
     const std::shared_ptr<const TlsInfo> info = pair.server->tls();
@@ -132,7 +132,7 @@ TEST_F(Tls, gathers_the_parts_of_a_write) {
   });
 }
 
-TEST_F(Tls, a_timeout_ends_a_read_and_the_stream_is_as_before) {
+TEST_F(Tls, remains_usable_after_read_timeout) {
   run_tls([&]() -> Task<> {
     const StreamPair pair = co_await tls_pair(*make_server(), *make_client());
     const auto late = co_await with_timeout(std::chrono::milliseconds(5), read_text(*pair.server)).result();
@@ -142,18 +142,18 @@ TEST_F(Tls, a_timeout_ends_a_read_and_the_stream_is_as_before) {
   });
 }
 
-TEST_F(Tls, tells_a_broken_connection_from_its_end) {
+TEST_F(Tls, distinguishes_broken_connection_from_eof) {
   run_tls([&]() -> Task<> {
     StreamPair pair = co_await tls_pair(*make_server(), *make_client());
     co_await write_all(*pair.server, "half a mess");
-    // Without the end of TLS before that of the connection, anybody may have cut it.
+    // Without close_notify, an attacker could have truncated the stream.
     pair.server.reset();
     const Result<std::string> read = co_await read_to_end(*pair.client).result();
     EXPECT_FALSE(read);
   });
 }
 
-TEST_F(Tls, a_client_says_why_it_refuses_a_server) {
+TEST_F(Tls, client_reports_why_it_rejects_server) {
   EXPECT_EQ(refusal({.names = {"a.example", "*.b.example"}}),
             "UNAUTHENTICATED: the certificate is for a.example, *.b.example, not for localhost");
   EXPECT_EQ(refusal({.names = {"localhost"}}, "127.0.0.1"),
@@ -170,7 +170,7 @@ TEST_F(Tls, a_client_says_why_it_refuses_a_server) {
   EXPECT_EQ(refusal({}, "127.0.0.1"), "connected");
 }
 
-TEST_F(Tls, a_server_shows_each_client_the_certificate_for_the_name_it_asked_for) {
+TEST_F(Tls, server_selects_certificate_by_sni) {
   run_tls([&]() -> Task<> {
     const auto server =
         make_server({.certificates = {authority_.issue({.common_name = "first", .names = {"a.example"}}),
@@ -184,13 +184,13 @@ TEST_F(Tls, a_server_shows_each_client_the_certificate_for_the_name_it_asked_for
   });
 }
 
-TEST_F(Tls, a_server_knows_who_its_client_is) {
+TEST_F(Tls, server_sees_client_identity) {
   run_tls([&]() -> Task<> {
     const auto server = make_server({.client_ca = authority_.certificate()});
     const auto client = make_client(
         {.certificate = authority_.issue({.common_name = "billing", .names = {"spiffe://example/billing"}})});
     Address address = *Address::from_ip("127.0.0.1", 0);
-    // The second time by a ticket, which carries who it is.
+    // The second connection resumes with a ticket, which carries the client's identity.
     for (const bool resumed : {false, true}) {
       const StreamPair pair = co_await tls_pair(*server, *client, "localhost", address);
       address = pair.server->local_address();
@@ -205,7 +205,7 @@ TEST_F(Tls, a_server_knows_who_its_client_is) {
   });
 }
 
-TEST_F(Tls, a_server_refuses_clients_without_a_certificate_it_trusts) {
+TEST_F(Tls, server_rejects_clients_without_trusted_certificate) {
   run_tls([&]() -> Task<> {
     const CertificateAuthority stranger("Stranger");
     const auto strict = make_server({.client_ca = authority_.certificate()});
@@ -234,7 +234,7 @@ TEST_F(Tls, a_server_refuses_clients_without_a_certificate_it_trusts) {
   });
 }
 
-TEST_F(Tls, a_client_without_a_common_protocol_is_refused) {
+TEST_F(Tls, rejects_client_without_common_protocol) {
   run_tls([&]() -> Task<> {
     const auto server = make_server({.protocols = {"h2"}});
     const Result<StreamPair> pair = co_await tls_pair(*server, *make_client({.protocols = {"http/1.1"}})).result();
@@ -244,7 +244,7 @@ TEST_F(Tls, a_client_without_a_common_protocol_is_refused) {
   });
 }
 
-TEST_F(Tls, a_changed_certificate_counts_for_new_connections_and_a_bad_one_never) {
+TEST_F(Tls, new_connections_use_reloaded_certificate_unless_invalid) {
   const disk::TemporaryDirectory directory;
   const TlsCertificate files{.chain = directory.path("tls.crt"), .key = directory.path("tls.key")};
   const auto write = [&](const std::string& chain, const std::string& key) {
@@ -271,7 +271,7 @@ TEST_F(Tls, a_changed_certificate_counts_for_new_connections_and_a_bad_one_never
   });
 }
 
-TEST_F(Tls, options_that_cannot_be_used_say_what_is_wrong_and_change_nothing) {
+TEST_F(Tls, invalid_options_report_error_and_have_no_effect) {
   const auto message = [](const Result<>& outcome) { return outcome ? "" : outcome.error().message(); };
   const TlsCertificate one = authority_.issue({.common_name = "one"});
   const TlsCertificate two = authority_.issue({.common_name = "two"});
@@ -294,7 +294,7 @@ TEST_F(Tls, options_that_cannot_be_used_say_what_is_wrong_and_change_nothing) {
   });
 }
 
-TEST_F(Tls, goes_over_a_unix_domain_socket) {
+TEST_F(Tls, works_over_unix_domain_socket) {
   const disk::TemporaryDirectory directory;
   run_tls([&]() -> Task<> {
     const ListenAddress bound = co_await bind_listen_address(co_await Address::from_path(directory.path("tls.sock")));

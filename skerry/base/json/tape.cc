@@ -14,9 +14,9 @@ namespace {
 
 namespace dom = simdjson::dom;
 
-// A parser keeps memory of some 13 times its largest text. One that had more goes with its text.
+// A parser retains about 13 times the size of its largest input. Above this size it is freed after use.
 constexpr std::size_t kMaxKeptText = std::size_t{16} << 10;
-// Objects with more keys are sorted to find one that stands twice.
+// Objects with more keys are sorted to detect duplicates.
 constexpr std::size_t kFewKeys = 16;
 
 thread_local std::unique_ptr<dom::parser> kept_parser;
@@ -57,7 +57,7 @@ bool has_key_twice(const dom::object& object) {
   return std::ranges::adjacent_find(keys) != keys.end();
 }
 
-// Whether what simdjson lets pass is all right: the depth, and that no object has a key twice.
+// Checks what simdjson does not: the depth limit and duplicate keys.
 bool is_acceptable(const dom::element& value, std::size_t depth_left) {
   if (dom::array array; !value.get(array)) {
     if (depth_left == 0) return false;
@@ -111,7 +111,7 @@ Result<> parse_and_read(std::string_view text, const JsonOptions& options, JsonV
       return read({.value = node_of(root), .options = options});
     }
   }
-  // Slower, but it knows the place of an error, and takes integers beyond 64 bits for doubles.
+  // Slower, but reports the error position and parses integers beyond 64 bits as doubles.
   auto document = parse_json_value(text, options);
   if (!document) return fail(std::move(document));
   return read_from_document(*document, options, read);

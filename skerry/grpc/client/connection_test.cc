@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Calls over connections that come and go.
+// Calls across disconnects and reconnects.
 #include <gtest/gtest.h>
 
 #include "skerry/async/go.h"
@@ -67,7 +67,7 @@ TEST(GrpcConnection, next_call_reaches_a_server_that_was_restarted) {
   });
 }
 
-TEST(GrpcConnection, calls_under_way_end_well_when_their_server_stops) {
+TEST(GrpcConnection, in_flight_calls_complete_on_server_shutdown) {
   run_connection_test([]() -> Task<> {
     StoppableServer server;
     const net::Address address = co_await server.listen(any_port());
@@ -89,7 +89,7 @@ TEST(GrpcConnection, calls_under_way_end_well_when_their_server_stops) {
   });
 }
 
-TEST(GrpcConnection, stop_cancels_what_outlasts_its_limit) {
+TEST(GrpcConnection, stop_cancels_calls_after_timeout) {
   run_connection_test([]() -> Task<> {
     StoppableServer server;
     const net::Address address = co_await server.listen(any_port());
@@ -110,7 +110,7 @@ TEST(GrpcConnection, stop_cancels_what_outlasts_its_limit) {
   });
 }
 
-TEST(GrpcConnection, call_without_a_server_is_unavailable_at_once) {
+TEST(GrpcConnection, call_without_server_is_immediately_unavailable) {
   run_connection_test([]() -> Task<> {
     StoppableServer server;
     const net::Address address = co_await server.listen(any_port());
@@ -138,7 +138,7 @@ TEST(GrpcConnection, call_that_waits_for_a_server_ends_with_its_deadline) {
   });
 }
 
-/// Takes one connection, reads the beginning of what comes, and breaks it off.
+/// Accepts one connection, reads the first bytes, and drops it.
 Task<> break_one_connection(net::Listener& listener) {
   std::unique_ptr<net::Stream> stream = co_await listener.accept();
   std::array<char, 1024> bytes{};
@@ -170,7 +170,7 @@ Task<> give_token(ClientCall& call, ClientNext next) {
   return next();
 }
 
-TEST(GrpcConnection, interceptors_of_both_sides_surround_every_kind_of_call) {
+TEST(GrpcConnection, client_and_server_interceptors_wrap_every_call_kind) {
   run_connection_test([]() -> Task<> {
     StoppableServer server;
     server.grpc().add_interceptor(check_token);
@@ -196,7 +196,7 @@ TEST(GrpcConnection, interceptors_of_both_sides_surround_every_kind_of_call) {
   });
 }
 
-TEST(GrpcConnection, one_client_is_used_by_the_tasks_of_all_workers) {
+TEST(GrpcConnection, client_can_be_shared_across_workers) {
   run_connection_test(
       []() -> Task<> {
         StoppableServer server;

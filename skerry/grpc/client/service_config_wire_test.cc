@@ -25,12 +25,12 @@ constexpr std::string_view kThreeAttempts = R"({"methodConfig": [{"name": [{}], 
     "initialBackoff": "0.001s", "maxBackoff": "0.001s", "backoffMultiplier": 1,
     "retryableStatusCodes": ["UNAVAILABLE"]}}]})";
 
-/// A service whose methods a test sets, behind a client under a service config that it may change.
+/// A fake service, and a client whose service config the test can change.
 struct ConfiguredCalls {
   std::shared_ptr<EchoServiceFake> service = std::make_shared<EchoServiceFake>();
   Live<ServiceConfig> config{ServiceConfig()};
   std::shared_ptr<EchoService> client = nullptr;
-  /// What the requests said of the attempts before them.
+  /// The number of previous attempts reported by each request.
   std::vector<std::string> attempts = {};
 
   void configure(std::string_view document) const {
@@ -63,7 +63,7 @@ void run_configured(std::string_view document, std::function<Task<>(ConfiguredCa
 
 using Attempts = std::vector<std::string>;
 
-TEST(GrpcServiceConfigWire, call_is_made_again_as_often_as_its_policy_says) {
+TEST(GrpcServiceConfigWire, retries_up_to_policy_limit) {
   run_configured(kThreeAttempts, [](ConfiguredCalls& calls) -> Task<> {
     calls.service->on_Echo = [&](EchoRequest request) -> Task<EchoResponse> {
       if (calls.attempts.size() < 3) co_return Error::unavailable("not yet");
@@ -89,7 +89,7 @@ TEST(GrpcServiceConfigWire, call_is_made_again_as_often_as_its_policy_says) {
   });
 }
 
-TEST(GrpcServiceConfigWire, server_says_when_it_wants_to_be_asked_again) {
+TEST(GrpcServiceConfigWire, honours_server_pushback) {
   constexpr std::string_view kTomorrow = R"({"methodConfig": [{"name": [{}], "retryPolicy": {"maxAttempts": 3,
       "initialBackoff": "86400s", "maxBackoff": "86400s", "backoffMultiplier": 1,
       "retryableStatusCodes": ["UNAVAILABLE"]}}]})";
@@ -100,7 +100,7 @@ TEST(GrpcServiceConfigWire, server_says_when_it_wants_to_be_asked_again) {
     };
     co_await calls.client->Echo(echo_request("m"));
     EXPECT_EQ(calls.attempts.size(), 2U);
-    // It would come after the deadline, so the failure is not waited out.
+    // The retry would fall after the deadline, so the call fails without waiting.
     calls.attempts.clear();
     calls.service->on_Echo = [](EchoRequest) -> Task<EchoResponse> {
       co_return retry_after(1h, Error::unavailable("come tomorrow"));
@@ -111,7 +111,7 @@ TEST(GrpcServiceConfigWire, server_says_when_it_wants_to_be_asked_again) {
   });
 }
 
-TEST(GrpcServiceConfigWire, call_that_the_server_began_to_answer_is_not_made_again) {
+TEST(GrpcServiceConfigWire, does_not_retry_after_response_starts) {
   run_configured(kThreeAttempts, [](ConfiguredCalls& calls) -> Task<> {
     calls.service->on_Echo = [](EchoRequest) -> Task<EchoResponse> {
       co_await call().add_header("began", "yes");
@@ -132,7 +132,7 @@ TEST(GrpcServiceConfigWire, call_that_the_server_began_to_answer_is_not_made_aga
   });
 }
 
-TEST(GrpcServiceConfigWire, stream_is_begun_again_while_none_of_its_requests_has_gone) {
+TEST(GrpcServiceConfigWire, retries_stream_until_first_request_is_sent) {
   run_configured(kThreeAttempts, [](ConfiguredCalls& calls) -> Task<> {
     calls.service->on_Chat = [&](Receiver<EchoRequest> requests, Sender<EchoResponse> responses) -> Task<> {
       if (calls.attempts.size() < 3) co_await Error::unavailable("not yet");
@@ -160,7 +160,7 @@ TEST(GrpcServiceConfigWire, deadline_reaches_the_server_and_changes_while_the_cl
       if (request.text() == "slow") co_await sleep(1h);
       co_return EchoResponse();
     };
-    // On a busy machine the time may be over before the server has begun.
+    // On a busy machine the deadline may expire before the server starts the call.
     while (!left) {
       const Result<EchoResponse> slow = co_await calls.client->Echo(echo_request("slow")).result();
       EXPECT_FALSE(slow);
@@ -170,13 +170,13 @@ TEST(GrpcServiceConfigWire, deadline_reaches_the_server_and_changes_while_the_cl
     calls.configure(R"({"methodConfig": [{"name": [{}], "timeout": "100s"}]})");
     co_await calls.client->Echo(echo_request("m"));
     EXPECT_TRUE(left && *left > 50ms);
-    // The earlier deadline counts.
+    // The earlier deadline wins.
     co_await with_timeout(10s, calls.client->Echo(echo_request("m")));
     EXPECT_TRUE(left && *left <= 10s);
   });
 }
 
-TEST(GrpcServiceConfigWire, messages_are_as_large_as_it_allows) {
+TEST(GrpcServiceConfigWire, enforces_message_size_limits) {
   constexpr std::string_view kSmall =
       R"({"methodConfig": [{"name": [{}], "maxRequestMessageBytes": 100, "maxResponseMessageBytes": 50}]})";
   run_configured(kSmall, [](ConfiguredCalls& calls) -> Task<> {
@@ -195,12 +195,12 @@ TEST(GrpcServiceConfigWire, messages_are_as_large_as_it_allows) {
   });
 }
 
-TEST(GrpcServiceConfigWire, call_waits_for_a_server_unless_it_says_otherwise) {
+TEST(GrpcServiceConfigWire, call_waits_for_ready_unless_overridden) {
   Runtime runtime({.workers = 1});
   const Result<> outcome = runtime.run([]() -> Task<> {
     Result<ServiceConfig> config =
         ServiceConfig::parse(R"({"methodConfig": [{"name": [{}], "timeout": "0.1s", "waitForReady": true}]})");
-    // Nobody listens on this port of the discard protocol.
+    // Nothing listens on the discard port.
     auto client = make_client<EchoService>(
         Channel::create("127.0.0.1:9", {.service_config = Live<ServiceConfig>(co_await std::move(config))}));
     const Result<EchoResponse> waited = co_await client->Echo(EchoRequest()).result();

@@ -13,7 +13,7 @@ constexpr int kHttpOk = 200;
 
 Error too_many_responses() { return Error::internal("the server sent more than one response message; expected one"); }
 
-/// The one message of a method without a stream of responses. A second message is an error of the server.
+/// Reads the single message of a non-streaming response. A second message is a server error.
 Task<> read_single(ClientCall& call, ResponseStream& stream, bool& found) {
   while (true) {
     const std::optional<std::string_view> bytes = co_await stream.buffered_message();
@@ -75,7 +75,7 @@ Task<> read_response(ClientCall& call, CallAttempt& attempt, const http::Respons
   Defer hand_over([&] {
     if (call.options.received != nullptr) *call.options.received = std::move(received);
   });
-  // A grpc-status counts whatever the rest of the response looks like.
+  // grpc-status takes precedence over the rest of the response.
   if (trailers_only) co_await read_outcome(head->status, head->headers, {});
   const Compression encoding = co_await check_response(*head);
   ResponseStream stream(message_bytes_max, encoding, body);

@@ -16,19 +16,19 @@
 
 namespace skerry::grpc {
 
-/// One attempt at a call, and what it has come to.
+/// One call attempt and its outcome.
 struct CallAttempt {
   telemetry::SpanContext span;
-  /// Null where the service config says nothing of the method.
+  /// Null if the service config has no entry for the method.
   const MethodConfig* rules = nullptr;
   int number = 1;
-  /// The server has begun to answer, or requests of a stream are gone: there can be no further attempt.
+  /// No retry is possible: the response has started, or streamed requests have been consumed.
   bool is_last = false;
   /// `grpc-retry-pushback-ms` of the failure.
   std::optional<std::string> pushback = std::nullopt;
 };
 
-/// The messages of a response. Nothing is written through it.
+/// A read-only stream of response messages.
 class ResponseStream final : public MessageStream {
  public:
   ResponseStream(std::size_t message_bytes_max, Compression encoding, http::Body& body)
@@ -40,11 +40,11 @@ class ResponseStream final : public MessageStream {
   http::Body& body_;
 };
 
-/// Why a response is not gRPC's: another status or content type, an unknown encoding. Nothing when it is fine.
+/// Fails if the response is not valid gRPC: wrong status or content type, or an unknown encoding.
 Result<Compression> check_response(const http::ResponseHead& head);
 
-/// Reads a response to its end: into `call.arguments.response` where the method has one, else into `call.responses`.
-/// Fails with the outcome that its trailers state. What is pointed and referred to outlives the task.
+/// Reads the whole response into `call.arguments.response` if the method has one, else into `call.responses`. Fails
+/// with the status in the trailers. Pointer and reference arguments must outlive the task.
 Task<> read_response(ClientCall& call, CallAttempt& attempt, const http::ResponseHead* head, http::Body& body,
                      std::size_t message_bytes_max);
 

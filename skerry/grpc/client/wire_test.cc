@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The client against a server that answers as the test says, in HTTP's terms.
+// Tests the client against a server with scripted HTTP responses.
 #include <gtest/gtest.h>
 
 #include "skerry/async/runtime.h"
@@ -21,7 +21,7 @@ using testing::EchoResponse;
 using testing::EchoService;
 using Fields = std::vector<std::pair<std::string, std::string>>;
 
-/// A response as it stands in HTTP. Without trailers a response without a body is one header block ("Trailers-Only").
+/// A raw HTTP response. With no trailers and no body it is a single header block ("Trailers-Only").
 struct PeerAnswer {
   int status = 200;
   Fields headers = {{"content-type", "application/grpc"}};
@@ -64,7 +64,7 @@ http::Handler peer_that_answers(PeerAnswer answer) {
   return [answer = std::move(answer)](http::Request) { return give_answer(answer); };
 }
 
-/// What a unary call ends with.
+/// Returns the result of a unary call.
 Result<EchoResponse> call_peer(PeerAnswer answer, ChannelOptions options = {}, ResponseMetadata* received = nullptr) {
   Result<EchoResponse> outcome = fail(Error::internal("the call did not end"));
   run_peer_test(peer_that_answers(std::move(answer)), std::move(options),
@@ -74,7 +74,7 @@ Result<EchoResponse> call_peer(PeerAnswer answer, ChannelOptions options = {}, R
   return outcome;
 }
 
-/// The code that it fails with; nothing when it ends well.
+/// Returns the call's error code, or nullopt on success.
 std::optional<Code> code_from_peer(PeerAnswer answer, ChannelOptions options = {}) {
   const auto outcome = call_peer(std::move(answer), std::move(options));
   if (outcome) return std::nullopt;
@@ -123,7 +123,7 @@ TEST(GrpcClientWire, response_is_one_message_and_an_ok_status) {
   EXPECT_EQ(response->text(), "hello");
 }
 
-TEST(GrpcClientWire, status_in_the_only_header_block_counts_and_its_metadata_are_trailers) {
+TEST(GrpcClientWire, trailers_only_response_supplies_status_and_trailers) {
   ResponseMetadata received;
   const Fields fields{
       {"content-type", "application/grpc"}, {"grpc-status", "5"}, {"grpc-message", "no%20one"}, {"x-late", "1"}};
@@ -135,13 +135,13 @@ TEST(GrpcClientWire, status_in_the_only_header_block_counts_and_its_metadata_are
   EXPECT_EQ(stream_from_peer(peer_that_answers({.headers = fields, .trailers = {}})).second, Code::kNotFound);
 }
 
-TEST(GrpcClientWire, stream_without_messages_may_end_well_in_the_only_header_block) {
+TEST(GrpcClientWire, empty_stream_may_succeed_with_trailers_only) {
   const Fields fields{{"content-type", "application/grpc"}, {"grpc-status", "0"}};
   EXPECT_EQ(stream_from_peer(peer_that_answers({.headers = fields, .trailers = {}})).second, std::nullopt);
   EXPECT_EQ(code_from_peer({.headers = fields, .trailers = {}}), Code::kInternal);
 }
 
-TEST(GrpcClientWire, http_status_counts_where_there_is_no_grpc_status) {
+TEST(GrpcClientWire, falls_back_to_http_status_without_grpc_status) {
   const Fields html{{"content-type", "text/html"}};
   EXPECT_EQ(code_from_peer({.status = 401, .headers = html, .trailers = {}}), Code::kUnauthenticated);
   EXPECT_EQ(code_from_peer({.status = 404, .headers = html, .trailers = {}}), Code::kUnimplemented);
@@ -160,11 +160,11 @@ TEST(GrpcClientWire, unary_response_that_is_not_one_message_is_internal) {
   EXPECT_EQ(code_from_peer({.body = garbage}), Code::kInternal);
 }
 
-TEST(GrpcClientWire, error_behind_a_message_is_the_outcome) {
+TEST(GrpcClientWire, error_after_message_fails_the_call) {
   EXPECT_EQ(code_from_peer({.body = peer_frame("m"), .trailers = {{"grpc-status", "10"}}}), Code::kAborted);
 }
 
-TEST(GrpcClientWire, stream_gives_its_messages_before_its_error) {
+TEST(GrpcClientWire, stream_delivers_messages_before_error) {
   const auto [texts, code] = stream_from_peer(
       peer_that_answers({.body = peer_frame("a") + peer_frame("b"), .trailers = {{"grpc-status", "8"}}}));
   EXPECT_EQ(texts, (std::vector<std::string>{"a", "b"}));
@@ -199,7 +199,7 @@ TEST(GrpcClientWire, message_over_the_limit_is_resource_exhausted) {
             Code::kResourceExhausted);
 }
 
-TEST(GrpcClientWire, compressed_responses_are_read_in_known_encodings_alone) {
+TEST(GrpcClientWire, decompresses_only_known_encodings) {
   const Fields gzip{{"content-type", "application/grpc"}, {"grpc-encoding", "gzip"}};
   const auto response = call_peer({.headers = gzip, .body = gzip_frame("small")});
   ASSERT_TRUE(response) << response.error().to_string();
@@ -253,7 +253,7 @@ TEST(GrpcClientWire, call_without_a_deadline_has_no_timeout) {
   EXPECT_FALSE(request_of({}, std::nullopt, "m").head.headers.contains("grpc-timeout"));
 }
 
-TEST(GrpcClientWire, request_is_compressed_where_the_call_says_so) {
+TEST(GrpcClientWire, request_is_compressed_when_configured) {
   const SeenRequest seen = request_of({.compression = Compression::kGzip}, std::nullopt, std::string(5000, 'x'));
   EXPECT_EQ(seen.head.headers.get("grpc-encoding"), "gzip");
   EXPECT_LT(seen.body.size(), 500U);

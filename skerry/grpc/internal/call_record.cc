@@ -12,7 +12,7 @@
 namespace skerry::grpc {
 namespace {
 
-// The codes as the field's metrics write them.
+// The conventional metric labels for the status codes.
 constexpr std::array<std::string_view, 17> kCodeLabels{
     "OK",       "Canceled",       "Unknown",          "InvalidArgument",   "DeadlineExceeded",
     "NotFound", "AlreadyExists",  "PermissionDenied", "ResourceExhausted", "FailedPrecondition",
@@ -39,11 +39,11 @@ telemetry::SpanName span_name(const Method& method) {
   return telemetry::SpanName::outliving(method.path.substr(1));
 }
 
-/// Says on the span how the call ended; null: well.
+/// Records the call's outcome on the span; a null error means success.
 void describe_end(telemetry::Span& span, const MethodMetrics& metrics, const Error* error) {
   const bool failed = error != nullptr && (metrics.side() == CallSide::kClient || is_server_fault(error->code()));
   if (failed) span.fail(*error);
-  // After the status: a span that records only because it failed takes attributes from there on.
+  // Must follow the status: a span that records only because it failed accepts attributes from then on.
   if (!span.recording()) return;
   const Method& method = metrics.method();
   span.set("rpc.system", "grpc");
@@ -53,7 +53,7 @@ void describe_end(telemetry::Span& span, const MethodMetrics& metrics, const Err
 }
 
 telemetry::SpanOptions options_for(const ServerCall& served) {
-  // A call as JSON belongs to the span of its HTTP request, as a local one to its caller's.
+  // A JSON call belongs to its HTTP request's span, as a local call belongs to its caller's.
   if (telemetry::current_span().valid()) return {};
   if (served.is_local()) return {.parent = served.remote_span()};
   return {.kind = telemetry::SpanKind::kServer, .parent = served.remote_span()};

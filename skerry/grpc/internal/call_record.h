@@ -29,7 +29,7 @@ class ServerCall;
 
 enum class CallSide : std::uint8_t { kServer, kClient };
 
-/// How the calls of one method went so far. Those that are under way have neither succeeded nor failed.
+/// Call counts for one method. In-flight calls count as neither succeeded nor failed.
 struct MethodCalls {
   std::string_view path;
   std::uint64_t started = 0;
@@ -37,8 +37,8 @@ struct MethodCalls {
   std::uint64_t failed = 0;
 };
 
-/// The metrics of one method on one side. Belongs to the running task's Telemetry, which is found at each call; the
-/// telemetries that it is used with must outlive it. Any thread.
+/// Client or server metrics for one method. Uses the running task's Telemetry, looked up on each call; every Telemetry
+/// used must outlive this object. Thread-safe.
 class MethodMetrics {
  public:
   MethodMetrics(Method method, CallSide side) : method_(method), side_(side) {}
@@ -47,19 +47,19 @@ class MethodMetrics {
     telemetry::Metrics* owner = nullptr;
     telemetry::Counter started;
     telemetry::Histogram handling;
-    /// Most calls are OK: that series is kept, the others are looked up when they are needed.
+    /// Most calls are OK, so that series is cached; the others are looked up on demand.
     telemetry::Counter handled_ok;
     telemetry::CounterFamily handled;
   };
-  /// Those of the running task's Telemetry.
+  /// The handles for the running task's Telemetry.
   const Handles& current();
   const Handles& of(telemetry::Metrics& metrics) {
     const Handles* last = last_.load(std::memory_order_acquire);
     return last != nullptr && last->owner == &metrics ? *last : make(metrics);
   }
-  /// Counts the end of a call; null: a good one.
+  /// Counts a finished call; a null error means success.
   void count_end(const Handles& handles, const Error* error) const;
-  /// As the metrics have it: together with those of other clients, or servers, of this process.
+  /// Read from the metrics, so it includes the other clients (or servers) in this process.
   MethodCalls calls();
   const Method& method() const { return method_; }
   CallSide side() const { return side_; }
@@ -75,7 +75,7 @@ class MethodMetrics {
   std::vector<std::unique_ptr<const Handles>> all_;
 };
 
-/// The metrics of the methods that a client calls, made as they are called. Any thread.
+/// A client's per-method metrics, created on first use. Thread-safe.
 class ClientMetrics {
  public:
   MethodMetrics& of(const Method& method);
@@ -86,17 +86,17 @@ class ClientMetrics {
   std::unordered_map<std::string_view, std::unique_ptr<MethodMetrics>> methods_;
 };
 
-/// Counts a call that has failed and has no CallRecord, and makes a span of no length for it: sampling hides no
+/// Counts a failed call that has no CallRecord and emits a zero-length span for it, so that sampling never hides a
 /// failure.
 void record_failure(MethodMetrics& metrics, const Error& error, const std::exception_ptr& panic = nullptr);
 
-/// Lives in the frame of the task that makes or serves a call, and makes its span current there. A call that is not
-/// finished when this goes was cancelled.
+/// Lives in the frame of the task that makes or serves a call, and makes its span current there. A call still
+/// unfinished at destruction counts as cancelled.
 class CallRecord {
  public:
-  /// Of a call that this process makes.
+  /// Records an outgoing call.
   explicit CallRecord(MethodMetrics& metrics) : CallRecord(metrics, {.kind = telemetry::SpanKind::kClient}) {}
-  /// Of one that it serves.
+  /// Records an incoming call.
   CallRecord(MethodMetrics& metrics, const ServerCall& served);
   ~CallRecord();
   CallRecord(const CallRecord&) = delete;
@@ -104,7 +104,7 @@ class CallRecord {
 
   const telemetry::SpanContext& span() const { return span_.context(); }
   void finish(const Result<>& outcome);
-  /// Before finish: the call ends in INTERNAL because of this.
+  /// Records the panic that makes the call end with INTERNAL. Call before finish.
   void record_panic(const std::exception_ptr& panic);
 
  private:

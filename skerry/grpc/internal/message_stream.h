@@ -21,7 +21,7 @@ namespace skerry::grpc {
 
 class MessageStream {
  public:
-  /// `encoding` is what messages with the compressed flag are in: the peer's grpc-encoding.
+  /// `encoding` is the peer's grpc-encoding; it applies to messages with the compressed flag.
   MessageStream(std::size_t message_bytes_max, Compression encoding)
       : message_bytes_max_(message_bytes_max), encoding_(encoding), deframer_(message_bytes_max) {}
   virtual ~MessageStream() = default;
@@ -30,13 +30,13 @@ class MessageStream {
 
   /// A message that has arrived already, decompressed; nullopt when more bytes are needed. Valid until the next call.
   Result<std::optional<std::string_view>> buffered_message();
-  /// Takes more bytes from the peer; false at the end of its stream. INTERNAL when that cuts a message in two.
+  /// Reads more bytes from the peer; false at end of stream. INTERNAL if the last message is truncated.
   Task<bool> fill();
-  /// Sends one uncompressed frame (append_message_frame), compressed if the transport was told so.
+  /// Sends one uncompressed frame (append_message_frame), compressing it if the transport is so configured.
   virtual Task<> write_frame(std::string frame) = 0;
 
  protected:
-  /// What has come of messages that nobody has taken.
+  /// Message bytes received but not yet consumed.
   std::size_t buffered_bytes() const { return deframer_.buffered_bytes(); }
   /// The next piece of the peer's body; nullopt at its end.
   virtual Task<std::optional<std::string>> read_chunk() = 0;
@@ -58,9 +58,9 @@ std::string encode_frame(std::string frame, Compression compression);
 
 /// False when the bytes are not a message of that type.
 bool parse_message(google::protobuf::Message& message, std::string_view bytes);
-/// What a message that cannot be parsed fails with: INTERNAL.
+/// The error for an unparsable message: INTERNAL.
 Error unreadable_message(const google::protobuf::Message& type);
-/// What a call fails with whose request is missing: INTERNAL.
+/// The error for a missing request: INTERNAL.
 Error missing_request();
 
 /// Appends the message as one uncompressed frame, with `encoded` merged into it. RESOURCE_EXHAUSTED beyond 2 GiB,
@@ -92,7 +92,7 @@ class StreamReceiver final : public ReceiverEnd<T> {
  public:
   explicit StreamReceiver(std::shared_ptr<MessageStream> stream) : stream_(std::move(stream)) {}
   Task<std::optional<T>> receive() override { return receive_message<T>(*stream_); }
-  // What the peer still sends is discarded when the call ends.
+  // Any further data from the peer is discarded when the call ends.
   void drop() override {}
 
  private:
@@ -103,7 +103,7 @@ template <class T>
 class StreamSender final : public SenderEnd<T> {
  public:
   explicit StreamSender(std::shared_ptr<MessageStream> stream) : stream_(std::move(stream)) {}
-  // Not a coroutine: the message is serialised at once, so that one frame less is needed for each.
+  // Not a coroutine: serialising immediately saves one coroutine frame per message.
   Task<> send(T message) override { return send_merged(std::move(message), {}); }
   Task<> send_merged(T message, std::string_view encoded) override {
     if (ended_) return failed_task(Error::failed_precondition("the stream is closed"));

@@ -17,7 +17,7 @@
 
 namespace skerry::grpc::internal {
 
-/// Lives in the frame of the task that makes the call. One that has begun and not ended when this goes was cancelled.
+/// Lives in the calling task's frame. A call still in flight at destruction counts as cancelled.
 class UntracedCall final : TaskCall, skerry::internal::ContextValue {
  public:
   UntracedCall() : ContextValue(skerry::internal::ValueKind::kCall, static_cast<const TaskCall*>(this)) {}
@@ -27,15 +27,15 @@ class UntracedCall final : TaskCall, skerry::internal::ContextValue {
   }
   bool under_way() const { return under_way_; }
 
-  /// Begins a call, where this process serves the method and the running task's call of it needs no more than this: the
-  /// method then, which outlives the call. Else null, and nothing has happened. Once.
+  /// Begins a call if this process serves the method and this class suffices for the running task's call. Returns the
+  /// method, which outlives the call, or null with no side effects. Call at most once.
   const ServedMethod* begin(const Channel& channel, const Method& method);
-  // After begin() has given a method, one of these:
+  // If begin() returned a method, call one of these:
   void succeed() {
     under_way_ = false;
     handled_ok_.increment();
   }
-  /// The call has failed; gives the error as its caller may see it.
+  /// Marks the call as failed; returns the error to expose to the caller.
   Error fail(const Error& error);
   Error fail(const std::exception_ptr& panic);
 
@@ -46,10 +46,10 @@ class UntracedCall final : TaskCall, skerry::internal::ContextValue {
   const std::shared_ptr<ServerCall>& made() const;
   void cancel();
 
-  /// Since begin().
+  /// Set by begin().
   const ServedMethod* method_ = nullptr;
   bool under_way_ = false;
-  /// Null until somebody asks.
+  /// Created on first use.
   mutable std::unique_ptr<std::shared_ptr<ServerCall>> call_;
   telemetry::Counter handled_ok_;
 };

@@ -48,7 +48,7 @@ Result<> put_parameter(const Descriptor& type, std::string_view path, std::strin
     if (field == nullptr || ++depth > kMaxJsonDepth) return fail(no_such_field(type, path));
     boost::json::value& value = (*object)[field->json_name()];
     if (dot == std::string_view::npos) {
-      // Protobuf takes all other types as strings too.
+      // Protobuf accepts strings for all other types.
       const bool is_true = text == "true";
       const bool is_flag = field->cpp_type() == FieldDescriptor::CPPTYPE_BOOL && (is_true || text == "false");
       boost::json::value scalar = is_flag ? boost::json::value(is_true) : boost::json::value(text);
@@ -69,7 +69,7 @@ Result<> put_parameter(const Descriptor& type, std::string_view path, std::strin
   }
 }
 
-/// Clears what the path sets, so that no value of the body stays where the path has the default.
+/// Clears a field bound by the path, so that the body's value cannot survive when the path holds the default.
 void clear_field(Message& message, std::string_view path) {
   const std::size_t dot = path.find('.');
   const FieldDescriptor* field = find_field(*message.GetDescriptor(), path.substr(0, dot));
@@ -110,12 +110,12 @@ Result<> RestCall::read_body(std::string_view body, Message& message) const {
     set_http_body(*target, content_type_, std::string(body));
     return {};
   }
-  // The type is required: a page of another site can send others without being asked.
+  // Require the JSON content type: a cross-origin page can send other types without a preflight.
   if (!http::is_json(http::media_type_of(request_headers()))) {
     return fail(http::http_error(415, "unsupported content-type; use application/json"));
   }
   if (field == nullptr) return message_from_json(body, message);
-  // Read by itself first, so that it cannot reach beyond its field.
+  // Parse the body on its own first, so that it cannot inject other fields.
   if (const auto value = parse_json_value(body); !value) return fail(value.error());
   return message_from_json(fmt::format("{{\"{}\":{}}}", field->json_name(), body), message);
 }
@@ -127,7 +127,7 @@ Result<std::string> RestCall::request_frame(std::string_view body) const {
   boost::json::object document;
   const Result<http::Query> query = http::Query::parse(query_);
   if (!query) return fail(query.error());
-  // With the whole request as its body there is nothing left for the query.
+  // If the body maps to the whole request, no fields remain for the query.
   if (binding_.rule.body != "*") {
     for (const auto& [name, value] : query->parameters()) {
       if (Result<> put = put_parameter(type, name, value, document); !put) return fail(std::move(put));

@@ -114,7 +114,7 @@ Result<PathTemplate> PathTemplate::parse(std::string_view text) {
     parsed.variables_.push_back(std::move(variable));
   }
   if (!rest.empty() || parsed.segments_ == 0) return fail(malformed());
-  // Behind literal text the verb is literal text itself.
+  // A verb that follows a literal becomes part of that literal.
   if (!parsed.pattern_.ends_with('}') && !parsed.verb_.empty()) {
     parsed.pattern_ += ':' + std::exchange(parsed.verb_, std::string());
   }

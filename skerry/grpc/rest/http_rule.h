@@ -28,9 +28,9 @@ struct HttpRule {
   std::string method;
   /// The path's template: "/v1/{name=shelves/*}:close".
   std::string path;
-  /// The field of the request that the body is; "*" for the whole request; empty where there is no body.
+  /// The request field that the body maps to; "*" for the whole request; empty if there is no body.
   std::string body = {};
-  /// The field of the response that is answered; empty for the whole response.
+  /// The response field to send as the body; empty for the whole response.
   std::string response_body = {};
   friend bool operator==(const HttpRule&, const HttpRule&) = default;
 };
@@ -38,24 +38,24 @@ struct HttpRule {
 /// The rules of a method, the additional bindings after the first.
 std::vector<HttpRule> http_rules(const google::protobuf::MethodDescriptor& method);
 
-/// A template of google.api.HttpRule taken apart: Template = "/" Segments [ ":" Verb ].
+/// A parsed google.api.HttpRule template: Template = "/" Segments [ ":" Verb ].
 class PathTemplate {
  public:
-  /// INVALID_ARGUMENT for what is no template. What is left to http::Router to refuse: names, and what follows "**".
+  /// INVALID_ARGUMENT for a malformed template. http::Router validates names and anything after "**".
   static Result<PathTemplate> parse(std::string_view text);
 
   /// The pattern for http::Router that matches the same paths, whatever their verb.
   const std::string& pattern() const { return pattern_; }
-  /// What the path ends with after a ':', where a variable stands before it.
+  /// The suffix after ':', if it follows a variable.
   const std::string& verb() const { return verb_; }
   /// Whether the path ends with the verb; true without one.
   bool has_verb(std::string_view path) const;
-  /// The fields that variables stand for.
+  /// The fields bound to variables.
   std::vector<std::string> fields() const;
 
   using Values = std::vector<std::pair<std::string, std::string>>;
-  /// The variables' values in a path that the pattern and the verb match. A variable of one segment is decoded whole;
-  /// in others reserved characters stay encoded, so that segments can be told apart.
+  /// Extracts the variables from a path that matches the pattern and verb. Single-segment variables are fully decoded;
+  /// in others, reserved characters stay encoded to preserve segment boundaries.
   Values values(std::string_view path) const;
 
  private:
@@ -66,7 +66,7 @@ class PathTemplate {
     bool is_one_segment;
   };
 
-  /// `name` is what the router calls the first wildcard among them.
+  /// `name` is the router's name for the first wildcard in `segments`.
   void add_segments(std::string_view segments, std::string name);
 
   std::string pattern_;

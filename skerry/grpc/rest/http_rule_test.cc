@@ -19,7 +19,7 @@ TEST(GrpcHttpRule, annotations_are_read_with_their_additional_bindings) {
   EXPECT_EQ(http_rules(*service->method(1)), (std::vector<HttpRule>{{"PUT", "/v1/books/{name}/{pages}", "*"}}));
 }
 
-TEST(GrpcHttpRule, template_gives_a_pattern_for_the_router_and_the_values_of_its_variables) {
+TEST(GrpcHttpRule, template_yields_router_pattern_and_variable_values) {
   struct Case {
     std::string_view text;
     std::string_view pattern;
@@ -45,13 +45,13 @@ TEST(GrpcHttpRule, template_gives_a_pattern_for_the_router_and_the_values_of_its
   }
 }
 
-TEST(GrpcHttpRule, what_is_no_template_is_refused) {
+TEST(GrpcHttpRule, rejects_malformed_template) {
   for (const auto* text : {"", "/", "v1", "/v1/", "/v1/{a", "/v1/{a}b", "/v1//b", ":x"}) {
     EXPECT_FALSE(PathTemplate::parse(text)) << text;
   }
 }
 
-TEST(GrpcHttpRule, verb_is_the_whole_end_of_the_path) {
+TEST(GrpcHttpRule, verb_must_match_entire_suffix) {
   const Result<PathTemplate> parsed = PathTemplate::parse("/v1/{a}:go");
   ASSERT_TRUE(parsed);
   EXPECT_TRUE(parsed->has_verb("/v1/x:go"));

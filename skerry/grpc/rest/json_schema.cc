@@ -12,7 +12,7 @@ using google::protobuf::Descriptor;
 using google::protobuf::EnumDescriptor;
 using google::protobuf::FieldDescriptor;
 
-/// Messages within messages beyond this depth do not become parameters of the query.
+/// Messages nested deeper than this do not become query parameters.
 constexpr std::size_t kQueryDepthMax = 4;
 
 object type_schema(std::string_view type, std::string_view format = {}) {
@@ -80,7 +80,7 @@ boost::json::value JsonSchemas::of_message(const Descriptor& message) {
   if (const object* known = well_known(message.full_name())) return *known;
   const std::string& name = message.full_name();
   if (!schemas_.contains(name)) {
-    // Before its fields, which may be of the same type.
+    // Register the type before its fields, which may be recursive.
     schemas_[name] = nullptr;
     object properties;
     for (int i = 0; i < message.field_count(); ++i) {
@@ -134,7 +134,7 @@ boost::json::value JsonSchemas::of_field(const FieldDescriptor& field) {
   } else {
     made = of_value(field);
   }
-  // Nothing may stand beside a reference.
+  // A $ref must not have sibling keys.
   if (made.as_object().contains("$ref") && comments_.contains(field.full_name())) {
     made = object{{"allOf", array{std::move(made)}}};
   }

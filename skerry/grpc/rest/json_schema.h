@@ -20,22 +20,22 @@ class JsonSchemas {
  public:
   explicit JsonSchemas(Comments comments) : comments_(std::move(comments)) {}
 
-  /// A reference to the message's schema, which is kept for take(); for types with a JSON form of their own the schema.
+  /// Returns a reference to the schema, which is stored for take(). Types with a special JSON form are inlined.
   boost::json::value of_message(const google::protobuf::Descriptor& message);
   boost::json::value of_field(const google::protobuf::FieldDescriptor& field);
 
-  /// The field of a dotted name; a string where there is none.
+  /// The schema of the field at a dotted path; a string schema if there is no such field.
   boost::json::value of_path(const google::protobuf::Descriptor& message, std::string_view path);
 
-  /// What a request takes in its query: all fields but those in the path and what `body` covers, those of inner
-  /// messages by dotted names.
+  /// A request's query parameters: all fields not covered by the path or `body`. Nested fields use dotted
+  /// names.
   boost::json::array query_parameters(const google::protobuf::Descriptor& request,
                                       const std::vector<std::string>& in_path, std::string_view body);
 
   /// Adds the comment of that name as the description.
   void describe(std::string_view name, boost::json::object& target) const;
 
-  /// All schemas that were referred to, by name, and that of errors.
+  /// All referenced schemas by name, plus the error schema.
   boost::json::object take() &&;
 
  private:

@@ -48,7 +48,7 @@ class GrpcRest : public ::testing::Test {
     return send_request(routes_,
                         make_request(std::move(method), std::move(target), {{"content-type", type}}, std::move(body)));
   }
-  /// The book that is answered, as text; else the status.
+  /// Returns the book in the response as text, or else the status.
   std::string book(std::string method, std::string target, std::string body = "") {
     const http::Response response = send(std::move(method), std::move(target), std::move(body));
     return response.status == 200 ? response.body.bytes() : std::to_string(response.status);
@@ -58,7 +58,7 @@ class GrpcRest : public ::testing::Test {
   http::Routes routes_;
 };
 
-/// A book in JSON; what is not there is left out.
+/// A book as JSON, omitting absent fields.
 std::string json_of(std::string_view name, std::string_view pages, std::string_view author = "",
                     std::string_view tags = "[]", std::string_view printed = "", std::string_view shelf = "") {
   std::string text = fmt::format(R"({{"name":"{}","pages":"{}")", name, pages);
@@ -78,7 +78,7 @@ TEST_F(GrpcRest, path_and_query_fill_the_request) {
   EXPECT_EQ(book("GET", "/v1/authors/Ada/first"), R"({"name":"Ada","alive":false})");
 }
 
-TEST_F(GrpcRest, parameters_that_do_not_fit_are_400_and_named) {
+TEST_F(GrpcRest, invalid_parameter_returns_400_with_its_name) {
   for (const auto* query :
        {"colour=red", "pages=many", "author=Ada", "author.age=3", "tags.a=1", "name.a=1", "%zz=1"}) {
     EXPECT_EQ(book("GET", std::string("/v1/books/b?") + query), "400") << query;
@@ -87,13 +87,13 @@ TEST_F(GrpcRest, parameters_that_do_not_fit_are_400_and_named) {
   EXPECT_NE(response.body.bytes().find(R"("field":"author.age")"), std::string::npos) << response.body.bytes();
 }
 
-TEST_F(GrpcRest, the_path_counts_where_the_body_says_otherwise) {
+TEST_F(GrpcRest, path_overrides_body) {
   EXPECT_EQ(book("PUT", "/v1/books/b/0?shelf=ignored", R"({"name": "other", "pages": 5, "tags": ["x"]})"),
             json_of("b", "0", "", R"(["x"])"));
   EXPECT_EQ(book("PUT", "/v1/books/b/1"), json_of("b", "1"));
 }
 
-TEST_F(GrpcRest, verbs_tell_methods_apart_and_a_body_may_be_one_field) {
+TEST_F(GrpcRest, verbs_select_methods_and_body_may_be_one_field) {
   const std::string author = R"({"name":"Ada","alive":false})";
   EXPECT_EQ(book("POST", "/v1/books/a/b%20c:author?pages=3", R"({"name": "Ada"})"),
             json_of("books/a/b c", "3", author));
@@ -113,14 +113,14 @@ TEST_F(GrpcRest, streams_are_arrays) {
   });
 }
 
-TEST_F(GrpcRest, errors_have_the_one_form) {
+TEST_F(GrpcRest, errors_use_standard_format) {
   const http::Response response = send("GET", "/v1/books/none");
   EXPECT_EQ(response.status, 404);
   EXPECT_NE(response.body.bytes().find(R"("code":"NOT_FOUND")"), std::string::npos);
   EXPECT_EQ(send("DELETE", "/v1/books/b").status, 405);
 }
 
-TEST_F(GrpcRest, http_body_is_passed_as_it_is) {
+TEST_F(GrpcRest, http_body_is_passed_unchanged) {
   const http::Response response = send("POST", "/v1/covers/b", std::string("\0\xff", 2), "image/png");
   EXPECT_EQ(response.status, 200);
   EXPECT_EQ(header(response, "content-type"), "image/png");

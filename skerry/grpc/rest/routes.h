@@ -12,24 +12,24 @@
 
 namespace skerry::grpc {
 
-/// What a path calls.
+/// The method that a path maps to.
 struct RestTarget {
   Dispatcher::Entry entry;
   HttpBinding binding;
 };
 
-/// A route with all that it can call: paths that differ in their verbs alone are one route.
+/// A route and its targets. Paths that differ only in their verb share a route.
 struct RestRoute {
   std::string method;
   std::string pattern;
   std::vector<RestTarget> targets;
 
-  /// The target whose verb the path has, before one without a verb; null where there is none.
+  /// Returns the target matching the path's verb, else one without a verb, else null.
   const RestTarget* find(std::string_view path) const;
 };
 
-/// Those of all methods. What http::Routes is to refuse is among them: two routes for what two methods claim, and a
-/// pattern that is none for a malformed template.
+/// Returns the routes of all methods, including invalid ones for http::Routes to reject: duplicates if two methods
+/// claim a route, and an invalid pattern for a malformed template.
 std::vector<RestRoute> rest_routes(const Dispatcher& dispatcher);
 
 }  // namespace skerry::grpc

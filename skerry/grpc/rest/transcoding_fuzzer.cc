@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // JSON transcoding of arbitrary requests: the first line is a path template, the second the target, the rest the body.
-// Whatever they are, the request is refused or becomes a message, and the path's variables are in it.
+// The request must either be rejected or yield a message containing the path variables.
 #include <cstddef>
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Calls that are made to cost the server more than the client.
+// Calls crafted to cost the server more than the client.
 #include "skerry/http/testing/attack.h"
 
 #include <map>
@@ -16,7 +16,7 @@ namespace {
 
 constexpr const char* kMethods[] = {"Echo", "Expand", "Collect"};
 
-/// Runs a test with metrics of its own, and gives how often each limit has bitten.
+/// Runs a test with isolated metrics; returns how often each limit was hit.
 std::map<std::string, double> limits_after(WireBody body) {
   telemetry::Telemetry telemetry({.tracing = false, .log = {.target = telemetry::LogTarget::kNone}});
   Runtime runtime({.workers = 1});
@@ -28,7 +28,7 @@ std::map<std::string, double> limits_after(WireBody body) {
   return http::testing::counts_by_label(telemetry.metrics(), "http_server_limits_total");
 }
 
-TEST(GrpcAttack, a_message_that_is_announced_as_gigabytes_fails_before_it_comes) {
+TEST(GrpcAttack, rejects_huge_declared_length_before_payload_arrives) {
   const auto limits = limits_after([](WireSetup& setup) -> Task<> {
     for (const auto* method : kMethods) {
       WireAnswer answer =
@@ -41,7 +41,7 @@ TEST(GrpcAttack, a_message_that_is_announced_as_gigabytes_fails_before_it_comes)
   EXPECT_EQ(limits, expected);
 }
 
-TEST(GrpcAttack, a_compression_bomb_in_a_message_fails_at_the_limit_and_not_at_its_size) {
+TEST(GrpcAttack, compression_bomb_stops_inflating_at_limit) {
   // 256 MB of zeros, in some 250 KB.
   std::string bomb;
   append_frame(bomb, true, compress(Compression::kGzip, std::string(std::size_t{256} << 20, '\0')));
@@ -99,7 +99,7 @@ TEST(GrpcAttack, a_compression_bomb_fails_at_the_limit_in_every_protocol) {
   EXPECT_EQ(limits, expected);
 }
 
-TEST(GrpcAttack, many_messages_in_a_few_bytes_are_unpacked_one_after_the_other) {
+TEST(GrpcAttack, highly_compressed_messages_are_inflated_incrementally) {
   constexpr std::size_t kMaxBytes = 1 << 20;
   constexpr int kMessages = 50;
   std::string body;
@@ -125,14 +125,14 @@ TEST(GrpcAttack, many_messages_in_a_few_bytes_are_unpacked_one_after_the_other) 
   }
 }
 
-/// Half of a message, as the body of a request that says that more will come.
+/// A partial message in the body of an unfinished request.
 struct HalfMessage {
   std::string_view type;
   const char* method;
   std::string begin;
 };
 
-TEST(GrpcAttack, halves_of_messages_count_as_memory_in_every_protocol) {
+TEST(GrpcAttack, partial_messages_count_as_memory_in_every_protocol) {
   using http::testing::RawConnection;
   constexpr std::size_t kHalfBytes = 500'000;
   const std::string prefix("\0\0\x10\0\0", 5);
@@ -166,7 +166,7 @@ TEST(GrpcAttack, halves_of_messages_count_as_memory_in_every_protocol) {
       {.max_buffered_bytes = 4 * kHalfBytes});
 }
 
-TEST(GrpcAttack, a_flood_of_metadata_is_refused_before_there_is_a_call) {
+TEST(GrpcAttack, rejects_metadata_flood_before_call_starts) {
   const auto limits = limits_after([](WireSetup& setup) -> Task<> {
     http::Request many = setup.grpc_request("Echo", echo_frame("m"));
     for (int i = 0; i < 1100; ++i) co_await many.headers.add("a", "b");
@@ -182,14 +182,14 @@ TEST(GrpcAttack, a_flood_of_metadata_is_refused_before_there_is_a_call) {
   EXPECT_EQ(limits, expected);
 }
 
-TEST(GrpcAttack, frames_that_mean_nothing_fail_their_call_alone) {
+TEST(GrpcAttack, malformed_frames_fail_only_their_call) {
   const std::vector<std::string> bodies{
       std::string("\2\0\0\0\0", 5),                       // an unknown flag
       std::string("\x80\0\0\0\0", 5),                     // gRPC-Web's trailers
-      std::string("\1\0\0\0\1x", 6),                      // compressed, nobody knows how
+      std::string("\1\0\0\0\1x", 6),                      // compressed, but with no encoding
       std::string("\0\0\0\0", 4),                         // half a prefix
       std::string("\0\0\0\0\x09short", 10),               // half a message
-      echo_frame("m") + std::string("\0\0\0\0\1\xff", 6)  // bytes that are no message
+      echo_frame("m") + std::string("\0\0\0\0\1\xff", 6)  // an unparsable message
   };
   limits_after([&](WireSetup& setup) -> Task<> {
     for (const std::string& body : bodies) {
@@ -201,7 +201,7 @@ TEST(GrpcAttack, frames_that_mean_nothing_fail_their_call_alone) {
   });
 }
 
-TEST(GrpcAttack, messages_of_nothing_are_taken_one_after_the_other) {
+TEST(GrpcAttack, empty_messages_are_consumed_incrementally) {
   std::string flood;
   for (int i = 0; i < 100'000; ++i) append_frame(flood, false, "");
   limits_after([&](WireSetup& setup) -> Task<> {

@@ -68,7 +68,7 @@ Result<std::string> GrpcCall::encode_end(const Result<>& outcome, http::Response
     begin(*head, kGrpcContentType);
     return std::string();
   }
-  // "Trailers-Only": the client may repeat the call, having seen nothing of an answer.
+  // "Trailers-Only": the client has seen no part of a response, so it may retry.
   head->headers.add_validated("content-type", kGrpcContentType);
   for (const auto [name, value] : std::exchange(trailers, {})) head->headers.add_validated(name, value);
   return std::string();

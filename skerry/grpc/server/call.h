@@ -19,13 +19,13 @@
 
 namespace skerry::grpc {
 
-/// A body that is one message without a frame: kept up to the limit until all of it is there.
+/// A body holding one unframed message, buffered up to the limit until complete.
 class MessageBody {
  public:
   explicit MessageBody(std::size_t bytes_max) : bytes_max_(bytes_max) {}
-  /// RESOURCE_EXHAUSTED, answered with 413, past the limit.
+  /// Fails with RESOURCE_EXHAUSTED (HTTP 413) above the limit.
   Result<> add(std::string piece);
-  /// The whole, once.
+  /// Returns the whole body, on the first call only.
   std::optional<std::string> take();
   std::size_t size() const { return bytes_ ? bytes_->size() : 0; }
 
@@ -49,31 +49,31 @@ class HttpServerCall : public ServerCall {
   const RequestInfo& info() const { return info_; }
   /// The limit for each request message.
   std::size_t message_bytes_max() const { return message_bytes_max_; }
-  /// What the responses are to be compressed with, if the client accepts that.
+  /// The compression to use for responses, if the client accepts it.
   Compression accepted_compression() const;
 
-  /// The next piece of the request's body as frames; empty while none is whole. There may be more in it: an empty piece
-  /// asks for them.
+  /// Decodes the next request body chunk into frames; empty until one is complete. More frames may be pending: pass an
+  /// empty chunk to get them.
   virtual Result<std::string> decode(std::string piece) { return piece; }
-  /// What is kept of pieces until their messages are whole.
+  /// Bytes buffered for incomplete messages.
   virtual std::size_t undecoded_bytes() const { return 0; }
-  /// The frames that the end of the body completes. More calls give none.
+  /// Returns the frames completed by the end of the body. Later calls return none.
   virtual Result<std::string> decode_end() { return std::string(); }
-  /// A response message, given as an uncompressed frame, as a piece of the body. `head` is the response's, to be added
-  /// to, for the first message, and null after it. What fails has changed nothing.
+  /// Encodes an uncompressed response frame as a body chunk. `head` is the response head to add to for the first
+  /// message, and null afterwards. Has no effect on failure.
   virtual Result<std::string> encode(std::string frame, http::ResponseHead* head) = 0;
-  /// The outcome as the last piece of the body and as trailers. `head` is null if there was a message. Where the body
-  /// cannot say that the call failed, this fails, and the body is to be cut off.
+  /// Encodes the outcome as the last body chunk and trailers. `head` is null if a message was sent. Fails if the body
+  /// cannot express the call's failure; the body must then be aborted.
   virtual Result<std::string> encode_end(const Result<>& outcome, http::ResponseHead* head,
                                          http::Headers& trailers) = 0;
 
  protected:
   const http::Headers& request_headers() const { return headers_; }
-  /// Adds to the head its content type, the method's headers, and how the messages are compressed from now on.
+  /// Adds the content type, the method's headers and the encoding of subsequent messages to `head`.
   void begin(http::ResponseHead& head, std::string_view content_type);
   /// The trailers of gRPC for the outcome.
   http::Headers final_trailers(const Result<>& outcome) const;
-  /// An uncompressed frame as it is sent.
+  /// Encodes an uncompressed frame for sending.
   std::string sent_frame(std::string frame) const { return encode_frame(std::move(frame), sent_compression_); }
 
  private:
@@ -87,7 +87,7 @@ class HttpServerCall : public ServerCall {
   Compression sent_compression_ = Compression::kIdentity;
 };
 
-/// gRPC itself (PROTOCOL-HTTP2): frames as they are, the outcome in the trailers.
+/// Native gRPC (PROTOCOL-HTTP2): frames pass through unchanged and the status goes in the trailers.
 class GrpcCall final : public HttpServerCall {
  public:
   using HttpServerCall::HttpServerCall;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads arbitrary bodies as calls by gRPC-Web, Connect and JSON, whole and in pieces, and demands the same frames; then
-// answers with what came. The first three bytes choose the protocol, the method and the size of the pieces.
+// Decodes arbitrary bodies as gRPC-Web, Connect and JSON calls, whole and in chunks, requires identical frames, then
+// echoes them. The first three bytes select the protocol, method and chunk size.
 #include <boost/json/value.hpp>
 
 #include <array>
@@ -39,7 +39,7 @@ std::shared_ptr<HttpServerCall> call_of(std::string_view type, const MethodDefin
   return make_call(parse_content_type(type), &method, request, {.receive_message_bytes_max = kFuzzMessageBytesMax});
 }
 
-/// The frames of the body; nullopt where it is refused.
+/// The frames of the body; nullopt if it is rejected.
 std::optional<std::string> frames_of(HttpServerCall& call, std::string_view body, std::size_t step) {
   std::string frames;
   for (std::size_t at = 0; at < body.size(); at += step) {

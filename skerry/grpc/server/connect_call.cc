@@ -69,10 +69,10 @@ ConnectError connect_error(const Error& error) {
   return described;
 }
 
-/// The table of the protocol differs from ours in one code.
+/// Connect's status mapping differs from ours in one code.
 int connect_status(Code code) { return code == Code::kFailedPrecondition ? 400 : http_status(code); }
 
-/// A unary response has no place for trailers but its headers.
+/// A unary response carries its trailers as headers.
 void write_trailers(http::Headers& headers, const Metadata& trailers) {
   Metadata prefixed;
   for (const auto& [key, value] : trailers) prefixed.add("trailer-" + key, value);

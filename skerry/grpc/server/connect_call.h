@@ -13,7 +13,7 @@
 
 namespace skerry::grpc {
 
-/// The field by which a client says that it speaks Connect.
+/// The header that identifies a Connect client.
 inline constexpr std::string_view kConnectVersionField = "connect-protocol-version";
 
 class ConnectUnaryCall final : public HttpServerCall {
@@ -49,8 +49,8 @@ class ConnectStreamCall final : public HttpServerCall {
   FrameFormat format_;
 };
 
-/// Turns the GET request of a unary call, whose message is in the query, into the POST that it stands for.
-/// INVALID_ARGUMENT when the parameters `encoding` and `message` are not there, or are malformed.
+/// Converts a unary GET request, whose message is in the query, to the equivalent POST. INVALID_ARGUMENT if the
+/// `encoding` or `message` parameter is missing or malformed.
 Result<> make_post(http::Request& request);
 
 }  // namespace skerry::grpc

@@ -144,7 +144,7 @@ TEST(GrpcServerConnect, streams_end_with_their_outcome_in_json) {
   });
 }
 
-TEST(GrpcServerConnect, bodies_are_compressed_both_ways_and_a_bomb_is_not_unfolded) {
+TEST(GrpcServerConnect, compresses_both_ways_and_rejects_compression_bomb) {
   run_wire_test(
       [](WireSetup& setup) -> Task<> {
         const auto zipped = [&](std::string_view method, std::string_view type, std::string body) {
@@ -193,7 +193,7 @@ TEST(GrpcServerConnect, deadline_is_in_milliseconds) {
   });
 }
 
-TEST(GrpcServerConnect, unary_calls_and_streams_are_not_taken_for_each_other) {
+TEST(GrpcServerConnect, rejects_unary_and_streaming_mismatch) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     for (const auto& [method, type] : {std::pair("Echo", "application/connect+json"), {"Expand", "application/json"}}) {
       const WireAnswer answer = co_await exchange_wire(*setup.http1, connect_request(setup, method, type, "{}"));

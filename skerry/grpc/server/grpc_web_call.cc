@@ -19,7 +19,7 @@ Result<std::string> Base64Reader::feed(std::string_view text) {
   const std::string_view quads = std::string_view(rest_).substr(0, rest_.size() / kQuad * kQuad);
   std::string bytes;
   for (std::size_t at = 0; at < quads.size();) {
-    // Padding ends what can be decoded at once.
+    // Each decoding step must stop after padding.
     const std::size_t padding = quads.find('=', at);
     const std::size_t end = padding == std::string_view::npos ? quads.size() : (padding / kQuad + 1) * kQuad;
     const std::optional<std::string> part = base64_decode(quads.substr(at, end - at));

@@ -13,12 +13,12 @@
 
 namespace skerry::grpc {
 
-/// Base64 that comes in pieces cut anywhere, and may be padded after every four characters.
+/// Incremental base64 decoder. Input may be split anywhere, and any four-character group may be padded.
 class Base64Reader {
  public:
-  /// The bytes that are complete. INTERNAL for what is not base64.
+  /// Returns the fully decoded bytes. INTERNAL for invalid base64.
   Result<std::string> feed(std::string_view text);
-  /// INTERNAL when the text ended inside of four characters.
+  /// INTERNAL if the input ended inside a four-character group.
   Result<> finish() const;
 
  private:

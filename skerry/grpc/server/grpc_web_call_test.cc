@@ -21,7 +21,7 @@ http::Request web_request(const WireSetup& setup, std::string_view method, std::
   return request;
 }
 
-/// A body as a page takes it apart: the messages, and the trailers as they are written.
+/// A body as a browser client parses it: the messages and the raw trailers.
 struct WebBody {
   std::vector<std::string> messages;
   std::string trailers;
@@ -125,7 +125,7 @@ Task<std::string> status_line(http::Client& client, http::Request request) {
   co_return trailers.substr(0, trailers.find('\r'));
 }
 
-TEST(GrpcServerWeb, limits_deadlines_and_malformed_bodies_are_those_of_grpc) {
+TEST(GrpcServerWeb, handles_limits_deadlines_and_malformed_bodies_like_grpc) {
   run_wire_test(
       [](WireSetup& setup) -> Task<> {
         const std::string large = echo_frame(std::string(2000, 'x'));
@@ -146,7 +146,7 @@ TEST(GrpcServerWeb, limits_deadlines_and_malformed_bodies_are_those_of_grpc) {
       {.receive_message_bytes_max = 1000});
 }
 
-TEST(GrpcServerWeb, base64_is_read_however_it_is_cut) {
+TEST(GrpcServerWeb, decodes_base64_for_any_chunking) {
   const std::string text = base64_encode("a") + base64_encode("bcd") + base64_encode("efgh");
   for (std::size_t step = 1; step <= text.size(); ++step) {
     Base64Reader reader;
@@ -161,7 +161,7 @@ TEST(GrpcServerWeb, base64_is_read_however_it_is_cut) {
   EXPECT_FALSE(Base64Reader().feed("Y=Jj"));
 }
 
-TEST(GrpcServerWeb, pages_of_other_origins_are_let_in_by_the_middleware_of_the_routes) {
+TEST(GrpcServerWeb, route_middleware_allows_cross_origin_requests) {
   constexpr std::string_view kShop = "https://shop.example";
   constexpr std::string_view kPath = "/skerry.testing.EchoService/Echo";
   Server grpc;

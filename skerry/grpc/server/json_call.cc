@@ -14,7 +14,7 @@ bool streams_responses(MethodKind kind) {
   return kind == MethodKind::kServerStream || kind == MethodKind::kBidirectional;
 }
 
-/// The time of a call is written as in gRPC; messages are not compressed.
+/// The timeout uses gRPC's format; messages are not compressed.
 constexpr CallFields kJsonFields{"grpc-timeout", parse_timeout, "", ""};
 
 }  // namespace
@@ -70,7 +70,7 @@ Result<std::string> JsonCall::encode(std::string frame, http::ResponseHead* head
       return fail(std::move(typed));
     }
     write_metadata(head->headers, headers());
-    // A unary method has ended, so that its trailers can still be headers.
+    // A unary method has already finished, so its trailers can be sent as headers.
     if (!streams) write_metadata(head->headers, trailers());
   }
   if (!streams) return std::move(message->text);

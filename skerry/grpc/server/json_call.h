@@ -23,12 +23,12 @@ class JsonCall : public HttpServerCall {
   Result<std::string> encode_end(const Result<>& outcome, http::ResponseHead* head, http::Headers& trailers) override;
 
  protected:
-  /// A response message as it is answered.
+  /// A serialised response message.
   struct Text {
     std::string text;
     std::string content_type = "application/json";
   };
-  /// What a request or an element of the array means, as a frame.
+  /// Converts a request or an array element to a frame.
   virtual Result<std::string> request_frame(std::string_view text) const;
   virtual Result<Text> response_text(std::string_view frame) const;
   const MethodDefinition& definition() const { return definition_; }

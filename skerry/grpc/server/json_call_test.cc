@@ -10,7 +10,7 @@ http::Request json_request(const WireSetup& setup, std::string_view method, std:
   return request;
 }
 
-TEST(GrpcServerJson, unary_method_answers_json_over_both_versions_of_http) {
+TEST(GrpcServerJson, unary_method_returns_json_over_http1_and_http2) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     for (http::Client* client : {setup.http1, setup.http2}) {
       WireAnswer answer = co_await exchange_wire(*client, json_request(setup, "Echo", R"({"text": "hello"})"));
@@ -21,7 +21,7 @@ TEST(GrpcServerJson, unary_method_answers_json_over_both_versions_of_http) {
   });
 }
 
-TEST(GrpcServerJson, error_has_its_http_status_and_the_one_error_form) {
+TEST(GrpcServerJson, error_has_http_status_and_standard_format) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     WireAnswer answer =
         co_await exchange_wire(*setup.http1, json_request(setup, "Echo", R"({"text": "no u9", "failCode": 5})"));
@@ -62,7 +62,7 @@ TEST(GrpcServerJson, streams_are_arrays) {
   });
 }
 
-TEST(GrpcServerJson, a_stream_that_fails_has_a_status_before_its_first_message_and_is_cut_off_after_it) {
+TEST(GrpcServerJson, stream_failure_sets_status_before_first_message_and_aborts_after) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     for (http::Client* client : {setup.http1, setup.http2}) {
       WireAnswer answer =
@@ -78,7 +78,7 @@ TEST(GrpcServerJson, a_stream_that_fails_has_a_status_before_its_first_message_a
   });
 }
 
-TEST(GrpcServerJson, unknown_paths_and_methods_are_told_apart) {
+TEST(GrpcServerJson, distinguishes_unknown_paths_from_unknown_methods) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     WireAnswer answer = co_await exchange_wire(*setup.http1, json_request(setup, "Nothing", "{}"));
     EXPECT_EQ(answer.status, 404);
@@ -99,7 +99,7 @@ TEST(GrpcServerJson, body_over_the_limit_is_413) {
       {.receive_message_bytes_max = 1000});
 }
 
-TEST(GrpcServerJson, panic_is_500_and_the_service_goes_on) {
+TEST(GrpcServerJson, panic_returns_500_and_service_survives) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     WireAnswer answer = co_await exchange_wire(*setup.http1, json_request(setup, "Echo", R"({"panic": true})"));
     EXPECT_EQ(answer.status, 500);

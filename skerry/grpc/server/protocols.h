@@ -11,11 +11,11 @@
 
 namespace skerry::grpc {
 
-/// Whether the request is one of Connect, whose unary calls share their content types with others.
+/// Whether this is a Connect request. Unary Connect calls share their content types with other protocols.
 bool speaks_connect(ContentType type, const http::Request& request);
 
-/// The call in the protocol of the request's content type, made of its head. `definition` outlives the call, and is
-/// null in gRPC for a method that is not there. Precondition: the type is not Protocol::kNone.
+/// Creates a call from the request head, in the protocol of its content type. `definition` must outlive the call; it is
+/// null for an unknown gRPC method. Precondition: the type is not Protocol::kNone.
 std::shared_ptr<HttpServerCall> make_call(ContentType type, const MethodDefinition* definition, http::Request& request,
                                           const ServerOptions& options);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Many calls that end before their time, and trailers that are not what they should be.
+// Floods of aborted calls, and invalid trailers.
 #include <vector>
 
 #include "skerry/async/scope.h"
@@ -19,7 +19,7 @@ using testing::EchoRequest;
 using testing::EchoResponse;
 using testing::EchoService;
 
-/// More than the server takes at once on a connection.
+/// Exceeds the server's per-connection concurrency limit.
 constexpr int kStorm = 1000;
 
 EchoRequest endless_request() {
@@ -36,7 +36,7 @@ Task<> expect_calm(WireSetup& setup, EchoService& client) {
   EXPECT_EQ(response.text(), "still here");
 }
 
-TEST(GrpcStorm, calls_that_run_out_of_time_leave_nothing_behind) {
+TEST(GrpcStorm, timed_out_calls_do_not_leak) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     auto client = make_client<EchoService>(Channel::create(setup.authority));
     int late = 0;
@@ -54,7 +54,7 @@ TEST(GrpcStorm, calls_that_run_out_of_time_leave_nothing_behind) {
   });
 }
 
-TEST(GrpcStorm, streams_that_are_given_up_leave_nothing_behind) {
+TEST(GrpcStorm, abandoned_streams_do_not_leak) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     auto client = make_client<EchoService>(Channel::create(setup.authority));
     for (int round = 0; round < 10; ++round) {
@@ -73,7 +73,7 @@ TEST(GrpcStorm, streams_that_are_given_up_leave_nothing_behind) {
   });
 }
 
-TEST(GrpcStorm, client_that_resets_more_than_the_server_bears_goes_on_over_a_new_connection) {
+TEST(GrpcStorm, client_reconnects_after_exceeding_reset_limit) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     auto client = make_client<EchoService>(Channel::create(setup.authority));
     for (int round = 0; round < 30; ++round) {
@@ -85,13 +85,13 @@ TEST(GrpcStorm, client_that_resets_more_than_the_server_bears_goes_on_over_a_new
         scope.cancel();
       }).result();
     }
-    // This one may meet the end of the old connection.
+    // This call may race with the old connection closing.
     (void)co_await client->Echo(echo_request("m")).result();
     co_await expect_calm(setup, *client);
   });
 }
 
-TEST(GrpcStorm, trailers_of_a_request_mean_nothing_and_are_limited_like_its_head) {
+TEST(GrpcStorm, request_trailers_are_ignored_and_limited_like_headers) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     http::Headers harmless;
     for (const auto* name : {"grpc-status", "grpc-timeout", "grpc-encoding", "x-echo"}) {
@@ -114,7 +114,7 @@ TEST(GrpcStorm, trailers_of_a_request_mean_nothing_and_are_limited_like_its_head
   });
 }
 
-TEST(GrpcStorm, trailers_of_a_server_that_are_too_many_fail_the_call) {
+TEST(GrpcStorm, too_many_response_trailers_fail_the_call) {
   Runtime runtime({.workers = 1});
   const Result<> outcome = runtime.run([]() -> Task<> {
     http::Server server([](http::Request) -> Task<http::Response> {

@@ -6,7 +6,7 @@
 namespace skerry::grpc {
 namespace {
 
-/// The two bodies of one call. The method and what it started may hold it longer than the call lasts.
+/// A call's request and response bodies. The method and its tasks may hold this after the call ends.
 class ServerStream final : public MessageStream {
  public:
   ServerStream(std::shared_ptr<HttpServerCall> call, http::Body body, http::BodyWriter writer)
@@ -27,7 +27,7 @@ class ServerStream final : public MessageStream {
     return writer_.write(*std::move(piece));
   }
 
-  /// Ends the response with the call's outcome; gives the last piece of its body.
+  /// Ends the response with the call's outcome; returns the last body chunk.
   Result<std::string> finish(const Result<>& outcome) {
     over_ = true;
     http::Headers trailers;
@@ -39,7 +39,7 @@ class ServerStream final : public MessageStream {
  private:
   Task<std::optional<std::string>> read_chunk() override {
     if (over_) co_await Error::cancelled("the call has already ended");
-    // What is left of the last piece comes first.
+    // Drain the rest of the previous chunk first.
     std::optional<std::string> piece(std::in_place);
     while (true) {
       const bool ended = !piece;
@@ -57,7 +57,7 @@ class ServerStream final : public MessageStream {
   std::shared_ptr<HttpServerCall> call_;
   http::Body body_;
   http::BodyWriter writer_;
-  /// Of messages that are not complete, as the body was told.
+  /// Bytes of incomplete messages, as last reported to body_.
   std::size_t kept_bytes_ = 0;
   bool begun_ = false;
   bool over_ = false;

@@ -11,7 +11,7 @@
 
 namespace skerry::grpc {
 
-/// A response whose body are the messages that the method sends, and whose end states its outcome.
+/// A response that streams the method's messages and ends with its status.
 http::Response stream_response(std::shared_ptr<const Dispatcher> dispatcher, Dispatcher::Entry entry,
                                std::shared_ptr<HttpServerCall> call, http::Body body);
 

@@ -57,7 +57,7 @@ TEST(GrpcServerWire, unknown_methods_and_services_are_unimplemented) {
   });
 }
 
-TEST(GrpcServerWire, other_content_types_methods_and_versions_are_refused_by_http_status) {
+TEST(GrpcServerWire, rejects_other_content_types_methods_and_versions_with_http_status) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     http::Request text = setup.grpc_request("Echo", echo_frame("m"));
     EXPECT_TRUE(text.headers.set("content-type", "text/plain"));
@@ -102,7 +102,7 @@ TEST(GrpcServerWire, message_over_the_limit_is_resource_exhausted) {
       {.receive_message_bytes_max = 1000});
 }
 
-TEST(GrpcServerWire, compressed_requests_are_read_and_a_bomb_is_not) {
+TEST(GrpcServerWire, accepts_compressed_requests_and_rejects_compression_bomb) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     for (const auto compression : {Compression::kGzip, Compression::kDeflate}) {
       EchoRequest request;
@@ -182,7 +182,7 @@ TEST(GrpcServerWire, server_enforces_the_deadline_by_itself) {
   });
 }
 
-TEST(GrpcServerWire, malformed_timeout_is_internal_and_an_endless_one_is_none) {
+TEST(GrpcServerWire, malformed_timeout_is_internal_and_huge_timeout_is_ignored) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     http::Request bad = setup.grpc_request("Echo", echo_frame("m"));
     EXPECT_TRUE(bad.headers.add("grpc-timeout", "1x"));
@@ -196,7 +196,7 @@ TEST(GrpcServerWire, malformed_timeout_is_internal_and_an_endless_one_is_none) {
   });
 }
 
-TEST(GrpcServerWire, binary_metadata_travels_as_base64) {
+TEST(GrpcServerWire, binary_metadata_is_sent_as_base64) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     for (const auto* method : {"Echo", "Expand"}) {
       http::Request call = setup.grpc_request(method, echo_frame("m"));
@@ -228,7 +228,7 @@ TEST(GrpcServerWire, stream_sends_each_message_in_a_frame_and_the_status_after_t
   });
 }
 
-TEST(GrpcServerWire, client_that_goes_cancels_the_method) {
+TEST(GrpcServerWire, client_abort_cancels_the_method) {
   run_wire_test([](WireSetup& setup) -> Task<> {
     EchoRequest request;
     request.set_delay_ms(60'000);

@@ -9,7 +9,7 @@
 namespace skerry::testing {
 namespace {
 
-// Does what the request asks for before it is answered.
+// Performs the requested actions before the response is sent.
 Task<> obey(EchoRequest& request) {
   if (request.delay_ms() > 0) co_await sleep(std::chrono::milliseconds(request.delay_ms()));
   if (request.panic()) panic("the request asked for it");

@@ -21,10 +21,10 @@ class EchoImplementation final : public EchoService {
   Task<EchoResponse> Collect(grpc::Receiver<EchoRequest> requests) override;
   Task<> Chat(grpc::Receiver<EchoRequest> requests, grpc::Sender<EchoResponse> responses) override;
 
-  /// Calls that began, and calls that run now.
+  /// The number of calls started, and currently running.
   int started() const { return started_.load(); }
   int running() const { return running_.load(); }
-  /// The time that the last call had when it began; negative without a deadline.
+  /// The time remaining when the last call started; negative without a deadline.
   std::chrono::nanoseconds last_time_left() const { return std::chrono::nanoseconds(last_time_left_.load()); }
   /// The baggage header of the last call.
   std::string last_baggage() const;

@@ -18,7 +18,7 @@
 
 namespace skerry::grpc {
 
-/// A server of the test service, and clients that know nothing of gRPC.
+/// A server for the test service, and plain HTTP clients.
 struct WireSetup {
   std::string authority;
   http::Client* http1;
@@ -64,14 +64,14 @@ inline void run_wire_test(WireBody body, ServerOptions options = {}) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-/// What came back, complete.
+/// A complete response.
 struct WireAnswer {
   int status = 0;
   http::Headers headers;
   std::string body;
   http::Headers trailers;
 
-  /// The trailer, or the header where it is there instead.
+  /// Returns the trailer, falling back to the header of that name.
   std::string field(std::string_view name) const {
     return std::string(trailers.get(name).value_or(headers.get(name).value_or("")));
   }

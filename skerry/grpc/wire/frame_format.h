@@ -15,7 +15,7 @@ namespace skerry::grpc {
 
 class FrameFormat {
  public:
-  /// `encoding` is what compressed requests are in.
+  /// `encoding` applies to compressed requests.
   FrameFormat(const MethodDefinition& definition, MessageFormat format, Compression encoding,
               std::size_t message_bytes_max)
       : definition_(definition),
@@ -24,15 +24,15 @@ class FrameFormat {
         message_bytes_max_(message_bytes_max),
         json_(message_bytes_max) {}
 
-  /// The frames in the next piece of a body. Where they are translated: those that it completes, no longer compressed,
-  /// with the errors of Deframer and frame_from_json. A few bytes may be many large messages then: beyond one of the
-  /// largest the rest waits for the next call, which may be with an empty piece.
+  /// Returns the frames in the next body chunk. When transcoding, returns the completed frames, decompressed, or an
+  /// error from Deframer or frame_from_json. A few bytes may then expand to many large messages: once the output
+  /// exceeds the message size limit, the rest waits for the next call, which may pass an empty chunk.
   Result<std::string> read(std::string piece);
-  /// What the end of the body means: INTERNAL when it cuts a message in two.
+  /// Call at the end of the body. INTERNAL if the last message is truncated.
   Result<> finish() const { return json_.finish(); }
-  /// What has come and is not in a frame that was given.
+  /// Bytes received but not yet returned in a frame.
   std::size_t buffered_bytes() const { return json_.buffered_bytes(); }
-  /// A response's frame, which is not compressed.
+  /// Converts an uncompressed response frame.
   Result<std::string> write(std::string frame) const;
 
  private:

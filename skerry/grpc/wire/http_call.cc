@@ -9,19 +9,19 @@
 namespace skerry::grpc {
 namespace {
 
-/// A longer time limit is none: nobody waits for a year, and sums with it must not overflow.
+/// Timeouts over a year are treated as unlimited, so that deadline arithmetic cannot overflow.
 constexpr std::chrono::hours kTimeoutMax{24 * 365};
 
-// Fields of which W3C Trace Context and Baggage have their own meaning: not for the methods.
+// W3C Trace Context and Baggage headers, which are not exposed to methods.
 bool is_propagation_field(std::string_view name) {
   return name == "traceparent" || name == "tracestate" || name == "baggage";
 }
 
-// Written as they are: the name is ours and the value is printable.
+// No validation needed: the name is ours and the value is printable.
 void add_status(http::Headers& trailers, const Error& error) {
   trailers.add_validated("grpc-status", status_text(error.code()));
   if (!error.message().empty()) {
-    // Blanks at the ends would not survive as a field's value, so they are escaped too.
+    // Leading and trailing spaces would be stripped from a header value, so escape them too.
     std::string text = encode_status_message(error.message());
     if (text.starts_with(' ')) text.replace(0, 1, "%20");
     if (text.ends_with(' ')) text.replace(text.size() - 1, 1, "%20");
@@ -77,7 +77,7 @@ Metadata read_metadata(const http::Headers& headers) {
 
 void write_metadata(http::Headers& headers, const Metadata& metadata) {
   for (const auto& [key, value] : metadata) {
-    // Not refused: check_metadata allows less than a header field does.
+    // Cannot fail: check_metadata is stricter than header validation.
     (void)headers.add(key, encode_metadata_value(key, value));
   }
 }

@@ -20,27 +20,27 @@ namespace skerry::grpc {
 
 inline constexpr std::string_view kGrpcContentType = "application/grpc";
 
-/// The fields in which a protocol says what RequestInfo has.
+/// The protocol-specific headers from which RequestInfo is read.
 struct CallFields {
   std::string_view timeout;
   std::optional<std::chrono::nanoseconds> (*parse_timeout)(std::string_view text);
   std::string_view encoding;
   std::string_view accept_encoding;
-  /// What a call with a malformed timeout fails with.
+  /// The error code for a malformed timeout.
   Code malformed_code = Code::kInvalidArgument;
 };
 inline constexpr CallFields kGrpcFields{"grpc-timeout", parse_timeout, "grpc-encoding", "grpc-accept-encoding",
                                         Code::kInternal};
 
-/// What the head of a request says, beside its metadata.
+/// Information from the request headers, other than metadata.
 struct RequestInfo {
-  /// The call's time; nullopt without a limit.
+  /// The call's timeout; nullopt if unlimited.
   std::optional<std::chrono::nanoseconds> timeout;
-  /// What compressed messages are in.
+  /// The encoding of compressed messages.
   Compression encoding = Compression::kIdentity;
   /// Why the call cannot be served: a timeout or an encoding that is not understood.
   std::optional<Error> problem;
-  /// What the client can read, as its header says. Valid as long as the headers.
+  /// The encodings that the client accepts. Valid as long as the headers.
   std::string_view accept_encoding;
   /// W3C Trace Context. Valid as long as the headers.
   std::string_view traceparent;
@@ -58,13 +58,13 @@ Metadata read_metadata(const http::Headers& headers);
 /// Adds metadata as header fields. Precondition: check_metadata accepts it.
 void write_metadata(http::Headers& headers, const Metadata& metadata);
 
-/// The trailers that state the outcome, and the call's own.
+/// The status trailers plus the call's own trailers.
 http::Headers response_trailers(const Result<>& outcome, const Metadata& metadata);
 
-/// The outcome that a response states, by its trailers or, where it has no body, by its headers.
+/// Reads a response's status from its trailers, or from its headers if it has no body.
 Result<> read_outcome(int http_status, const http::Headers& headers, const http::Headers& trailers);
 
-/// The task within the time that the client gives.
+/// Runs the task under the client's timeout.
 Task<> within_timeout(const RequestInfo& info, Task<> task);
 
 }  // namespace skerry::grpc

@@ -26,14 +26,14 @@ TEST(GrpcHttpCall, request_info_is_read_from_the_head) {
   EXPECT_FALSE(info.remote_span().valid());
 }
 
-TEST(GrpcHttpCall, defaults_are_no_time_limit_and_no_compression) {
+TEST(GrpcHttpCall, defaults_to_no_timeout_and_no_compression) {
   const RequestInfo info = read_request_info({});
   EXPECT_EQ(info.timeout, std::nullopt);
   EXPECT_FALSE(info.problem);
   EXPECT_EQ(info.encoding, Compression::kIdentity);
 }
 
-TEST(GrpcHttpCall, malformed_timeout_and_unknown_encoding_are_why_a_call_is_not_served) {
+TEST(GrpcHttpCall, rejects_malformed_timeout_and_unknown_encoding) {
   const http::Headers timeout = headers_of({{"grpc-timeout", "soon"}});
   EXPECT_EQ(read_request_info(timeout).problem, Error::internal("malformed grpc-timeout"));
   const http::Headers encoding = headers_of({{"grpc-encoding", "snappy"}});
@@ -52,7 +52,7 @@ TEST(GrpcHttpCall, callers_span_is_read_from_traceparent) {
   EXPECT_FALSE(read_request_info(broken).remote_span().valid());
 }
 
-TEST(GrpcHttpCall, metadata_leaves_out_what_belongs_to_the_protocols) {
+TEST(GrpcHttpCall, metadata_excludes_protocol_headers) {
   const http::Headers headers = headers_of({{"grpc-timeout", "1S"},
                                             {"content-type", "application/grpc"},
                                             {"traceparent", "x"},
@@ -62,7 +62,7 @@ TEST(GrpcHttpCall, metadata_leaves_out_what_belongs_to_the_protocols) {
   EXPECT_EQ(read_metadata(headers), (Metadata{{"x-user", "u1"}, {"blob-bin", std::string("\0\xff", 2)}}));
 }
 
-TEST(GrpcHttpCall, outcome_survives_the_way_through_the_trailers) {
+TEST(GrpcHttpCall, outcome_round_trips_through_trailers) {
   const Error error = Error::aborted("  100%\n\xc3\xbc ").with_detail("sku", "a");
   const http::Headers trailers = response_trailers(fail(error), Metadata{{"x", "1"}});
   EXPECT_EQ(trailers.get("x"), "1");
@@ -72,7 +72,7 @@ TEST(GrpcHttpCall, outcome_survives_the_way_through_the_trailers) {
   EXPECT_TRUE(read_outcome(200, {}, response_trailers({}, {})));
 }
 
-TEST(GrpcHttpCall, outcome_may_be_in_the_only_header_block) {
+TEST(GrpcHttpCall, reads_outcome_from_trailers_only_response) {
   const http::Headers headers = headers_of({{"grpc-status", "7"}, {"grpc-message", "no"}});
   const auto outcome = read_outcome(200, headers, {});
   ASSERT_FALSE(outcome);

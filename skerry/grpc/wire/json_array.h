@@ -18,12 +18,12 @@ class JsonArrayReader {
  public:
   explicit JsonArrayReader(std::size_t element_bytes_max) : element_bytes_max_(element_bytes_max) {}
 
-  /// The elements that the piece completes, as they are written. What is wrong within one is left to who reads it.
-  /// INVALID_ARGUMENT for what is no array, RESOURCE_EXHAUSTED for an element over the limit.
+  /// Returns the raw elements completed by this chunk; the caller validates their contents. INVALID_ARGUMENT if the
+  /// input is not an array, RESOURCE_EXHAUSTED for an element over the limit.
   Result<std::vector<std::string>> feed(std::string_view piece);
   /// INVALID_ARGUMENT when the array is not closed.
   Result<> finish() const;
-  /// Of an element that is not complete.
+  /// Bytes buffered for an incomplete element.
   std::size_t buffered_bytes() const { return element_.size(); }
 
  private:

@@ -10,7 +10,7 @@ using Elements = std::vector<std::string>;
 
 constexpr std::size_t kElementLimit = 20;
 
-// The elements, or nothing where the text is refused; fed in pieces of `step` characters.
+// Feeds the text in chunks of `step` characters; returns the elements, or nullopt if it is rejected.
 std::optional<Elements> cut(std::string_view text, std::size_t step) {
   JsonArrayReader reader(kElementLimit);
   Elements all;
@@ -23,7 +23,7 @@ std::optional<Elements> cut(std::string_view text, std::size_t step) {
   return all;
 }
 
-TEST(GrpcJsonArray, elements_are_cut_wherever_the_pieces_end) {
+TEST(GrpcJsonArray, splits_elements_for_any_chunking) {
   const std::string_view text = R"( [{"a":[1,2]} , "],\"[" ,{"b":{}},3] )";
   for (std::size_t step = 1; step <= text.size(); ++step) {
     EXPECT_EQ(cut(text, step), (Elements{R"({"a":[1,2]} )", R"("],\"[" )", R"({"b":{}})", "3"})) << step;
@@ -31,13 +31,13 @@ TEST(GrpcJsonArray, elements_are_cut_wherever_the_pieces_end) {
   EXPECT_EQ(cut("[ ]", 1), Elements());
 }
 
-TEST(GrpcJsonArray, an_element_is_there_before_the_next_begins) {
+TEST(GrpcJsonArray, yields_element_before_next_begins) {
   JsonArrayReader reader(kElementLimit);
   EXPECT_EQ(reader.feed("[{},"), Elements{"{}"});
   EXPECT_EQ(reader.feed("{"), Elements());
 }
 
-TEST(GrpcJsonArray, what_is_no_closed_array_or_too_large_is_refused) {
+TEST(GrpcJsonArray, rejects_malformed_unclosed_or_oversized_input) {
   for (const auto* text : {"", "{}", "[", "[{}", "[{}] x", "[\"]", "[123456789012345678901]"}) {
     EXPECT_EQ(cut(text, 1), std::nullopt) << text;
   }

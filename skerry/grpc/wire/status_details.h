@@ -21,7 +21,7 @@ namespace skerry::grpc::internal {
 
 /// The domain of ErrorInfo when the error itself has no detail "domain".
 inline constexpr std::string_view kErrorDomain = "skerry";
-/// More details than this are not read from a peer.
+/// Maximum number of details read from a peer.
 inline constexpr std::size_t kStatusDetailsMax = 64;
 
 /// A message in google.protobuf.Any: the name of its type, and its bytes.
@@ -30,11 +30,11 @@ struct StatusDetail {
   std::string value;
 };
 
-/// The error's details become the metadata of one ErrorInfo, in order. The details "reason" and "domain" also fill the
-/// fields of that name, which are otherwise the code's name and kErrorDomain. What retry_after() says of the error is a
-/// RetryInfo as well. Empty for an error without details.
+/// The error's details become the metadata of one ErrorInfo, in order. "reason" and "domain" also fill the fields of
+/// those names, which default to the code's name and kErrorDomain. The retry_after() delay is also emitted as a
+/// RetryInfo. Empty for an error without details.
 std::vector<StatusDetail> status_details(const Error& error);
-/// google.rpc.Status with them.
+/// Serialises a google.rpc.Status with those details.
 std::string serialize_status(const Error& error, std::string_view message);
 
 /// The details in a google.rpc.Status from a peer: the metadata of an ErrorInfo, before them "reason" and "domain" when

@@ -14,7 +14,7 @@
 namespace skerry::net {
 namespace {
 
-/// Tells one file from another that has taken its name.
+/// Distinguishes a file from a replacement at the same path.
 using FileId = std::pair<dev_t, ino_t>;
 
 std::optional<FileId> file_id(const std::string& path) {
@@ -28,7 +28,7 @@ struct SocketFile {
   std::string path;
   std::string lock_path;
   UniqueFd lock;
-  /// Set when the file is there.
+  /// Set once the file exists.
   std::optional<FileId> id;
 
   SocketFile() = default;
@@ -52,7 +52,7 @@ Result<UniqueFd> take_lock(const Address& address, const std::string& lock_path)
     if (!lock) return fail(system_error(errno, "cannot listen on " + address.to_string() + ": " + lock_path));
     if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return fail(in_use(address));
     struct stat status{};
-    // Who had it before removes the file and then lets go of the lock: it may be one that has no name any more.
+    // The previous holder unlinks the file before unlocking, so we may have locked an unlinked file.
     if (::fstat(lock.get(), &status) == 0 && file_id(lock_path) == FileId(status.st_dev, status.st_ino)) return lock;
   }
 }
@@ -63,7 +63,7 @@ Result<UniqueFd> make_socket() {
   return socket;
 }
 
-/// Removes the file if it is a socket that nobody listens on.
+/// Removes the file if it is a socket with no listener.
 Result<> remove_left_over(const Address& address, const std::string& path) {
   struct stat status{};
   if (::lstat(path.c_str(), &status) != 0) return {};
@@ -73,7 +73,7 @@ Result<> remove_left_over(const Address& address, const std::string& path) {
   }
   Result<UniqueFd> probe = make_socket();
   if (!probe) return fail(std::move(probe));
-  // It may be another program's, which knows nothing of our lock.
+  // The socket may belong to another program that does not use our lock.
   if (::connect(probe->get(), address.data(), address.size()) == 0 || errno != ECONNREFUSED) {
     return fail(in_use(address));
   }
@@ -98,7 +98,7 @@ Result<std::shared_ptr<UniqueFd>> bind_socket_file(const Address& address) {
     return fail(system_error(errno, "cannot listen on " + address.to_string()));
   }
   file->id = file_id(file->path);
-  // Nobody can connect before somebody listens, so nobody slips in before the mode is set.
+  // Clients cannot connect before listen(), so none can get in before the mode is set.
   if (::chmod(file->path.c_str(), kSocketMode) != 0) return fail(system_error(errno, "chmod " + file->path));
   return std::shared_ptr<UniqueFd>(file, &file->socket);
 }

@@ -14,11 +14,11 @@
 
 namespace skerry::net {
 
-/// Who may connect: the owner and the group.
+/// Only the owner and the group may connect.
 inline constexpr unsigned kSocketMode = 0660;
 
-/// A socket bound to the address, whose file goes with the last reference to it. FAILED_PRECONDITION when somebody
-/// listens there, and when the file is something else than a socket.
+/// Returns a socket bound to the address; its file is removed with the last reference. FAILED_PRECONDITION if the
+/// address already has a listener or the file is not a socket.
 Result<std::shared_ptr<UniqueFd>> bind_socket_file(const Address& address);
 
 }  // namespace skerry::net

@@ -17,12 +17,12 @@
 namespace skerry::net {
 namespace {
 
-/// How long the kernel keeps what a closed connection has not sent, while the peer takes none of it. Without an end a
-/// client that stops reading could hold megabytes for each connection that it was ever served on.
+/// How long the kernel keeps a closed connection's unsent data while the peer reads none of it. Without a limit, a
+/// client that stops reading could pin megabytes for every connection it has used.
 constexpr unsigned kUnsentKeptMilliseconds = 15'000;
 
-/// Where a peer has gone, send(2) can be told to give an error and no signal, but sendfile(2) cannot. Gives whether the
-/// signal would have ended the process.
+/// send(2) can suppress SIGPIPE when the peer has closed, but sendfile(2) cannot. Returns whether the signal would have
+/// terminated the process.
 bool ignore_broken_pipes() {
   struct sigaction action{};
   const bool deadly = ::sigaction(SIGPIPE, nullptr, &action) == 0 && action.sa_handler == SIG_DFL;
@@ -68,9 +68,9 @@ Result<std::unique_ptr<Stream>> TcpStream::adopt(UniqueFd fd) {
   return stream;
 }
 
-// The flags are cleared here and set by the reactor on the same thread, so an edge cannot slip in between the attempt
-// and the clearing. A read that does not fill the buffer has emptied the socket, but the end of the stream may lie
-// behind: once the peer has closed, the flag stays.
+// The flags are cleared here and set by the reactor on the same thread, so no edge is lost between the attempt and the
+// clearing. A short read has drained the socket, but EOF may still be pending, so the flag stays set once the peer has
+// closed.
 IoResult TcpStream::try_read(std::span<char> buffer) {
   if (!io_.readable) return {IoResult::State::kWouldBlock, 0, 0};
   ssize_t size = 0;
@@ -94,7 +94,7 @@ IoResult TcpStream::send(std::span<const iovec> parts, int flags) {
   message.msg_iovlen = parts.size();
   ssize_t size = 0;
   do {
-    // The kernel is quicker with one part than with a list of one.
+    // send() is faster than sendmsg() for a single buffer.
     size = parts.size() == 1 ? ::send(fd_.get(), parts[0].iov_base, parts[0].iov_len, flags | MSG_NOSIGNAL)
                              : ::sendmsg(fd_.get(), &message, flags | MSG_NOSIGNAL);
   } while (size < 0 && errno == EINTR);

@@ -32,7 +32,7 @@ class TcpStream final : public Stream {
   Result<> connect_outcome() const;
 
  private:
-  /// `flags` as of send(2).
+  /// `flags` as in send(2).
   IoResult send(std::span<const iovec> parts, int flags);
 
   internal::IoWatch io_;

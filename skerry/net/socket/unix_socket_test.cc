@@ -29,7 +29,7 @@ class UnixSocket : public ::testing::Test {
     const Result<> outcome = runtime.run(std::move(f));
     EXPECT_TRUE(outcome) << outcome.error().to_string();
   }
-  /// A socket as a program of others makes it, which knows no lock.
+  /// Creates a socket as a third-party program would, without the lock.
   UniqueFd foreign_socket() const {
     UniqueFd socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
     EXPECT_EQ(::bind(socket.get(), address_.data(), address_.size()), 0);
@@ -49,7 +49,7 @@ Task<> greet(Listener& listener, std::atomic<int>& greeted) {
   }
 }
 
-TEST(UnixAddress, is_written_with_its_path) {
+TEST(UnixAddress, formats_with_its_path) {
   const Result<HostPort> parsed = HostPort::parse("unix:/run/user.sock");
   ASSERT_TRUE(parsed);
   EXPECT_TRUE(parsed->is_unix());
@@ -61,7 +61,7 @@ TEST(UnixAddress, is_written_with_its_path) {
   EXPECT_TRUE(address.is_loopback());
 }
 
-TEST(UnixAddress, refuses_a_path_that_no_socket_can_have) {
+TEST(UnixAddress, rejects_invalid_path) {
   const Result<HostPort> too_long = HostPort::parse("unix:/" + std::string(107, 'x'));
   ASSERT_FALSE(too_long);
   EXPECT_NE(too_long.error().message().find("at most 107 bytes, but this one has 108"), std::string::npos);
@@ -89,12 +89,12 @@ TEST_F(UnixSocket, carries_bytes_both_ways) {
   });
 }
 
-TEST_F(UnixSocket, workers_accept_from_the_same_one) {
+TEST_F(UnixSocket, workers_accept_from_shared_socket) {
   constexpr int kClients = 50;
   Runtime runtime({.workers = 2});
   const Result<> outcome = runtime.run([&]() -> Task<> {
     const ListenAddress bound = co_await bind_listen_address(address_);
-    // Open before anybody connects: what a listener that goes has not accepted stays with the others.
+    // Open before any client connects: a closing listener leaves pending connections to the others.
     const std::unique_ptr<Listener> own = co_await Listener::open(bound);
     std::atomic<int> greeted = 0;
     (void)co_await with_scope([&](Scope& scope) -> Task<> {
@@ -115,7 +115,7 @@ TEST_F(UnixSocket, workers_accept_from_the_same_one) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST_F(UnixSocket, is_for_owner_and_group_and_leaves_nothing_behind) {
+TEST_F(UnixSocket, is_restricted_to_owner_and_group_and_cleans_up) {
   run_net([&]() -> Task<> {
     ListenAddress bound = co_await bind_listen_address(address_);
     std::unique_ptr<Listener> listener = co_await Listener::open(bound);
@@ -128,13 +128,13 @@ TEST_F(UnixSocket, is_for_owner_and_group_and_leaves_nothing_behind) {
   });
 }
 
-TEST_F(UnixSocket, replaces_what_a_process_left_behind) {
+TEST_F(UnixSocket, replaces_stale_socket_file) {
   foreign_socket().reset();
   ASSERT_TRUE(std::filesystem::exists(path_));
   EXPECT_EQ(refusal(), "bound");
 }
 
-TEST_F(UnixSocket, never_takes_a_path_that_somebody_listens_on) {
+TEST_F(UnixSocket, never_takes_over_path_with_active_listener) {
   {
     const Result<ListenAddress> ours = bind_listen_address(address_);
     ASSERT_TRUE(ours);
@@ -147,13 +147,13 @@ TEST_F(UnixSocket, never_takes_a_path_that_somebody_listens_on) {
   EXPECT_TRUE(std::filesystem::exists(path_));
 }
 
-TEST_F(UnixSocket, never_removes_a_file_that_is_no_socket) {
+TEST_F(UnixSocket, never_removes_non_socket_file) {
   std::ofstream(path_) << "precious";
   EXPECT_NE(refusal().find("the file exists and is not a socket"), std::string::npos) << refusal();
   EXPECT_EQ(std::filesystem::file_size(path_), 8U);
 }
 
-TEST_F(UnixSocket, leaves_the_file_alone_that_took_its_place) {
+TEST_F(UnixSocket, does_not_remove_replacement_file) {
   Result<ListenAddress> bound = bind_listen_address(address_);
   ASSERT_TRUE(bound);
   std::filesystem::remove(path_);

@@ -38,7 +38,7 @@ inline Task<StreamPair> plain_pair(Address at = *Address::from_ip("127.0.0.1", 0
   co_return std::move(pair);
 }
 
-/// What arrives up to and with the end of the stream.
+/// Reads until EOF.
 inline Task<std::string> read_to_end(Stream& stream) {
   std::string all;
   std::array<char, 64 * 1024> buffer;
@@ -56,7 +56,7 @@ inline Task<std::string> read_text(Stream& stream) {
   co_return std::string(buffer.data(), size);
 }
 
-/// Shakes hands on both sides and carries "ping" to the server, after which its handshake is complete too.
+/// Runs the handshake on both sides and sends "ping" to the server, which completes its handshake too.
 inline Task<StreamPair> tls_pair(TlsServer& server, TlsClient& client, std::string host = "localhost",
                                  Address at = *Address::from_ip("127.0.0.1", 0)) {
   StreamPair pair = co_await plain_pair(at);
@@ -68,7 +68,7 @@ inline Task<StreamPair> tls_pair(TlsServer& server, TlsClient& client, std::stri
       connected = co_await client.connect(std::move(pair.client), host).result();
       if (connected) co_await write_all(**connected, "ping");
     });
-    // A refused client is told to the server as well.
+    // The server also sees an error when a client is rejected.
     Result<std::string> read = co_await read_text(*pair.server).result();
     if (read) heard = *std::move(read);
   });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Peers that do not keep to TLS, or make the server work for nothing.
+// Peers that violate TLS or waste server resources.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -19,7 +19,7 @@
 namespace skerry::net::testing {
 namespace {
 
-/// More messages than any connection stands.
+/// More messages than any connection tolerates.
 constexpr int kMany = 1'000'000;
 
 struct FreeClient {
@@ -27,16 +27,16 @@ struct FreeClient {
   void operator()(SSL* connection) const { SSL_free(connection); }
 };
 
-/// A client on a blocking socket, whose every step is the test's. For a thread of its own.
+/// A blocking client that the test drives step by step. Run it on its own thread.
 class RawClient {
  public:
   RawClient(const Address& address, int version)
       : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)),
         context_(SSL_CTX_new(TLS_client_method())),
         connection_(SSL_new(context_.get())) {
-    // OpenSSL writes in a way that ends the process where the server has cut the connection off.
+    // OpenSSL's writes would kill the process with SIGPIPE once the server has closed the connection.
     std::signal(SIGPIPE, SIG_IGN);
-    // What is sent and not read fills it soon.
+    // A small receive buffer fills quickly with unread data.
     const int small = 4096;
     ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVBUF, &small, sizeof small);
     const timeval limit{.tv_sec = kTlsTestLimit.count(), .tv_usec = 0};
@@ -48,7 +48,7 @@ class RawClient {
   }
   SSL* get() const { return connection_.get(); }
   void send(std::string_view text) { SSL_write(get(), text.data(), static_cast<int>(text.size())); }
-  /// Whether what is sent waits for more.
+  /// Corks or uncorks the socket.
   void hold(int on) const { ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_CORK, &on, sizeof on); }
   std::string receive() {
     std::array<char, 1024> buffer;
@@ -62,7 +62,7 @@ class RawClient {
   std::unique_ptr<SSL, FreeClient> connection_;
 };
 
-/// Gives back what it reads, until the client ends or breaks a rule.
+/// Echoes until the client closes or violates the protocol.
 Task<> echo(TlsServer& tls, Listener& listener) {
   const std::unique_ptr<Stream> stream = tls.accept(co_await listener.accept());
   std::array<char, 1024> buffer;
@@ -73,7 +73,7 @@ Task<> echo(TlsServer& tls, Listener& listener) {
   }
 }
 
-/// Reads and writes at the same time, until the client ends or breaks a rule.
+/// Reads and writes concurrently until the client closes or violates the protocol.
 Task<> talk(TlsServer& tls, Listener& listener) {
   const std::unique_ptr<Stream> stream = tls.accept(co_await listener.accept());
   co_await read_text(*stream);
@@ -86,7 +86,7 @@ Task<> talk(TlsServer& tls, Listener& listener) {
 
 class TlsAttack : public ::testing::Test {
  protected:
-  /// Runs the attack on a thread of its own; gives what serving it came to.
+  /// Runs the attack on its own thread; returns the server's result.
   Result<> serve(std::function<void(Address)> attack, Task<> (*serve_one)(TlsServer&, Listener&) = &echo) {
     Result<> served;
     run_tls([&]() -> Task<> {
@@ -100,7 +100,7 @@ class TlsAttack : public ::testing::Test {
     });
     return served;
   }
-  /// What a server answers to bytes that are no TLS.
+  /// Returns the server's response to non-TLS bytes.
   std::string answer_to(std::string bytes) {
     std::string answer;
     run_tls([&]() -> Task<> {
@@ -114,7 +114,7 @@ class TlsAttack : public ::testing::Test {
     return answer;
   }
 
-  /// Whether /metrics says that this limit has bitten once.
+  /// Whether /metrics shows that this limit was hit once.
   bool counted(std::string_view limit) {
     return telemetry_.metrics().text().contains(fmt::format("tls_limits_total{{limit=\"{}\"}} 1\n", limit));
   }
@@ -124,7 +124,7 @@ class TlsAttack : public ::testing::Test {
   std::shared_ptr<TlsServer> server_ = *TlsServer::make({.certificates = {authority_.issue({})}});
 };
 
-TEST_F(TlsAttack, a_client_that_speaks_plain_http_is_told_so) {
+TEST_F(TlsAttack, plain_http_client_gets_explanatory_response) {
   const std::string answer = answer_to("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
   EXPECT_TRUE(answer.starts_with("HTTP/1.1 400 ")) << answer;
   EXPECT_TRUE(answer.ends_with("\r\n\r\nThis port speaks TLS: use an https:// URL\n")) << answer;
@@ -132,19 +132,19 @@ TEST_F(TlsAttack, a_client_that_speaks_plain_http_is_told_so) {
   EXPECT_NE(answer.find("Content-Length: " + std::to_string(answer.size() - body)), std::string::npos);
 }
 
-TEST_F(TlsAttack, a_record_that_is_too_long_is_refused_before_it_has_come) {
-  // Handshake, TLS 1.0, 65535 bytes; the limit of a record is 16 KiB and a little.
+TEST_F(TlsAttack, rejects_oversized_record_before_it_arrives) {
+  // Handshake, TLS 1.0, 65535 bytes; the record size limit is slightly over 16 KiB.
   answer_to(std::string("\x16\x03\x01\xff\xff\x01", 6));
   EXPECT_EQ(server_->counters().failed, 1U);
 }
 
-TEST_F(TlsAttack, bytes_that_mean_nothing_are_refused) {
+TEST_F(TlsAttack, rejects_garbage) {
   answer_to(std::string(64, '\0'));
   answer_to(std::string(64, '\xff'));
   EXPECT_EQ(server_->counters().failed, 2U);
 }
 
-TEST_F(TlsAttack, a_client_cannot_make_the_server_shake_hands_again) {
+TEST_F(TlsAttack, rejects_client_renegotiation) {
   const Result<> served = serve([](const Address& address) {
     RawClient client(address, TLS1_2_VERSION);
     client.send("before");
@@ -157,12 +157,12 @@ TEST_F(TlsAttack, a_client_cannot_make_the_server_shake_hands_again) {
   EXPECT_TRUE(counted("renegotiation"));
 }
 
-TEST_F(TlsAttack, a_client_that_asks_for_new_keys_and_never_reads_the_answers_is_cut_off) {
+TEST_F(TlsAttack, disconnects_client_requesting_key_updates_without_reading) {
   const Result<> served = serve(
       [](const Address& address) {
         RawClient client(address, TLS1_3_VERSION);
         client.send("much, please");
-        // Each costs the server an answer, and the client takes none: the server's memory must not hold them.
+        // Each request forces a response that the client never reads; the server must not accumulate them.
         int asked = 0;
         while (asked < kMany && SSL_key_update(client.get(), SSL_KEY_UPDATE_REQUESTED) == 1 &&
                SSL_write(client.get(), "x", 1) == 1) {
@@ -175,7 +175,7 @@ TEST_F(TlsAttack, a_client_that_asks_for_new_keys_and_never_reads_the_answers_is
   EXPECT_TRUE(counted("unread_answers"));
 }
 
-TEST_F(TlsAttack, a_client_that_changes_its_keys_and_sends_nothing_is_cut_off) {
+TEST_F(TlsAttack, disconnects_client_sending_key_updates_without_data) {
   const Result<> served = serve([](const Address& address) {
     RawClient client(address, TLS1_3_VERSION);
     int changed = 0;
@@ -189,10 +189,10 @@ TEST_F(TlsAttack, a_client_that_changes_its_keys_and_sends_nothing_is_cut_off) {
   EXPECT_TRUE(counted("no_data"));
 }
 
-TEST_F(TlsAttack, a_client_that_ends_tls_and_keeps_the_connection_has_ended) {
+TEST_F(TlsAttack, close_notify_is_eof_even_if_connection_stays_open) {
   const Result<> served = serve([](const Address& address) {
     RawClient client(address, TLS1_3_VERSION);
-    // In one piece, after which the socket says nothing more.
+    // Send in one segment, so that no further socket event follows.
     client.hold(1);
     client.send("last words");
     SSL_shutdown(client.get());
@@ -203,7 +203,7 @@ TEST_F(TlsAttack, a_client_that_ends_tls_and_keeps_the_connection_has_ended) {
   EXPECT_TRUE(served) << served.error().to_string();
 }
 
-TEST_F(TlsAttack, a_server_does_not_look_for_a_chain_that_its_file_does_not_have) {
+TEST_F(TlsAttack, server_does_not_auto_build_certificate_chain) {
   server_ = *TlsServer::make({.certificates = {authority_.issue({})},
                               .client_ca = authority_.certificate(),
                               .client_certificate_optional = true});
@@ -213,7 +213,7 @@ TEST_F(TlsAttack, a_server_does_not_look_for_a_chain_that_its_file_does_not_have
   });
 }
 
-TEST_F(TlsAttack, an_old_version_is_refused) {
+TEST_F(TlsAttack, rejects_old_protocol_version) {
   run_tls([&]() -> Task<> {
     const auto strict = *TlsServer::make({.certificates = {authority_.issue({})}, .min_version = TlsVersion::kTls13});
     const auto client = *TlsClient::make({.ca = authority_.certificate()});

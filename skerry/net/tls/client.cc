@@ -19,12 +19,12 @@ struct FreeSession {
 };
 using Session = std::unique_ptr<SSL_SESSION, FreeSession>;
 
-/// The context of a client with the sessions that can be resumed: they go when its certificates change.
+/// A client context and its resumable sessions, which are dropped when its certificates change.
 struct ClientContext {
   TlsClientOptions options;
   ContextPtr context;
   std::mutex mutex;
-  /// By name and address of the server. Each is used once, so that connections cannot be told to be the same client's.
+  /// Keyed by server name and address. Single-use, so that connections cannot be linked to the same client.
   std::map<std::string, Session> sessions;
 
   void remember(const std::string& server, Session session) {
@@ -39,13 +39,13 @@ struct ClientContext {
   }
 };
 
-/// What a connection must know when the server sends it a ticket. Stays while the connection does.
+/// State needed when the server sends a session ticket. Lives as long as the connection.
 struct Peer {
   std::shared_ptr<ClientContext> context;
   std::string host;
-  /// Its name and address.
+  /// The server's name and address.
   std::string server;
-  /// What is wrong with its certificate.
+  /// Why the server's certificate was rejected.
   std::string refusal;
 };
 
@@ -73,12 +73,12 @@ Result<std::shared_ptr<ClientContext>> make_sessions_context(const TlsClientOpti
   return made;
 }
 
-/// Makes the connection ask for the name and check the certificate for it.
+/// Sets the SNI name and the host to verify the certificate against.
 void expect_host(SSL* connection, const std::string& host) {
   X509_VERIFY_PARAM* expected = SSL_get0_param(connection);
   X509_VERIFY_PARAM_set_hostflags(expected, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) == 1) return;
-  // That it was no address is no failure. An address has no place among the names that are asked for (RFC 6066).
+  // The host is not an IP address, which is not an error. SNI does not allow IP addresses (RFC 6066).
   ERR_clear_error();
   SSL_set1_host(connection, host.c_str());
   SSL_set_tlsext_host_name(connection, host.c_str());

@@ -18,7 +18,7 @@
 namespace skerry::net {
 namespace {
 
-/// With forward secrecy and authenticated encryption; those of TLS 1.3 all have both.
+/// Ciphers with forward secrecy and authenticated encryption; all TLS 1.3 ciphers have both.
 constexpr const char* kTls12Ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
 constexpr const char* kGroups = "X25519:P-256:P-384";
 constexpr std::string_view kPemBegin = "-----BEGIN ";
@@ -37,7 +37,7 @@ using PemText = std::unique_ptr<BIO, FreePem>;
 
 bool is_pem(std::string_view text) { return text.find(kPemBegin) != std::string_view::npos; }
 
-/// How a text is called in an error.
+/// Names a PEM source in error messages.
 std::string name_of(const std::string& text) { return is_pem(text) ? "the PEM text" : text; }
 
 /// Undoes what editors, web pages and `cat` do to PEM: OpenSSL silently skips a block whose first line is indented or
@@ -76,7 +76,7 @@ PemText open_pem(const std::string& text) {
   return PemText(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
 }
 
-/// All certificates of a text, at least one.
+/// Reads all certificates from a PEM source; requires at least one.
 Result<std::vector<Certificate>> read_certificates(const std::string& text) {
   const Result<std::string> pem = read_pem(text);
   if (!pem) return fail(Error(pem.error()));
@@ -85,7 +85,7 @@ Result<std::vector<Certificate>> read_certificates(const std::string& text) {
   while (X509* certificate = PEM_read_bio_X509(input.get(), nullptr, nullptr, nullptr)) {
     certificates.emplace_back(certificate);
   }
-  // The end of the text is an error too.
+  // OpenSSL also reports end of input as an error.
   const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   ERR_clear_error();
   if (certificates.empty()) {
@@ -98,7 +98,7 @@ Result<std::vector<Certificate>> read_certificates(const std::string& text) {
   return certificates;
 }
 
-/// For keys that ask for a password: there is none.
+/// Password callback for encrypted keys: always fails.
 int no_password(char*, int, int, void*) { return -1; }
 
 Result<Key> read_key(const std::string& text) {
@@ -154,9 +154,9 @@ Result<ContextPtr> new_context(const SSL_METHOD* method, TlsVersion min_version)
   SSL_CTX_set_min_proto_version(context.get(), min_version == TlsVersion::kTls13 ? TLS1_3_VERSION : TLS1_2_VERSION);
   SSL_CTX_set_options(context.get(), SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE |
                                          SSL_OP_PRIORITIZE_CHACHA);
-  // An idle connection holds no buffers. What is sent with a certificate is the rest of its file: OpenSSL would look
-  // for a chain among the trusted authorities, in each handshake. A read takes what is there, not the head of a record
-  // first.
+  // Idle connections hold no buffers. The chain sent with a certificate is the rest of its file; otherwise
+  // OpenSSL would build one from the trusted CAs on every handshake. Read-ahead avoids a separate read for each
+  // record header.
   SSL_CTX_set_mode(context.get(), SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
   SSL_CTX_set_read_ahead(context.get(), 1);
   if (SSL_CTX_set_cipher_list(context.get(), kTls12Ciphers) != 1 ||
@@ -187,7 +187,7 @@ int choose_certificate(SSL* connection, int*, void* context) {
   return SSL_TLSEXT_ERR_OK;
 }
 
-/// Told of what happens on a connection, here that a client was refused another handshake.
+/// Connection info callback: detects rejected renegotiation attempts.
 void note_refusal(const SSL*, int event, int alert) {
   constexpr int kDescription = 0xff;
   if (event != SSL_CB_WRITE_ALERT || (alert & kDescription) != SSL_AD_NO_RENEGOTIATION) return;
@@ -251,7 +251,7 @@ Result<std::shared_ptr<ServerContext>> make_context(const TlsServerOptions& opti
     if (Result<> used = use_certificate(context->get(), certificate); !used) return fail(std::move(used));
     made->by_certificate.push_back(*std::move(context));
   }
-  // What is not about certificates is read from the context that connections begin with.
+  // Settings other than certificates are read from the connection's initial context.
   SSL_CTX* first = made->by_certificate.front().get();
   if (Result<> asked = ask_for_certificates(first, options); !asked) return fail(std::move(asked));
   SSL_CTX_set_session_cache_mode(first, SSL_SESS_CACHE_OFF);

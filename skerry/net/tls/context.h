@@ -24,10 +24,10 @@ struct FreeTls {
 using ContextPtr = std::unique_ptr<ssl_ctx_st, FreeTls>;
 using ConnectionPtr = std::unique_ptr<ssl_st, FreeTls>;
 
-/// One context for each certificate; connections begin with the first. Must stay while there are connections.
+/// One context per certificate; connections start with the first. Must outlive its connections.
 struct ServerContext {
   std::vector<ContextPtr> by_certificate;
-  /// In ALPN's form: each with its length before it.
+  /// In ALPN wire format: length-prefixed names.
   std::string protocols;
 };
 
@@ -37,10 +37,10 @@ Result<ContextPtr> make_client_context(const TlsClientOptions& options);
 /// The list in ALPN's form; INVALID_ARGUMENT for a name that is empty or longer than 255 bytes.
 Result<std::string> alpn_list(const std::vector<std::string>& protocols);
 
-/// Counts in tls_limits_total that a peer has run into this limit.
+/// Increments tls_limits_total for a limit that a peer has hit.
 void count_tls_limit(std::string_view limit);
 
-/// Those of the texts that name files.
+/// Returns the option values that are file paths.
 std::vector<std::string> files_of(const TlsServerOptions& options);
 std::vector<std::string> files_of(const TlsClientOptions& options);
 

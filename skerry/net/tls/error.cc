@@ -105,7 +105,7 @@ TlsInfo describe_connection(const SSL* connection) {
   info.protocol.assign(reinterpret_cast<const char*>(protocol), size);
   if (const char* name = SSL_get_servername(connection, TLSEXT_NAMETYPE_host_name)) info.server_name = name;
   info.resumed = SSL_session_reused(connection) == 1;
-  // A certificate that failed verification ends the handshake, but for clients that accept any server.
+  // Failed certificate verification aborts the handshake, except for clients that accept any server.
   if (X509* certificate = SSL_get0_peer_certificate(connection);
       certificate != nullptr && SSL_get_verify_result(connection) == X509_V_OK) {
     info.peer = identity_of(certificate);

@@ -14,16 +14,16 @@ struct x509_store_ctx_st;
 
 namespace skerry::net {
 
-/// The first failure that OpenSSL has noted on this thread, which is forgotten with the others; "what: reason".
+/// Returns the first error in this thread's OpenSSL error queue as "what: reason", and clears the queue.
 Error take_tls_error(Code code, std::string_view what);
 
-/// Why a client's handshake with `host` failed, after OpenSSL noted it, but for what is wrong with the certificate.
+/// Explains a failed client handshake with `host` from OpenSSL's error queue, excluding certificate errors.
 Error handshake_error(const std::string& host);
 
-/// What is wrong with the certificate that `host` showed, while it is being verified.
+/// Explains why the certificate presented by `host` is invalid. Call during verification.
 std::string refusal_of(x509_store_ctx_st* verification, const std::string& host);
 
-/// What was agreed on. Precondition: the handshake is complete.
+/// The negotiated parameters. Precondition: the handshake is complete.
 TlsInfo describe_connection(const ssl_st* connection);
 
 }  // namespace skerry::net

@@ -19,13 +19,13 @@
 
 namespace skerry::net {
 
-/// Tells whether files have changed: for each its device, inode, size and time of change; zeros for one that is
+/// Used to detect file changes: each file's device, inode, size and change time, or zeros if it is
 /// missing.
 using FileStamps = std::vector<std::uint64_t>;
 FileStamps stamps_of(const std::vector<std::string>& files);
 
-/// All members may be used on any thread. The files are small and local, and looking at them is one call of the kernel
-/// each, so this happens where the connection is made.
+/// Thread-safe. The files are small and local, and checking each takes one system call, so the check runs inline when a
+/// connection is created.
 template <class Options, class Context>
 class LiveContext {
  public:
@@ -34,10 +34,10 @@ class LiveContext {
 
   explicit LiveContext(Make make) : make_(make) {}
 
-  /// Until it is called the options are the default ones. Leaves everything as it is when the options cannot be used.
+  /// The default options apply until this is called. Has no effect if the options are invalid.
   Result<> update(Options options) {
     const std::lock_guard lock(mutex_);
-    // Taken first: what changes while the files are read is seen the next time.
+    // Take the stamps first, so that a change made while reading is detected next time.
     FileStamps stamps = stamps_of(files_of(options));
     Result<std::shared_ptr<Context>> made = make_(options);
     if (!made) return fail(std::move(made));

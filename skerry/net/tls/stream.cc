@@ -17,18 +17,18 @@
 namespace skerry::net {
 namespace {
 
-/// Bytes that are encrypted in one attempt to write: few calls of the kernel, and all copies stay in the cache.
+/// Bytes encrypted per write attempt: few system calls, and all copies stay in the CPU cache.
 constexpr std::size_t kMaxWriteBytes = 32 * 1024;
-/// Messages of the protocol that may wait to be sent. A peer that asks for answers and does not read them is cut off.
+/// Limit on unsent protocol messages. A peer that triggers responses without reading them is disconnected.
 constexpr std::size_t kMaxUnsentAnswers = 64 * 1024;
-/// Messages of the protocol that a peer may send without any data between them: OpenSSL reads on as long as they come.
+/// Limit on protocol messages received with no data between them: OpenSSL keeps reading as long as they arrive.
 constexpr std::size_t kMaxBytesWithoutData = 64 * 1024;
 /// A browser that was sent to the wrong scheme can show this.
 constexpr std::string_view kPlainHttpAnswer =
     "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 42\r\nConnection: close\r\n\r\n"
     "This port speaks TLS: use an https:// URL\n";
 
-/// What OpenSSL writes in one attempt. One for all connections of a thread: it is sent before the attempt ends.
+/// OpenSSL's output for one attempt. Shared by a thread's connections: it is sent before the attempt ends.
 std::string& written() {
   thread_local std::string bytes;
   return bytes;
@@ -39,7 +39,7 @@ int append_written(BIO*, const char* bytes, int size) {
   return size;
 }
 
-/// The parts as one piece, up to kMaxWriteBytes: small ones share a record. Valid until the next call on this thread.
+/// Joins the parts, up to kMaxWriteBytes, so small ones share a record. Valid until this thread's next call.
 std::string_view joined(std::span<const iovec> parts) {
   if (parts.size() == 1) {
     return {static_cast<const char*>(parts[0].iov_base), std::min(parts[0].iov_len, kMaxWriteBytes)};
@@ -83,7 +83,7 @@ TlsStream::TlsStream(std::unique_ptr<Stream> below, ConnectionPtr connection, st
 TlsStream::~TlsStream() {
   finish_handshake(false);
   send_unsent();
-  // A session may be resumed whether its connection ended in good order or not.
+  // Keep the session resumable even without a clean shutdown.
   SSL_set_shutdown(connection_.get(), SSL_SENT_SHUTDOWN | SSL_RECEIVED_SHUTDOWN);
 }
 
@@ -139,7 +139,7 @@ IoResult TlsStream::send_unsent() {
   std::string_view bytes = unsent_;
   const IoResult result = write_below(bytes);
   unsent_.erase(0, unsent_.size() - bytes.size());
-  // Few connections ever have any, and those seldom.
+  // Free the buffer: unsent data is rare.
   if (unsent_.empty()) std::string().swap(unsent_);
   return result;
 }
@@ -172,7 +172,7 @@ IoResult TlsStream::outcome(int code) {
     ERR_clear_error();
     return below_ended_;
   }
-  // The end of the connection without that of TLS may be somebody's who cuts a message short.
+  // EOF without close_notify may be a truncation attack.
   if (!failure_) failure_ = take_tls_error(Code::kUnavailable, "TLS");
   return {IoResult::State::kFailed, 0, EPROTO};
 }
@@ -189,7 +189,7 @@ IoResult TlsStream::try_read(std::span<char> buffer) {
     if (code != 1) {
       const IoResult end = outcome(code);
       if (end.state != IoResult::State::kWouldBlock) read_end_ = end;
-      // What came before the end is given first.
+      // Deliver the preceding data before reporting the end.
       if (result.size == 0) result = end;
       break;
     }
@@ -199,13 +199,13 @@ IoResult TlsStream::try_read(std::span<char> buffer) {
   }
   if (counts_ && SSL_is_init_finished(connection_.get()) == 1) {
     finish_handshake(true);
-    // All that is left is a ticket for another session: it goes out with the first answer.
+    // Only a session ticket remains; it is sent with the first response.
     if (SSL_version(connection_.get()) == TLS1_3_VERSION) {
       unsent_.append(written());
       written().clear();
     }
   }
-  // The handshake's answers, and those to later messages of the protocol.
+  // Send responses to handshake and post-handshake messages.
   if (counts_ || !written().empty()) send();
   if (unsent_.size() <= kMaxUnsentAnswers + (accepted_ > 0 ? kMaxWriteBytes : 0)) return result;
   count_tls_limit("unread_answers");
@@ -243,7 +243,7 @@ IoResult TlsStream::try_send_file(const FileSlice& slice) {
   do {
     size = ::pread(slice.file->get(), buffer.get(), wanted, static_cast<off_t>(slice.offset));
   } while (size < 0 && errno == EINTR);
-  // None where the file has become shorter: what was announced cannot be sent.
+  // Zero means the file has shrunk, so the announced length cannot be sent.
   if (size <= 0) return {IoResult::State::kFailed, 0, size < 0 ? errno : EIO};
   return write({buffer.get(), static_cast<std::size_t>(size)});
 }
@@ -254,7 +254,7 @@ void TlsStream::shutdown_write() {
     SSL_shutdown(connection_.get());
     send();
   }
-  // What is left goes out with the end of the stream, which then is the end for the peer too.
+  // Any unsent data goes out when the stream closes, which also signals EOF to the peer.
   if (unsent_.empty()) below_->shutdown_write();
 }
 

@@ -26,7 +26,7 @@ struct bio_st;
 
 namespace skerry::net {
 
-/// What TlsCounters are made of.
+/// The atomic counters behind TlsCounters.
 struct HandshakeCounts {
   std::atomic<std::uint64_t> begun{0};
   std::atomic<std::uint64_t> succeeded{0};
@@ -35,8 +35,8 @@ struct HandshakeCounts {
 
 class TlsStream final : public Stream {
  public:
-  /// `context` stays while the stream does. The connection is set to the side that it plays. `counts` learns how a
-  /// server's handshake ends, which is a part of the first reads; null for a client.
+  /// `context` lives as long as the stream. The connection is set to client or server mode. `counts` records the
+  /// outcome of a server handshake, which runs during the first reads; null for a client.
   TlsStream(std::unique_ptr<Stream> below, ConnectionPtr connection, std::shared_ptr<const void> context,
             std::shared_ptr<HandshakeCounts> counts);
   ~TlsStream() override;
@@ -52,7 +52,7 @@ class TlsStream final : public Stream {
   std::shared_ptr<const TlsInfo> tls() const override;
   Error failure(const IoResult& result, std::string_view what) const override;
 
-  /// For a client: shakes hands with `host`.
+  /// Client only: performs the handshake with `host`.
   Task<> handshake(std::string host);
 
  private:
@@ -60,17 +60,17 @@ class TlsStream final : public Stream {
   static long control(bio_st* bio, int command, long number, void* pointer);
   static const bio_method_st* method();
 
-  /// Writes until the stream below takes no more; `bytes` is what it did not take.
+  /// Writes until the underlying stream accepts no more; leaves the remainder in `bytes`.
   IoResult write_below(std::string_view& bytes);
-  /// Hands what OpenSSL has written to the stream below.
+  /// Sends OpenSSL's output to the underlying stream.
   void send();
-  /// The same for what is left of earlier attempts. kDone when nothing is.
+  /// Sends data left over from earlier attempts. kDone when none remains.
   IoResult send_unsent();
-  /// What an earlier attempt to write comes to now; nullopt when there is none to be finished.
+  /// Resumes a pending write and returns its result; nullopt if there is none.
   std::optional<IoResult> finish_write();
   /// Encrypts and sends, after all earlier attempts are finished.
   IoResult write(std::string_view bytes);
-  /// What an attempt came to that gave no bytes.
+  /// The result of an attempt that returned no bytes.
   IoResult outcome(int code);
   void finish_handshake(bool succeeded);
 
@@ -81,11 +81,11 @@ class TlsStream final : public Stream {
   std::shared_ptr<HandshakeCounts> counts_;
   std::string unsent_;
   std::size_t accepted_ = 0;
-  /// What came from below since the last data did.
+  /// Bytes read from the underlying stream since the last application data.
   std::size_t bytes_without_data_ = 0;
-  /// How reading ended; kDone before.
+  /// How reading ended; kDone until then.
   IoResult read_end_{};
-  /// The state of the stream below when it had nothing more to give.
+  /// The underlying stream's state when it ran out of data.
   IoResult below_ended_{};
   std::optional<Error> failure_;
 };
