@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The bus on Kafka's protocol: librdkafka's mock brokers, or the brokers that SKERRY_KAFKA_BROKERS names.
+// Tests the bus over the Kafka protocol, against librdkafka's mock brokers or those in SKERRY_KAFKA_BROKERS.
 #include "skerry/events/bus.h"
 
 #include <google/protobuf/wrappers.pb.h>
@@ -31,7 +31,7 @@ StringValue text(const std::string& value) {
   return message;
 }
 
-/// What handlers, which run on every worker, leave for the test.
+/// Collects values for the test from handlers running on any worker.
 template <class T>
 class Kept {
  public:
@@ -73,7 +73,7 @@ class BusTest : public ::testing::Test {
     if (with_database) options.database = database_.get();
     return Bus::create(std::move(options));
   }
-  /// Runs the body beside the bus, which is cancelled then.
+  /// Runs the body concurrently with the bus, then cancels the bus.
   static Task<> running(Bus& bus, std::function<Task<>()> body) {
     const Result<> cancelled = co_await with_scope([&](Scope& scope) -> Task<> {
                                  scope.go([&] { return bus.run(); });
@@ -88,7 +88,7 @@ class BusTest : public ::testing::Test {
   std::unique_ptr<sql::Database> database_;
 };
 
-TEST_F(BusTest, brings_an_event_from_the_outbox_of_one_service_to_the_handler_of_another) {
+TEST_F(BusTest, delivers_event_from_outbox_to_another_service) {
   run([this]() -> Task<> {
     const std::string topic = cluster_.new_topic("orders", 3);
     auto bus = co_await make_bus("order");
@@ -146,7 +146,7 @@ TEST_F(BusTest, handles_every_event_of_every_key_in_order) {
   });
 }
 
-TEST_F(BusTest, goes_on_after_a_stop_where_it_was) {
+TEST_F(BusTest, resumes_from_last_position_after_stop) {
   run([this]() -> Task<> {
     const std::string topic = cluster_.new_topic("orders", 1);
     const std::string group = Cluster::unique("payment");
@@ -167,7 +167,7 @@ TEST_F(BusTest, goes_on_after_a_stop_where_it_was) {
   });
 }
 
-TEST_F(BusTest, shows_one_trace_over_the_hops_with_links_and_causes) {
+TEST_F(BusTest, propagates_trace_across_hops_with_links_and_causes) {
   run([this]() -> Task<> {
     const std::string first_topic = cluster_.new_topic("orders", 1);
     const std::string second_topic = cluster_.new_topic("payments", 1);
@@ -203,7 +203,7 @@ TEST_F(BusTest, shows_one_trace_over_the_hops_with_links_and_causes) {
   });
 }
 
-TEST_F(BusTest, buries_lists_and_redrives_a_dead_letter) {
+TEST_F(BusTest, writes_lists_and_redrives_a_dead_letter) {
   run([this]() -> Task<> {
     const std::string topic = cluster_.new_topic("orders", 1);
     const std::string group = Cluster::unique("payment");
@@ -299,7 +299,7 @@ TEST_F(BusTest, accepts_events_while_the_broker_is_down_and_sends_them_when_it_i
   });
 }
 
-TEST_F(BusTest, says_at_its_start_what_is_wrong_with_the_subscriptions) {
+TEST_F(BusTest, reports_invalid_subscriptions_at_startup) {
   run([this]() -> Task<> {
     const auto nothing = [](StringValue, EventContext) -> Task<> { co_return; };
     auto twice = co_await make_bus("order");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever the headers of a record: what is accepted as an event or as a dead letter is written in a form that is read
-// again as the same. The input is lines "name: value"; the last line is the value of the record.
+// Checks that any record accepted as an event or dead letter round-trips unchanged. The input is "name: value" header
+// lines; the last line is the record's value.
 #include <cstdint>
 #include <string>
 #include <string_view>

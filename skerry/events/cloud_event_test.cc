@@ -52,7 +52,7 @@ std::string error_of(const Headers& headers) {
   return event.error().message();
 }
 
-TEST(CloudEvent, is_read_as_it_was_written) {
+TEST(CloudEvent, round_trips) {
   const CloudEvent event = full_event();
   const auto read = decode_event(encode_headers(event), event.data);
   ASSERT_TRUE(read.has_value()) << read.error().to_string();
@@ -75,14 +75,14 @@ TEST(CloudEvent, is_written_in_the_binary_mode_of_the_kafka_binding) {
   EXPECT_EQ(encode_headers(full_event()), expected);
 }
 
-TEST(CloudEvent, needs_no_more_than_the_required_attributes) {
+TEST(CloudEvent, needs_only_required_attributes) {
   const auto event = decode_event(minimal_headers(), "data");
   ASSERT_TRUE(event.has_value());
   EXPECT_EQ(*event, (CloudEvent{.id = "e-1", .source = "order", .type = "shop.OrderAccepted", .data = "data"}));
   EXPECT_EQ(encode_headers(*event), minimal_headers());
 }
 
-TEST(CloudEvent, reads_extensions_without_the_prefix_and_leaves_unknown_headers_alone) {
+TEST(CloudEvent, reads_extensions_without_prefix_and_ignores_unknown_headers) {
   Headers headers = with("sequence", "7");
   headers.push_back({"correlationid", "c"});
   headers.push_back({"ce_tenant", "blue"});
@@ -93,7 +93,7 @@ TEST(CloudEvent, reads_extensions_without_the_prefix_and_leaves_unknown_headers_
   EXPECT_EQ(event->correlation_id, "c");
 }
 
-TEST(CloudEvent, is_refused_when_a_required_header_is_missing_and_says_which) {
+TEST(CloudEvent, rejects_and_names_missing_required_header) {
   for (const kafka::Header& required : minimal_headers()) {
     Headers headers = minimal_headers();
     std::erase(headers, required);
@@ -101,7 +101,7 @@ TEST(CloudEvent, is_refused_when_a_required_header_is_missing_and_says_which) {
   }
 }
 
-TEST(CloudEvent, is_refused_when_a_header_is_there_twice) {
+TEST(CloudEvent, rejects_duplicate_header) {
   Headers headers = minimal_headers();
   headers.push_back({"ce_id", "e-2"});
   EXPECT_EQ(error_of(headers), "duplicate header ce_id");
@@ -110,20 +110,20 @@ TEST(CloudEvent, is_refused_when_a_header_is_there_twice) {
   EXPECT_NE(error_of(headers), "");
 }
 
-TEST(CloudEvent, is_refused_in_another_version_or_content_type) {
+TEST(CloudEvent, rejects_unsupported_version_or_content_type) {
   EXPECT_NE(error_of(with("ce_specversion", "0.3")), "");
   EXPECT_NE(error_of(with("content-type", "application/cloudevents+json")), "");
   EXPECT_NE(error_of(with("content-type", "")), "");
 }
 
-TEST(CloudEvent, is_refused_with_a_sequence_that_is_no_positive_number) {
+TEST(CloudEvent, rejects_non_positive_or_malformed_sequence) {
   for (const char* sequence : {"", "0", "-1", "+1", " 1", "1 ", "1.0", "0x1", "9223372036854775808"}) {
     EXPECT_EQ(error_of(with("ce_sequence", sequence)), "ce_sequence must be a positive integer") << sequence;
   }
   EXPECT_EQ(error_of(with("ce_sequence", "9223372036854775807")), "");
 }
 
-TEST(CloudEvent, is_refused_with_text_that_is_no_attribute) {
+TEST(CloudEvent, rejects_invalid_attribute_text) {
   const std::string too_long(kMaxAttributeBytes + 1, 'x');
   for (const std::string& value : {std::string("a\nb"), std::string("a\x7f"), std::string("a\xc2\x85"),
                                    std::string("\xff"), std::string("\xc3"), std::string("a\0b", 3), too_long}) {
@@ -135,7 +135,7 @@ TEST(CloudEvent, is_refused_with_text_that_is_no_attribute) {
   EXPECT_EQ(error_of(with("ce_subject", "gr\xc3\xbc\xc3\x9f dich")), "");
 }
 
-TEST(CloudEvent, goes_without_a_trace_when_the_traceparent_is_broken) {
+TEST(CloudEvent, ignores_malformed_traceparent) {
   Headers headers = with("traceparent", "00-zz");
   headers.push_back({"tracestate", "a=b"});
   const auto event = decode_event(headers, "");
@@ -173,7 +173,7 @@ TEST(EventTime, is_read_with_any_offset_and_any_number_of_digits) {
   EXPECT_EQ(parse_time("2026-01-01T00:30:00.00000000099999Z"), utc);
 }
 
-TEST(EventTime, is_refused_when_it_breaks_the_grammar_or_the_calendar) {
+TEST(EventTime, rejects_invalid_syntax_or_date) {
   for (const char* text :
        {"", "2026-01-01", "2026-01-01 00:00:00Z", "2026-01-01T00:00:00", "2026-01-01T00:00:00.Z",
         "2026-13-01T00:00:00Z", "2025-02-29T00:00:00Z", "2026-01-01T24:00:00Z", "2026-01-01T00:60:00Z",

@@ -34,7 +34,7 @@ std::optional<N> parse_number(std::string_view text) {
   return number;
 }
 
-/// Reads the `dlq_` headers of a record; what is missing or damaged is remembered.
+/// Reads a record's `dlq_` headers and tracks missing or malformed ones.
 class DeathHeaders {
  public:
   explicit DeathHeaders(const kafka::Record& record) : record_(record) {}
@@ -94,7 +94,7 @@ kafka::Record sent_back(const DeadLetter& letter, Redrive::Action action) {
   drop_death_headers(record);
   record.topic = letter.death.position.topic;
   record.partition = letter.death.position.partition;
-  record.timestamp = {};  // of the old time, retention would take it away before anybody reads it
+  record.timestamp = {};  // with the original timestamp, retention would delete it before it is read
   add(record, "dlq_redrive", std::string(kRedriveActions[static_cast<std::size_t>(action)]));
   add(record, "dlq_group", letter.death.group);
   add_position(record, letter.death.position);

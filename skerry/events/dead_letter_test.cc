@@ -27,7 +27,7 @@ DeathCertificate certificate() {
           .key_held = false};
 }
 
-/// The dead letter as it stands in its topic at an offset.
+/// Returns the dead letter as stored in its topic at `offset`.
 kafka::Record stored(std::int64_t offset) {
   kafka::Record record = bury(original(), certificate());
   record.partition = 0;
@@ -35,7 +35,7 @@ kafka::Record stored(std::int64_t offset) {
   return record;
 }
 
-TEST(DeadLetter, keeps_the_record_unchanged_and_says_how_it_died) {
+TEST(DeadLetter, preserves_record_and_adds_failure_details) {
   const auto letter = exhume(stored(4));
   ASSERT_TRUE(letter.has_value()) << letter.error().to_string();
   EXPECT_EQ(letter->partition, 0);
@@ -44,7 +44,7 @@ TEST(DeadLetter, keeps_the_record_unchanged_and_says_how_it_died) {
   EXPECT_EQ(letter->record, original());
 }
 
-TEST(DeadLetter, goes_to_the_topic_of_its_topic_and_group) {
+TEST(DeadLetter, derives_topic_from_source_topic_and_group) {
   const kafka::Record record = bury(original(), certificate());
   EXPECT_EQ(record.topic, "orders.payment.dlq");
   EXPECT_EQ(record.key, original().key);
@@ -53,7 +53,7 @@ TEST(DeadLetter, goes_to_the_topic_of_its_topic_and_group) {
   EXPECT_EQ(*record.header("dlq_attempts"), "8");
 }
 
-TEST(DeadLetter, keeps_the_difference_between_an_empty_and_an_absent_key_and_value) {
+TEST(DeadLetter, distinguishes_empty_from_null_key_and_value) {
   kafka::Record record = original();
   record.key.reset();
   record.value.reset();
@@ -62,13 +62,13 @@ TEST(DeadLetter, keeps_the_difference_between_an_empty_and_an_absent_key_and_val
   EXPECT_EQ(letter->record.value, std::nullopt);
 }
 
-TEST(DeadLetter, cuts_an_error_that_is_too_long) {
+TEST(DeadLetter, truncates_long_error) {
   DeathCertificate death = certificate();
   death.error = std::string(kMaxDeathErrorBytes + 100, 'x');
   EXPECT_LE(exhume(bury(original(), death))->death.error.size(), kMaxDeathErrorBytes);
 }
 
-TEST(DeadLetter, is_refused_when_a_header_is_missing_or_damaged) {
+TEST(DeadLetter, rejects_missing_or_malformed_header) {
   for (const char* name : {"dlq_reason", "dlq_error", "dlq_attempts", "dlq_topic", "dlq_partition", "dlq_offset",
                            "dlq_timestamp", "dlq_group", "dlq_died_at"}) {
     kafka::Record record = stored(0);
@@ -84,7 +84,7 @@ TEST(DeadLetter, is_refused_when_a_header_is_missing_or_damaged) {
   EXPECT_FALSE(exhume(record).has_value());
 }
 
-TEST(DeadLetter, goes_back_to_its_partition_as_it_was_and_names_the_group) {
+TEST(DeadLetter, redrive_restores_record_and_partition_and_names_group) {
   const kafka::Record back = redriven(*exhume(stored(4)));
   EXPECT_EQ(back.topic, "orders");
   EXPECT_EQ(back.partition, 3);
@@ -101,7 +101,7 @@ TEST(DeadLetter, goes_back_to_its_partition_as_it_was_and_names_the_group) {
   EXPECT_EQ(*redrive, expected);
 }
 
-TEST(DeadLetter, that_dies_again_after_a_redrive_is_as_new) {
+TEST(DeadLetter, failure_after_redrive_creates_fresh_dead_letter) {
   kafka::Record back = redriven(*exhume(stored(4)));
   back.offset = 99;
   DeathCertificate again = certificate();
@@ -112,13 +112,13 @@ TEST(DeadLetter, that_dies_again_after_a_redrive_is_as_new) {
   EXPECT_EQ(letter->record.headers, original().headers);
 }
 
-TEST(DeadLetter, that_was_discarded_tells_its_subscribers) {
+TEST(DeadLetter, discard_notifies_subscribers) {
   const auto redrive = redrive_of(discarded(*exhume(stored(4))));
   ASSERT_TRUE(redrive.has_value() && redrive->has_value());
   EXPECT_EQ((*redrive)->action, Redrive::Action::kDiscard);
 }
 
-TEST(Redrive, is_absent_from_an_ordinary_record_and_refused_when_damaged) {
+TEST(Redrive, is_absent_from_ordinary_record_and_rejected_when_malformed) {
   EXPECT_EQ(redrive_of(original())->has_value(), false);
   kafka::Record back = redriven(*exhume(stored(4)));
   for (kafka::Header& header : back.headers) {
@@ -130,7 +130,7 @@ TEST(Redrive, is_absent_from_an_ordinary_record_and_refused_when_damaged) {
   EXPECT_FALSE(redrive_of(back).has_value());
 }
 
-TEST(Resolution, stands_behind_the_letter_that_it_settles) {
+TEST(Resolution, follows_the_dead_letter_it_resolves) {
   const kafka::Record record = resolution(*exhume(stored(4)), "discarded");
   EXPECT_EQ(record.topic, "orders.payment.dlq");
   EXPECT_EQ(record.partition, 0);
@@ -138,7 +138,7 @@ TEST(Resolution, stands_behind_the_letter_that_it_settles) {
   EXPECT_EQ(resolved_offset(stored(4)), std::nullopt);
 }
 
-TEST(DeadReason, has_a_name_for_each) {
+TEST(DeadReason, every_reason_has_a_name) {
   for (const DeadReason reason : {DeadReason::kNotAnEvent, DeadReason::kUnknownType, DeadReason::kFailed,
                                   DeadReason::kPermanent, DeadReason::kHeld}) {
     EXPECT_EQ(parse_dead_reason(dead_reason_name(reason)), reason);

@@ -14,13 +14,13 @@ namespace {
 
 constexpr std::string_view kSuffix = ".dlq";
 
-/// Reads one partition of a dead letter topic from its beginning and keeps the letters that nothing has resolved.
+/// Reads one partition of a dead letter topic from the start and collects the unresolved letters.
 class PartitionReader {
  public:
   PartitionReader(kafka::Admin& admin, kafka::TopicPartition partition)
       : admin_(admin), partition_(std::move(partition)) {}
 
-  /// In the order of offsets.
+  /// Sorted by offset.
   Task<std::vector<DeadLetter>> unresolved() {
     std::map<std::int64_t, DeadLetter> letters;
     const kafka::Watermarks marks = co_await admin_.watermarks(partition_);
@@ -83,7 +83,7 @@ Task<std::vector<DeadLetterQueue>> DeadLetters::queues() {
   std::map<std::pair<std::string, std::string>, std::int64_t> counts;
   for (const kafka::TopicDescription& topic : co_await admin_.topics()) {
     if (!topic.name.ends_with(kSuffix)) continue;
-    // The name alone does not say where the topic ends and the group begins; the letters do.
+    // The name cannot be split unambiguously into topic and group, so take both from the letters.
     for (const DeadLetter& letter : co_await all_unresolved(admin_, topic.name)) {
       ++counts[{letter.death.position.topic, letter.death.group}];
     }
@@ -118,7 +118,7 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
     return letter.partition == selection.one->partition && letter.offset == selection.one->offset;
   });
   if (wanted != letters.end()) co_return std::vector<DeadLetter>{std::move(*wanted)};
-  // Resolved, or never there: show() tells which.
+  // Already resolved or never existed; show() distinguishes the two.
   (void)co_await show(topic, group, selection.one->partition, selection.one->offset);
   co_return Error::failed_precondition("the dead letter at {}[{}]@{} was redriven or discarded already",
                                        dead_letter_topic(topic, group), selection.one->partition,
@@ -130,7 +130,7 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
   for (DeadLetter& letter : letters) {
     kafka::Record resolved = resolution(letter, "redriven");
     if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
-    // One after the other, so that they stay in their order also where one cannot be sent.
+    // Send sequentially to preserve order even if a send fails.
     co_await producer_.send(redriven(letter));
     co_await producer_.send(std::move(resolved));
   }

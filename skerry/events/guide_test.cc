@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The samples of docs/events.md, at work together: an order is accepted, charged by another service, and paid.
+// Runs the docs/events.md samples together: an order is accepted, charged by another service, and paid.
 #include <gtest/gtest.h>
 
 #include "skerry/async/runtime.h"
@@ -17,7 +17,7 @@ namespace {
 
 using namespace skerry;
 
-/// Gives one receipt for one idempotency key, however often it is asked, and none while it is closed.
+/// Issues one receipt per idempotency key regardless of retries, and none while closed.
 struct Bank {
   Task<std::string> charge(std::string key, std::int64_t amount_cents) {
     if (closed) co_return Error::invalid_argument("the bank is closed");
@@ -34,7 +34,7 @@ struct Topics {
   std::string payments;
 };
 
-/// The order service: stores an order together with its event, and hears of the payment.
+/// The order service: stores an order together with its event and subscribes to payments.
 struct Orders {
   Task<> open(std::string path, std::string brokers) {
     db = co_await sql::Database::open({.path = std::move(path)});
@@ -57,7 +57,7 @@ struct Orders {
     co_await tx.execute("update orders set state = 'paid' where id = ?", charged.order_id());
   }
 
-  /// Waits for it.
+  /// Waits until the order is paid.
   Task<> is_paid(std::string order_id) {
     for (;;) {
       const auto state = co_await db->one<std::string>("select state from orders where id = ?", order_id);
@@ -71,7 +71,7 @@ struct Orders {
   std::unique_ptr<events::Bus> bus;
 };
 
-/// The payment service: calls a bank, which takes time, and publishes what came of it.
+/// The payment service: makes a slow call to a bank and publishes the result.
 struct Payment {
   Task<> open(std::string path, std::string brokers) {
     db = co_await sql::Database::open({.path = std::move(path)});
@@ -91,7 +91,7 @@ struct Payment {
     });
   }
 
-  /// What was given up is shown, and tried once more.
+  /// Prints the dead letters and redrives them.
   Task<> redrive_all() {
     for (const events::DeadLetter& letter : co_await bus->dead_letters().list(topics.orders, "payment")) print(letter);
     co_await bus->dead_letters().redrive(topics.orders, "payment", {});
@@ -122,7 +122,7 @@ OrderAccepted order(std::string id) {
   return order;
 }
 
-TEST(Guide, samples_bring_orders_from_accepted_to_paid_also_after_a_failure) {
+TEST(Guide, samples_take_orders_from_accepted_to_paid_despite_failure) {
   kafka::testing::Cluster cluster;
   disk::TemporaryDirectory folder;
   const Topics topics{.orders = cluster.new_topic("orders", 2), .payments = cluster.new_topic("payments", 2)};

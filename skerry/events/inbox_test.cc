@@ -18,7 +18,7 @@ class InboxTest : public testing::EventsTest {
   }
 };
 
-TEST_F(InboxTest, gives_an_event_to_the_first_who_claims_it) {
+TEST_F(InboxTest, first_claim_wins) {
   run([](Bench& bench) -> Task<> {
     const bool first = co_await claim(bench, "payment", "order", "e-1");
     const bool second = co_await claim(bench, "payment", "order", "e-1");
@@ -27,7 +27,7 @@ TEST_F(InboxTest, gives_an_event_to_the_first_who_claims_it) {
   });
 }
 
-TEST_F(InboxTest, knows_events_by_group_source_and_id_together) {
+TEST_F(InboxTest, identifies_events_by_group_source_and_id) {
   run([](Bench& bench) -> Task<> {
     co_await claim(bench, "payment", "order", "e-1");
     const bool other_group = co_await claim(bench, "points", "order", "e-1");
@@ -37,7 +37,7 @@ TEST_F(InboxTest, knows_events_by_group_source_and_id_together) {
   });
 }
 
-TEST_F(InboxTest, forgets_a_claim_whose_transaction_failed) {
+TEST_F(InboxTest, rolls_back_claim_when_transaction_fails) {
   run([](Bench& bench) -> Task<> {
     const Result<> failed = co_await bench.database
                                 .transaction([&bench](sql::Transaction& tx) -> Task<> {
@@ -54,7 +54,7 @@ TEST_F(InboxTest, forgets_a_claim_whose_transaction_failed) {
   });
 }
 
-TEST_F(InboxTest, prunes_what_is_older_than_the_window_and_nothing_else) {
+TEST_F(InboxTest, prunes_only_entries_older_than_window) {
   run([](Bench& bench) -> Task<> {
     co_await claim(bench, "payment", "order", "old");
     co_await bench.database.execute("update skerry_inbox set handled_at = 1000 where id = 'old'");

@@ -35,7 +35,7 @@ Task<> Outbox::store(sql::Transaction& tx, Result<OutgoingEvent> event) {
   if (!stored) span.fail(stored.error());
   span.end();
   co_await std::move(stored);
-  // Before the commit there is nothing to relay; an announcement that is there already stands for this one too.
+  // There is nothing to relay before the commit. An already pending wakeup covers this event too.
   tx.on_commit([wake = wake_, sent = metrics_->sent.with({topic})]() mutable {
     sent.increment();
     wake.try_send(true);

@@ -18,7 +18,7 @@ using Texts = std::vector<std::string>;
 
 class OutboxTest : public testing::OutboxBench {};
 
-TEST_F(OutboxTest, keeps_nothing_of_a_transaction_that_is_rolled_back) {
+TEST_F(OutboxTest, discards_events_on_rollback) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     const Result<> failed = co_await user.database
@@ -33,14 +33,14 @@ TEST_F(OutboxTest, keeps_nothing_of_a_transaction_that_is_rolled_back) {
   });
 }
 
-TEST_F(OutboxTest, relays_at_once_what_was_committed_and_deletes_it) {
+TEST_F(OutboxTest, relays_committed_events_immediately_and_deletes_them) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     RecordingKafka kafka;
     co_await relaying(user, kafka, [&]() -> Task<> {
       for (int i = 0; i < 5; ++i) {
         co_await user.publish(std::to_string(i), "k");
-        // The sweep comes once an hour: only the commit can have woken the relay.
+        // The sweep runs hourly, so only the commit can have woken the relay.
         co_await eventually([&] { return kafka.records.size() == static_cast<std::size_t>(i + 1); },
                             {.poll_interval = 0ms});
       }
@@ -49,7 +49,7 @@ TEST_F(OutboxTest, relays_at_once_what_was_committed_and_deletes_it) {
   });
 }
 
-TEST_F(OutboxTest, sends_what_was_there_before_it_started) {
+TEST_F(OutboxTest, sends_backlog_at_startup) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     RecordingKafka kafka;
@@ -77,7 +77,7 @@ TEST_F(OutboxTest, sends_the_event_with_all_its_attributes) {
   });
 }
 
-TEST_F(OutboxTest, keeps_the_span_of_the_publishing_in_the_row) {
+TEST_F(OutboxTest, stores_publish_span_in_row) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     RecordingKafka kafka;
@@ -94,7 +94,7 @@ TEST_F(OutboxTest, keeps_the_span_of_the_publishing_in_the_row) {
   });
 }
 
-TEST_F(OutboxTest, sends_the_events_of_a_key_in_order_and_different_keys_side_by_side) {
+TEST_F(OutboxTest, sends_in_order_per_key_and_concurrently_across_keys) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     RecordingKafka kafka;
@@ -109,7 +109,7 @@ TEST_F(OutboxTest, sends_the_events_of_a_key_in_order_and_different_keys_side_by
   });
 }
 
-TEST_F(OutboxTest, sends_everything_with_batches_that_are_far_too_small) {
+TEST_F(OutboxTest, sends_everything_with_tiny_batches) {
   run([this]() -> Task<> {
     OutboxOptions options = quick_options();
     options.max_batch = 2;
@@ -134,7 +134,7 @@ TEST_F(OutboxTest, sends_events_without_a_key_too) {
   });
 }
 
-TEST_F(OutboxTest, holds_back_the_later_events_of_a_refused_key_and_no_others) {
+TEST_F(OutboxTest, rejected_event_blocks_only_its_own_key) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     RecordingKafka kafka;
@@ -153,7 +153,7 @@ TEST_F(OutboxTest, holds_back_the_later_events_of_a_refused_key_and_no_others) {
   });
 }
 
-TEST_F(OutboxTest, goes_on_with_other_keys_while_kafka_keeps_silent_about_one) {
+TEST_F(OutboxTest, sends_other_keys_while_one_is_unacknowledged) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     RecordingKafka kafka;
@@ -178,7 +178,7 @@ TEST_F(OutboxTest, goes_on_with_other_keys_while_kafka_keeps_silent_about_one) {
   });
 }
 
-TEST_F(OutboxTest, tells_how_much_waits_and_for_how_long) {
+TEST_F(OutboxTest, reports_backlog_size_and_age) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     OutboxBacklog backlog = co_await user.outbox->backlog();
@@ -193,7 +193,7 @@ TEST_F(OutboxTest, tells_how_much_waits_and_for_how_long) {
   });
 }
 
-TEST_F(OutboxTest, refuses_in_the_transaction_what_could_not_be_sent) {
+TEST_F(OutboxTest, rejects_unsendable_event_in_transaction) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     const auto refused = co_await user.publish(std::string(kMaxEventBytes, 'x'), "k").result();

@@ -17,7 +17,7 @@ StringValue message(const std::string& text) {
   return value;
 }
 
-TEST(MakeEvent, fills_in_what_the_options_leave_out) {
+TEST(MakeEvent, defaults_unset_options) {
   const auto before = std::chrono::system_clock::now() - std::chrono::milliseconds(1);
   const auto made = make_event(message("hello"), "order", "o-1");
   ASSERT_TRUE(made.has_value()) << made.error().to_string();
@@ -38,7 +38,7 @@ TEST(MakeEvent, fills_in_what_the_options_leave_out) {
   EXPECT_EQ(read.value(), "hello");
 }
 
-TEST(MakeEvent, takes_what_the_options_say) {
+TEST(MakeEvent, applies_options) {
   const auto time = parse_time("2026-01-01T00:00:00Z");
   const auto made = make_event(message("x"), "order", "o-1",
                                {.topic = "shop.orders",
@@ -62,11 +62,11 @@ TEST(MakeEvent, takes_what_the_options_say) {
   EXPECT_EQ(made->event, expected);
 }
 
-TEST(MakeEvent, gives_every_event_an_id_of_its_own) {
+TEST(MakeEvent, assigns_unique_ids) {
   EXPECT_NE(make_event(message("x"), "order", "k")->event.id, make_event(message("x"), "order", "k")->event.id);
 }
 
-TEST(MakeEvent, makes_what_is_published_while_an_event_is_handled_its_effect) {
+TEST(MakeEvent, records_currently_handled_event_as_cause) {
   const CloudEvent cause{.id = "cause", .source = "order", .type = "t", .correlation_id = "flow"};
   {
     internal::FlowGuard handling(cause);
@@ -77,14 +77,14 @@ TEST(MakeEvent, makes_what_is_published_while_an_event_is_handled_its_effect) {
   EXPECT_EQ(make_event(message("x"), "payment", "k")->event.causation_id, "");
 }
 
-TEST(MakeEvent, takes_an_event_without_a_flow_as_the_first_of_one) {
+TEST(MakeEvent, event_without_flow_starts_a_new_flow) {
   internal::FlowGuard handling(CloudEvent{.id = "cause", .source = "order", .type = "t"});
   const auto made = make_event(message("x"), "payment", "k");
   EXPECT_EQ(made->event.correlation_id, "cause");
   EXPECT_EQ(made->event.causation_id, "cause");
 }
 
-TEST(MakeEvent, does_not_fail_for_baggage_that_a_caller_sent) {
+TEST(MakeEvent, tolerates_invalid_caller_baggage) {
   const telemetry::BaggageGuard baggage(
       telemetry::Baggage().with("correlationid", "a\nb").with("causationid", std::string(kMaxAttributeBytes + 1, 'x')));
   const auto made = make_event(message("x"), "payment", "k");
@@ -93,7 +93,7 @@ TEST(MakeEvent, does_not_fail_for_baggage_that_a_caller_sent) {
   EXPECT_EQ(made->event.causation_id, "");
 }
 
-TEST(MakeEvent, refuses_a_topic_that_kafka_does_not_take) {
+TEST(MakeEvent, rejects_invalid_topic_name) {
   for (const std::string& topic : {std::string("a b"), std::string("a/b"), std::string("."), std::string(".."),
                                    std::string("\xc3\xbc"), std::string(250, 'a')}) {
     const auto made = make_event(message("x"), "order", "k", {.topic = topic});
@@ -102,13 +102,13 @@ TEST(MakeEvent, refuses_a_topic_that_kafka_does_not_take) {
   }
 }
 
-TEST(MakeEvent, refuses_attributes_that_could_not_be_read_again) {
+TEST(MakeEvent, rejects_attributes_that_would_not_round_trip) {
   EXPECT_EQ(make_event(message("x"), "", "k").error().code(), Code::kInvalidArgument);
   EXPECT_EQ(make_event(message("x"), "order", "a\nb").error().code(), Code::kInvalidArgument);
   EXPECT_EQ(make_event(message("x"), "order", "k", {.sequence = 0}).error().code(), Code::kInvalidArgument);
 }
 
-TEST(MakeEvent, refuses_an_event_that_is_larger_than_kafka_takes) {
+TEST(MakeEvent, rejects_event_over_kafka_size_limit) {
   const auto small = make_event(message(std::string(kMaxEventBytes - 1024, 'x')), "order", "k");
   EXPECT_TRUE(small.has_value());
   const auto large = make_event(message(std::string(kMaxEventBytes, 'x')), "order", "k");
@@ -125,7 +125,7 @@ TEST(ToRecord, carries_the_event_in_headers_key_and_value) {
   EXPECT_EQ(*decode_event(record.headers, *record.value), made->event);
 }
 
-TEST(ToRecord, has_no_key_where_none_was_given) {
+TEST(ToRecord, omits_key_when_unset) {
   EXPECT_EQ(internal::to_record(*make_event(message("x"), "order", "")).key, std::nullopt);
 }
 

@@ -49,7 +49,7 @@ Result<NewTopicPtr> to_new_topic(const TopicSpec& spec) {
   return topic;
 }
 
-/// The first error in what a call answers for each topic.
+/// Returns the first error among a response's per-topic results.
 Result<> check_topics(const rd_kafka_topic_result_t** topics, std::size_t count, std::string_view what) {
   for (std::size_t i = 0; i < count; ++i) {
     const auto code = rd_kafka_topic_result_error(topics[i]);
@@ -60,7 +60,7 @@ Result<> check_topics(const rd_kafka_topic_result_t** topics, std::size_t count,
   return {};
 }
 
-/// The offsets in what a call answers for one group.
+/// Extracts one group's offsets from a response.
 Result<std::vector<PartitionOffset>> group_offsets(const rd_kafka_group_result_t** groups, std::size_t count,
                                                    std::string_view what) {
   std::vector<PartitionOffset> offsets;
@@ -78,7 +78,7 @@ Result<std::vector<PartitionOffset>> group_offsets(const rd_kafka_group_result_t
       if (entry.offset >= 0) offsets.push_back({std::move(partition), entry.offset});
     }
   }
-  // Brokers give them in any order.
+  // Brokers return them in arbitrary order.
   std::ranges::sort(offsets, {}, &PartitionOffset::partition);
   return offsets;
 }
@@ -257,8 +257,8 @@ Task<std::vector<std::string>> Admin::groups() { return AdminCore::run_blocking(
 
 Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {
   const std::string what = fmt::format("read the offsets of group {}", group);
-  // Named one by one: where librdkafka 2.0 asks for all of them, its request has bytes too many and strict brokers hang
-  // up.
+  // List the partitions explicitly: librdkafka 2.0's request for all partitions has extra bytes, which makes strict
+  // brokers disconnect.
   std::vector<TopicPartition> partitions;
   for (const TopicDescription& topic : co_await topics()) {
     for (const PartitionDescription& partition : topic.partitions) {

@@ -31,7 +31,7 @@ TEST_F(AdminTest, describes_topics) {
     EXPECT_TRUE(std::ranges::is_sorted(all, {}, &TopicDescription::name));
     EXPECT_NE(std::ranges::find(all, description), all.end());
     const std::string unknown = testing::Cluster::unique("unknown");
-    // Twice: asking must not have made it.
+    // Query twice to check that the first query did not create the topic.
     for (int i = 0; i < 2; ++i) {
       const Code code = co_await code_of(admin->topic(unknown));
       EXPECT_EQ(code, Code::kNotFound);
@@ -39,13 +39,13 @@ TEST_F(AdminTest, describes_topics) {
   });
 }
 
-TEST_F(AdminTest, makes_grows_and_deletes_topics_where_the_brokers_can) {
+TEST_F(AdminTest, creates_grows_and_deletes_topics_if_supported) {
   run([&]() -> Task<> {
     auto admin = co_await make_admin();
     const TopicSpec spec{
         .name = testing::Cluster::unique("made"), .partitions = 2, .config = {{"retention.ms", "60000"}}};
     if (cluster_.is_mock()) {
-      // They have no controller, for which the call waits in vain.
+      // The mock brokers have no controller, so the call times out waiting for one.
       auto impatient = co_await Admin::create({.connection = cluster_.connection(), .timeout = 100ms});
       const Code code = co_await code_of(impatient->create_topic(spec));
       EXPECT_EQ(code, Code::kDeadlineExceeded);
@@ -56,7 +56,7 @@ TEST_F(AdminTest, makes_grows_and_deletes_topics_where_the_brokers_can) {
     EXPECT_EQ(code, Code::kAlreadyExists);
     co_await admin->ensure_topic(spec);
     co_await admin->add_partitions(spec.name, 4);
-    // A broker hears of a change some time after the controller has acknowledged it.
+    // A change reaches the brokers some time after the controller acknowledges it.
     while ((co_await admin->topic(spec.name)).partitions.size() != 4) co_await sleep(10ms);
     code = co_await code_of(admin->add_partitions(spec.name, 3));
     EXPECT_EQ(code, Code::kInvalidArgument);
@@ -66,7 +66,7 @@ TEST_F(AdminTest, makes_grows_and_deletes_topics_where_the_brokers_can) {
   });
 }
 
-TEST_F(AdminTest, refuses_requests_that_make_no_sense) {
+TEST_F(AdminTest, rejects_invalid_requests) {
   run([&]() -> Task<> {
     auto admin = co_await make_admin();
     Code code = co_await code_of(admin->create_topic({.name = "zero", .partitions = 0}));
@@ -137,7 +137,7 @@ TEST_F(AdminTest, finds_positions_and_reads_ranges) {
   });
 }
 
-TEST_F(AdminTest, finds_the_offset_of_a_time) {
+TEST_F(AdminTest, finds_offset_by_timestamp) {
   const std::string topic = cluster_.new_topic("times", 1);
   run([&]() -> Task<> {
     auto admin = co_await make_admin();
@@ -146,7 +146,7 @@ TEST_F(AdminTest, finds_the_offset_of_a_time) {
     for (int i = 0; i < 5; ++i) {
       co_await producer->send({.topic = topic, .value = "v", .timestamp = start + i * 1'000ms});
     }
-    // The mock brokers look at no timestamps: they have no answer, which is the end.
+    // The mock brokers ignore timestamps and find no match, which maps to the end offset.
     const std::int64_t at_third = co_await admin->offset_at({topic, 0}, start + 1'500ms);
     EXPECT_EQ(at_third, cluster_.is_mock() ? 5 : 2);
     const std::int64_t after_all = co_await admin->offset_at({topic, 0}, start + 1h);
@@ -154,7 +154,7 @@ TEST_F(AdminTest, finds_the_offset_of_a_time) {
   });
 }
 
-TEST_F(AdminTest, sees_moves_and_deletes_groups_where_the_brokers_can) {
+TEST_F(AdminTest, inspects_resets_and_deletes_groups_if_supported) {
   const std::string topic = cluster_.new_topic("groups", 2);
   const std::string group = testing::Cluster::unique("group");
   run([&]() -> Task<> {
@@ -190,7 +190,7 @@ TEST_F(AdminTest, sees_moves_and_deletes_groups_where_the_brokers_can) {
   });
 }
 
-TEST_F(AdminTest, fails_in_time_when_no_broker_answers_and_after_close) {
+TEST_F(AdminTest, times_out_without_broker_and_fails_after_close) {
   testing::Cluster down(testing::Cluster::Kind::kMock);
   down.take_down();
   run([&]() -> Task<> {
@@ -200,7 +200,7 @@ TEST_F(AdminTest, fails_in_time_when_no_broker_answers_and_after_close) {
     EXPECT_TRUE(topics.error().code() == Code::kDeadlineExceeded || topics.error().code() == Code::kUnavailable);
     Code code = co_await code_of(admin->create_topic({.name = "t"}));
     EXPECT_TRUE(code == Code::kDeadlineExceeded || code == Code::kUnavailable);
-    // What is under way when it is closed fails too.
+    // Closing also fails in-flight requests.
     auto patient = co_await Admin::create({.connection = down.connection(), .timeout = 60s});
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> {

@@ -10,7 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(Consumer, gives_records_in_order_and_goes_on_after_the_commit) {
+TEST(Consumer, returns_records_in_order_and_resumes_from_commit) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("read", 1);
   const std::string group = testing::Cluster::unique("group");
@@ -23,7 +23,7 @@ TEST(Consumer, gives_records_in_order_and_goes_on_after_the_commit) {
     EXPECT_TRUE(first->connection().connected);
     std::vector<std::string> values = co_await next_values(first, 10);
     EXPECT_EQ(values, numbers(0, 10));
-    // Received is not committed: only 7 are done.
+    // Receiving does not commit: only 7 records are done.
     co_await first->commit({{{topic, 0}, 7}});
     std::vector<PartitionOffset> committed = co_await first->committed({{topic, 0}});
     EXPECT_EQ(committed, (std::vector<PartitionOffset>{{{topic, 0}, 7}}));
@@ -36,7 +36,7 @@ TEST(Consumer, gives_records_in_order_and_goes_on_after_the_commit) {
   });
 }
 
-TEST(Consumer, gives_a_record_as_it_was_sent) {
+TEST(Consumer, returns_record_unchanged) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("whole", 1);
   run([&]() -> Task<> {
@@ -54,7 +54,7 @@ TEST(Consumer, gives_a_record_as_it_was_sent) {
   });
 }
 
-TEST(Consumer, starts_at_the_end_where_that_is_wanted) {
+TEST(Consumer, starts_at_end_when_configured) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("latest", 1);
   run([&]() -> Task<> {
@@ -64,7 +64,7 @@ TEST(Consumer, starts_at_the_end_where_that_is_wanted) {
     options.offset_reset = OffsetReset::kLatest;
     auto consumer = co_await Consumer::create(std::move(options));
     co_await next_event<Assigned>(consumer);
-    // The end is looked up after the assignment: records until then may be left out, those after that not.
+    // The end offset is resolved after assignment. Records sent before then may be skipped; later ones may not.
     bool done = false;
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> {
@@ -80,7 +80,7 @@ TEST(Consumer, starts_at_the_end_where_that_is_wanted) {
   });
 }
 
-TEST(Consumer, shares_the_turns_between_partitions) {
+TEST(Consumer, reads_partitions_round_robin) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("turns", 2);
   run([&]() -> Task<> {
@@ -105,7 +105,7 @@ TEST(Consumer, shares_the_turns_between_partitions) {
   });
 }
 
-TEST(Consumer, tells_position_and_lag) {
+TEST(Consumer, reports_position_and_lag) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("lag", 1);
   run([&]() -> Task<> {
@@ -128,7 +128,7 @@ TEST(Consumer, tells_position_and_lag) {
   });
 }
 
-TEST(Consumer, commits_of_many_tasks_share_requests_and_the_last_one_counts) {
+TEST(Consumer, coalesces_concurrent_commits_and_last_wins) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("commits", 2);
   run([&]() -> Task<> {
@@ -148,7 +148,7 @@ TEST(Consumer, commits_of_many_tasks_share_requests_and_the_last_one_counts) {
   });
 }
 
-TEST(Consumer, refuses_commits_that_are_not_its_own) {
+TEST(Consumer, rejects_commits_for_unassigned_partitions) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("foreign", 1);
   run([&]() -> Task<> {
@@ -166,7 +166,7 @@ TEST(Consumer, refuses_commits_that_are_not_its_own) {
   });
 }
 
-TEST(Consumer, takes_nothing_when_a_receive_is_cancelled) {
+TEST(Consumer, cancelled_receive_consumes_nothing) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("cancelled", 1);
   run([&]() -> Task<> {
@@ -185,7 +185,7 @@ TEST(Consumer, takes_nothing_when_a_receive_is_cancelled) {
   });
 }
 
-TEST(Consumer, refuses_options_that_make_no_sense) {
+TEST(Consumer, rejects_invalid_options) {
   run([]() -> Task<> {
     const ConsumerOptions good{.group = "g", .topics = {"t"}};
     std::vector<ConsumerOptions> bad(6, good);
@@ -202,7 +202,7 @@ TEST(Consumer, refuses_options_that_make_no_sense) {
   });
 }
 
-TEST(Consumer, close_revokes_waits_for_the_answer_and_leaves_the_group) {
+TEST(Consumer, close_revokes_awaits_confirmation_and_leaves_group) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("close", 1);
   const std::string group = testing::Cluster::unique("group");
@@ -216,7 +216,7 @@ TEST(Consumer, close_revokes_waits_for_the_answer_and_leaves_the_group) {
       const Revoked revoked = co_await next_event<Revoked>(consumer);
       EXPECT_EQ(revoked.partitions, (std::vector<TopicPartition>{{topic, 0}}));
       EXPECT_FALSE(revoked.lost);
-      // What is done before the answer counts.
+      // A commit made before the confirmation takes effect.
       co_await consumer->commit({{{topic, 0}, 1}});
       consumer->confirm(revoked);
     });

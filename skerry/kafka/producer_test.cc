@@ -21,7 +21,7 @@ Task<> until_taken(std::shared_ptr<Producer> producer, std::size_t records) {
   });
 }
 
-TEST(Producer, gives_the_broker_a_record_as_it_is) {
+TEST(Producer, sends_record_unchanged) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("all-fields", 2);
   run([&]() -> Task<> {
@@ -45,7 +45,7 @@ TEST(Producer, gives_the_broker_a_record_as_it_is) {
   });
 }
 
-TEST(Producer, tells_absent_and_empty_keys_and_values_apart) {
+TEST(Producer, distinguishes_null_from_empty_keys_and_values) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("absent", 1);
   run([&]() -> Task<> {
@@ -64,7 +64,7 @@ TEST(Producer, tells_absent_and_empty_keys_and_values_apart) {
   });
 }
 
-TEST(Producer, keeps_the_order_of_sends_also_when_they_wait_for_room) {
+TEST(Producer, preserves_send_order_under_backpressure) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("order", 1);
   run([&]() -> Task<> {
@@ -83,7 +83,7 @@ TEST(Producer, keeps_the_order_of_sends_also_when_they_wait_for_room) {
   });
 }
 
-TEST(Producer, lets_bytes_under_way_be_no_more_than_its_limit) {
+TEST(Producer, limits_bytes_in_flight) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("bytes", 1);
   run([&]() -> Task<> {
@@ -116,7 +116,7 @@ TEST(Producer, chooses_the_partition_by_the_key) {
       used.insert(first.partition.partition);
     }
     EXPECT_GT(used.size(), 3u);
-    // What Kafka's Java client chooses for this key: toPositive(murmur2("key-1")) % 8.
+    // The partition that Kafka's Java client chooses for this key: toPositive(murmur2("21")) % 8.
     const Delivery known = co_await producer->send({.topic = topic, .key = "21", .value = "v"});
     EXPECT_EQ(known.partition.partition, (0x7fffffff & -973932308) % 8);
   });
@@ -149,7 +149,7 @@ Task<> send_to_new_topics(testing::Cluster* cluster, std::shared_ptr<Producer> p
   }
 }
 
-TEST(Producer, sends_at_once_to_topics_that_were_prepared) {
+TEST(Producer, sends_immediately_to_prepared_topics) {
   testing::Cluster cluster;
   run([&]() -> Task<> {
     auto producer = co_await make_producer(cluster);
@@ -159,7 +159,7 @@ TEST(Producer, sends_at_once_to_topics_that_were_prepared) {
   });
 }
 
-TEST(Producer, prepares_a_topic_once_and_goes_on_without_a_broker) {
+TEST(Producer, prepares_topic_once_and_continues_without_broker) {
   testing::Cluster cluster(testing::Cluster::Kind::kMock);
   const std::string topic = cluster.new_topic("prepared", 1);
   run([&]() -> Task<> {
@@ -195,7 +195,7 @@ TEST(Producer, compresses_with_every_codec) {
   });
 }
 
-TEST(Producer, refuses_records_that_cannot_be_sent) {
+TEST(Producer, rejects_invalid_records) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("refused", 1);
   run([&]() -> Task<> {
@@ -214,7 +214,7 @@ TEST(Producer, refuses_records_that_cannot_be_sent) {
   });
 }
 
-TEST(Producer, refuses_options_that_make_no_sense) {
+TEST(Producer, rejects_invalid_options) {
   run([]() -> Task<> {
     Code code = co_await code_of(Producer::create({.acks = Acks::kLeader, .idempotent = true}));
     EXPECT_EQ(code, Code::kInvalidArgument);
@@ -233,7 +233,7 @@ TEST(Producer, refuses_options_that_make_no_sense) {
   });
 }
 
-TEST(Producer, flush_waits_for_what_is_under_way) {
+TEST(Producer, flush_waits_for_in_flight_records) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("flush", 1);
   run([&]() -> Task<> {
@@ -250,7 +250,7 @@ TEST(Producer, flush_waits_for_what_is_under_way) {
   });
 }
 
-TEST(Producer, close_delivers_what_was_sent_and_refuses_the_rest) {
+TEST(Producer, close_delivers_pending_records_and_rejects_new_ones) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("close", 1);
   run([&]() -> Task<> {
@@ -269,7 +269,7 @@ TEST(Producer, close_delivers_what_was_sent_and_refuses_the_rest) {
   });
 }
 
-TEST(Producer, may_go_without_close_while_records_are_under_way) {
+TEST(Producer, can_be_destroyed_without_close_with_records_in_flight) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("gone", 1);
   run([&]() -> Task<> {
@@ -278,7 +278,7 @@ TEST(Producer, may_go_without_close_while_records_are_under_way) {
     producer.reset();
     const Code code = co_await code_of(std::move(send));
     EXPECT_EQ(code, Code::kFailedPrecondition);
-    // And at the end of a runtime, with a send that nobody waits for.
+    // The same at runtime shutdown, with a detached send.
     auto other = co_await make_producer(cluster);
     go([](std::shared_ptr<Producer> used,
           std::string to) -> Task<> { co_await used->send({.topic = to, .value = "v"}); },

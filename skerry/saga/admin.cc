@@ -35,7 +35,7 @@ SagaSummary summary_of(Runner& runner, const internal::SagaRow& row, const Progr
           .known = runner.shared().find(row.definition, row.version) != nullptr};
 }
 
-/// A later version's progress may be of another form; it is shown without its steps then.
+/// A newer version may use a different progress format; the saga is then shown without steps.
 Progress progress_of(const internal::SagaRow& row) { return parse_json<Progress>(row.progress).value_or(Progress()); }
 
 Task<State> change(Runner& runner, std::string id, const char* nothing,

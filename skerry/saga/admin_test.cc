@@ -74,7 +74,7 @@ TEST_F(SagaAdmin, shows_a_saga_with_its_data_and_steps) {
   });
 }
 
-TEST_F(SagaAdmin, retries_what_is_stuck) {
+TEST_F(SagaAdmin, retries_stuck_saga) {
   with_sagas([this](sql::Database& db, Runner& runner) -> Task<> {
     Answer retried = co_await ask("POST", "/debug/sagas/o3/retry");
     EXPECT_EQ(retried.status, 200);
@@ -101,7 +101,7 @@ TEST_F(SagaAdmin, compensates_with_a_reason) {
   });
 }
 
-TEST_F(SagaAdmin, bad_requests_get_clear_answers) {
+TEST_F(SagaAdmin, bad_requests_return_clear_errors) {
   with_sagas([this](sql::Database&, Runner& runner) -> Task<> {
     for (const char* target : {"/debug/sagas?state=odd", "/debug/sagas?limit=-1", "/debug/sagas?limit=x"}) {
       Answer bad = co_await ask("GET", target);

@@ -20,7 +20,7 @@ class SagaBarrier : public RunnerTest {
       db_.reset();
     });
   }
-  /// Passes the barrier with work that gives `reply`; counts the work.
+  /// Runs work that returns `reply` through the barrier, and counts its executions.
   Task<Reply> once(std::string key, Reply reply = Reply::done()) {
     return db_->transaction([this, key, reply](sql::Transaction& tx) -> Task<Reply> {
       co_return co_await barrier_->once(tx, key, [&]() -> Task<Reply> {
@@ -60,7 +60,7 @@ TEST_F(SagaBarrier, a_refusal_is_remembered_and_needs_no_compensation) {
   });
 }
 
-TEST_F(SagaBarrier, a_run_that_comes_after_its_compensation_is_refused) {
+TEST_F(SagaBarrier, rejects_run_that_arrives_after_its_compensation) {
   with_barrier([this]() -> Task<> {
     co_await expect("o1/charge/compensate", Reply::done(), 0);
     co_await expect("o1/charge", Reply::refused("it was compensated before it ran"), 0);
@@ -68,7 +68,7 @@ TEST_F(SagaBarrier, a_run_that_comes_after_its_compensation_is_refused) {
   });
 }
 
-TEST_F(SagaBarrier, a_failure_is_tried_again) {
+TEST_F(SagaBarrier, retries_after_failure) {
   with_barrier([this]() -> Task<> {
     co_await expect("o1/charge", Reply::failed("busy"), 1, Reply::failed("busy"));
     co_await expect("o1/charge", Reply::done(), 2);
@@ -78,7 +78,7 @@ TEST_F(SagaBarrier, a_failure_is_tried_again) {
   });
 }
 
-TEST_F(SagaBarrier, steps_and_sagas_do_not_disturb_each_other) {
+TEST_F(SagaBarrier, steps_and_sagas_are_independent) {
   with_barrier([this]() -> Task<> {
     co_await expect("o1/charge", Reply::done(), 1);
     co_await expect("o1/points", Reply::done(), 2);
@@ -87,7 +87,7 @@ TEST_F(SagaBarrier, steps_and_sagas_do_not_disturb_each_other) {
   });
 }
 
-TEST_F(SagaBarrier, remembers_nothing_of_a_transaction_that_failed) {
+TEST_F(SagaBarrier, records_nothing_when_transaction_fails) {
   with_barrier([this]() -> Task<> {
     const auto failed =
         co_await db_
@@ -103,7 +103,7 @@ TEST_F(SagaBarrier, remembers_nothing_of_a_transaction_that_failed) {
   });
 }
 
-TEST_F(SagaBarrier, forgets_what_is_old) {
+TEST_F(SagaBarrier, prunes_old_entries) {
   with_barrier([this]() -> Task<> {
     co_await expect("o1/charge", Reply::done(), 1);
     const auto now = std::chrono::system_clock::now();
@@ -115,7 +115,7 @@ TEST_F(SagaBarrier, forgets_what_is_old) {
   });
 }
 
-TEST(SagaReply, is_an_error_for_who_answers_a_call) {
+TEST(SagaReply, converts_to_error_for_call_handlers) {
   EXPECT_TRUE(Reply::done().result());
   EXPECT_TRUE(is_refusal(Reply::refused("no").result().error()));
   EXPECT_FALSE(is_refusal(Reply::failed("busy").result().error()));

@@ -15,7 +15,7 @@ Error bad_key(std::string_view text, std::string_view why) {
   return Error::invalid_argument("invalid saga step key \"{}\": {}", text.substr(0, kMaxIdBytes), why);
 }
 
-/// Cuts the last part off `text`; empty where there is no further one.
+/// Removes and returns the last segment of `text`. Returns empty if there is no separator.
 std::string_view take_last(std::string_view& text) {
   const auto slash = text.rfind('/');
   if (slash == std::string_view::npos) return {};
@@ -24,7 +24,7 @@ std::string_view take_last(std::string_view& text) {
   return last;
 }
 
-/// Only the form that text() writes: no sign, no leading zero, from 2.
+/// Accepts only the format that text() writes: no sign, no leading zero, at least 2.
 int parse_round(std::string_view text) {
   int round = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), round);

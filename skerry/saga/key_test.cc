@@ -6,13 +6,13 @@
 namespace skerry::saga {
 namespace {
 
-TEST(SagaKey, is_written_as_people_would_read_it) {
+TEST(SagaKey, has_human_readable_format) {
   EXPECT_EQ((Key{"o17", "charge"}).text(), "o17/charge");
   EXPECT_EQ((Key{"o17", "charge", 1}).text(), "o17/charge/compensate");
   EXPECT_EQ((Key{"o17", "charge", 2}).text(), "o17/charge/compensate/2");
 }
 
-TEST(SagaKey, reads_what_it_wrote_also_with_slashes_in_the_id) {
+TEST(SagaKey, round_trips_even_with_slashes_in_id) {
   for (const char* id : {"o17", "eu/o17", "a/compensate", "a/compensate/2", "1", "a/2", "with space"}) {
     for (int round : {0, 1, 2, 9, kMaxRounds}) {
       const Key key{id, "charge-2_b", round};
@@ -23,7 +23,7 @@ TEST(SagaKey, reads_what_it_wrote_also_with_slashes_in_the_id) {
   }
 }
 
-TEST(SagaKey, refuses_what_it_would_not_write) {
+TEST(SagaKey, rejects_non_canonical_text) {
   for (const char* text :
        {"", "/", "o17", "o17/", "/charge", "o17/Charge", "o17/charge/", "o17/charge/2", "o17/charge/compensate/1",
         "o17/charge/compensate/0", "o17/charge/compensate/02", "o17/charge/compensate/+2", "o17/charge/compensate/101",

@@ -10,7 +10,7 @@
 namespace skerry::saga {
 namespace {
 
-/// How long the leases' end may take at the stop.
+/// Timeout for releasing the leases at shutdown.
 constexpr std::chrono::seconds kReleaseLimit{5};
 
 EventKind event_kind(Reply::Outcome outcome) {
@@ -45,7 +45,7 @@ Task<> Runner::start_erased(sql::Transaction& tx, std::string definition, std::s
     co_await Error::internal("cannot start saga \"{}\": the data type does not match its definition", definition);
   co_await internal::check_data(data);
   if (co_await state(tx, id)) co_await Error::already_exists("saga \"{}\" already exists", id);
-  // Its context becomes the saga's: whatever follows, at whatever time, is below this span.
+  // The saga stores this span's context, so all later spans are its descendants.
   telemetry::Span span = telemetry::Span::start(fmt::format("saga {}", definition));
   span.set("saga.id", std::string_view(id));
   auto turn = internal::Turn::create(*state_, tx, *found, std::move(id), std::move(data));
@@ -99,7 +99,7 @@ Task<std::optional<State>> Runner::state(sql::Executor& executor, std::string id
 
 Task<> Runner::run() {
   internal::RunnerLoop loop(*state_);
-  // Seen here also when it ends by cancellation, for the leases are to be given back.
+  // Catch cancellation too, because the leases must be released.
   auto ended = co_await skerry::internal::at_boundary(loop.run());
   auto release = internal::release_leases(state_->database(), state_->owner());
   const Result<> released = co_await shielded(kReleaseLimit, std::move(release)).result();

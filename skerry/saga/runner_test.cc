@@ -24,7 +24,7 @@ Strings sorted(Strings strings) {
   return strings;
 }
 
-TEST_F(RunnerCalls, runs_every_step_once_and_tells_the_end_in_a_transaction) {
+TEST_F(RunnerCalls, runs_every_step_once_and_reports_outcome_in_transaction) {
   Shop shop;
   run_with(call_definition(shop), [&](sql::Database& db, Runner& runner) -> Task<> {
     co_await start(db, runner, "o1");
@@ -49,7 +49,7 @@ TEST_F(RunnerCalls, a_refusal_compensates_in_reverse) {
   });
 }
 
-TEST_F(RunnerCalls, failures_are_tried_again_with_the_same_key_and_a_panic_is_a_failure) {
+TEST_F(RunnerCalls, retries_failures_and_panics_with_same_key) {
   Shop shop;
   shop.answer("o1/reserve", {fail(Error::unavailable("down")), fail(Error::unavailable("down"))});
   Definition<Order> definition = call_definition(shop);
@@ -69,7 +69,7 @@ TEST_F(RunnerCalls, failures_are_tried_again_with_the_same_key_and_a_panic_is_a_
   });
 }
 
-TEST_F(RunnerCalls, a_step_that_fails_for_good_is_compensated_like_a_done_one) {
+TEST_F(RunnerCalls, compensates_permanently_failed_step) {
   Shop shop;
   shop.answer("o1/charge", {3, fail(Error::unavailable("down"))});
   run_with(call_definition(shop), [&](sql::Database& db, Runner& runner) -> Task<> {
@@ -81,7 +81,7 @@ TEST_F(RunnerCalls, a_step_that_fails_for_good_is_compensated_like_a_done_one) {
   });
 }
 
-TEST_F(RunnerCalls, a_call_that_takes_too_long_is_cancelled_and_has_failed) {
+TEST_F(RunnerCalls, timed_out_call_is_cancelled_and_counts_as_failure) {
   Event never;
   std::atomic<int> begun = 0;
   Definition<Order> definition("order", 1);
@@ -99,7 +99,7 @@ TEST_F(RunnerCalls, a_call_that_takes_too_long_is_cancelled_and_has_failed) {
   });
 }
 
-TEST_F(RunnerCalls, change_the_sagas_data_also_side_by_side) {
+TEST_F(RunnerCalls, update_saga_data_even_when_concurrent) {
   Definition<Order> definition("order", 1);
   for (const char* step : {"first", "second", "third"}) {
     definition.beside(step).run([](Call<Order>& call) -> Task<> {
@@ -144,7 +144,7 @@ TEST_F(RunnerCalls, an_update_that_cannot_be_stored_fails_the_attempt) {
   EXPECT_EQ(stored, "T3");
 }
 
-TEST_F(RunnerCalls, hundreds_of_sagas_run_at_the_same_time_up_to_the_limit) {
+TEST_F(RunnerCalls, runs_hundreds_of_sagas_concurrently_up_to_limit) {
   Shop shop;
   std::atomic<int> active = 0;
   std::atomic<int> most = 0;
@@ -167,7 +167,7 @@ TEST_F(RunnerCalls, hundreds_of_sagas_run_at_the_same_time_up_to_the_limit) {
   EXPECT_LE(most, 16);
 }
 
-TEST_F(RunnerCalls, a_saga_of_a_transaction_that_is_rolled_back_never_was) {
+TEST_F(RunnerCalls, rollback_discards_new_saga) {
   Shop shop;
   run_with(call_definition(shop), [&](sql::Database& db, Runner& runner) -> Task<> {
     const auto failed = co_await db
@@ -185,7 +185,7 @@ TEST_F(RunnerCalls, a_saga_of_a_transaction_that_is_rolled_back_never_was) {
   });
 }
 
-TEST_F(RunnerCommands, are_sent_in_the_transaction_and_go_on_with_the_reply) {
+TEST_F(RunnerCommands, are_sent_in_transaction_and_reply_advances_saga) {
   run_with(command_definition(), [](sql::Database& db, Runner& runner) -> Task<> {
     co_await start(db, runner, "o1");
     auto keys = co_await sent(db, 1);
@@ -217,7 +217,7 @@ TEST_F(RunnerCommands, a_reply_changes_the_data_when_it_is_applied) {
   });
 }
 
-TEST_F(RunnerCommands, are_sent_again_when_no_reply_comes_and_then_compensated) {
+TEST_F(RunnerCommands, are_resent_without_reply_then_compensated) {
   Definition<Order> definition = command_definition();
   definition.step("points")
       .run([](sql::Transaction& tx, Call<Order>& call) -> Task<> {
@@ -272,7 +272,7 @@ TEST_F(RunnerCommands, the_user_cancels_and_a_completed_saga_can_be_cancelled_to
   });
 }
 
-TEST_F(RunnerCommands, bad_input_is_told_what_is_wrong) {
+TEST_F(RunnerCommands, invalid_input_returns_descriptive_errors) {
   run_with(command_definition(), [](sql::Database& db, Runner& runner) -> Task<> {
     auto result = co_await reply(db, runner, "o9/reserve", Reply::done());
     EXPECT_EQ(result, ReplyResult::kUnknown);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever definition and whatever events: the state machine keeps its rules. The first bytes are the plan, each two
-// further ones an event. The bytes as text are read as a key, too.
+// Checks the state machine's invariants for arbitrary definitions and events. The first bytes encode the plan, and each
+// following pair an event. The input is also parsed as a key.
 #include <algorithm>
 #include <cstdint>
 #include <span>

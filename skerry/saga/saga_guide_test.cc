@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The code of docs/sagas.md, run. The outbox, the events and the participants are stand-ins that keep to the forms of
-// the real ones.
+// Runs the code in docs/sagas.md. The outbox, events and participants are fakes with the same interfaces as the real
+// ones.
 #include "skerry/http/routes.h"
 #include "skerry/saga/admin.h"
 #include "skerry/saga/barrier.h"
@@ -20,14 +20,14 @@ struct Purchase {
 };
 BOOST_DESCRIBE_STRUCT(Purchase, (), (sku, quantity, cents, tracking))
 
-/// An event with the key of the work it asks for or answers, as a protobuf message has it.
+/// An event carrying the key of the work it requests or replies to, as a protobuf message would.
 struct Event {
   std::string type;
   std::string work;
   std::string reason;
 };
 
-/// Publishes by handing on to whoever subscribed, after the commit.
+/// Publishes by passing events to subscribers after the commit.
 class Outbox {
  public:
   Task<> publish(sql::Transaction&, Event event, std::string) {
@@ -73,7 +73,7 @@ saga::Definition<Purchase> purchase_saga(Logistics& logistics, Outbox& outbox) {
   return purchase;
 }
 
-/// What the payment service does with a command, and publishes.
+/// The payment service's command handler, which publishes the reply.
 Task<> handle_charge(sql::Transaction& tx, saga::Barrier& barrier, Outbox& outbox, Event command) {
   const saga::Reply reply = co_await barrier.once(tx, command.work, [&]() -> Task<saga::Reply> {
     const auto changed = co_await tx.execute("update accounts set cents = cents - 120 where cents >= 120");
@@ -91,7 +91,7 @@ Task<> handle_refund(sql::Transaction& tx, saga::Barrier& barrier, Outbox& outbo
   co_await outbox.publish(tx, charged(command.work, reply), command.work);
 }
 
-/// What the order service does with the answer.
+/// The order service's reply handler.
 Task<> handle_answer(sql::Transaction& tx, saga::Runner& sagas, Event answer) {
   const bool refused = answer.type == "ChargeRefused";
   const saga::Reply reply = refused ? saga::Reply::refused(answer.reason) : saga::Reply::done();

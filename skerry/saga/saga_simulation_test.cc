@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The state machine in a small world under random seeds: two instances that crash between any two transactions or stand
-// still until they lose their lease, a network that delays, reorders and repeats, and participants that refuse, fail
-// before or after their effect, and are reached by calls of instances that are long dead. In the end every saga is
-// completed with each step in effect once, or cancelled with nothing left in effect that can be undone.
+// Seeded random simulation of the state machine. Two instances crash between any two transactions or stall until they
+// lose their lease. The network delays, reorders and duplicates. Participants refuse, fail before or after their
+// effect, and receive calls from long-dead instances. Every saga must end either completed, with each step applied
+// once, or cancelled, with every compensable effect undone.
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -17,8 +17,8 @@ namespace {
 
 using Outcome = EventKind;  // kDone, kRefused or kFailed
 
-/// Who does one step's work. A strict one remembers a compensation that came first and refuses the run after it; a
-/// loose one does the run all the same. Both remember keys.
+/// Executes one step. A strict participant remembers a compensation that arrived first and refuses the later run; a
+/// loose one executes it anyway. Both deduplicate by key.
 struct Participant {
   bool strict = true;
   bool refuses = false;
@@ -95,8 +95,8 @@ class World {
     return plan;
   }
 
-  /// One transaction: what it changes and sends is there as a whole. `caller` is the instance that holds the lease and
-  /// will make the calls; replies and users come by other ways.
+  /// One transaction, whose changes and sends are atomic. `caller` is the instance that holds the lease and will make
+  /// the calls; replies and user requests arrive by other paths.
   void transact(const std::vector<SagaEvent>& events, int caller = kNobody) {
     for (const SagaEvent& event : events) {
       const Applied applied = apply(plan_, progress_, event, {.now = now_, .may_call = caller != kNobody});
@@ -128,7 +128,7 @@ class World {
     Participant& participant = participants_[step];
     if (!calm_ && chance(15)) return Outcome::kFailed;
     const Outcome outcome = round == 0 ? participant.run() : participant.compensate(round);
-    // Who answers in the transaction of its effect does not fail after it; a call does, when its answer is lost.
+    // A reply sent in the effect's transaction cannot fail after the effect; a call can, if its response is lost.
     return !calm_ && participant.strict && chance(10) ? Outcome::kFailed : outcome;
   }
 
@@ -183,7 +183,7 @@ class World {
     transact({{*ended.outcome, ended.step, ended.round, "ended"}}, ended.instance);
   }
 
-  /// An instance looks at the row: claims it if it may and something is due.
+  /// An instance polls the row and claims it if allowed and work is due.
   void look(int instance) {
     if (owner_ == instance) return transact({{EventKind::kTimer}}, instance);
     const auto due = next_due(progress_);
@@ -208,12 +208,12 @@ class World {
       return true;
     });
     if (owner_ == instance) lease_expired_ = true;
-    // It comes back as another owner: its own lease is foreign to it.
+    // The instance restarts with a new owner ID, so it no longer owns its old lease.
     if (owner_ == instance) owner_ = kDead;
   }
 
   bool settled() {
-    // In calm times an operator looks after what is stuck.
+    // Once faults stop, an operator retries stuck sagas.
     if (progress_.state == State::kStuck) transact({{EventKind::kRetry}});
     return has_ended(progress_.state) && network_.empty() && calls_.empty() && owner_ == kNobody;
   }
@@ -253,7 +253,7 @@ class World {
   bool calm_ = false;
 };
 
-TEST(SagaSimulation, every_saga_is_completed_or_leaves_nothing_behind_whatever_crashes) {
+TEST(SagaSimulation, every_saga_completes_or_is_fully_compensated_despite_crashes) {
   for (std::uint64_t seed = 1; seed <= 20'000; ++seed) {
     SCOPED_TRACE(fmt::format("seed {}", seed));
     World(seed).run();

@@ -7,7 +7,7 @@
 namespace skerry::saga {
 namespace {
 
-/// The shop's saga with both steps of the last stage under way.
+/// The shop's saga with both steps of the last stage in flight.
 Driven at_last_stage(Plan plan = shop_plan()) {
   Driven saga(std::move(plan));
   saga.start();
@@ -16,7 +16,7 @@ Driven at_last_stage(Plan plan = shop_plan()) {
   return saga;
 }
 
-TEST(SagaForwards, stages_run_one_after_the_other_and_steps_of_a_stage_side_by_side) {
+TEST(SagaForwards, runs_stages_sequentially_and_their_steps_concurrently) {
   Driven saga(shop_plan());
   EXPECT_EQ(saga.start(), Effects{"run reserve"});
   EXPECT_EQ(saga.done("reserve"), Effects{"run charge"});
@@ -27,7 +27,7 @@ TEST(SagaForwards, stages_run_one_after_the_other_and_steps_of_a_stage_side_by_s
   EXPECT_EQ(next_due(saga.progress()), std::nullopt);
 }
 
-TEST(SagaForwards, completes_in_whatever_order_a_stage_ends) {
+TEST(SagaForwards, completes_for_any_step_completion_order) {
   Driven saga = at_last_stage();
   EXPECT_EQ(saga.done("points"), Effects{});
   EXPECT_EQ(saga.progress().state, State::kRunning);
@@ -43,7 +43,7 @@ TEST(SagaForwards, a_duplicate_reply_changes_nothing) {
   EXPECT_EQ(saga.progress(), before);
 }
 
-TEST(SagaForwards, a_reply_for_a_step_that_was_not_begun_changes_nothing) {
+TEST(SagaForwards, ignores_reply_for_unstarted_step) {
   Driven saga(shop_plan());
   saga.start();
   EXPECT_EQ(saga.done("points"), Effects{});
@@ -52,7 +52,7 @@ TEST(SagaForwards, a_reply_for_a_step_that_was_not_begun_changes_nothing) {
   EXPECT_EQ(saga.done("reserve"), Effects{"run charge"});
 }
 
-TEST(SagaRetry, a_failed_attempt_is_made_again_after_a_growing_delay) {
+TEST(SagaRetry, retries_failed_attempt_with_backoff) {
   Driven saga(shop_plan());
   saga.start();
   const auto first = saga.now();
@@ -70,7 +70,7 @@ TEST(SagaRetry, a_failed_attempt_is_made_again_after_a_growing_delay) {
   EXPECT_EQ(saga.done("reserve"), Effects{"run charge"});
 }
 
-TEST(SagaRetry, a_command_without_an_answer_has_failed_at_its_timeout) {
+TEST(SagaRetry, command_without_reply_fails_on_timeout) {
   Driven saga(shop_plan());
   saga.start();
   EXPECT_EQ(*next_due(saga.progress()) - saga.now(), std::chrono::milliseconds(1000));
@@ -80,7 +80,7 @@ TEST(SagaRetry, a_command_without_an_answer_has_failed_at_its_timeout) {
   EXPECT_EQ(saga.done("reserve"), Effects{"run charge"}) << "the late answer saves the second attempt";
 }
 
-TEST(SagaRetry, a_step_that_used_up_its_attempts_is_compensated_for_it_may_have_taken_effect) {
+TEST(SagaRetry, compensates_step_that_exhausted_its_attempts) {
   Driven saga(shop_plan());
   saga.start();
   saga.done("reserve");
@@ -115,7 +115,7 @@ TEST(SagaRetry, an_unbounded_max_delay_does_not_overflow) {
   EXPECT_EQ(to_policy(retry).delay_after(2), std::chrono::milliseconds(400));
 }
 
-TEST(SagaRetry, delays_stay_below_their_maximum_however_many_attempts) {
+TEST(SagaRetry, delay_never_exceeds_maximum) {
   Plan plan = shop_plan();
   plan.steps[0].retry.max_attempts = kMaxAttempts;
   Driven saga(plan);
@@ -138,13 +138,13 @@ TEST(SagaBackwards, a_refusal_compensates_what_was_done_in_reverse) {
   EXPECT_EQ(saga.progress().reason, "no");
 }
 
-TEST(SagaBackwards, a_refusal_of_the_first_step_cancels_at_once) {
+TEST(SagaBackwards, refusal_of_first_step_cancels_immediately) {
   Driven saga(shop_plan());
   saga.start();
   EXPECT_EQ(saga.refused("reserve"), Effects{"ended cancelled"});
 }
 
-TEST(SagaBackwards, waits_for_attempts_under_way_before_it_compensates) {
+TEST(SagaBackwards, waits_for_in_flight_attempts_before_compensating) {
   Driven saga = at_last_stage();
   EXPECT_EQ(saga.refused("logistics"), Effects{});
   EXPECT_EQ(saga.done("points"), Effects{"compensate points 1"});
@@ -157,7 +157,7 @@ TEST(SagaBackwards, does_not_retry_forwards) {
   EXPECT_EQ(saga.refused("logistics"), Effects{"compensate points 1"});
 }
 
-TEST(SagaBackwards, a_refusal_after_an_attempt_without_an_answer_is_compensated_too) {
+TEST(SagaBackwards, compensates_refusal_after_unanswered_attempt) {
   Driven saga(shop_plan());
   saga.start();
   saga.failed("reserve");
@@ -165,7 +165,7 @@ TEST(SagaBackwards, a_refusal_after_an_attempt_without_an_answer_is_compensated_
   EXPECT_EQ(saga.refused("reserve"), Effects{"compensate reserve 1"});
 }
 
-TEST(SagaBackwards, a_step_without_compensation_is_passed_over) {
+TEST(SagaBackwards, skips_step_without_compensation) {
   Plan plan = shop_plan();
   plan.steps[1].compensate = Mode::kNone;
   Driven saga = at_last_stage(plan);
@@ -224,7 +224,7 @@ TEST(SagaBackwards, a_success_after_a_refusal_is_compensated) {
   EXPECT_EQ(saga.progress().state, State::kCancelled);
 }
 
-TEST(SagaCancel, compensates_what_was_done_and_gives_the_reason) {
+TEST(SagaCancel, compensates_completed_steps_and_reports_reason) {
   Driven saga(shop_plan());
   saga.start();
   saga.done("reserve");
@@ -236,14 +236,14 @@ TEST(SagaCancel, compensates_what_was_done_and_gives_the_reason) {
   EXPECT_EQ(saga.progress().reason, "changed my mind");
 }
 
-TEST(SagaCancel, does_not_wait_for_ever_for_an_answer) {
+TEST(SagaCancel, does_not_wait_forever_for_reply) {
   Driven saga(shop_plan());
   saga.start();
   saga.cancel();
   EXPECT_EQ(saga.next_timer(), Effects{"compensate reserve 1"});
 }
 
-TEST(SagaCancel, a_completed_saga_has_a_second_end) {
+TEST(SagaCancel, cancelling_completed_saga_ends_it_again) {
   Driven saga = at_last_stage();
   saga.done("points");
   saga.done("logistics");
@@ -254,7 +254,7 @@ TEST(SagaCancel, a_completed_saga_has_a_second_end) {
   EXPECT_EQ(saga.done("reserve", 1), Effects{"ended cancelled"});
 }
 
-TEST(SagaCancel, a_call_that_was_not_begun_is_not_begun) {
+TEST(SagaCancel, does_not_start_pending_call) {
   Driven saga(shop_plan(call_step));
   saga.may_call = false;
   EXPECT_EQ(saga.start(), Effects{});
@@ -262,7 +262,7 @@ TEST(SagaCancel, a_call_that_was_not_begun_is_not_begun) {
   EXPECT_EQ(saga.step("reserve").state, StepState::kIdle);
 }
 
-TEST(SagaStuck, a_step_that_is_to_stick_waits_for_an_operator) {
+TEST(SagaStuck, step_configured_to_get_stuck_waits_for_operator) {
   Plan plan = shop_plan();
   plan.steps[1].when_exhausted = WhenExhausted::kStick;
   plan.steps[1].retry.max_attempts = 1;
@@ -278,7 +278,7 @@ TEST(SagaStuck, a_step_that_is_to_stick_waits_for_an_operator) {
   EXPECT_EQ(saga.cancel(), Effects{"compensate charge 1"});
 }
 
-TEST(SagaStuck, a_late_answer_frees_it) {
+TEST(SagaStuck, late_reply_unblocks_saga) {
   Plan plan = shop_plan();
   plan.steps[1].when_exhausted = WhenExhausted::kStick;
   plan.steps[1].retry.max_attempts = 1;
@@ -309,7 +309,7 @@ TEST(SagaStuck, a_refused_compensation_waits_for_an_operator) {
   EXPECT_EQ(saga.done("reserve", 1), Effects{"ended cancelled"});
 }
 
-TEST(SagaCalls, are_handed_out_only_to_who_may_call) {
+TEST(SagaCalls, are_dispatched_only_when_calls_are_allowed) {
   Driven saga(shop_plan(call_step));
   saga.may_call = false;
   EXPECT_EQ(saga.start(), Effects{});
@@ -322,7 +322,7 @@ TEST(SagaCalls, are_handed_out_only_to_who_may_call) {
   EXPECT_FALSE(saga.step("reserve").uncertain) << "nobody had begun it";
 }
 
-TEST(SagaCalls, of_a_lost_owner_are_handed_out_again_and_may_have_taken_effect) {
+TEST(SagaCalls, are_redispatched_after_owner_loss_and_may_have_taken_effect) {
   Driven saga(shop_plan(call_step));
   saga.start();
   EXPECT_EQ(saga.claim(), Effects{"run reserve"});
@@ -331,7 +331,7 @@ TEST(SagaCalls, of_a_lost_owner_are_handed_out_again_and_may_have_taken_effect) 
   EXPECT_EQ(saga.claim(), Effects{"compensate reserve 1"});
 }
 
-TEST(SagaCalls, left_by_who_may_not_call_are_found_by_the_next_who_may) {
+TEST(SagaCalls, are_deferred_to_next_turn_that_allows_calls) {
   Plan plan = shop_plan();
   plan.steps[1] = call_step("charge", 1);
   Driven saga(plan);
@@ -342,7 +342,7 @@ TEST(SagaCalls, left_by_who_may_not_call_are_found_by_the_next_who_may) {
   EXPECT_EQ(saga.timer_at(saga.now().time_since_epoch().count()), Effects{"run charge"});
 }
 
-TEST(SagaPlan, says_what_is_wrong) {
+TEST(SagaPlan, reports_validation_errors) {
   EXPECT_TRUE(shop_plan().validate());
   const auto broken = [](auto breaks) {
     Plan plan = shop_plan();
@@ -363,7 +363,7 @@ TEST(SagaPlan, says_what_is_wrong) {
   EXPECT_TRUE(broken([](Plan& p) { p.steps[0].retry.max_delay = {}; }));
 }
 
-TEST(SagaPlan, fits_only_progress_of_its_own_steps) {
+TEST(SagaPlan, matches_only_progress_with_same_steps) {
   const Progress progress = new_progress(shop_plan());
   EXPECT_TRUE(fits(shop_plan(), progress));
   Plan other = shop_plan();

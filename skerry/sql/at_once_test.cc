@@ -26,7 +26,7 @@ Task<> add(Transaction& tx, std::string key) {
   co_await tx.execute("insert into t values (?, 1) on conflict do update set v = v + 1", std::move(key));
 }
 
-/// Repeats transactions until one ran on the worker from its begin.
+/// Repeats transactions until one runs on the worker, including its BEGIN.
 Task<> until_at_once(Database& db) {
   for (auto before = db.stats().at_once; db.stats().at_once < before + 3;) {
     co_await db.transaction([](Transaction& tx) { return add(tx, "first"); });
@@ -39,7 +39,7 @@ TEST_F(AtOnceTest, runs_a_quick_read_on_the_worker_once_it_is_known) {
   }));
 }
 
-TEST_F(AtOnceTest, leaves_what_takes_long_to_the_pool) {
+TEST_F(AtOnceTest, runs_slow_statements_on_pool) {
   expect_ran(with_table([](Database& db) -> Task<> {
     for (int i = 0; i < 5; ++i) co_await expect_count(db, kLong);
     EXPECT_EQ(db.stats().at_once, 0u);
@@ -65,7 +65,7 @@ TEST_F(AtOnceTest, runs_the_statements_of_a_transaction_on_the_worker) {
   }));
 }
 
-TEST_F(AtOnceTest, gives_the_errors_of_statements_and_goes_on_in_the_transaction) {
+TEST_F(AtOnceTest, returns_statement_errors_and_continues_transaction) {
   expect_ran(with_table([](Database& db) -> Task<> {
     for (int i = 0; i < 50; ++i) {
       co_await db.transaction([](Transaction& tx) -> Task<> {
@@ -82,7 +82,7 @@ TEST_F(AtOnceTest, gives_the_errors_of_statements_and_goes_on_in_the_transaction
   }));
 }
 
-TEST_F(AtOnceTest, undoes_what_ran_on_the_worker_when_the_body_fails) {
+TEST_F(AtOnceTest, rolls_back_inline_statements_when_body_fails) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await until_at_once(db);
     for (int i = 0; i < 20; ++i) {

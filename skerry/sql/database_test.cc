@@ -80,7 +80,7 @@ TEST_F(DatabaseTest, every_value_type_round_trips) {
   }));
 }
 
-TEST_F(DatabaseTest, a_column_of_another_type_is_an_internal_error_that_names_it) {
+TEST_F(DatabaseTest, type_mismatch_returns_internal_and_names_column) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.execute("insert into t values ('pear', 300)");
     const auto row = co_await db.one("select k, v, null as n from t");
@@ -121,19 +121,19 @@ TEST_F(DatabaseTest, execute_counts_the_rows_it_changed) {
   }));
 }
 
-TEST_F(DatabaseTest, a_duplicate_key_is_already_exists) {
+TEST_F(DatabaseTest, duplicate_key_returns_already_exists) {
   const Error error = error_of("insert into t values ('pear', 2)");
   EXPECT_EQ(error.code(), Code::kAlreadyExists);
   EXPECT_EQ(error.message(), "execute: UNIQUE constraint failed: t.k");
   EXPECT_EQ(error.detail("sqlite"), "SQLITE_CONSTRAINT_PRIMARYKEY");
 }
 
-TEST_F(DatabaseTest, another_violated_constraint_is_a_failed_precondition) {
+TEST_F(DatabaseTest, other_constraint_violations_return_failed_precondition) {
   EXPECT_EQ(error_of("update t set v = v - 2").code(), Code::kFailedPrecondition);
   EXPECT_EQ(error_of("update t set v = v - 2").detail("sqlite"), "SQLITE_CONSTRAINT_CHECK");
 }
 
-TEST_F(DatabaseTest, wrong_sql_is_an_internal_error) {
+TEST_F(DatabaseTest, invalid_sql_returns_internal) {
   for (const char* sql : {"insert into gone values (1)", "nonsense", "insert into t values ('x', 'text')", "",
                           "insert into t values (?, 1)", "delete from t; delete from t", "begin", "commit", "rollback",
                           "savepoint s", "attach 'x' as y", "BEGIN IMMEDIATE", "begin immediate", "release member"}) {
@@ -302,7 +302,7 @@ TEST_F(DatabaseTest, a_statement_survives_a_change_of_the_schema) {
   }));
 }
 
-TEST_F(DatabaseTest, is_durable_by_write_ahead_log_and_full_synchronisation) {
+TEST_F(DatabaseTest, uses_wal_and_synchronous_full) {
   expect_ran(run([this]() -> Task<> {
     auto db = co_await Database::open({.path = path()});
     co_await db->transaction([](Transaction& tx) -> Task<> {
@@ -313,7 +313,7 @@ TEST_F(DatabaseTest, is_durable_by_write_ahead_log_and_full_synchronisation) {
   }));
 }
 
-TEST_F(DatabaseTest, a_path_that_cannot_be_opened_says_why) {
+TEST_F(DatabaseTest, open_failure_reports_cause) {
   const auto opened = [](const std::string& file) {
     auto result = run([file]() -> Task<> {
       auto db = co_await Database::open({.path = file});

@@ -17,7 +17,7 @@ class MigrationsTest : public SqlTest {
     return kSteps;
   }
 
-  /// What migrating with the list fails with, or "ok".
+  /// Runs the migrations and returns the error text, or "ok".
   std::string migrated(std::vector<Migration> list) {
     const auto result = run([&]() -> Task<> {
       auto db = co_await Database::open({.path = path()});
@@ -44,19 +44,19 @@ TEST_F(MigrationsTest, steps_run_once_and_in_the_order_of_their_versions) {
   EXPECT_EQ(answer<int>("select count(*) from skerry_migrations"), 2);
 }
 
-TEST_F(MigrationsTest, a_new_step_is_added_to_what_is_there) {
+TEST_F(MigrationsTest, applies_new_step_to_existing_database) {
   EXPECT_EQ(migrated({steps()[0]}), "ok");
   EXPECT_EQ(migrated(steps()), "ok");
   EXPECT_EQ(answer<std::string>("select name from users"), "anna");
 }
 
-TEST_F(MigrationsTest, an_older_program_leaves_the_steps_of_a_newer_one_alone) {
+TEST_F(MigrationsTest, older_program_ignores_newer_steps) {
   EXPECT_EQ(migrated(steps()), "ok");
   EXPECT_EQ(migrated({steps()[0]}), "ok");
   EXPECT_EQ(answer<std::string>("select name from users"), "anna");
 }
 
-TEST_F(MigrationsTest, a_step_that_was_changed_after_it_ran_is_refused) {
+TEST_F(MigrationsTest, rejects_step_modified_after_it_ran) {
   EXPECT_EQ(migrated(steps()), "ok");
   auto changed = steps();
   changed[0].script += " ";
@@ -65,7 +65,7 @@ TEST_F(MigrationsTest, a_step_that_was_changed_after_it_ran_is_refused) {
             "migration");
 }
 
-TEST_F(MigrationsTest, a_step_that_fails_undoes_all_of_them) {
+TEST_F(MigrationsTest, failed_step_rolls_back_all_steps) {
   auto broken = steps();
   broken.push_back({3, "broken", "create table more (x); create table users (x);"});
   EXPECT_EQ(migrated(broken), "INTERNAL: migration 3 (broken): prepare: table users already exists");
@@ -97,7 +97,7 @@ TEST_F(MigrationsTest, processes_that_start_together_apply_each_step_and_fill_on
   EXPECT_EQ(answer<int>("select count(*) from users"), 491);
 }
 
-TEST_F(MigrationsTest, a_fill_that_fails_is_tried_again_by_the_next) {
+TEST_F(MigrationsTest, failed_fill_is_retried_by_next_caller) {
   expect_ran(run([this]() -> Task<> {
     auto db = co_await Database::open({.path = path()});
     co_await db->migrate(steps());

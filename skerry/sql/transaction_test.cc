@@ -26,7 +26,7 @@ Task<> insert_row(Transaction& tx, std::string key) {
   co_await tx.execute("insert into t values (?, 1)", std::move(key));
 }
 
-TEST_F(TransactionTest, keeps_what_a_body_did_that_succeeded_and_gives_its_value) {
+TEST_F(TransactionTest, commits_on_success_and_returns_body_value) {
   expect_ran(with_table([](Database& db) -> Task<> {
     const auto seen = co_await db.transaction([](Transaction& tx) -> Task<int> {
       co_await insert_row(tx, "a");
@@ -39,7 +39,7 @@ TEST_F(TransactionTest, keeps_what_a_body_did_that_succeeded_and_gives_its_value
   }));
 }
 
-TEST_F(TransactionTest, readers_do_not_see_what_is_not_committed) {
+TEST_F(TransactionTest, readers_do_not_see_uncommitted_writes) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.transaction([&](Transaction& tx) -> Task<> {
       co_await insert_row(tx, "a");
@@ -96,7 +96,7 @@ TEST_F(TransactionTest, rolls_back_when_it_is_cancelled_in_the_body) {
   }));
 }
 
-TEST_F(TransactionTest, cancelled_while_it_waits_for_its_turn_it_never_runs) {
+TEST_F(TransactionTest, never_runs_if_cancelled_while_queued) {
   expect_ran(with_table([](Database& db) -> Task<> {
     Event first_may_end;
     bool second_ran = false;
@@ -123,7 +123,7 @@ TEST_F(TransactionTest, cancelled_while_it_waits_for_its_turn_it_never_runs) {
   }));
 }
 
-TEST_F(TransactionTest, a_failed_statement_undoes_itself_alone_where_the_body_goes_on) {
+TEST_F(TransactionTest, rolls_back_only_failed_statement_if_body_continues) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.transaction([](Transaction& tx) -> Task<> {
       co_await insert_row(tx, "a");
@@ -143,7 +143,7 @@ TEST_F(TransactionTest, a_body_without_statements_touches_nothing) {
   }));
 }
 
-TEST_F(TransactionTest, children_of_a_scope_share_it) {
+TEST_F(TransactionTest, is_shared_by_child_tasks) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.transaction([](Transaction& tx) -> Task<> {
       co_await with_scope([&](Scope& scope) -> Task<> {
@@ -204,7 +204,7 @@ TEST_F(TransactionTest, transactions_that_queue_share_commits) {
   }));
 }
 
-TEST_F(TransactionTest, one_that_fails_in_a_shared_commit_takes_nobody_with_it) {
+TEST_F(TransactionTest, failure_in_group_commit_does_not_affect_others) {
   expect_ran(with_table([](Database& db) -> Task<> {
     std::atomic<int> failed{0};
     co_await with_scope([&](Scope& scope) -> Task<> {
@@ -226,7 +226,7 @@ TEST_F(TransactionTest, one_that_fails_in_a_shared_commit_takes_nobody_with_it) 
   }));
 }
 
-TEST_F(TransactionTest, a_foreign_key_left_open_fails_its_own_transaction_alone) {
+TEST_F(TransactionTest, deferred_foreign_key_violation_fails_only_its_transaction) {
   expect_ran(with_table([](Database& db) -> Task<> {
     co_await db.execute("create table child (k text references t (k) deferrable initially deferred)");
     std::atomic<int> failed{0};
@@ -252,7 +252,7 @@ TEST_F(TransactionTest, a_foreign_key_left_open_fails_its_own_transaction_alone)
   }));
 }
 
-TEST_F(TransactionTest, a_full_database_is_resource_exhausted_and_nothing_half_done_stays) {
+TEST_F(TransactionTest, full_database_returns_resource_exhausted_without_partial_writes) {
   expect_ran(with_table([](Database& db) -> Task<> {
     const auto filled = co_await db
                             .transaction([](Transaction& tx) -> Task<> {
@@ -268,7 +268,7 @@ TEST_F(TransactionTest, a_full_database_is_resource_exhausted_and_nothing_half_d
   }));
 }
 
-TEST_F(TransactionTest, waits_for_a_lock_of_another_connection_and_gives_up_as_unavailable) {
+TEST_F(TransactionTest, waits_for_other_connections_lock_then_returns_unavailable) {
   expect_ran(with_table([this](Database& db) -> Task<> {
     auto other = co_await Database::open({.path = path(), .busy_limit = milliseconds(30)});
     co_await db.transaction([&](Transaction& tx) -> Task<> {
@@ -282,7 +282,7 @@ TEST_F(TransactionTest, waits_for_a_lock_of_another_connection_and_gives_up_as_u
   }));
 }
 
-TEST_F(TransactionTest, calls_what_was_to_be_called_once_its_rows_can_be_seen) {
+TEST_F(TransactionTest, runs_commit_callbacks_once_rows_are_visible) {
   expect_ran(with_table([](Database& db) -> Task<> {
     std::vector<std::string> calls;
     co_await db.transaction([&](Transaction& tx) -> Task<> {
@@ -295,7 +295,7 @@ TEST_F(TransactionTest, calls_what_was_to_be_called_once_its_rows_can_be_seen) {
   }));
 }
 
-TEST_F(TransactionTest, calls_nothing_when_it_is_rolled_back) {
+TEST_F(TransactionTest, skips_commit_callbacks_on_rollback) {
   expect_ran(with_table([](Database& db) -> Task<> {
     bool called = false;
     const Result<> refused = co_await db
@@ -310,7 +310,7 @@ TEST_F(TransactionTest, calls_nothing_when_it_is_rolled_back) {
   }));
 }
 
-TEST_F(TransactionTest, processes_that_write_at_once_lose_nothing) {
+TEST_F(TransactionTest, concurrent_processes_lose_no_writes) {
   expect_ran(with_table([](Database& db) -> Task<> { co_await db.execute("insert into t values ('sum', 0)"); }));
   const int finished = run_in_processes(3, [this] {
     const auto added = run([this]() -> Task<> {
@@ -333,8 +333,8 @@ TEST_F(TransactionTest, processes_that_write_at_once_lose_nothing) {
   expect_ran(with_table([](Database& db) -> Task<> { co_await expect_equal(db.one<int>("select v from t"), 150); }));
 }
 
-TEST_F(TransactionTest, what_was_acknowledged_survives_a_killed_process) {
-  // The child tells each acknowledged number through the pipe until it is killed in the middle of its work.
+TEST_F(TransactionTest, acknowledged_commits_survive_process_kill) {
+  // The child writes each acknowledged number to the pipe until it is killed mid-work.
   int ends[2];
   ASSERT_EQ(::pipe(ends), 0);
   expect_ran(with_table([](Database& db) -> Task<> { co_await count_rows(db); }));

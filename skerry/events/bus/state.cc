@@ -27,7 +27,7 @@ Result<> check_names(const std::string& topic, const std::string& group) {
   return {};
 }
 
-// Ends only by cancellation, and closes the channel then.
+// Runs until cancelled, then closes the channel.
 Task<> close_when_cancelled(Channel<bool> stop) {
   Defer close([&stop] { stop.close_once(); });
   Event never;
@@ -135,7 +135,7 @@ Task<> BusState::run() {
   });
 }
 
-// The groups are shielded: they see the cancellation as `stop` and end in order.
+// The groups are shielded: they see cancellation as `stop` and shut down gracefully.
 Task<> BusState::work(Scope& scope, Channel<bool> stop) {
   if (outbox_) scope.go([this] { return relay(); });
   if (outbox_) scope.go([this] { return prune(); });

@@ -18,11 +18,11 @@ namespace skerry::events::internal {
 struct ErasedHandler {
   std::string type;
   bool transactional = false;
-  /// INVALID_ARGUMENT for bytes that are no such message.
+  /// Fails with INVALID_ARGUMENT if the bytes do not parse as the message type.
   std::function<Task<>(EventContext, sql::Transaction*)> handle;
 };
 
-/// The detail of the error for data that is no message of its type.
+/// Error detail for data that does not parse as its message type.
 inline constexpr std::string_view kUndecodableDetail = "undecodable";
 
 template <class T>

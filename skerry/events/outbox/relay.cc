@@ -25,12 +25,12 @@ OutboxRelay::OutboxRelay(OutboxStore& store, const OutboxOptions& options, Outbo
                          EventMetrics& metrics)
     : store_(store),
       options_(options),
-      // The process too: after a fork the generator of random ids goes on in both.
+      // Includes the PID: after a fork, both processes generate the same random IDs.
       owner_(fmt::format("{}-{}", ::getpid(), random_id())),
       send_(std::move(send)),
       wake_(std::move(wake)),
       metrics_(metrics),
-      // Every lane under way finds room.
+      // Large enough for all in-flight lanes.
       ends_(options.max_batch * kMaxRelayBatches) {}
 
 Task<> OutboxRelay::run() {
@@ -44,7 +44,7 @@ Task<> OutboxRelay::run() {
   });
 }
 
-// One turn. Fails only when the database does, and then loses nothing.
+// One iteration. Fails only on a database error, without losing data.
 Task<> OutboxRelay::work(Scope& scope) {
   const Moment now = steady_now();
   wake_lanes(now);
@@ -60,7 +60,7 @@ bool OutboxRelay::can_read() const {
   return leased_ && unread_ && in_flight_.size() <= options_.max_batch * (kMaxRelayBatches - 1);
 }
 
-// Looks for rows that no commit of this process has announced.
+// Polls for rows that no commit in this process has signalled.
 Task<> OutboxRelay::sweep(Moment now) {
   next_sweep_ = now + options_.sweep_interval;
   const OutboxBacklog backlog = co_await store_.backlog();
@@ -68,7 +68,7 @@ Task<> OutboxRelay::sweep(Moment now) {
   const std::chrono::duration<double> age = backlog.oldest_age.value_or(std::chrono::milliseconds(0));
   metrics_.outbox_oldest.set(age.count());
   if (!in_flight_.empty()) co_return;
-  // What waited after a failure and is not there any more, somebody else has sent.
+  // Rows that were awaiting a retry and are now gone were sent by another relay.
   std::erase_if(lanes_, [](const auto& lane) { return lane.second.retry_at == Moment(); });
   if (backlog.events == 0) co_return;
   unread_ = true;
@@ -77,7 +77,7 @@ Task<> OutboxRelay::sweep(Moment now) {
 
 Task<> OutboxRelay::take_lease() {
   const Moment now = steady_now();
-  if (now < lease_end_) co_return;  // somebody else's: he knows that there is something to do
+  if (now < lease_end_) co_return;  // another relay holds the lease and knows that work is pending
   const auto left = co_await store_.acquire(owner_, options_.lease);
   leased_ = !left;
   lease_end_ = now + left.value_or(options_.lease);
@@ -128,7 +128,7 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
   for (const OutboxRow& row : rows) end.positions.push_back(row.position);
   for (OutboxRow& row : rows) {
     if (steady_now() >= lease_end_) {
-      // This process stood still for so long that another may have gone on.
+      // This process stalled long enough for another to have taken over.
       end.error = Error::aborted("the outbox lease has expired");
       break;
     }
@@ -142,7 +142,7 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
   co_await ends_.send(std::move(end));
 }
 
-// Deletes what Kafka has acknowledged, and prolongs the lease with it.
+// Deletes the rows that Kafka has acknowledged and renews the lease.
 Task<> OutboxRelay::settle() {
   while (std::optional<LaneEnd> end = ends_.try_receive()) ended_.push_back(*std::move(end));
   const Moment now = steady_now();
@@ -182,7 +182,7 @@ void OutboxRelay::end_lane(LaneEnd end) {
   cursor_ = 0;
 }
 
-// The lanes that have waited long enough after a failure are read again.
+// Rereads the lanes whose retry backoff has elapsed.
 void OutboxRelay::wake_lanes(Moment now) {
   for (auto& [name, lane] : lanes_) {
     if (lane.busy || lane.retry_at == Moment() || lane.retry_at > now) continue;
@@ -211,7 +211,7 @@ Task<> OutboxRelay::wait() {
   if (chosen == 0) ended_.push_back(*std::move(end));
   if (chosen == 1) {
     unread_ = true;
-    // A commit of this process asks for the lease again, so that a holder who was about to give it back looks once
+    // A commit in this process requests the lease again, so that a holder about to release it checks for rows once
     // more.
     if (!leased_) lease_end_ = Moment();
   }

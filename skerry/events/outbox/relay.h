@@ -24,23 +24,23 @@
 
 namespace skerry::events::internal {
 
-/// Batches that may be under way at once: rows in memory are max_batch times this.
+/// Maximum number of in-flight batches. Up to max_batch times this many rows are in memory.
 inline constexpr std::size_t kMaxRelayBatches = 4;
 
 class OutboxRelay {
  public:
-  /// The store and the metrics outlive it. `wake` has a value after a commit that wrote to the outbox.
+  /// The store and metrics must outlive the relay. `wake` is signalled after a commit that wrote to the outbox.
   OutboxRelay(OutboxStore& store, const OutboxOptions& options, Outbox::Send send, Channel<bool> wake,
               EventMetrics& metrics);
   OutboxRelay(const OutboxRelay&) = delete;
   OutboxRelay& operator=(const OutboxRelay&) = delete;
 
-  /// Until it is cancelled.
+  /// Runs until cancelled.
   Task<> run();
 
  private:
   using Moment = std::chrono::steady_clock::time_point;
-  /// One lane's rows of one batch, when Kafka has answered: the first `acknowledged` of them are there.
+  /// The result of sending one lane's rows of a batch: Kafka has stored the first `acknowledged` rows.
   struct LaneEnd {
     std::string lane;
     std::vector<std::int64_t> positions;
@@ -49,7 +49,7 @@ class OutboxRelay {
   };
   struct LaneState {
     bool busy = false;
-    bool passed_over = false;  // rows of it were seen meanwhile
+    bool passed_over = false;  // rows of this lane were skipped in the meantime
     std::uint32_t failures = 0;
     Moment retry_at = {};
   };
@@ -79,8 +79,8 @@ class OutboxRelay {
   Channel<LaneEnd> ends_;
   std::vector<LaneEnd> ended_;
   bool leased_ = false;
-  Moment lease_end_ = {};  // of this process's, or when to ask for another's again
-  bool unread_ = true;     // there may be rows behind the cursor
+  Moment lease_end_ = {};  // when our lease expires, or when to retry if another process holds it
+  bool unread_ = true;     // there may be rows after the cursor
   std::int64_t cursor_ = 0;
   std::unordered_map<std::string, LaneState> lanes_;
   std::unordered_set<std::int64_t> in_flight_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Relays of several processes on one database, and relays that die or stand still.
+// Tests relays in several processes sharing one database, and relays that crash or stall.
 #include "skerry/events/outbox/relay.h"
 
 #include <gtest/gtest.h>
@@ -25,7 +25,7 @@ using Texts = std::vector<std::string>;
 
 class OutboxRelayTest : public testing::OutboxBench {
  protected:
-  /// The texts without those that were there before: what a subscriber with an inbox sees.
+  /// Returns the texts without duplicates, as a subscriber with an inbox sees them.
   static Texts first_occurrences(const Texts& texts) {
     Texts firsts;
     for (const std::string& text : texts) {
@@ -40,7 +40,7 @@ class OutboxRelayTest : public testing::OutboxBench {
   }
 };
 
-TEST_F(OutboxRelayTest, of_two_on_one_database_keep_the_order_of_each_key) {
+TEST_F(OutboxRelayTest, two_relays_on_one_database_preserve_per_key_order) {
   run([this]() -> Task<> {
     OutboxUser first = co_await join();
     OutboxUser second = co_await join();
@@ -56,15 +56,15 @@ TEST_F(OutboxRelayTest, of_two_on_one_database_keep_the_order_of_each_key) {
         co_await until_empty(first);
       });
     });
-    // Nobody died, so nothing was sent twice.
+    // No relay crashed, so there are no duplicates.
     EXPECT_EQ(kafka.texts("a"), numbers(kEvents));
     EXPECT_EQ(kafka.texts("b"), numbers(kEvents));
   });
 }
 
-TEST_F(OutboxRelayTest, relays_at_once_what_another_process_committed_while_it_had_the_lease) {
+TEST_F(OutboxRelayTest, lease_holder_immediately_relays_commits_of_another_process) {
   run([this]() -> Task<> {
-    // The sweeps come once an hour and the lease lasts as long: only asking for the lease can bring the rows on.
+    // The sweep interval and lease are one hour, so only a lease request can get the rows relayed.
     OutboxOptions options = quick_options();
     options.lease = std::chrono::hours(1);
     OutboxUser holder = co_await join(options);
@@ -97,7 +97,7 @@ TEST_F(OutboxRelayTest, takes_over_when_the_holder_of_the_lease_is_gone) {
   });
 }
 
-TEST_F(OutboxRelayTest, keeps_the_lease_as_long_as_it_works) {
+TEST_F(OutboxRelayTest, keeps_lease_while_busy) {
   run([this]() -> Task<> {
     OutboxOptions options = quick_options();
     options.lease = milliseconds(20);
@@ -160,7 +160,7 @@ Task<> stop_at_first(std::ofstream& file, int& sent, kafka::Record record) {
   if (++sent == 1) ::raise(SIGSTOP);
 }
 
-/// Relays into a file and is stopped on the way. Never returns.
+/// Relays into a file and is suspended partway through. Never returns.
 void relay_and_stop(const Join& join, const std::string& log) {
   telemetry::Telemetry telemetry({.log = {.target = telemetry::LogTarget::kNone}});
   Runtime runtime({.workers = 1});
@@ -174,7 +174,7 @@ void relay_and_stop(const Join& join, const std::string& log) {
   ::_exit(1);
 }
 
-TEST_F(OutboxRelayTest, that_stood_still_while_another_took_over_sends_nothing_of_what_it_had_read) {
+TEST_F(OutboxRelayTest, stalled_relay_sends_no_buffered_rows_after_takeover) {
   const std::string log = folder_.path("stopped.log");
   OutboxOptions options = quick_options();
   options.lease = milliseconds(200);
@@ -197,7 +197,7 @@ TEST_F(OutboxRelayTest, that_stood_still_while_another_took_over_sends_nothing_o
   run([&]() -> Task<> {
     OutboxUser user = co_await join(options);
     co_await user.publish("3", "k");
-    co_await until_empty(user);  // the other process goes on with it
+    co_await until_empty(user);  // the other process resumes relaying
   });
   ::kill(child, SIGKILL);
   ::waitpid(child, nullptr, 0);

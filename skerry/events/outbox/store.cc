@@ -32,7 +32,7 @@ std::string lane_of(std::int64_t position, const kafka::Record& record) {
 
 Task<> OutboxStore::create_tables() {
   co_await database_.fill_once("skerry_outbox_1", [](sql::Transaction& tx) -> Task<> {
-    // autoincrement: the position of a deleted row is never given again.
+    // autoincrement: a deleted row's position is never reused.
     co_await tx.script(
         "create table skerry_outbox (position integer primary key autoincrement, created_at integer not null, "
         "record blob not null) strict;"
@@ -106,7 +106,7 @@ Task<bool> OutboxStore::release(std::string owner) {
         co_await tx.execute("update skerry_outbox_lease set owner = null where owner = ? and wanted = 0", owner);
     if (freed == 1) co_return true;
     const auto kept = co_await tx.execute("update skerry_outbox_lease set wanted = 0 where owner = ?", owner);
-    co_return kept == 0;  // somebody else has it: there is nothing to give back
+    co_return kept == 0;  // another owner holds the lease, so there is nothing to release
   });
 }
 

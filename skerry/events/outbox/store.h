@@ -21,12 +21,12 @@ namespace skerry::events::internal {
 
 struct OutboxRow {
   std::int64_t position = 0;
-  /// Topic and key: rows of one lane are sent one after the other. Rows without a key have a lane each.
+  /// Topic and key. Rows in a lane are sent sequentially. Each keyless row has its own lane.
   std::string lane;
   kafka::Record record;
 };
 
-/// Any worker.
+/// Safe to use from any worker.
 class OutboxStore {
  public:
   explicit OutboxStore(sql::Database& database) : database_(database) {}
@@ -36,15 +36,15 @@ class OutboxStore {
   Task<> create_tables();
   Task<> insert(sql::Transaction& tx, OutgoingEvent event);
 
-  /// Up to `limit` rows behind a position, in order.
+  /// Returns up to `limit` rows after a position, in order.
   Task<std::vector<OutboxRow>> rows(std::int64_t after, std::size_t limit);
-  /// Deletes the rows, and prolongs the owner's lease. False if the lease is somebody else's now.
+  /// Deletes the rows and renews the owner's lease. Returns false if the lease has another owner now.
   Task<bool> finish(std::vector<std::int64_t> positions, std::string owner, std::chrono::milliseconds lease);
   Task<OutboxBacklog> backlog();
 
-  /// nullopt if the owner has the lease now; else how long somebody else's lasts yet.
+  /// Returns nullopt if `owner` now holds the lease, otherwise the current holder's remaining time.
   Task<std::optional<std::chrono::milliseconds>> acquire(std::string owner, std::chrono::milliseconds lease);
-  /// False, and the lease is kept, if somebody asked for it meanwhile.
+  /// Returns false and keeps the lease if another relay has requested it in the meantime.
   Task<bool> release(std::string owner);
 
  private:

@@ -14,34 +14,34 @@
 
 namespace skerry::events::internal {
 
-/// Attempts by the record's position: failed ones, and those that a process has died of.
+/// Counts attempts per record position, both failures and process crashes.
 class Attempts {
  public:
   explicit Attempts(std::string group) : group_(std::move(group)) {}
   static Task<> create_tables(sql::Database& database);
 
-  /// Counts one more attempt and gives how many there are now.
+  /// Increments the attempt count and returns the new value.
   Task<std::uint32_t> count(sql::Database& database, RecordPosition position) const;
   /// Takes back the last count().
   Task<> uncount(sql::Database& database, RecordPosition position) const;
   Task<> forget(sql::Transaction& tx, RecordPosition position) const;
-  /// Forgets what all groups tried last before `horizon`.
+  /// Deletes entries, across all groups, last attempted before `horizon`.
   static Task<std::int64_t> prune(sql::Database& database, Time horizon);
 
  private:
   const std::string group_;
 };
 
-/// Keys that are held (AfterDeadLetter::kHoldKey), with the dead letters that they are held for.
+/// Held keys (AfterDeadLetter::kHoldKey) and the dead letters that block them.
 class HeldKeys {
  public:
   explicit HeldKeys(std::string group) : group_(std::move(group)) {}
   static Task<> create_tables(sql::Database& database);
 
   Task<bool> is_held(sql::Executor& executor, std::string topic, std::string key) const;
-  /// `died` is where the dead event stood.
+  /// `died` is the original position of the dead-lettered event.
   Task<> hold(sql::Transaction& tx, std::string key, RecordPosition died) const;
-  /// The dead letter is settled; the key is free when it was the last one.
+  /// Marks the dead letter resolved. Releases the key if no others remain.
   Task<> release(sql::Transaction& tx, std::string key, RecordPosition died) const;
   /// Frees the key, whatever dead letters it is held for.
   Task<> release_all(sql::Transaction& tx, std::string topic, std::string key) const;

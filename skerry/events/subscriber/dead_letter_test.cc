@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What becomes of records that cannot be handled.
+// Tests for records that cannot be handled.
 #include <gtest/gtest.h>
 
 #include "skerry/events/subscriber/retry.h"
@@ -33,7 +33,7 @@ class SubscriberDeadLetterTest : public testing::EventsTest {
   static DeadLetter letter(const Bench& bench, std::size_t index = 0) { return *exhume(bench.buried.at(index)); }
 };
 
-TEST_F(SubscriberDeadLetterTest, buries_an_event_that_its_handler_always_fails_on_and_goes_on) {
+TEST_F(SubscriberDeadLetterTest, dead_letters_persistently_failing_event_and_continues) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see_good);
     bench.publish("bad", "a", {.id = "e-bad"});
@@ -75,7 +75,7 @@ TEST(EventRetryPolicy, keeps_the_whole_backoff_of_the_general_policy) {
   EXPECT_TRUE(to_policy(RetryPolicy{.max_attempts = UINT32_MAX}).has_attempts_left(1'000'000));
 }
 
-TEST_F(SubscriberDeadLetterTest, buries_what_is_no_event_without_holding_up_its_partition) {
+TEST_F(SubscriberDeadLetterTest, dead_letters_invalid_event_without_blocking_partition) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see_good);
     bench.kafka.append({.topic = "orders", .key = "a", .value = "hello"});
@@ -87,7 +87,7 @@ TEST_F(SubscriberDeadLetterTest, buries_what_is_no_event_without_holding_up_its_
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, buries_data_that_is_no_message_of_its_type_at_once) {
+TEST_F(SubscriberDeadLetterTest, dead_letters_undecodable_data_immediately) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see_good);
     kafka::Record record = bench.record(StringValue(), "a");
@@ -99,7 +99,7 @@ TEST_F(SubscriberDeadLetterTest, buries_data_that_is_no_message_of_its_type_at_o
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, buries_an_unknown_type_unless_it_is_to_be_ignored) {
+TEST_F(SubscriberDeadLetterTest, dead_letters_unknown_type_unless_ignored) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see_good);
     bench.kafka.append(bench.record(Int64Value(), "a"));
@@ -112,7 +112,7 @@ TEST_F(SubscriberDeadLetterTest, buries_an_unknown_type_unless_it_is_to_be_ignor
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, does_not_repeat_a_permanent_error) {
+TEST_F(SubscriberDeadLetterTest, does_not_retry_permanent_error) {
   run([](Bench& bench) -> Task<> {
     int calls = 0;
     bench.on<StringValue>([&](StringValue, EventContext) -> Task<> {
@@ -126,7 +126,7 @@ TEST_F(SubscriberDeadLetterTest, does_not_repeat_a_permanent_error) {
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, tries_only_the_burial_again_when_that_fails) {
+TEST_F(SubscriberDeadLetterTest, retries_only_the_failed_dead_letter_write) {
   run([](Bench& bench) -> Task<> {
     int calls = 0;
     bench.on<StringValue>([&](StringValue, EventContext) -> Task<> {
@@ -141,7 +141,7 @@ TEST_F(SubscriberDeadLetterTest, tries_only_the_burial_again_when_that_fails) {
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, counts_attempts_over_deaths_of_the_process) {
+TEST_F(SubscriberDeadLetterTest, counts_attempts_across_crashes) {
   run([](Bench& bench) -> Task<> {
     int calls = 0;
     bench.on<StringValue>([&](StringValue, EventContext, sql::Transaction&) -> Task<> {
@@ -160,7 +160,7 @@ TEST_F(SubscriberDeadLetterTest, counts_attempts_over_deaths_of_the_process) {
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, handles_a_redriven_event_also_behind_later_versions) {
+TEST_F(SubscriberDeadLetterTest, handles_redriven_event_even_after_later_versions) {
   run([](Bench& bench) -> Task<> {
     bench.options.ordering = Ordering::kBySequence;
     bool healed = false;
@@ -181,7 +181,7 @@ TEST_F(SubscriberDeadLetterTest, handles_a_redriven_event_also_behind_later_vers
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, passes_over_what_was_redriven_for_another_group) {
+TEST_F(SubscriberDeadLetterTest, skips_event_redriven_for_another_group) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see_good);
     kafka::Record record = bench.record(StringValue(), "a");
@@ -194,7 +194,7 @@ TEST_F(SubscriberDeadLetterTest, passes_over_what_was_redriven_for_another_group
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, holds_the_key_of_a_dead_letter_where_that_is_asked_for) {
+TEST_F(SubscriberDeadLetterTest, holds_key_of_dead_letter_when_configured) {
   run([](Bench& bench) -> Task<> {
     bench.options.after_dead_letter = AfterDeadLetter::kHoldKey;
     bool healed = false;
@@ -236,7 +236,7 @@ TEST_F(SubscriberDeadLetterTest, frees_a_held_key_when_its_dead_letters_are_disc
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, keeps_a_key_held_when_its_redriven_event_dies_again) {
+TEST_F(SubscriberDeadLetterTest, keeps_key_held_when_redriven_event_fails_again) {
   run([](Bench& bench) -> Task<> {
     bench.options.after_dead_letter = AfterDeadLetter::kHoldKey;
     bench.options.retry.max_attempts = 1;
@@ -257,7 +257,7 @@ TEST_F(SubscriberDeadLetterTest, keeps_a_key_held_when_its_redriven_event_dies_a
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, keeps_the_order_of_versions_behind_a_held_key) {
+TEST_F(SubscriberDeadLetterTest, preserves_version_order_for_held_key) {
   run([](Bench& bench) -> Task<> {
     bench.options.after_dead_letter = AfterDeadLetter::kHoldKey;
     bench.options.ordering = Ordering::kBySequence;
@@ -266,7 +266,7 @@ TEST_F(SubscriberDeadLetterTest, keeps_the_order_of_versions_behind_a_held_key) 
       if (message.value() == "1" && !healed) co_await Error::invalid_argument("not yet");
       co_await see(message, context, tx);
     });
-    // 4 is parked although its key is held, and dies in its turn; the second 2 is no second dead letter.
+    // 4 is parked despite the held key and dead-lettered when due. The duplicate 2 adds no dead letter.
     for (const std::int64_t version : {1, 2, 4, 2, 3}) publish_version(bench, version);
     co_await bench.with_member(
         [&] { return eventually([&] { return bench.buried.size() == 4; }, {.poll_interval = 0ms}); });
@@ -286,7 +286,7 @@ TEST_F(SubscriberDeadLetterTest, keeps_the_order_of_versions_behind_a_held_key) 
   });
 }
 
-TEST_F(SubscriberDeadLetterTest, holds_a_key_also_when_the_version_of_its_aggregate_is_forgotten) {
+TEST_F(SubscriberDeadLetterTest, holds_key_even_after_aggregate_version_is_pruned) {
   run([](Bench& bench) -> Task<> {
     bench.options.after_dead_letter = AfterDeadLetter::kHoldKey;
     bench.options.ordering = Ordering::kBySequence;

@@ -23,16 +23,16 @@ struct GroupParts {
   std::map<std::string, TopicSubscription> topics;
   /// Null without a database; outlives the handler.
   GroupStore* store = nullptr;
-  /// Sends the record of a dead letter and ends when Kafka has acknowledged it.
+  /// Sends a dead letter record and waits for Kafka's acknowledgement.
   std::function<Task<>(kafka::Record)> bury;
   /// Outlives the handler.
   EventMetrics* metrics = nullptr;
 };
 
-/// How a delivery ended for now.
+/// The result of one delivery attempt.
 struct Outcome {
   Delivery delivery;
-  /// Absent: it is done. Else it is to be tried again after this.
+  /// The delay before the retry, or nullopt if the delivery is done.
   std::optional<std::chrono::nanoseconds> pause;
   /// The parked event that is due now.
   std::optional<kafka::Record> released;
@@ -45,7 +45,7 @@ class GroupHandler {
   GroupHandler& operator=(const GroupHandler&) = delete;
 
   const GroupParts& parts() const { return parts_; }
-  /// Never fails; a panic of the handler is a failed attempt. Cancelled, the delivery is not done.
+  /// Never fails; a handler panic counts as a failed attempt. Cancellation leaves the delivery unfinished.
   Task<Outcome> handle(Delivery delivery);
 
  private:
@@ -61,7 +61,7 @@ class GroupHandler {
     std::optional<kafka::Record> released;
   };
 
-  // The delivery is in the frame of handle(), and changed in place.
+  // The delivery lives in handle()'s frame and is modified in place.
   Task<Step> process(Delivery& delivery);
   Task<Step> process_event(Delivery& delivery, CloudEvent event, std::optional<Redrive> redrive);
   Task<Step> process_discard(Delivery& delivery, Redrive redrive);

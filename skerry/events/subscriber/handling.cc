@@ -25,7 +25,7 @@ Handling::Handling(HandlingParts parts, CloudEvent event, std::optional<Redrive>
       redrive_(std::move(redrive)),
       attempt_(parts.delivery.attempts + 1) {}
 
-// A redriven event was decided on by people: it is handled although later versions were.
+// A redrive is an operator's decision, so the event is handled even after later versions.
 bool Handling::ordered() const { return !redrive_ && is_ordered(parts_.options.ordering, event_); }
 
 AggregateKey Handling::aggregate() const {
@@ -39,7 +39,7 @@ Task<Verdict> Handling::judge(sql::Executor& executor, AggregatePosition* positi
   co_return verdict;
 }
 
-// True if the event is not to be handled, and then everything is recorded that has to be.
+// Returns true if the handler must be skipped; all bookkeeping is then already done.
 Task<bool> Handling::turn_away(sql::Transaction& tx) const {
   const GroupStore& store = *parts_.store;
   if (ordered()) {
@@ -60,7 +60,7 @@ Task<bool> Handling::turn_away(sql::Transaction& tx) const {
   co_return false;
 }
 
-// The event is done: its aggregate goes on, and what was kept for it goes.
+// The event is done: advances its aggregate and deletes the state stored for it.
 Task<> Handling::leave_order(sql::Transaction& tx) const {
   const GroupStore& store = *parts_.store;
   if (ordered()) {
@@ -91,7 +91,7 @@ Task<bool> Handling::claim(sql::Transaction& tx) const {
   co_return true;
 }
 
-// Read before, so that neither a slow handler nor the count of attempts is begun for nothing.
+// A read-only precheck that avoids needlessly starting a slow handler or counting an attempt.
 Task<bool> Handling::is_clear() const {
   sql::Database& database = parts_.store->database;
   if (co_await Inbox::was_handled(database, parts_.group, event_.source, event_.id)) {
@@ -140,7 +140,7 @@ Task<> Handling::run() {
   }
   co_await call_handler(nullptr);
   if (progress_.claimed) co_return;
-  // Without success somebody else has handled it at the same time, and it is over as well.
+  // If the claim is lost, another consumer handled the event concurrently; it is done either way.
   co_await database.transaction([this](sql::Transaction& tx) -> Task<> { (void)co_await claim(tx); });
 }
 

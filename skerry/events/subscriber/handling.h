@@ -22,13 +22,13 @@
 
 namespace skerry::events::internal {
 
-/// What a group wants of one topic.
+/// A group's subscription to one topic.
 struct TopicSubscription {
   SubscribeOptions options;
   std::map<std::string, ErasedHandler, std::less<>> handlers;  // by type
 };
 
-/// What a group keeps in the service's database.
+/// A group's state in the service's database.
 struct GroupStore {
   GroupStore(sql::Database& of, const std::string& group)
       : database(of), inbox(of), ordering(group), attempts(group), held_keys(group) {}
@@ -41,12 +41,12 @@ struct GroupStore {
   HeldKeys held_keys;
 };
 
-/// What became of a delivery.
+/// The outcome of a delivery.
 enum class Fate : std::uint8_t { kHandled, kDuplicate, kStale, kParked, kDead, kPassedOver };
 /// "handled", "duplicate" ...
 std::string_view fate_name(Fate fate);
 
-/// All that is referred to outlives the handling.
+/// All referenced objects must outlive the Handling.
 struct HandlingParts {
   const std::string& group;
   GroupStore* store = nullptr;  // null without a database
@@ -66,12 +66,12 @@ class Handling final : public HandledEvent {
   std::uint32_t attempt() const override { return attempt_ + parts_.delivery.waits; }
   Task<bool> claim(sql::Transaction& tx) const override;
 
-  /// Sees whether it is the event's turn and counts the attempt where that has to be done before. False if it is done:
-  /// it was handled before, is stale or was parked.
+  /// Checks that the event is due, and counts the attempt up front if required. Returns false if there is nothing left
+  /// to do: the event is a duplicate, is stale or was parked.
   Task<bool> begin();
-  /// Has it handled. Precondition: begin() gave true.
+  /// Runs the handler. Precondition: begin() returned true.
   Task<> run();
-  /// Records, in one transaction, that the event is a dead letter now. Its turn was before.
+  /// Records in one transaction that the event was dead-lettered. The event must already have been due.
   Task<> record_death(bool hold_key);
 
   const SubscribeOptions& options() const { return parts_.options; }
@@ -80,13 +80,13 @@ class Handling final : public HandledEvent {
   /// True while a failure of run() is the handler's own and counts as an attempt.
   bool in_handler() const { return in_handler_; }
   Fate fate() const { return progress_.fate; }
-  /// The gap before it was given up.
+  /// True if the gap before the event was skipped.
   bool gave_up_gap() const { return progress_.gave_up_gap; }
   /// The parked event that is due now that this one is done.
   std::optional<kafka::Record> take_released() { return std::exchange(progress_.released, std::nullopt); }
 
  private:
-  /// What a transaction has found out. Counts once the transaction is on disk.
+  /// A transaction's results. Valid only once the transaction is durable.
   struct Progress {
     Fate fate = Fate::kHandled;
     bool claimed = false;

@@ -21,7 +21,7 @@ void KeyedDispatcher::revoke(const kafka::TopicPartition& partition) {
       continue;
     }
     lane_ids_.erase(lane->second.name);
-    lane = lanes_.erase(lane);  // its entries in ready_ and waiting_ are passed over
+    lane = lanes_.erase(lane);  // its entries in ready_ and waiting_ are skipped
   }
 }
 
@@ -163,7 +163,7 @@ std::optional<kafka::Timestamp> KeyedDispatcher::oldest() const {
   return oldest;
 }
 
-// Records without a key have a lane each: nothing is said about their order.
+// Each keyless record has its own lane, since their order is not guaranteed.
 std::string KeyedDispatcher::lane_name(const kafka::Record& record) {
   std::string name = kafka::to_string(record.where());
   return record.key ? name + "=" + *record.key : name + "@" + std::to_string(record.offset);
@@ -190,7 +190,7 @@ void KeyedDispatcher::count_end(const Lane& lane) {
   --partitions_.at(lane.partition).running;
 }
 
-// A lane without anything in it goes.
+// Removes the lane if it is empty.
 void KeyedDispatcher::end_run(std::uint64_t id) {
   Lane& lane = lanes_.at(id);
   count_end(lane);

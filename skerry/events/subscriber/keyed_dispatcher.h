@@ -32,31 +32,31 @@ namespace skerry::events::internal {
 
 using Moment = std::chrono::steady_clock::time_point;
 
-/// A decision that stands: the record is to become a dead letter.
+/// A final decision to dead-letter the record.
 struct Condemned {
   DeadReason reason = DeadReason::kFailed;
   std::string error;
 };
 
-/// One record on its way through its handler.
+/// One record being delivered to its handler.
 struct Delivery {
   kafka::Record record;
   /// Attempts that have failed.
   std::uint32_t attempts = 0;
-  /// Failures that are not the handler's: the database or Kafka did not answer.
+  /// Failures outside the handler: the database or Kafka did not respond.
   std::uint32_t obstacles = 0;
   /// UNAVAILABLE failures that are not counted in `attempts`, and when the first one happened.
   std::uint32_t waits = 0;
   std::optional<Moment> unavailable_since = {};
-  /// Only the writing of the dead letter is left to do.
+  /// If set, all that remains is to write the dead letter.
   std::optional<Condemned> condemned = {};
-  /// It was parked, so its offset is committed already.
+  /// The record was parked, so its offset is already committed.
   bool parked = false;
-  /// The gap before it was given up: it is due although events before it are missing.
+  /// The preceding gap was skipped: the event is due even though earlier ones are missing.
   bool gap_given_up = false;
-  /// A process may have died of handling it: its attempts are counted in the database before each.
+  /// The record may have crashed a process, so each attempt is counted in the database before it starts.
   bool suspect = false;
-  /// The number of its lane; set by the dispatcher.
+  /// The lane ID, set by the dispatcher.
   std::uint64_t lane = 0;
   /// How often the partition had been rewound when the record arrived; set by the dispatcher.
   std::uint64_t epoch = 0;
@@ -64,9 +64,9 @@ struct Delivery {
 
 struct DispatcherLimits {
   std::size_t max_parallel = 64;
-  /// Records of one partition that are not done.
+  /// Maximum unfinished records per partition.
   std::size_t max_queued = 1'000;
-  /// Records of one partition from the oldest that is not done to the newest: what a crash has delivered again.
+  /// Maximum records per partition from the oldest unfinished to the newest; a crash redelivers these.
   std::size_t max_uncommitted = 50'000;
 };
 
@@ -75,27 +75,27 @@ class KeyedDispatcher {
   explicit KeyedDispatcher(DispatcherLimits limits) : limits_(limits) {}
 
   void assign(const kafka::TopicPartition& partition);
-  /// Forgets what waits. What runs goes on and is to be finished as ever; until then `running(partition)` counts it.
+  /// Drops queued deliveries. Running ones must be finished as usual; `running(partition)` counts them until then.
   void revoke(const kafka::TopicPartition& partition);
-  /// The partition is gone, with the offsets of what has finished meanwhile. Precondition: nothing of it runs.
+  /// Removes the partition, including offsets finished in the meantime. Precondition: no delivery of it is running.
   void remove(const kafka::TopicPartition& partition);
 
   /// Queues a record; ignored if its partition is not assigned. Returns true for a rewind: the offset is not above the
   /// previous one, because the topic was re-created or truncated. Records from before a rewind are still handled, but
   /// their offsets are no longer committed.
   bool push(kafka::Record record);
-  /// Takes a parked event in, before everything else of its key. Ignored if its partition is not assigned.
+  /// Queues a parked event ahead of all others with its key. Ignored if its partition is not assigned.
   void push_parked(Delivery delivery);
-  /// True if nothing of this key is here.
+  /// True if the dispatcher holds no delivery with this key.
   bool idle(const kafka::Record& of_key) const;
 
-  /// The next delivery that may run, if the limit allows one. It runs from then on.
+  /// Returns the next runnable delivery, if the limit allows, and marks it as running.
   std::optional<Delivery> take(Moment now);
   /// The delivery is done, or has become a dead letter.
   void finish(const Delivery& delivery);
-  /// It is to run again at `when`; until then its lane waits. Dropped if its partition was revoked.
+  /// Schedules a retry at `when`, blocking the lane until then. Dropped if the partition was revoked.
   void retry(Delivery delivery, Moment when);
-  /// When take() will give something that it does not give now: the next attempt that comes due.
+  /// Returns when the next retry becomes available to take().
   std::optional<Moment> next_retry() const;
 
   /// The offsets that have moved since the last call.
@@ -106,10 +106,10 @@ class KeyedDispatcher {
 
   std::size_t running() const { return running_; }
   std::size_t running(const kafka::TopicPartition& partition) const;
-  /// Those that are assigned and not revoked.
+  /// Returns the partitions that are assigned and not revoked.
   std::vector<kafka::TopicPartition> partitions() const;
   bool assigned(const kafka::TopicPartition& partition) const;
-  /// The time of the oldest record that is not done.
+  /// Returns the timestamp of the oldest unfinished record.
   std::optional<kafka::Timestamp> oldest() const;
 
  private:

@@ -24,7 +24,7 @@ std::vector<std::int64_t> take_all(KeyedDispatcher& dispatcher, Moment now = kNo
   return offsets;
 }
 
-TEST(KeyedDispatcher, runs_one_record_of_a_key_at_a_time_and_different_keys_together) {
+TEST(KeyedDispatcher, runs_sequentially_per_key_and_concurrently_across_keys) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   dispatcher.push(record(0, "a"));
@@ -37,7 +37,7 @@ TEST(KeyedDispatcher, runs_one_record_of_a_key_at_a_time_and_different_keys_toge
   EXPECT_EQ(take_all(dispatcher), (std::vector<std::int64_t>{1}));
 }
 
-TEST(KeyedDispatcher, keeps_no_order_among_records_without_a_key) {
+TEST(KeyedDispatcher, does_not_order_keyless_records) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   dispatcher.push(record(0, std::nullopt));
@@ -47,7 +47,7 @@ TEST(KeyedDispatcher, keeps_no_order_among_records_without_a_key) {
   EXPECT_EQ(take_all(dispatcher), (std::vector<std::int64_t>{0, 1, 2}));
 }
 
-TEST(KeyedDispatcher, takes_the_same_key_of_two_partitions_as_two_keys) {
+TEST(KeyedDispatcher, treats_same_key_in_two_partitions_as_distinct) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   dispatcher.assign(kSecond);
@@ -82,7 +82,7 @@ TEST(KeyedDispatcher, commits_up_to_the_lowest_record_that_is_not_done) {
   EXPECT_TRUE(dispatcher.take_commits().empty());
 }
 
-TEST(KeyedDispatcher, holds_a_key_until_its_retry_is_due_and_lets_others_pass) {
+TEST(KeyedDispatcher, pending_retry_blocks_only_its_own_key) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   dispatcher.push(record(0, "a"));
@@ -120,7 +120,7 @@ TEST(KeyedDispatcher, pauses_a_full_partition_until_half_of_it_is_done) {
   EXPECT_EQ(dispatcher.take_resumes(), (std::vector<kafka::TopicPartition>{kFirst}));
 }
 
-TEST(KeyedDispatcher, pauses_a_partition_whose_oldest_record_keeps_too_many_from_being_committed) {
+TEST(KeyedDispatcher, pauses_partition_at_uncommitted_limit) {
   KeyedDispatcher dispatcher({.max_parallel = 10, .max_queued = 5, .max_uncommitted = 8});
   dispatcher.assign(kFirst);
   dispatcher.push(record(0, "stuck"));
@@ -136,7 +136,7 @@ TEST(KeyedDispatcher, pauses_a_partition_whose_oldest_record_keeps_too_many_from
   EXPECT_EQ(dispatcher.take_resumes(), (std::vector<kafka::TopicPartition>{kFirst}));
 }
 
-TEST(KeyedDispatcher, forgets_what_waits_when_a_partition_is_revoked_and_finishes_what_runs) {
+TEST(KeyedDispatcher, revoke_drops_queued_and_finishes_running_deliveries) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   dispatcher.assign(kSecond);
@@ -174,7 +174,7 @@ TEST(KeyedDispatcher, drops_the_retry_of_a_revoked_partition) {
   EXPECT_TRUE(dispatcher.take_commits().empty());
 }
 
-TEST(KeyedDispatcher, begins_anew_when_a_partition_comes_back) {
+TEST(KeyedDispatcher, resets_state_when_partition_is_reassigned) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   dispatcher.push(record(0, "a"));
@@ -227,7 +227,7 @@ TEST(KeyedDispatcher, takes_a_parked_event_before_the_others_of_its_key) {
   EXPECT_EQ(take_all(dispatcher), (std::vector<std::int64_t>{11}));
 }
 
-TEST(KeyedDispatcher, puts_a_parked_event_behind_one_that_waits_for_its_next_attempt) {
+TEST(KeyedDispatcher, queues_parked_event_after_pending_retry) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   dispatcher.push(record(10, "a"));
@@ -240,7 +240,7 @@ TEST(KeyedDispatcher, puts_a_parked_event_behind_one_that_waits_for_its_next_att
   EXPECT_EQ(take_all(dispatcher), (std::vector<std::int64_t>{4}));
 }
 
-TEST(KeyedDispatcher, is_idle_for_a_key_of_which_nothing_is_here) {
+TEST(KeyedDispatcher, is_idle_for_key_without_deliveries) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   EXPECT_TRUE(dispatcher.idle(record(0, "a")));
@@ -250,7 +250,7 @@ TEST(KeyedDispatcher, is_idle_for_a_key_of_which_nothing_is_here) {
   EXPECT_TRUE(dispatcher.idle(record(0, "a")));
 }
 
-TEST(KeyedDispatcher, suspects_only_what_may_have_been_running_before) {
+TEST(KeyedDispatcher, marks_only_possibly_interrupted_records_as_suspect) {
   KeyedDispatcher dispatcher({.max_parallel = 10, .max_queued = 3});
   dispatcher.assign(kFirst);
   for (const std::int64_t offset : {100, 102, 103}) dispatcher.push(record(offset, std::to_string(offset)));
@@ -259,7 +259,7 @@ TEST(KeyedDispatcher, suspects_only_what_may_have_been_running_before) {
   EXPECT_FALSE(dispatcher.take(kNow)->suspect);
 }
 
-TEST(KeyedDispatcher, knows_the_time_of_the_oldest_record) {
+TEST(KeyedDispatcher, reports_timestamp_of_oldest_record) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   EXPECT_EQ(dispatcher.oldest(), std::nullopt);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Members of a group that come, stop and die at random, over logs in which the events of each aggregate are out of
-// order and repeated, with handlers that fail at random and commits that are lost. However it goes: in the end each
-// version of each aggregate was handled exactly once in effect, in the order of versions.
+// Group members join, stop and crash at random. Each aggregate's events are reordered and duplicated in the logs,
+// handlers fail at random, and commits are lost. In every run, each version of each aggregate must take effect exactly
+// once, in version order.
 #include <boost/describe/class.hpp>
 #include <gtest/gtest.h>
 
@@ -57,7 +57,7 @@ class SubscriberModelTest : public testing::EventsTest {
     if (random() % 10 == 0) panic("behind the effect");
   }
 
-  /// A handler with or without a transaction, by the seed; both fail now and then, before and after their effect.
+  /// The seed decides if the handler is transactional. Both kinds fail randomly, before and after their effect.
   static void subscribe(Bench& bench, Random& random, bool transactional) {
     if (transactional) {
       bench.on<Int64Value>([&random](Int64Value message, EventContext context, sql::Transaction& tx) {
@@ -83,7 +83,7 @@ class SubscriberModelTest : public testing::EventsTest {
     }
   }
 
-  /// One life of the group: one or two members, until something has happened or all is done.
+  /// Runs the group once, with one or two members, until it makes progress or finishes.
   static Task<> live(Bench& bench, Random& random) {
     const double wanted = bench.count("handled") + static_cast<double>(random() % 25);
     const std::function<Task<>()> one = [&bench, wanted] {
@@ -141,7 +141,7 @@ class SubscriberModelTest : public testing::EventsTest {
   }
 };
 
-TEST_F(SubscriberModelTest, handles_each_version_once_in_effect_and_in_order_whatever_happens) {
+TEST_F(SubscriberModelTest, applies_each_version_once_and_in_order_under_random_faults) {
   for (unsigned seed = 1; seed <= 12 && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     run([seed](Bench& bench) { return run_group(bench, seed); }, fmt::format("seed{}.db", seed));

@@ -16,17 +16,17 @@ namespace skerry::events::internal {
 ///  2. The first entry is not done; so it is the lowest record that is not.
 class OffsetTracker {
  public:
-  /// A record has come. False if its offset is not above all that came before: the log was rewound.
+  /// Registers a record. Returns false if its offset is not above all earlier ones: the log was rewound.
   bool start(std::int64_t offset);
-  /// A record is done. Precondition: it was started, and is not done.
+  /// Marks a record as finished. Precondition: it is started and unfinished.
   void finish(std::int64_t offset);
 
-  /// The offset to commit, if it has moved since the last call of this.
+  /// Returns the offset to commit, if it has advanced since the last call.
   std::optional<std::int64_t> take_commit();
-  /// The lowest record that is not done.
+  /// Returns the lowest unfinished offset.
   std::optional<std::int64_t> oldest() const;
   std::size_t unfinished() const { return unfinished_; }
-  /// Records from the lowest that is not done on.
+  /// Returns the number of records from the lowest unfinished one onwards.
   std::size_t span() const { return entries_.size(); }
 
  private:
@@ -38,7 +38,7 @@ class OffsetTracker {
   std::size_t unfinished_ = 0;
   std::int64_t last_ = -1;
   std::int64_t next_ = -1;       // one past the last record of the done prefix
-  std::int64_t committed_ = -1;  // what take_commit gave last
+  std::int64_t committed_ = -1;  // the last value that take_commit returned
 };
 
 }  // namespace skerry::events::internal

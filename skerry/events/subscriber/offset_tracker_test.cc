@@ -28,7 +28,7 @@ TEST(OffsetTracker, never_commits_past_a_record_that_is_not_done) {
   EXPECT_EQ(tracker.oldest(), std::nullopt);
 }
 
-TEST(OffsetTracker, gives_an_offset_once) {
+TEST(OffsetTracker, returns_each_offset_once) {
   OffsetTracker tracker;
   tracker.start(5);
   tracker.finish(5);
@@ -36,7 +36,7 @@ TEST(OffsetTracker, gives_an_offset_once) {
   EXPECT_EQ(tracker.take_commit(), std::nullopt);
 }
 
-TEST(OffsetTracker, knows_a_record_that_comes_again) {
+TEST(OffsetTracker, detects_redelivered_record) {
   OffsetTracker tracker;
   EXPECT_TRUE(tracker.start(5));
   EXPECT_FALSE(tracker.start(5));
@@ -47,7 +47,7 @@ TEST(OffsetTracker, knows_a_record_that_comes_again) {
   EXPECT_EQ(tracker.unfinished(), 1u);
 }
 
-TEST(OffsetTracker, agrees_with_a_plain_set_in_any_order_of_ends) {
+TEST(OffsetTracker, matches_reference_set_in_any_completion_order) {
   for (unsigned seed = 0; seed < 200; ++seed) {
     std::mt19937 random(seed);
     OffsetTracker tracker;

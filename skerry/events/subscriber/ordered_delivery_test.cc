@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Subscriptions that bring the events of an aggregate into their order.
+// Tests subscriptions that deliver each aggregate's events in order.
 #include <gtest/gtest.h>
 
 #include "skerry/events/testing/bench.h"
@@ -53,7 +53,7 @@ TEST_F(SubscriberOrderingTest, parks_early_events_until_the_gap_is_filled) {
   });
 }
 
-TEST_F(SubscriberOrderingTest, keeps_parked_events_over_a_death_and_releases_them_elsewhere) {
+TEST_F(SubscriberOrderingTest, parked_events_survive_crash_and_another_member_releases_them) {
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     publish_versions(bench, {2, 3});
@@ -67,7 +67,7 @@ TEST_F(SubscriberOrderingTest, keeps_parked_events_over_a_death_and_releases_the
   });
 }
 
-TEST_F(SubscriberOrderingTest, releases_what_became_due_while_nobody_was_there) {
+TEST_F(SubscriberOrderingTest, releases_events_that_became_due_while_no_member_ran) {
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     publish_versions(bench, {2});
@@ -82,7 +82,7 @@ TEST_F(SubscriberOrderingTest, releases_what_became_due_while_nobody_was_there) 
   });
 }
 
-TEST_F(SubscriberOrderingTest, drops_stale_events_and_tells_them_from_duplicates) {
+TEST_F(SubscriberOrderingTest, drops_stale_events_and_distinguishes_them_from_duplicates) {
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     publish_versions(bench, {1, 2, 1});
@@ -95,7 +95,7 @@ TEST_F(SubscriberOrderingTest, drops_stale_events_and_tells_them_from_duplicates
   });
 }
 
-TEST_F(SubscriberOrderingTest, changes_nothing_for_an_event_that_is_an_hour_late_by_its_time) {
+TEST_F(SubscriberOrderingTest, event_with_hour_old_timestamp_changes_nothing) {
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     const Time now = std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now());
@@ -107,7 +107,7 @@ TEST_F(SubscriberOrderingTest, changes_nothing_for_an_event_that_is_an_hour_late
   });
 }
 
-TEST_F(SubscriberOrderingTest, by_time_drops_what_is_older_than_the_last) {
+TEST_F(SubscriberOrderingTest, by_time_drops_events_older_than_last_handled) {
   run([](Bench& bench) -> Task<> {
     bench.options.ordering = Ordering::kByTime;
     bench.on<StringValue>(see);
@@ -133,7 +133,7 @@ TEST_F(SubscriberOrderingTest, keeps_the_aggregates_of_different_sources_apart) 
   });
 }
 
-TEST_F(SubscriberOrderingTest, gives_a_gap_up_when_its_time_is_over_and_reports_it) {
+TEST_F(SubscriberOrderingTest, skips_and_reports_gap_after_timeout) {
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     publish_versions(bench, {1, 4, 3});
@@ -152,7 +152,7 @@ TEST_F(SubscriberOrderingTest, gives_a_gap_up_when_its_time_is_over_and_reports_
   });
 }
 
-TEST_F(SubscriberOrderingTest, gives_a_gap_up_when_too_many_are_parked_behind_it) {
+TEST_F(SubscriberOrderingTest, skips_gap_when_too_many_events_are_parked) {
   run([](Bench& bench) -> Task<> {
     by_sequence(bench);
     bench.options.max_parked = 3;
@@ -163,7 +163,7 @@ TEST_F(SubscriberOrderingTest, gives_a_gap_up_when_too_many_are_parked_behind_it
   });
 }
 
-TEST_F(SubscriberOrderingTest, goes_on_behind_events_of_ignored_types_and_dead_ones) {
+TEST_F(SubscriberOrderingTest, advances_past_ignored_and_dead_lettered_events) {
   run([](Bench& bench) -> Task<> {
     bench.options.ordering = Ordering::kBySequence;
     bench.options.unknown_type = UnknownType::kIgnore;
@@ -185,7 +185,7 @@ TEST_F(SubscriberOrderingTest, goes_on_behind_events_of_ignored_types_and_dead_o
   });
 }
 
-TEST_F(SubscriberOrderingTest, turns_an_early_event_away_before_a_handler_without_transaction) {
+TEST_F(SubscriberOrderingTest, early_event_does_not_reach_non_transactional_handler) {
   run([](Bench& bench) -> Task<> {
     bench.options.ordering = Ordering::kBySequence;
     Texts called;

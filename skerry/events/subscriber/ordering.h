@@ -11,9 +11,9 @@
 
 namespace skerry::events::internal {
 
-/// How far a group is with one aggregate.
+/// A group's progress on one aggregate.
 struct AggregatePosition {
-  /// The sequence of the last event that was handled or given up; 0 before the first.
+  /// The sequence of the last handled or skipped event; initially 0.
   std::int64_t sequence = 0;
   /// The latest time of an event that was handled.
   std::optional<Time> time = {};
@@ -24,12 +24,12 @@ struct AggregatePosition {
 enum class Verdict : std::uint8_t {
   kDue,
   kEarly,  ///< Events before it are missing.
-  kStale,  ///< A later one was handled, or this one.
+  kStale,  ///< This event or a later one was already handled.
 };
 
-/// Whether the ordering looks at this event at all: it has what the ordering goes by.
+/// True if the event has the attributes that this ordering uses.
 bool is_ordered(Ordering ordering, const CloudEvent& event);
-/// kDue for an event that is_ordered() denies. Two events of one time are both due.
+/// Returns kDue if is_ordered() is false. Two events with the same timestamp are both due.
 Verdict judge(Ordering ordering, const AggregatePosition& position, const CloudEvent& event);
 /// The position after the event. Precondition: it is not stale.
 AggregatePosition advanced(Ordering ordering, AggregatePosition position, const CloudEvent& event);

@@ -40,7 +40,7 @@ Task<> OrderingGuard::create_tables(sql::Database& database) {
     co_await tx.script(
         "alter table skerry_ordering add column changed_at integer not null default 0;"
         "create index skerry_ordering_by_age on skerry_ordering (changed_at);");
-    // Nobody knows how old they are.
+    // The age of existing rows is unknown.
     co_await tx.execute("update skerry_ordering set changed_at = ?", now_ms());
   });
 }

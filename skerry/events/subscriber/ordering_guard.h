@@ -23,26 +23,26 @@
 
 namespace skerry::events::internal {
 
-/// Parked events that one look for releasable ones gives.
+/// Maximum number of parked events released per sweep.
 inline constexpr std::int64_t kMaxReleasesPerSweep = 200;
-/// Aggregates that one prune() removes at most, so that it does not keep the writers waiting.
+/// Maximum number of aggregates removed per prune(), to avoid blocking writers.
 inline constexpr std::int64_t kMaxPrunedAggregates = 5'000;
 
-/// What one aggregate is known by within a group.
+/// Identifies an aggregate within a group.
 struct AggregateKey {
   std::string topic;
   std::string source;
   std::string subject;
 };
 
-/// A parked event whose turn has come.
+/// A parked event that is now due.
 struct Release {
   kafka::Record record;
-  /// The events that are missing before it were given up.
+  /// The missing events before this one were skipped.
   bool gap_given_up = false;
 };
 
-/// Any worker. References are valid for the awaited call.
+/// Safe to use from any worker. Reference arguments must stay valid until the call completes.
 class OrderingGuard {
  public:
   explicit OrderingGuard(std::string group) : group_(std::move(group)) {}
@@ -52,19 +52,19 @@ class OrderingGuard {
   Task<AggregatePosition> position(sql::Executor& executor, AggregateKey aggregate) const;
   Task<> set_position(sql::Transaction& tx, AggregateKey aggregate, AggregatePosition position) const;
 
-  /// Keeps an early event. False if it is kept already.
+  /// Stores an early event. Returns false if it is already parked.
   Task<bool> park(sql::Transaction& tx, AggregateKey aggregate, std::int64_t sequence, kafka::Record record) const;
   Task<> unpark(sql::Transaction& tx, AggregateKey aggregate, std::int64_t sequence) const;
   /// The parked event with this sequence.
   Task<std::optional<kafka::Record>> parked(sql::Executor& executor, AggregateKey aggregate,
                                             std::int64_t sequence) const;
 
-  /// The first parked event of each aggregate of the partition that is not early any more, or whose gap is to be given
-  /// up by the options.
+  /// For each aggregate in the partition, returns the first parked event if it is no longer early or the options say to
+  /// skip its gap.
   Task<std::vector<Release>> releases(sql::Executor& executor, kafka::TopicPartition partition,
                                       SubscribeOptions options) const;
-  /// Forgets up to kMaxPrunedAggregates aggregates of all groups without an event since `horizon`, the oldest first,
-  /// and gives how many. Those with parked events stay.
+  /// Deletes up to kMaxPrunedAggregates aggregates, across all groups, with no event since `horizon`, oldest first, and
+  /// returns the count. Keeps those with parked events.
   static Task<std::int64_t> prune(sql::Database& database, Time horizon);
 
   /// Events parked in the partition.

@@ -37,7 +37,7 @@ class OrderingGuardTest : public testing::EventsTest {
   static Task<std::vector<std::int64_t>> released(Bench& bench, SubscribeOptions options = {}) {
     const auto releases = co_await bench.store.ordering.releases(bench.database, kPartition, options);
     std::vector<std::int64_t> offsets;
-    // A gap that is given up shows as a negative offset.
+    // A skipped gap is reported as a negative offset.
     for (const Release& release : releases) {
       offsets.push_back(release.gap_given_up ? -release.record.offset : release.record.offset);
     }
@@ -61,7 +61,7 @@ TEST_F(OrderingGuardTest, remembers_the_position_of_an_aggregate) {
   });
 }
 
-TEST_F(OrderingGuardTest, parks_a_record_once_and_gives_it_back_byte_for_byte) {
+TEST_F(OrderingGuardTest, parks_record_once_and_returns_it_unchanged) {
   run([](Bench& bench) -> Task<> {
     const bool first = co_await park(bench, kOrder, 3, record(10));
     const bool again = co_await park(bench, kOrder, 3, record(11));
@@ -93,7 +93,7 @@ TEST_F(OrderingGuardTest, releases_the_first_parked_event_of_an_aggregate_when_i
   });
 }
 
-TEST_F(OrderingGuardTest, gives_gaps_up_by_age_and_by_number) {
+TEST_F(OrderingGuardTest, skips_gaps_by_age_and_count) {
   run([](Bench& bench) -> Task<> {
     co_await park(bench, kOrder, 3, record(10));
     co_await park(bench, kOrder, 5, record(11));
@@ -107,7 +107,7 @@ TEST_F(OrderingGuardTest, gives_gaps_up_by_age_and_by_number) {
   });
 }
 
-TEST_F(OrderingGuardTest, looks_only_into_its_partition_and_group) {
+TEST_F(OrderingGuardTest, is_scoped_to_partition_and_group) {
   run([](Bench& bench) -> Task<> {
     const AggregateKey elsewhere{.topic = "orders", .source = "order", .subject = "o-2"};
     co_await park(bench, elsewhere, 1, record(20, 1));
@@ -121,7 +121,7 @@ TEST_F(OrderingGuardTest, looks_only_into_its_partition_and_group) {
   });
 }
 
-TEST_F(OrderingGuardTest, forgets_aggregates_that_are_silent_for_long_unless_events_are_parked_for_them) {
+TEST_F(OrderingGuardTest, prunes_idle_aggregates_without_parked_events) {
   run([](Bench& bench) -> Task<> {
     const AggregateKey waiting{.topic = "orders", .source = "order", .subject = "o-2"};
     const AggregateKey lively{.topic = "orders", .source = "order", .subject = "o-3"};
@@ -141,7 +141,7 @@ TEST_F(OrderingGuardTest, forgets_aggregates_that_are_silent_for_long_unless_eve
   });
 }
 
-TEST_F(OrderingGuardTest, takes_the_positions_of_a_former_version_for_ones_of_now) {
+TEST_F(OrderingGuardTest, migration_marks_existing_positions_as_recent) {
   run([](Bench& bench) -> Task<> {
     co_await bench.database.transaction([](sql::Transaction& tx) -> Task<> {
       co_await tx.script(

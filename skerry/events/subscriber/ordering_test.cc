@@ -14,7 +14,7 @@ CloudEvent event(std::optional<std::int64_t> sequence, std::optional<Time> time 
   return {.id = "e", .source = "s", .type = "t", .time = time, .sequence = sequence};
 }
 
-TEST(Ordering, takes_everything_as_it_is_received_unless_asked_otherwise) {
+TEST(Ordering, defaults_to_arrival_order) {
   const AggregatePosition position{.sequence = 5, .time = at(5)};
   EXPECT_EQ(judge(Ordering::kAsReceived, position, event(1, at(1))), Verdict::kDue);
 }
@@ -29,18 +29,18 @@ TEST(Ordering, by_sequence_has_exactly_one_version_due) {
   EXPECT_EQ(judge(Ordering::kBySequence, {}, event(2)), Verdict::kEarly);
 }
 
-TEST(Ordering, by_sequence_does_not_look_at_the_time) {
+TEST(Ordering, by_sequence_ignores_timestamps) {
   const AggregatePosition position{.sequence = 5, .time = at(5)};
   EXPECT_EQ(judge(Ordering::kBySequence, position, event(6, at(1))), Verdict::kDue);
   EXPECT_EQ(judge(Ordering::kBySequence, position, event(5, at(9))), Verdict::kStale);
 }
 
-TEST(Ordering, by_sequence_takes_events_without_one_as_they_come) {
+TEST(Ordering, by_sequence_accepts_unsequenced_events_in_arrival_order) {
   EXPECT_EQ(judge(Ordering::kBySequence, {.sequence = 5}, event(std::nullopt)), Verdict::kDue);
   EXPECT_FALSE(is_ordered(Ordering::kBySequence, event(std::nullopt)));
 }
 
-TEST(Ordering, by_time_drops_only_what_is_older_than_the_last) {
+TEST(Ordering, by_time_drops_only_events_older_than_last_handled) {
   const AggregatePosition position{.time = at(5)};
   EXPECT_EQ(judge(Ordering::kByTime, position, event({}, at(4))), Verdict::kStale);
   EXPECT_EQ(judge(Ordering::kByTime, position, event({}, at(5))), Verdict::kDue);

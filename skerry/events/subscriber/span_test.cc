@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the span of an attempt says of the event's fate.
+// Tests the event outcome recorded on each attempt's span.
 #include "skerry/events/telemetry/span.h"
 
 #include <gtest/gtest.h>
@@ -22,7 +22,7 @@ using Fates = std::vector<std::string>;
 
 class SubscriberSpanTest : public testing::EventsTest {
  protected:
-  /// "ID outcome" of the consumer spans in the order in which they ended; "failed" behind those that did.
+  /// Returns "ID outcome" for each consumer span in completion order, with "failed" appended to failed spans.
   static Fates fates(Bench& bench) {
     Fates fates;
     for (const auto& span : bench.telemetry.spans().drain(1'000)) {
@@ -43,7 +43,7 @@ class SubscriberSpanTest : public testing::EventsTest {
   }
 };
 
-TEST_F(SubscriberSpanTest, says_handled_duplicate_parked_and_stale) {
+TEST_F(SubscriberSpanTest, records_handled_duplicate_parked_and_stale) {
   run([](Bench& bench) -> Task<> {
     bench.telemetry.spans().open();
     bench.options.ordering = Ordering::kBySequence;
@@ -59,14 +59,14 @@ TEST_F(SubscriberSpanTest, says_handled_duplicate_parked_and_stale) {
     publish("late", 1);
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     Fates told = fates(bench);
-    // The search for parked events that are due may find what was released already.
+    // The sweep for due parked events may find one that was already released.
     const auto repeated = std::ranges::unique(told);
     told.erase(repeated.begin(), repeated.end());
     EXPECT_EQ(told, (Fates{"v2 parked", "v1 handled", "v2 handled", "v2 duplicate", "late stale"}));
   });
 }
 
-TEST_F(SubscriberSpanTest, is_there_for_a_duplicate_that_a_handler_without_transaction_never_sees) {
+TEST_F(SubscriberSpanTest, records_duplicate_that_skips_non_transactional_handler) {
   run([](Bench& bench) -> Task<> {
     bench.telemetry.spans().open();
     bench.on<StringValue>([](StringValue, EventContext) -> Task<> { co_return; });
@@ -77,18 +77,18 @@ TEST_F(SubscriberSpanTest, is_there_for_a_duplicate_that_a_handler_without_trans
   });
 }
 
-TEST_F(SubscriberSpanTest, says_dead_on_the_last_attempt_alone) {
+TEST_F(SubscriberSpanTest, records_dead_only_on_last_attempt) {
   run([](Bench& bench) -> Task<> {
     bench.telemetry.spans().open();
     bench.on<StringValue>([](StringValue, EventContext) -> Task<> { co_await Error::internal("always"); });
-    bench.failing_burials = 1;  // that the dead letter is written at the second try is no attempt
+    bench.failing_burials = 1;  // retrying the dead letter write does not count as an attempt
     bench.publish("x", "a", {.id = "e-1"});
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     EXPECT_EQ(fates(bench), (Fates{"e-1 - failed", "e-1 - failed", "e-1 dead failed"}));
   });
 }
 
-TEST_F(SubscriberSpanTest, says_dead_of_an_event_that_the_process_has_died_of_too_often) {
+TEST_F(SubscriberSpanTest, records_dead_after_too_many_crashes) {
   run([](Bench& bench) -> Task<> {
     int calls = 0;
     bench.on<StringValue>([&](StringValue, EventContext, sql::Transaction&) -> Task<> {

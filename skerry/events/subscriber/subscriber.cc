@@ -24,7 +24,7 @@ Subscriber::Subscriber(std::unique_ptr<RecordSource> source, GroupHandler& handl
       options_(options),
       dispatcher_(options.limits),
       incoming_(1),
-      // Every handler, the commit and the sweep find room, so that none of them ever waits for the loop.
+      // Sized for every handler plus the commit and the sweep, so that none of them blocks on the loop.
       signals_(options.limits.max_parallel + 2) {}
 
 Task<> Subscriber::run(Channel<bool> stop) {
@@ -74,7 +74,7 @@ Task<> Subscriber::work(Scope& scope) {
   }
 }
 
-// What waits is dropped: it was not committed and comes again. What runs is finished.
+// Finishes running deliveries. Drops queued ones, which are uncommitted and will be redelivered.
 Task<> Subscriber::drain() {
   for (const kafka::TopicPartition& partition : dispatcher_.partitions()) dispatcher_.revoke(partition);
   stopping_ = true;
@@ -197,7 +197,7 @@ void Subscriber::take_in(kafka::Incoming incoming) {
     if (dispatcher_.push(std::move(*record))) note_rewind(position);
   } else if (const auto* assigned = std::get_if<kafka::Assigned>(&incoming)) {
     for (const kafka::TopicPartition& partition : assigned->partitions) dispatcher_.assign(partition);
-    next_tick_ = steady_now();  // what is parked there may be due
+    next_tick_ = steady_now();  // events parked in these partitions may be due
   } else {
     revoked_ = std::get<kafka::Revoked>(std::move(incoming));
     for (const kafka::TopicPartition& partition : revoked_->partitions) dispatcher_.revoke(partition);
@@ -218,7 +218,7 @@ void Subscriber::take_in(Signal signal) {
   if (auto* swept = std::get_if<Swept>(&signal)) {
     sweeping_ = false;
     for (Release& release : swept->releases) {
-      // What is on its way anyway is released by the event before it.
+      // If the key is busy, the preceding event releases this one anyway.
       if (!dispatcher_.idle(release.record)) continue;
       dispatcher_.push_parked({.record = std::move(release.record), .gap_given_up = release.gap_given_up});
     }
@@ -230,7 +230,7 @@ void Subscriber::take_in(Signal signal) {
   log::warning("offsets could not be committed",
                {{"group", handler_.parts().group}, {"error", committed.result.error().to_string()}});
   for (const kafka::PartitionOffset& lost : committed.offsets) {
-    // What others own now is theirs to commit.
+    // Reassigned partitions are committed by their new owner.
     if (dispatcher_.assigned(lost.partition)) to_commit_.try_emplace(lost.partition, lost.offset);
   }
   next_commit_ = steady_now() + kCommitRetryPause;
@@ -240,7 +240,7 @@ void Subscriber::end(Outcome outcome) {
   if (outcome.pause) {
     return dispatcher_.retry(std::move(outcome.delivery), steady_now() + *outcome.pause);
   }
-  // Before its predecessor is gone, so that it is the next of its lane.
+  // Push before finishing the predecessor, so that the released event is next in its lane.
   if (outcome.released) dispatcher_.push_parked({.record = *std::move(outcome.released)});
   dispatcher_.finish(outcome.delivery);
 }
@@ -268,7 +268,7 @@ Task<> Subscriber::finish_revocation() {
   revoked_.reset();
 }
 
-// Its failure costs nothing but that the records come again.
+// A failed commit only causes redelivery.
 Task<> Subscriber::commit_now(std::chrono::milliseconds limit) {
   gather_commits();
   if (to_commit_.empty()) co_return;

@@ -29,21 +29,21 @@ namespace skerry::events::internal {
 struct SubscriberOptions {
   DispatcherLimits limits = {};
   std::chrono::milliseconds stop_limit{10'000};
-  /// The least time between two commits.
+  /// The minimum interval between commits.
   std::chrono::milliseconds commit_interval{100};
-  /// How often parked events are looked through and the gauges set.
+  /// How often parked events are scanned and gauges updated.
   std::chrono::milliseconds tick{1'000};
 };
 
 class Subscriber {
  public:
-  /// The handler outlives it.
+  /// The handler must outlive the subscriber.
   Subscriber(std::unique_ptr<RecordSource> source, GroupHandler& handler, SubscriberOptions options);
   Subscriber(const Subscriber&) = delete;
   Subscriber& operator=(const Subscriber&) = delete;
 
-  /// Works until `stop` is closed, then finishes what runs (for stop_limit at most), commits, and closes the source.
-  /// Cancelled, it ends at once: what is not committed comes again. Errors: the source's.
+  /// Runs until `stop` is closed, then drains running handlers (up to stop_limit), commits and closes the source.
+  /// Returns immediately if cancelled; uncommitted records are redelivered. Propagates source errors.
   Task<> run(Channel<bool> stop);
 
  private:

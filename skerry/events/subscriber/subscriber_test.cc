@@ -38,7 +38,7 @@ TEST_F(SubscriberTest, handles_every_event_and_commits_its_offset) {
   });
 }
 
-TEST_F(SubscriberTest, tells_the_handler_which_event_it_handles) {
+TEST_F(SubscriberTest, passes_event_context_to_handler) {
   run([](Bench& bench) -> Task<> {
     bool called = false;
     bench.on<StringValue>([&](StringValue message, EventContext context, sql::Transaction&) -> Task<> {
@@ -61,7 +61,7 @@ TEST_F(SubscriberTest, tells_the_handler_which_event_it_handles) {
   });
 }
 
-TEST_F(SubscriberTest, drops_an_event_that_comes_twice) {
+TEST_F(SubscriberTest, drops_duplicate_event) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see);
     bench.publish("once", "a", {.id = "same"});
@@ -75,7 +75,7 @@ TEST_F(SubscriberTest, drops_an_event_that_comes_twice) {
   });
 }
 
-TEST_F(SubscriberTest, handles_different_keys_side_by_side_and_one_key_in_order) {
+TEST_F(SubscriberTest, handles_keys_concurrently_and_each_key_in_order) {
   run([](Bench& bench) -> Task<> {
     std::map<std::string, int> running;
     std::size_t most = 0;
@@ -117,7 +117,7 @@ TEST_F(SubscriberTest, pauses_partitions_that_are_ahead_of_their_handlers) {
   });
 }
 
-TEST_F(SubscriberTest, tries_a_failed_attempt_again_and_counts_it) {
+TEST_F(SubscriberTest, retries_and_counts_failed_attempt) {
   run([](Bench& bench) -> Task<> {
     std::vector<std::uint32_t> attempts;
     bench.on<StringValue>([&](StringValue message, EventContext context, sql::Transaction& tx) -> Task<> {
@@ -130,14 +130,14 @@ TEST_F(SubscriberTest, tries_a_failed_attempt_again_and_counts_it) {
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     EXPECT_EQ(attempts, (std::vector<std::uint32_t>{1, 2, 3}));
     const Texts seen = co_await all_seen(bench.database);
-    EXPECT_EQ(seen, (Texts{"paid"}));  // what the failed attempts wrote was rolled back
+    EXPECT_EQ(seen, (Texts{"paid"}));  // the failed attempts' writes were rolled back
     EXPECT_EQ(bench.metrics.retries.with({"orders", "payment"}).value(), 2);
     const auto left = co_await bench.database.one<int>("select count(*) from skerry_attempts");
     EXPECT_EQ(left, 0);
   });
 }
 
-TEST_F(SubscriberTest, lets_other_keys_pass_while_one_waits_for_its_next_attempt) {
+TEST_F(SubscriberTest, pending_retry_does_not_block_other_keys) {
   run([](Bench& bench) -> Task<> {
     bench.options.retry = {.first = std::chrono::hours(1), .max = std::chrono::hours(1)};
     bench.on<StringValue>([&](StringValue message, EventContext context, sql::Transaction& tx) -> Task<> {
@@ -161,7 +161,7 @@ TEST_F(SubscriberTest, cancels_an_attempt_that_takes_too_long) {
     });
     bench.publish("x", "a");
     co_await bench.with_member([&] { return bench.until_all_committed(); });
-    // On a busy machine the attempts after it may take too long, too.
+    // On a busy machine, later attempts may also time out.
     EXPECT_GE(calls, 2);
     EXPECT_EQ(bench.count("handled"), 1);
   });
@@ -179,13 +179,13 @@ TEST_F(SubscriberTest, lets_a_handler_claim_the_event_in_a_transaction_of_its_ow
     bench.publish("x", "a", {.id = "same"});
     bench.publish("x", "a", {.id = "same"});
     co_await bench.with_member([&] { return bench.until_all_committed(); });
-    EXPECT_EQ(claims, (std::vector<bool>{true}));  // the second one was turned away before the handler
+    EXPECT_EQ(claims, (std::vector<bool>{true}));  // the duplicate never reached the handler
     const Texts seen = co_await all_seen(bench.database);
     EXPECT_EQ(seen, (Texts{"x"}));
   });
 }
 
-TEST_F(SubscriberTest, works_without_a_database_at_least_once) {
+TEST_F(SubscriberTest, delivers_at_least_once_without_database) {
   run([](Bench& bench) -> Task<> {
     bench.with_database = false;
     Texts seen;
@@ -204,7 +204,7 @@ TEST_F(SubscriberTest, works_without_a_database_at_least_once) {
   });
 }
 
-TEST_F(SubscriberTest, finishes_what_runs_before_it_gives_a_partition_away) {
+TEST_F(SubscriberTest, drains_running_handlers_before_releasing_partition) {
   run([](Bench& bench) -> Task<> {
     Event go_on;
     int running = 0;
@@ -221,7 +221,7 @@ TEST_F(SubscriberTest, finishes_what_runs_before_it_gives_a_partition_away) {
     }
     co_await bench.with_member([&]() -> Task<> {
       co_await eventually([&] { return running == 2; }, {.poll_interval = 0ms});
-      // The second member is to get one of the two partitions, and waits for its handler.
+      // The second member should get one of the two partitions, and waits for that partition's handler.
       co_await bench.with_member([&]() -> Task<> {
         go_on.set();
         co_await bench.until_all_committed();
@@ -232,7 +232,7 @@ TEST_F(SubscriberTest, finishes_what_runs_before_it_gives_a_partition_away) {
   });
 }
 
-TEST_F(SubscriberTest, commits_again_what_the_broker_did_not_take) {
+TEST_F(SubscriberTest, retries_rejected_commit) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see);
     bench.kafka.fail_commits(2, Code::kUnavailable, false);
@@ -242,7 +242,7 @@ TEST_F(SubscriberTest, commits_again_what_the_broker_did_not_take) {
   });
 }
 
-TEST_F(SubscriberTest, handles_again_what_a_dead_member_did_not_commit_but_once_in_effect) {
+TEST_F(SubscriberTest, redelivers_uncommitted_events_after_crash_with_single_effect) {
   run([](Bench& bench) -> Task<> {
     bench.on<StringValue>(see);
     bench.kafka.fail_commits(1'000'000, Code::kUnavailable, false);
@@ -257,7 +257,7 @@ TEST_F(SubscriberTest, handles_again_what_a_dead_member_did_not_commit_but_once_
   });
 }
 
-TEST_F(SubscriberTest, gives_up_handlers_that_outlast_the_stop) {
+TEST_F(SubscriberTest, cancels_handlers_that_exceed_stop_limit) {
   run([](Bench& bench) -> Task<> {
     bench.subscriber_options.stop_limit = std::chrono::milliseconds(5);
     bool started = false;

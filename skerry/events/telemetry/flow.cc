@@ -6,7 +6,7 @@
 namespace skerry::events::internal {
 namespace {
 
-// Baggage comes from whoever called; it must not be able to make publishing fail.
+// Baggage is caller-controlled, so it must not be able to make publishing fail.
 std::string usable(std::string_view name) {
   const auto value = telemetry::current_baggage().find(name);
   if (!value || value->empty()) return {};

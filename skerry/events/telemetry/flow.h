@@ -16,7 +16,7 @@ namespace skerry::events::internal {
 inline constexpr std::string_view kCorrelationBaggage = "correlationid";
 inline constexpr std::string_view kCausationBaggage = "causationid";
 
-/// Empty where the running task handles no event, or where a caller sent ids that no event can carry.
+/// Empty if the current task is not handling an event, or if a caller sent IDs that are invalid in an event.
 struct Flow {
   std::string correlation_id;
   std::string causation_id;
@@ -24,7 +24,7 @@ struct Flow {
 
 Flow current_flow();
 
-/// Makes `event` the one that the running task handles, for the life of the guard.
+/// Sets `event` as the task's current event for the guard's lifetime.
 class [[nodiscard]] FlowGuard {
  public:
   explicit FlowGuard(const CloudEvent& event);

@@ -13,13 +13,13 @@
 
 namespace skerry::events::internal {
 
-/// The id of the event that caused this one, on spans of publishing: what a graph of causes is drawn from. The event's
-/// own id is messaging.message.id, its flow's messaging.message.conversation_id.
+/// On publish spans, the ID of the event that caused this one; used to draw causation graphs. The event's own ID is
+/// messaging.message.id, and its flow's is messaging.message.conversation_id.
 inline constexpr std::string_view kCausationAttribute = "skerry.event.causation_id";
 inline constexpr std::string_view kSequenceAttribute = "skerry.event.sequence";
 inline constexpr std::string_view kAttemptAttribute = "skerry.event.attempt";
-/// What became of the event: "handled", "duplicate", "stale", "parked" or "dead" (fate_name). Absent on an attempt that
-/// is followed by another.
+/// The event's outcome: "handled", "duplicate", "stale", "parked" or "dead" (fate_name). Absent if the attempt will be
+/// retried.
 inline constexpr std::string_view kOutcomeAttribute = "skerry.event.outcome";
 
 telemetry::SpanName publish_span_name(const OutgoingEvent& outgoing);

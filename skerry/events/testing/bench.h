@@ -55,7 +55,7 @@ class Bench {
             .metrics = &metrics};
   }
 
-  /// Runs the body beside a member, which then stops in order.
+  /// Runs the body concurrently with a member, then stops the member gracefully.
   Task<> with_member(std::function<Task<>()> body) {
     internal::GroupHandler handler(parts());
     internal::Subscriber subscriber(kafka.join(), handler, subscriber_options);
@@ -67,7 +67,7 @@ class Bench {
     });
   }
 
-  /// Runs the body beside a member, which then dies.
+  /// Runs the body concurrently with a member, then crashes the member.
   Task<> with_dying_member(std::function<Task<>()> body) {
     internal::GroupHandler handler(parts());
     internal::Subscriber subscriber(kafka.join(), handler, subscriber_options);
@@ -125,7 +125,7 @@ class Bench {
 
 class EventsTest : public ::testing::Test {
  protected:
-  /// Runs body(bench), a Task, on one worker. Its failure is the test's.
+  /// Runs body(bench), a Task, on one worker. An error fails the test.
   template <class F>
   void run(F body, const std::string& file = "events.db") {
     telemetry::Telemetry telemetry({.log = {.target = telemetry::LogTarget::kNone}});

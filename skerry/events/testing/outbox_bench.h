@@ -34,7 +34,7 @@ inline std::string text_of(const kafka::Record& record) {
   return message.value();
 }
 
-/// Takes records down in the order in which it acknowledged them.
+/// Captures records in acknowledgement order.
 class RecordingKafka {
  public:
   Outbox::Send send() {
@@ -116,7 +116,7 @@ class OutboxBench : public ::testing::Test {
     EXPECT_TRUE(ended.has_value()) << ended.error().to_string();
   }
 
-  /// Runs the body beside the relay, which is cancelled then.
+  /// Runs the body concurrently with the relay, then cancels the relay.
   static Task<> relaying(OutboxUser& user, RecordingKafka& kafka, std::function<Task<>()> body) {
     const Result<> cancelled = co_await with_scope([&](Scope& scope) -> Task<> {
                                  scope.go([&] { return user.outbox->relay(kafka.send()); });

@@ -156,7 +156,7 @@ std::vector<kafka::TopicPartition> SimulatedKafka::paused() const {
   return paused;
 }
 
-// A member that has died: its partitions are free at once, as after its session has run out.
+// Frees a crashed member's partitions immediately, as if its session had expired.
 void SimulatedKafka::leave(SimulatedMember& member) {
   std::erase(members_, &member);
   for (auto& [name, partition] : partitions_) {
@@ -165,7 +165,7 @@ void SimulatedKafka::leave(SimulatedMember& member) {
   rebalance();
 }
 
-// Shares the partitions out; only those that move are revoked.
+// Distributes the partitions, revoking only those that move.
 void SimulatedKafka::rebalance() {
   std::size_t next = 0;
   std::map<SimulatedMember*, std::vector<kafka::TopicPartition>> revocations;

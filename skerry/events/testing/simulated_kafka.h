@@ -27,17 +27,17 @@ class SimulatedKafka {
   ~SimulatedKafka();
 
   void create(const std::string& topic, std::int32_t partitions);
-  /// Appends to the record's partition, or to the one that its key decides; gives the offset.
+  /// Appends to the record's partition, or to the one chosen by its key. Returns the offset.
   std::int64_t append(kafka::Record record);
   const std::vector<kafka::Record>& log(const kafka::TopicPartition& partition) { return logs_.at(partition); }
   std::int64_t committed(const kafka::TopicPartition& partition) const;
-  /// Everything that is in the logs was committed.
+  /// True if every record in the logs is committed.
   bool all_committed() const;
-  /// The next `count` commits fail with this error, after they have taken effect or not.
+  /// Fails the next `count` commits with this error. If `applied`, they still take effect.
   void fail_commits(int count, Code code, bool applied);
 
-  /// A new member, with its share of the partitions. The source may be gone before or after this object's end; when it
-  /// goes without close(), the member has died.
+  /// Adds a member and assigns its share of the partitions. The source may outlive this object. Destroying it without
+  /// close() simulates a crash.
   std::unique_ptr<internal::RecordSource> join();
   std::vector<kafka::TopicPartition> paused() const;
 

@@ -19,7 +19,7 @@ struct OptionsDelete {
 
 Settings settings_of(const AdminOptions& options) {
   Settings settings(options.connection);
-  // Looking at a topic must not make it.
+  // Querying a topic must not create it.
   settings.fix("allow.auto.create.topics", "false");
   return settings;
 }
@@ -110,7 +110,7 @@ Result<> AdminCore::begin(int operation, const Ask& ask, const std::shared_ptr<A
       rd_kafka_AdminOptions_new(instance_->get(), static_cast<rd_kafka_admin_op_t>(operation)));
   const int timeout_ms = static_cast<int>(options_.timeout.count());
   rd_kafka_AdminOptions_set_request_timeout(options.get(), timeout_ms, nullptr, 0);
-  // Where the call knows of it: the broker answers once the change has come about. Refused by the others.
+  // Makes the broker respond once the change is applied. Operations that lack this option reject it.
   rd_kafka_AdminOptions_set_operation_timeout(options.get(), timeout_ms, nullptr, 0);
   rd_kafka_AdminOptions_set_opaque(options.get(), Answer::lend(answer));
   open_.insert(answer);

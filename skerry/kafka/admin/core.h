@@ -24,29 +24,29 @@ class AdminCore {
 
   static Task<> start(std::shared_ptr<AdminCore> self);
   static Task<> close(std::shared_ptr<AdminCore> self);
-  /// close() without waiting. Any thread.
+  /// Non-blocking close(). Thread-safe.
   void begin_close();
   const AdminOptions& options() const { return options_; }
   ConnectionState connection() const { return watch_->state(); }
 
-  /// One call of the library's Admin API; it must be given these options, and this queue for its answer.
+  /// One librdkafka Admin API call, which must use these options and this response queue.
   struct Request {
     rd_kafka_s* client;
     const rd_kafka_AdminOptions_s* options;
     rd_kafka_queue_s* queue;
   };
   using Ask = std::function<void(const Request&)>;
-  /// Asks, and waits for the answer: an event without a general error. `operation` is an RD_KAFKA_ADMIN_OP_...
+  /// Sends a request and returns the response event unless it has a top-level error. `operation`: RD_KAFKA_ADMIN_OP_*.
   static Task<EventPtr> ask(std::shared_ptr<AdminCore> self, int operation, std::string what, Ask ask);
 
-  /// Calls f(client, timeout in ms), which blocks and gives a Result, on the blocking pool.
+  /// Calls f(client, timeout in ms), which blocks and returns a Result, on the blocking pool.
   template <class F>
   static auto run_blocking(std::shared_ptr<AdminCore> self, F f)
       -> Task<typename std::invoke_result_t<F&, rd_kafka_s*, int>::value_type> {
     auto instance = co_await self->instance();
     const int timeout_ms = static_cast<int>(self->options_.timeout.count());
     auto call = blocking([instance = std::move(instance), timeout_ms, f = std::move(f)]() mutable {
-      // Let go of here and not on the worker: this may be the last reference.
+      // Release here rather than on the worker: this may be the last reference.
       const std::shared_ptr<Instance> used = std::move(instance);
       return f(used->get(), timeout_ms);
     });

@@ -21,7 +21,7 @@ Settings reader_settings(const AdminOptions& options) {
   return settings;
 }
 
-/// Reads one partition for as long as it lives.
+/// Consumes one partition for the object's lifetime.
 class Reading {
  public:
   static Result<std::unique_ptr<Reading>> start(const Instance& instance, const TopicPartition& partition,
@@ -39,7 +39,7 @@ class Reading {
   Reading(const Reading&) = delete;
   Reading& operator=(const Reading&) = delete;
 
-  /// Waits for the next event; null when none came in time.
+  /// Waits for the next event. Returns null on timeout.
   EventPtr next(std::chrono::milliseconds limit) const {
     return EventPtr(rd_kafka_queue_poll(queue_.get(), static_cast<int>(limit.count())));
   }

@@ -22,14 +22,14 @@ class AssignedPartitions {
   /// Records taken from one partition before the next has its turn.
   static constexpr int kMaxRecordsPerTurn = 64;
 
-  /// Partitions that the library is about to read; call before it is told to.
+  /// Adds partitions. Call before assigning them in librdkafka.
   void add(const Instance& instance, const std::vector<TopicPartition>& partitions);
-  /// Gives no more records of these.
+  /// Stops returning records from these partitions.
   void stop(const std::vector<TopicPartition>& partitions);
-  /// Forgets all. What was read ahead goes back to the instance's queue, whose reader throws it away.
+  /// Removes all partitions. Prefetched records return to the instance's queue, whose reader discards them.
   void clear(const Instance& instance);
 
-  /// Unknown ones are left alone.
+  /// Ignores unknown partitions.
   void set_paused(const std::vector<TopicPartition>& partitions, bool paused);
   bool empty() const { return partitions_.empty(); }
   bool contains(const TopicPartition& partition) const { return partitions_.contains(partition); }
@@ -43,7 +43,7 @@ class AssignedPartitions {
   /// True for an offset that was reached before a rewind, but not since.
   bool is_stale(const PartitionOffset& offset) const;
 
-  /// The next record of a partition whose turn it is; nothing if none has one; or why one cannot be read.
+  /// Returns the next record in round-robin order, a read error, or nullopt if no partition has a record.
   std::optional<Result<Record>> next();
 
   std::vector<TopicPartition> names() const;
@@ -71,7 +71,7 @@ class AssignedPartitions {
   void end_turn();
 
   std::map<TopicPartition, Partition> partitions_;
-  // In the order of their turns; the entry at `turn_` has it.
+  // Round-robin order; `turn_` indexes the current entry.
   std::vector<Entry*> turns_;
   std::size_t turn_ = 0;
   int records_left_ = kMaxRecordsPerTurn;

@@ -19,13 +19,13 @@ class CommitQueue {
  public:
   using Errors = std::map<TopicPartition, Error>;
 
-  /// Adds a call; its answer comes by `call`.
+  /// Queues a commit. Its result is delivered through `call`.
   void add(const std::vector<PartitionOffset>& offsets, std::shared_ptr<Pending<void>> call);
-  /// What to send now: the last offset given for each partition; empty while a request is under way or nothing waits.
+  /// Returns the latest offset to send for each partition. Empty if a request is in flight or nothing is queued.
   std::vector<PartitionOffset> begin();
-  /// The request that begin() gave is answered: by an error for all of it, or for the partitions in `errors`.
+  /// Completes the request from begin(). `error` applies to the whole request, `errors` to single partitions.
   void end(const std::optional<Error>& error, const Errors& errors);
-  /// Fails all calls, those under way too.
+  /// Fails all calls, including those in flight.
   void fail_all(const Error& error);
 
  private:

@@ -14,7 +14,7 @@ using Call = std::shared_ptr<Pending<void>>;
 
 Call make_call() { return std::make_shared<Pending<void>>(); }
 
-/// What the call was answered with. Precondition: it was.
+/// Returns the call's result. Precondition: the call has completed.
 Result<> answer_of(Call call) {
   Runtime runtime({.workers = 1});
   return runtime.run([&]() -> Task<> { co_await Pending<void>::answer(call); });
@@ -23,7 +23,7 @@ Result<> answer_of(Call call) {
 const TopicPartition kFirst{"t", 1};
 const TopicPartition kSecond{"t", 2};
 
-TEST(CommitQueue, sends_one_request_at_a_time_and_shares_the_next) {
+TEST(CommitQueue, sends_one_request_at_a_time_and_coalesces_the_rest) {
   CommitQueue queue;
   const Call a = make_call();
   const Call b = make_call();
@@ -42,7 +42,7 @@ TEST(CommitQueue, sends_one_request_at_a_time_and_shares_the_next) {
   EXPECT_TRUE(queue.begin().empty());
 }
 
-TEST(CommitQueue, tells_each_call_of_its_own_partitions) {
+TEST(CommitQueue, reports_partition_errors_only_to_affected_calls) {
   CommitQueue queue;
   const Call a = make_call();
   const Call b = make_call();
@@ -54,7 +54,7 @@ TEST(CommitQueue, tells_each_call_of_its_own_partitions) {
   EXPECT_EQ(answer_of(b).error().code(), Code::kAborted);
 }
 
-TEST(CommitQueue, fails_all_calls_at_the_end) {
+TEST(CommitQueue, fails_all_calls_on_shutdown) {
   CommitQueue queue;
   const Call under_way = make_call();
   const Call waiting = make_call();
@@ -67,8 +67,8 @@ TEST(CommitQueue, fails_all_calls_at_the_end) {
   EXPECT_TRUE(queue.begin().empty());
 }
 
-// Whatever the order of calls and answers, each call is answered once, and the broker ends
-// with the last offset that was given.
+// For any interleaving of calls and responses, each call completes once and the broker ends up with the last offset
+// submitted.
 TEST(CommitQueue, leaves_the_broker_with_the_last_offsets_under_random_orders) {
   for (unsigned seed = 0; seed < 200; ++seed) {
     std::mt19937 random(seed);

@@ -41,7 +41,7 @@ Task<> answer(F call) {
 }  // namespace
 
 Task<std::optional<Incoming>> ConsumerCore::receive(std::shared_ptr<ConsumerCore> self) {
-  // A backlog must not keep the other tasks of this worker waiting.
+  // A backlog must not starve this worker's other tasks.
   if (!Worker::current()->spend_budget()) co_await yield();
   for (;;) {
     std::optional<Result<std::optional<Incoming>>> next;

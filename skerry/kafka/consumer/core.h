@@ -38,7 +38,7 @@ class ConsumerCore {
                                                       std::vector<TopicPartition> partitions);
   static Task<> close(std::shared_ptr<ConsumerCore> self);
   enum class Goodbye : std::uint8_t { kConfirmed, kUnconfirmed };
-  /// close() without waiting; kUnconfirmed: nobody is there to confirm revocations. Any thread.
+  /// Non-blocking close(). kUnconfirmed means that no receiver is left to confirm revocations. Thread-safe.
   void begin_close(Goodbye goodbye);
 
   void confirm(const Revoked& revoked);
@@ -61,7 +61,7 @@ class ConsumerCore {
   static Task<> serve(std::shared_ptr<ConsumerCore> self);
   static Task<> serve_until_closed(std::shared_ptr<ConsumerCore> self);
   static Task<> end(std::shared_ptr<ConsumerCore> self);
-  /// Close at once, without waiting for confirmations.
+  /// Closes immediately, without waiting for confirmations.
   void hurry();
   static Task<> take_event(std::shared_ptr<ConsumerCore> self, EventPtr event);
   static Task<> take_assignment(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions);
@@ -75,14 +75,14 @@ class ConsumerCore {
                                                              std::vector<PartitionOffset> offsets);
   Result<> rewind_if_commit_vanished(const PartitionOffset& stored);
   bool has_partitions() const;
-  /// True once the revocation that is not answered yet may be.
+  /// True once the pending revocation can be acknowledged.
   bool revocation_is_due();
-  /// Begins to leave the group, once, when close was called. False when it is time to end.
+  /// Starts leaving the group, once, after close(). Returns false when the serving task should exit.
   bool advance_close();
   /// How long the serving task may wait for the doorbell.
   std::chrono::nanoseconds time_to_next_look() const;
 
-  /// What receive() gives next, under the lock.
+  /// Returns the next result for receive(). Requires the lock.
   std::optional<Result<std::optional<Incoming>>> next_incoming();
   std::optional<Result<Record>> next_record();
   void wake_receivers();
@@ -90,7 +90,7 @@ class ConsumerCore {
   void take_stray_records(rd_kafka_op_s* event);
   void take_error(rd_kafka_op_s* event);
   void take_commit_answer(rd_kafka_op_s* event);
-  /// Sends what the commit queue has to send, under the lock.
+  /// Sends the queued commits. Requires the lock.
   void send_commits();
   Result<> check_commit(const std::vector<PartitionOffset>& offsets) const;
 
@@ -99,7 +99,7 @@ class ConsumerCore {
   const std::shared_ptr<ConnectionWatch> watch_ = std::make_shared<ConnectionWatch>();
 
   mutable std::mutex mutex_;
-  // Null before start and after the end.
+  // Null before start and after shutdown.
   std::shared_ptr<Instance> instance_;
   AssignedPartitions partitions_;
   std::deque<Incoming> events_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A consumer whose brokers are down, forget it or refuse.
+// Tests a consumer whose brokers are down, evict it or reject its requests.
 #include "skerry/kafka/testing/helpers.h"
 #include "skerry/testing/eventually.h"
 
@@ -47,7 +47,7 @@ TEST_F(ConsumerFault, closes_while_the_broker_is_down) {
   });
 }
 
-TEST_F(ConsumerFault, goes_on_where_it_was_when_the_broker_was_down_for_a_while) {
+TEST_F(ConsumerFault, resumes_from_last_position_after_broker_outage) {
   run([&]() -> Task<> {
     auto producer = co_await make_producer(cluster_);
     co_await send_numbers(producer, {topic_, 0}, 0, 10);
@@ -63,7 +63,7 @@ TEST_F(ConsumerFault, goes_on_where_it_was_when_the_broker_was_down_for_a_while)
   });
 }
 
-TEST_F(ConsumerFault, gives_every_record_once_when_fetches_fail) {
+TEST_F(ConsumerFault, returns_every_record_once_when_fetches_fail) {
   run([&]() -> Task<> {
     auto producer = co_await make_producer(cluster_);
     auto consumer = co_await Consumer::create(options());
@@ -77,11 +77,11 @@ TEST_F(ConsumerFault, gives_every_record_once_when_fetches_fail) {
   });
 }
 
-TEST_F(ConsumerFault, tells_what_became_of_a_commit) {
+TEST_F(ConsumerFault, reports_commit_result) {
   run([&]() -> Task<> {
     auto consumer = co_await Consumer::create(options());
     co_await next_event<Assigned>(consumer);
-    // Tried again without being asked.
+    // Retried automatically.
     cluster_.fail_next(Api::kOffsetCommit, {Fault::kNotCoordinator});
     co_await consumer->commit({{{topic_, 0}, 1}});
     cluster_.fail_next(Api::kOffsetCommit, {Fault::kTopicAuthorizationFailed});
@@ -94,7 +94,7 @@ TEST_F(ConsumerFault, tells_what_became_of_a_commit) {
   });
 }
 
-TEST_F(ConsumerFault, hears_that_its_partitions_are_lost_and_gets_them_again) {
+TEST_F(ConsumerFault, reports_lost_partitions_and_reacquires_them) {
   run([&]() -> Task<> {
     auto producer = co_await make_producer(cluster_);
     co_await send_numbers(producer, {topic_, 0}, 0, 10);
@@ -114,13 +114,13 @@ TEST_F(ConsumerFault, hears_that_its_partitions_are_lost_and_gets_them_again) {
   });
 }
 
-TEST_F(ConsumerFault, tells_a_receiver_that_it_is_not_allowed) {
+TEST_F(ConsumerFault, reports_authorization_failure_to_receiver) {
   cluster_.fail_next(Api::kJoinGroup, {Fault::kGroupAuthorizationFailed});
   run([&]() -> Task<> {
     auto consumer = co_await Consumer::create(options());
     const Code code = co_await code_of(consumer->receive());
     EXPECT_EQ(code, Code::kPermissionDenied);
-    // And tries again all the same.
+    // The consumer still retries.
     co_await next_event<Assigned>(consumer);
   });
 }

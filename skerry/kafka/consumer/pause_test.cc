@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Pausing loses and repeats nothing, whatever the moment, and rebalances lose nothing that was paused.
+// Pausing at any time never loses or duplicates records, and rebalances never lose paused records.
 #include <map>
 #include <random>
 
@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 constexpr int kPartitions = 3;
 
-TEST(ConsumerPause, gives_nothing_until_it_is_resumed) {
+TEST(ConsumerPause, returns_no_records_until_resumed) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("pause", 2);
   run([&]() -> Task<> {
@@ -24,7 +24,7 @@ TEST(ConsumerPause, gives_nothing_until_it_is_resumed) {
     std::vector<std::string> values = co_await next_values(consumer, 10);
     consumer->pause({{topic, 0}, {"not assigned", 1}});
     EXPECT_TRUE(consumer->lag().at(0).paused);
-    // The other partition goes on.
+    // The other partition keeps delivering.
     co_await send_numbers(producer, {topic, 1}, 0, 50);
     for (int i = 0; i < 50; ++i) {
       const Record record = co_await next_record(consumer);
@@ -36,7 +36,7 @@ TEST(ConsumerPause, gives_nothing_until_it_is_resumed) {
   });
 }
 
-TEST(ConsumerPause, wakes_a_receiver_that_waits_when_it_is_resumed) {
+TEST(ConsumerPause, resume_wakes_waiting_receiver) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("resume", 1);
   run([&]() -> Task<> {
@@ -57,7 +57,7 @@ TEST(ConsumerPause, wakes_a_receiver_that_waits_when_it_is_resumed) {
   });
 }
 
-TEST(ConsumerPause, gives_each_record_once_and_in_order_under_random_pauses) {
+TEST(ConsumerPause, returns_each_record_once_and_in_order_under_random_pauses) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("random", kPartitions);
   const unsigned seed = std::random_device()();
@@ -67,7 +67,7 @@ TEST(ConsumerPause, gives_each_record_once_and_in_order_under_random_pauses) {
     std::mt19937 random(seed);
     auto producer = co_await make_producer(cluster);
     ConsumerOptions options = member_of(cluster, testing::Cluster::unique("group"), topic);
-    options.max_prefetch_bytes = 2'048;  // so that reading ahead stops and goes on many times
+    options.max_prefetch_bytes = 2'048;  // makes prefetching stop and restart many times
     auto consumer = co_await Consumer::create(std::move(options));
     co_await next_event<Assigned>(consumer);
     co_await with_scope([&](Scope& scope) -> Task<> {
@@ -86,7 +86,7 @@ TEST(ConsumerPause, gives_each_record_once_and_in_order_under_random_pauses) {
         EXPECT_EQ(record.value, std::to_string(next[partition]));
         ++next[partition];
         if (random() % 8 == 0) {
-          // One at least goes on, or nothing would come.
+          // Leave at least one partition unpaused, or no record would arrive.
           const int chosen = static_cast<int>(random() % kPartitions);
           for (int p = 0; p < kPartitions; ++p) paused[p] = p != chosen && next[p] < kRecords && random() % 2 == 0;
           for (int p = 0; p < kPartitions; ++p) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Members come and go.
+// Tests members joining and leaving a group.
 #include <map>
 #include <set>
 
@@ -21,7 +21,7 @@ std::size_t count(const Handled& handled) {
   return count;
 }
 
-// Handles records, commits each tenth, and pauses each partition for a while now and then.
+// Handles records, commits every tenth, and occasionally pauses each partition.
 Task<> handle_all(std::shared_ptr<Consumer> consumer, Handled& handled) {
   while (std::optional<Incoming> incoming = co_await consumer->receive()) {
     if (auto* revoked = std::get_if<Revoked>(&*incoming)) consumer->confirm(*revoked);
@@ -53,7 +53,7 @@ class Rebalance : public ::testing::Test {
   const std::string group_ = testing::Cluster::unique("group");
 };
 
-TEST_F(Rebalance, divides_the_partitions_and_gives_them_back) {
+TEST_F(Rebalance, redistributes_partitions_on_join_and_leave) {
   run([&]() -> Task<> {
     auto first = co_await Consumer::create(options());
     auto second = co_await Consumer::create(options());
@@ -83,11 +83,11 @@ TEST_F(Rebalance, waits_for_handlers_that_commit_during_the_revocation) {
     auto second = co_await Consumer::create(options());
     const Revoked revoked = co_await next_event<Revoked>(first);
     const Result<> committed = co_await first->commit({{{topic_, 0}, 5}}).result();
-    // The mock brokers refuse commits from the moment on when a member joins, Kafka takes them until the new
+    // The mock brokers reject commits as soon as a member joins, whereas Kafka accepts them until the new
     // assignment.
     EXPECT_EQ(committed.has_value(), !cluster_.is_mock());
     first->confirm(revoked);
-    // Whoever has the partition now goes on after the commit; the other one gives nothing.
+    // The partition's current owner resumes after the commit; the other member receives nothing.
     Record record;
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> {
@@ -104,7 +104,7 @@ TEST_F(Rebalance, waits_for_handlers_that_commit_during_the_revocation) {
   });
 }
 
-TEST_F(Rebalance, goes_on_without_an_answer_after_the_limit) {
+TEST_F(Rebalance, proceeds_without_confirmation_after_timeout) {
   run([&]() -> Task<> {
     ConsumerOptions impatient = options();
     impatient.revoke_limit = 50ms;
@@ -117,14 +117,14 @@ TEST_F(Rebalance, goes_on_without_an_answer_after_the_limit) {
       co_await eventually([&] { return second->assignment().size() == 2; });
       scope.cancel();
     }).result();
-    // More than one where the members needed several rounds to come together.
+    // More than one if the group needed several rounds to stabilise.
     EXPECT_GE(first->stats().unconfirmed_revocations, 1u);
     first->confirm(revoked);  // too late, and harmless
     EXPECT_LE(first->stats().unconfirmed_revocations, first->stats().revocations);
   });
 }
 
-TEST_F(Rebalance, loses_no_record_that_was_paused_or_read_ahead) {
+TEST_F(Rebalance, loses_no_paused_or_prefetched_records) {
   run([&]() -> Task<> {
     constexpr int kRecords = 300;
     auto producer = co_await make_producer(cluster_);

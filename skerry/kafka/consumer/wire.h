@@ -13,17 +13,17 @@
 
 namespace skerry::kafka::internal {
 
-/// INVALID_ARGUMENT for options that make no sense.
+/// Returns INVALID_ARGUMENT for invalid options.
 Result<> check_options(const ConsumerOptions& options);
 Settings settings_of(const ConsumerOptions& options);
-/// The RD_KAFKA_EVENT_... that a consumer hears of.
+/// The RD_KAFKA_EVENT_* flags that a consumer enables.
 int consumer_events();
 
-/// The rest blocks, for as long as the library's own thread takes to answer; the committed offsets for up to the limit.
+/// The functions below block until librdkafka's thread responds; committed() blocks for up to its timeout.
 Result<> subscribe(rd_kafka_s* client, const std::vector<std::string>& topics);
-/// Begins to read exactly these partitions.
+/// Starts consuming exactly these partitions.
 Result<> assign(rd_kafka_s* client, const std::vector<TopicPartition>& partitions);
-/// Ends the reading of all.
+/// Stops consuming all partitions.
 Result<> unassign(rd_kafka_s* client);
 Result<std::vector<PartitionOffset>> committed(rd_kafka_s* client, const std::vector<TopicPartition>& partitions,
                                                std::chrono::milliseconds limit);

@@ -15,7 +15,7 @@ Doorbell::Doorbell() : fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
 void Doorbell::ring() { [[maybe_unused]] const auto ignored = ::write(fd_.get(), &kPayload, sizeof kPayload); }
 
 Task<> Doorbell::wait(skerry::internal::ScopedWatch& watch, std::chrono::nanoseconds limit) {
-  // Both ways to wake up are the same to the one who waits: it looks at everything.
+  // A ring and a timeout are equivalent: the waiter rechecks everything.
   Result<> ended = co_await with_timeout(limit, rung(watch)).result();
   if (!ended && ended.error().code() != Code::kDeadlineExceeded) co_await std::move(ended);
 }

@@ -16,13 +16,13 @@ class Doorbell {
  public:
   Doorbell();
 
-  /// Any thread.
+  /// Thread-safe.
   void ring();
-  /// For the library, which rings by writing to it what `payload` holds.
+  /// librdkafka rings the doorbell by writing kPayload to this descriptor.
   int fd() const { return fd_.get(); }
   static constexpr std::uint64_t kPayload = 1;
 
-  /// Waits until it has rung since the last time, for at most `limit`. One task at a time, which holds the watch.
+  /// Waits up to `limit` for a ring since the last wait. Only one task, the watch's holder, may wait at a time.
   Task<> wait(skerry::internal::ScopedWatch& watch, std::chrono::nanoseconds limit);
 
  private:

@@ -198,7 +198,7 @@ constexpr Meaning kMeanings[] = {
     {Code::kUnknown, false, "check the broker's log", {RD_KAFKA_RESP_ERR_UNKNOWN}},
 };
 
-// What has no row is a state of the library that this one never brings about.
+// Unlisted codes are librdkafka states that this wrapper never triggers.
 constexpr Meaning kOther{Code::kInternal, false, "report this as a bug", {}};
 
 const Meaning& meaning_of(rd_kafka_resp_err_t error) {

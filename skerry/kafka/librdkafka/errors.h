@@ -11,12 +11,12 @@
 
 namespace skerry::kafka::internal {
 
-/// `code` is an rd_kafka_resp_err_t that is not "no error"; `what` says what was tried; `reason` replaces the library's
-/// general text for the code where it is given.
+/// `code` is an rd_kafka_resp_err_t other than "no error". `what` describes the operation. `reason`, if set, replaces
+/// librdkafka's generic message for the code.
 Error to_error(int code, std::string_view what, std::string_view reason = {});
 Error to_error(const ErrorPtr& error, std::string_view what);
 
-/// Makes the error say that the call may be repeated, or not.
+/// Marks the error as retryable or not.
 Error with_retry(Error error, bool retry);
 
 }  // namespace skerry::kafka::internal

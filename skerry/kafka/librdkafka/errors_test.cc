@@ -10,7 +10,7 @@
 namespace skerry::kafka::internal {
 namespace {
 
-TEST(KafkaErrors, every_error_of_a_broker_has_a_meaning) {
+TEST(KafkaErrors, every_broker_error_is_mapped) {
   const rd_kafka_err_desc* descriptions = nullptr;
   std::size_t count = 0;
   rd_kafka_get_err_descs(&descriptions, &count);
@@ -27,7 +27,7 @@ TEST(KafkaErrors, every_error_of_a_broker_has_a_meaning) {
   EXPECT_GT(seen, 90);
 }
 
-TEST(KafkaErrors, only_states_of_the_library_that_never_come_about_are_internal) {
+TEST(KafkaErrors, only_unreachable_library_states_map_to_internal) {
   const rd_kafka_err_desc* descriptions = nullptr;
   std::size_t count = 0;
   rd_kafka_get_err_descs(&descriptions, &count);
@@ -49,7 +49,7 @@ TEST(KafkaErrors, only_states_of_the_library_that_never_come_about_are_internal)
   EXPECT_EQ(internal, expected);
 }
 
-TEST(KafkaErrors, say_what_was_tried_what_happened_and_what_to_do) {
+TEST(KafkaErrors, messages_include_operation_cause_and_remedy) {
   const Error error = to_error(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART, "record to orders", "no such topic");
   EXPECT_EQ(error.code(), Code::kNotFound);
   EXPECT_EQ(error.message(),

@@ -26,7 +26,7 @@ constexpr std::chrono::seconds kMaxLoginFailureGap{45};
 // The library's main thread waits for its next timer in whole milliseconds, rounded down, and spins for the rest.
 constexpr std::chrono::nanoseconds kMainThreadSlack = std::chrono::milliseconds(1);
 
-// On a thread of the library: notes the state and nothing else.
+// Runs on a librdkafka thread and only records the state.
 rd_kafka_resp_err_t on_broker_state(rd_kafka_t*, std::int32_t, const char*, const char* name, int port,
                                     const char* state, void* watch) {
   const bool up = std::string_view(state) == "UP" || std::string_view(state) == "UPDATE";
@@ -34,8 +34,8 @@ rd_kafka_resp_err_t on_broker_state(rd_kafka_t*, std::int32_t, const char*, cons
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
-// On the thread of the library that starts. Woken later by up to the slack, the main thread finds its timer due; what
-// the other threads wait for (linger) is not delayed.
+// Runs on each new librdkafka thread. The slack delays the main thread's wakeup so that its timer is already due. Other
+// threads' timers (linger) are not delayed.
 rd_kafka_resp_err_t on_thread_start(rd_kafka_t*, rd_kafka_thread_type_t type, const char*, void*) {
   if (type == RD_KAFKA_THREAD_MAIN) ::prctl(PR_SET_TIMERSLACK, kMainThreadSlack.count(), 0, 0, 0);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -145,7 +145,7 @@ Result<> Instance::open(Kind kind, const std::map<std::string, std::string>& set
 
   queue_.reset(rd_kafka_queue_new(client_));
   ring_for(queue_.get());
-  // The queue of a member of a group takes in the main one.
+  // For a group member, the main queue is forwarded to the consumer queue.
   const bool is_member = rd_kafka_poll_set_consumer(client_) == RD_KAFKA_RESP_ERR_NO_ERROR;
   const QueuePtr main(is_member ? rd_kafka_queue_get_consumer(client_) : rd_kafka_queue_get_main(client_));
   rd_kafka_queue_forward(main.get(), queue_.get());
@@ -154,8 +154,8 @@ Result<> Instance::open(Kind kind, const std::map<std::string, std::string>& set
 }
 
 Instance::~Instance() {
-  // What is left in the queue refers to partitions, which refer to the queue, and may be a question of the group: the
-  // library would wait for ever.
+  // Drain the queue or librdkafka would hang: leftover events reference partitions, which reference the queue, and may
+  // include a rebalance request.
   while (queue_) {
     const EventPtr event(rd_kafka_queue_poll(queue_.get(), 0));
     if (!event) break;

@@ -21,16 +21,16 @@
 
 namespace skerry::kafka::internal {
 
-/// Events that are taken from a queue before the worker's other tasks have their turn.
+/// Maximum events taken from a queue before yielding to the worker's other tasks.
 inline constexpr int kMaxEventsPerTurn = 64;
-/// How long the end of a client may take when its task is cancelled.
+/// Timeout for client shutdown when its task is cancelled.
 inline constexpr std::chrono::hours kEndLimit{1};
 /// How long destroying a client is waited for. Before 2.6.1, librdkafka can hang there once a topic was deleted.
 inline constexpr std::chrono::milliseconds kMaxDestroyWait{3'000};
 /// The wait when close_limit has already passed; a healthy client needs a few milliseconds.
 inline constexpr std::chrono::milliseconds kMinDestroyWait{250};
 
-/// Whether a client has a working connection, told by the library's threads.
+/// Tracks whether a client has a working connection, as reported by librdkafka's threads.
 class ConnectionWatch {
  public:
   void broker_changed(std::string broker, bool up);
@@ -56,8 +56,8 @@ class Instance {
  public:
   enum class Kind : std::uint8_t { kProducer, kConsumer };
 
-  /// Blocks. `events` is a set of RD_KAFKA_EVENT_...; errors and logs are always among them. The watch lives on when an
-  /// instance is replaced.
+  /// Blocks. `events` is a mask of RD_KAFKA_EVENT_*; errors and logs are always enabled. The watch survives replacement
+  /// of the instance.
   static Result<std::shared_ptr<Instance>> make(Kind kind, const Settings& settings, int events,
                                                 std::shared_ptr<Doorbell> doorbell,
                                                 std::shared_ptr<ConnectionWatch> watch);
@@ -71,11 +71,11 @@ class Instance {
   /// Rings the doorbell whenever something arrives on this queue after it was found empty.
   void ring_for(rd_kafka_queue_s* queue) const;
 
-  /// The next event that is no log, or null. An error was noted as the connection's already. Never blocks.
+  /// Returns the next non-log event, or null. Errors are already recorded as connection errors. Never blocks.
   EventPtr next_event();
-  /// The error that makes this instance useless, if there is one.
+  /// Returns the error that made this instance unusable, if any.
   std::optional<Error> fatal_error() const;
-  /// The destructor then does not say goodbye to the group.
+  /// Makes the destructor skip leaving the group.
   void skip_goodbye() { skip_goodbye_ = true; }
   /// Shortens the destructor's wait to this deadline.
   void set_close_deadline(std::chrono::steady_clock::time_point deadline) { close_deadline_ = deadline; }
@@ -96,7 +96,7 @@ class Instance {
   std::shared_ptr<void> kept_alive_;
 };
 
-/// Drops a reference to an instance on the blocking pool, where its end may take its time.
+/// Releases a reference to an instance on the blocking pool, since destruction can be slow.
 Task<> drop(std::shared_ptr<Instance> instance);
 
 }  // namespace skerry::kafka::internal

@@ -30,7 +30,7 @@ using EventPtr = std::unique_ptr<rd_kafka_op_s, LibraryDelete>;
 using ErrorPtr = std::unique_ptr<rd_kafka_error_s, LibraryDelete>;
 using ListPtr = std::unique_ptr<rd_kafka_topic_partition_list_s, LibraryDelete>;
 
-/// Lists of the library from and to values. A partition without an offset is given the library's "invalid".
+/// Conversions to and from librdkafka lists. A partition without an offset gets librdkafka's "invalid" offset.
 ListPtr to_list(const std::vector<TopicPartition>& partitions);
 ListPtr to_list(const std::vector<PartitionOffset>& offsets);
 std::vector<TopicPartition> to_partitions(const rd_kafka_topic_partition_list_s* list);

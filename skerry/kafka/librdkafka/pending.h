@@ -21,7 +21,7 @@ namespace skerry::kafka::internal {
 template <class T>
 class Pending {
  public:
-  /// The pointer for the library. It must come back to take_back.
+  /// Returns an opaque pointer for librdkafka, which must later be passed to take_back.
   static void* lend(const std::shared_ptr<Pending>& pending) {
     pending->lent_ = pending;
     return pending.get();
@@ -30,7 +30,7 @@ class Pending {
     return std::exchange(static_cast<Pending*>(opaque)->lent_, nullptr);
   }
 
-  /// Any thread, once.
+  /// Call once, from any thread.
   void complete(Result<T> result) {
     result_.emplace(std::move(result));
     done_.set();

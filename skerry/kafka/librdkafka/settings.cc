@@ -29,17 +29,17 @@ std::string canonical_name(const std::string& name) {
 Settings::Settings(const ConnectionOptions& connection) : overrides_(connection.properties) {
   fix("bootstrap.servers", connection.brokers);
   set("client.id", connection.client_id);
-  // Logs wait on the queue of events, so that no thread of the library calls anything here.
+  // Route logs through the event queue so that librdkafka's threads do not call into this code.
   fix("log.queue", "true");
   set("log.thread.name", "false");
-  // Small requests must not wait for the answer to the one before.
+  // Small requests must not wait for the previous response.
   set("socket.nagle.disable", "true");
-  // A broker that hangs is left after this, and one that is down tried again after pauses of at most a second.
+  // Time out on a hung broker, and reconnect to one that is down with a backoff of at most one second.
   set("socket.timeout.ms", "10000");
   set("socket.connection.setup.timeout.ms", "5000");
   set("reconnect.backoff.ms", "50");
   set("reconnect.backoff.max.ms", "1000");
-  // A topic or partition that is made later is seen after this.
+  // New topics and partitions are discovered within this interval.
   set("topic.metadata.refresh.interval.ms", "5000");
   set("topic.metadata.propagation.max.ms", "5000");
 }

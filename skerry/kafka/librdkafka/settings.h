@@ -17,7 +17,7 @@ namespace skerry::kafka::internal {
 
 class Settings {
  public:
-  /// What all clients have in common.
+  /// Applies the settings common to all clients.
   explicit Settings(const ConnectionOptions& connection);
 
   /// A property that the user must not override.

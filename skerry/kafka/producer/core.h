@@ -38,12 +38,12 @@ class ProducerCore {
   static Task<> prepare(std::shared_ptr<ProducerCore> self, std::string topic);
   static Task<> flush(std::shared_ptr<ProducerCore> self);
   static Task<> close(std::shared_ptr<ProducerCore> self);
-  /// close() without waiting. Any thread.
+  /// Non-blocking close(). Thread-safe.
   void begin_close();
 
   ConnectionState connection() const { return watch_->state(); }
   ProducerStats stats() const;
-  /// Makes the library believe in a fatal error of the idempotent producer. For tests.
+  /// Injects a fatal idempotent-producer error into librdkafka. For tests.
   void break_instance();
 
  private:
@@ -61,7 +61,7 @@ class ProducerCore {
     std::uint64_t below_ticket;
     std::shared_ptr<Event> done;
   };
-  /// The room that a record has taken, until it is in flight.
+  /// Holds a record's reserved queue space until the record is in flight.
   class Room {
    public:
     explicit Room(ProducerCore& core) : core_(core) {}
@@ -69,7 +69,7 @@ class ProducerCore {
     Room(const Room&) = delete;
     Room& operator=(const Room&) = delete;
     Task<> take(std::size_t bytes);
-    /// From here on finish() gives it back; or, if it comes to nothing, this again.
+    /// Makes finish() responsible for releasing the space. take_back() reverses this on failure.
     std::size_t keep();
     void take_back(std::size_t bytes);
 
@@ -102,7 +102,7 @@ class ProducerCore {
   void finish(std::list<InFlight>::iterator in_flight, Result<Delivery> result, std::list<InFlight>* keep = nullptr);
   /// Fails all records in flight and moves their entries to `keep`. Precondition: there is no instance.
   void fail_in_flight(const Error& error, std::list<InFlight>& keep);
-  /// How long to wait for events at most; nullopt when it is time to end.
+  /// Returns the timeout for waiting on events, or nullopt when the serving task should exit.
   std::optional<std::chrono::nanoseconds> time_left() const;
 
   const ProducerOptions options_;
@@ -112,7 +112,7 @@ class ProducerCore {
   Semaphore records_;
   Semaphore bytes_;
 
-  // Held shared while a record is handed over and while a topic is looked up, alone while the instance changes.
+  // Held shared to submit a record or look up a topic, and exclusively to replace the instance.
   std::shared_mutex instance_mutex_;
   std::shared_ptr<Instance> instance_;
   // Wakes the sends that wait for an instance.

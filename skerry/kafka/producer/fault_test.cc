@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A producer whose brokers are down, slow or refuse.
+// Tests a producer whose brokers are down, are slow or reject requests.
 #include "skerry/async/go.h"
 #include "skerry/async/timeout.h"
 #include "skerry/kafka/producer/core.h"
@@ -20,7 +20,7 @@ class ProducerFault : public ::testing::Test {
   const std::string topic_ = cluster_.new_topic("fault", 1);
 };
 
-TEST_F(ProducerFault, waits_for_a_broker_that_is_down_and_tells_so) {
+TEST_F(ProducerFault, waits_for_broker_and_reports_outage) {
   cluster_.take_down();
   run([&]() -> Task<> {
     auto producer = co_await make_producer(cluster_);
@@ -36,7 +36,7 @@ TEST_F(ProducerFault, waits_for_a_broker_that_is_down_and_tells_so) {
   });
 }
 
-TEST_F(ProducerFault, makes_sends_wait_when_its_queue_is_full_and_forgets_those_that_are_cancelled) {
+TEST_F(ProducerFault, blocks_sends_when_queue_is_full_and_drops_cancelled_ones) {
   cluster_.take_down();
   run([&]() -> Task<> {
     auto producer = co_await Producer::create({.connection = cluster_.connection(), .max_queued_records = 2});
@@ -53,7 +53,7 @@ TEST_F(ProducerFault, makes_sends_wait_when_its_queue_is_full_and_forgets_those_
   });
 }
 
-TEST_F(ProducerFault, may_still_deliver_a_send_that_was_cancelled_under_way) {
+TEST_F(ProducerFault, may_still_deliver_send_cancelled_in_flight) {
   cluster_.take_down();
   run([&]() -> Task<> {
     auto producer = co_await make_producer(cluster_);
@@ -67,7 +67,7 @@ TEST_F(ProducerFault, may_still_deliver_a_send_that_was_cancelled_under_way) {
   });
 }
 
-TEST_F(ProducerFault, gives_a_record_up_after_the_delivery_timeout) {
+TEST_F(ProducerFault, fails_record_after_delivery_timeout) {
   cluster_.take_down();
   run([&]() -> Task<> {
     auto producer = co_await Producer::create({.connection = cluster_.connection(), .delivery_timeout = 300ms});
@@ -81,7 +81,7 @@ TEST_F(ProducerFault, gives_a_record_up_after_the_delivery_timeout) {
   });
 }
 
-TEST_F(ProducerFault, tries_again_what_may_succeed_later_and_stores_it_once) {
+TEST_F(ProducerFault, retries_transient_errors_without_duplicates) {
   cluster_.fail_next(Api::kProduce, {Fault::kNotEnoughReplicas, Fault::kDisconnect, Fault::kRequestTimedOut});
   run([&]() -> Task<> {
     auto producer = co_await make_producer(cluster_);
@@ -93,10 +93,10 @@ TEST_F(ProducerFault, tries_again_what_may_succeed_later_and_stores_it_once) {
   });
 }
 
-TEST_F(ProducerFault, maps_what_the_broker_refuses) {
+TEST_F(ProducerFault, maps_broker_errors) {
   run([&]() -> Task<> {
     auto producer = co_await make_producer(cluster_);
-    // The first one brings the connection and the producer's id about.
+    // The first send establishes the connection and the producer ID.
     co_await producer->send({.topic = topic_, .value = "v"});
     const std::vector<std::pair<Fault, Code>> refusals{{Fault::kMessageTooLarge, Code::kResourceExhausted},
                                                        {Fault::kInvalidRecord, Code::kInvalidArgument}};
@@ -105,7 +105,7 @@ TEST_F(ProducerFault, maps_what_the_broker_refuses) {
       const Code code = co_await code_of(producer->send({.topic = topic_, .value = "v"}));
       EXPECT_EQ(code, expected);
     }
-    // And it goes on, until the topic itself is refused.
+    // The producer keeps working until access to the topic itself is denied.
     co_await producer->send({.topic = topic_, .value = "v"});
     cluster_.fail_next(Api::kProduce, {Fault::kTopicAuthorizationFailed});
     const Code code = co_await code_of(producer->send({.topic = topic_, .value = "v"}));
@@ -113,7 +113,7 @@ TEST_F(ProducerFault, maps_what_the_broker_refuses) {
   });
 }
 
-TEST_F(ProducerFault, says_that_an_unknown_topic_has_to_be_created) {
+TEST_F(ProducerFault, unknown_topic_error_suggests_creating_it) {
   cluster_.refuse_topic("unknown", Fault::kUnknownTopic);
   run([&]() -> Task<> {
     auto producer = co_await Producer::create(
@@ -125,7 +125,7 @@ TEST_F(ProducerFault, says_that_an_unknown_topic_has_to_be_created) {
   });
 }
 
-TEST_F(ProducerFault, takes_a_new_identity_after_a_fatal_error_and_goes_on) {
+TEST_F(ProducerFault, recovers_from_fatal_error_with_new_producer_id) {
   run([&]() -> Task<> {
     auto core = std::make_shared<internal::ProducerCore>(ProducerOptions{.connection = cluster_.connection()});
     co_await internal::ProducerCore::start(core);
@@ -148,7 +148,7 @@ TEST_F(ProducerFault, takes_a_new_identity_after_a_fatal_error_and_goes_on) {
   });
 }
 
-TEST_F(ProducerFault, keeps_a_record_that_comes_while_the_identity_is_taken) {
+TEST_F(ProducerFault, keeps_record_sent_while_acquiring_producer_id) {
   run([&]() -> Task<> {
     auto core = std::make_shared<internal::ProducerCore>(ProducerOptions{.connection = cluster_.connection()});
     co_await internal::ProducerCore::start(core);
@@ -162,7 +162,7 @@ TEST_F(ProducerFault, keeps_a_record_that_comes_while_the_identity_is_taken) {
   });
 }
 
-TEST_F(ProducerFault, close_ends_within_its_limit_when_the_broker_is_down) {
+TEST_F(ProducerFault, close_respects_timeout_when_broker_is_down) {
   cluster_.take_down();
   run([&]() -> Task<> {
     auto producer = co_await Producer::create({.connection = cluster_.connection(), .close_limit = 100ms});

@@ -34,7 +34,7 @@ Settings settings_of(const ProducerOptions& options) {
   Settings settings(options.connection);
   settings.fix("acks", options.acks == Acks::kAll ? "all" : "1");
   settings.fix("enable.idempotence", options.idempotent ? "true" : "false");
-  // Without sequence numbers only one request at a time keeps the order when one is repeated.
+  // Without sequence numbers, retries preserve order only with a single request in flight.
   settings.fix("max.in.flight.requests.per.connection", options.idempotent ? 5 : 1);
   settings.set("linger.ms", options.linger);
   settings.set("compression.type", compression_name(options.compression));
@@ -69,7 +69,7 @@ Result<> check_options(const ProducerOptions& options) {
 
 void look_up(rd_kafka_s* client, const std::string& topic, std::chrono::milliseconds limit) {
   rd_kafka_topic_t* handle = rd_kafka_topic_new(client, topic.c_str(), nullptr);
-  // A name that cannot be: the record itself will say so.
+  // Invalid topic name; sending the record will report the error.
   if (handle == nullptr) return;
   const struct rd_kafka_metadata* metadata = nullptr;
   constexpr int kOfThisTopicAlone = 0;

@@ -14,19 +14,19 @@
 
 namespace skerry::kafka::internal {
 
-/// INVALID_ARGUMENT for options that make no sense.
+/// Returns INVALID_ARGUMENT for invalid options.
 Result<> check_options(const ProducerOptions& options);
 Settings settings_of(const ProducerOptions& options);
 
-/// Has the library ask for the topic now. Blocks until it has been told or the limit is over.
+/// Makes librdkafka fetch the topic's metadata now. Blocks until the response or the timeout.
 void look_up(rd_kafka_s* client, const std::string& topic, std::chrono::milliseconds limit);
 
-/// Gives the record to the library, which copies all of it but the value (record.value is not looked at): that must
-/// stay until the delivery report, which carries `opaque`. Null when it was accepted.
+/// Submits the record to librdkafka, which copies everything except `value` (record.value is ignored). `value` must
+/// stay valid until the delivery report, which carries `opaque`. Returns null on success.
 ErrorPtr produce(rd_kafka_s* client, const Record& record, std::optional<std::string>& value, void* opaque);
 
-/// What a delivery report says. `fatal` is the error that ended the instance, if one did: the library throws away then
-/// what it has not sent.
+/// Converts a delivery report. `fatal` is the instance's fatal error, if any, in which case librdkafka discards unsent
+/// records.
 Result<Delivery> to_delivery(const rd_kafka_message_s& message, const std::optional<Error>& fatal);
 
 }  // namespace skerry::kafka::internal

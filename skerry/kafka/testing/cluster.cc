@@ -2,7 +2,7 @@
 #include "skerry/kafka/testing/cluster.h"
 
 #include <librdkafka/rdkafka.h>
-// After the one above, on which it depends.
+// Must follow the header above, which it depends on.
 #include <librdkafka/rdkafka_mock.h>
 
 #include <algorithm>
@@ -38,7 +38,7 @@ rd_kafka_t* new_client(const std::string& brokers) {
   return client;
 }
 
-// Whether all partitions of the topic can be used. Kafka answers for a topic before its brokers have heard of it.
+// True if all the topic's partitions are usable. Kafka acknowledges a new topic before its brokers know of it.
 bool is_usable(rd_kafka_t* client, const std::string& name, int partitions) {
   const rd_kafka_metadata_t* found = nullptr;
   if (rd_kafka_metadata(client, 1, nullptr, &found, kMakeTopicLimitMs) != RD_KAFKA_RESP_ERR_NO_ERROR) return false;

@@ -22,7 +22,7 @@
 
 namespace skerry::kafka::testing {
 
-/// The calls of the Kafka protocol for which faults can be made, by their numbers.
+/// The Kafka API keys that support fault injection.
 enum class Api : std::int16_t {
   kProduce = 0,
   kFetch = 1,
@@ -36,7 +36,7 @@ enum class Api : std::int16_t {
   kInitProducerId = 22,
 };
 
-/// What a broker answers instead, by its number in the protocol.
+/// The protocol error code that a broker returns instead of the normal response.
 enum class Fault : std::int16_t {
   /// Closes the connection.
   kDisconnect = -195,
@@ -66,25 +66,25 @@ class Cluster {
 
   const std::string& brokers() const { return brokers_; }
   ConnectionOptions connection() const { return {.brokers = brokers_, .client_id = "test"}; }
-  /// The mock brokers cannot make topics by request, for one.
+  /// The mock brokers have limitations; for example, they cannot create topics on request.
   bool is_mock() const;
 
-  /// Makes a topic and gives its name, which begins with this one.
+  /// Creates a topic and returns its name, which starts with `name`.
   std::string new_topic(std::string_view name, int partitions);
-  /// A name that nobody uses yet.
+  /// Returns an unused name.
   static std::string unique(std::string_view name);
 
   // Faults of the mock brokers.
   // -----------------------------------------------------------------------------------------
 
-  /// The next calls of this kind are answered so, each with one of the faults in turn.
+  /// Fails the next requests to this API, one per fault, in order.
   void fail_next(Api api, const std::vector<Fault>& faults);
-  /// Answers this when the topic is asked for.
+  /// Returns this error to metadata requests for the topic.
   void refuse_topic(const std::string& topic, Fault fault);
   /// Closes all connections and accepts none.
   void take_down();
   void bring_up();
-  /// How long each answer takes from now on.
+  /// Delays every subsequent response.
   void set_delay(std::chrono::milliseconds delay);
 
  private:

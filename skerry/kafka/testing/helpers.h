@@ -30,7 +30,7 @@ void run(F body) {
   EXPECT_TRUE(ended.has_value()) << ended.error().to_string();
 }
 
-/// The code of the error that the task ends with; a test failure when it ends well.
+/// Returns the task's error code. Fails the test if the task succeeds.
 template <class T>
 Task<Code> code_of(Task<T> task) {
   Result<T> result = co_await std::move(task).result();
@@ -62,7 +62,7 @@ inline Task<> send_numbers(std::shared_ptr<Producer> producer, TopicPartition to
   co_await all(std::move(sends));
 }
 
-/// The next record; partition events on the way are confirmed.
+/// Returns the next record, confirming any partition events before it.
 inline Task<Record> next_record(std::shared_ptr<Consumer> consumer) {
   for (;;) {
     std::optional<Incoming> incoming = co_await consumer->receive();
@@ -72,7 +72,7 @@ inline Task<Record> next_record(std::shared_ptr<Consumer> consumer) {
   }
 }
 
-/// The next event of type T; records on the way are dropped.
+/// Returns the next event of type T, dropping any records before it.
 template <class T>
 Task<T> next_event(std::shared_ptr<Consumer> consumer) {
   for (;;) {
@@ -92,7 +92,7 @@ inline Task<std::vector<std::string>> next_values(std::shared_ptr<Consumer> cons
   co_return values;
 }
 
-/// "first", ..., up to but without `end`.
+/// Returns the numbers in [first, end) as strings.
 inline std::vector<std::string> numbers(int first, int end) {
   std::vector<std::string> numbers;
   for (int i = first; i < end; ++i) numbers.push_back(std::to_string(i));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Two processes of one service, of which one after the other is killed in the middle of its work and started again. The
-// sagas' state is in one database; the participants' effects are in another, behind a barrier.
+// Two processes of one service are killed mid-work and restarted in turn. Saga state is in one database; the
+// participants' effects are in another, behind a barrier.
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,7 +23,7 @@ class Process {
  public:
   Process(std::string folder) : folder_(std::move(folder)) {}
 
-  /// Until it is killed.
+  /// Runs until killed.
   void run() {
     Runtime runtime({.workers = 1});
     const Result<> ended = runtime.run([this]() -> Task<> {
@@ -94,12 +94,12 @@ class SagaCrash : public RunnerTest {
     ::kill(child, SIGKILL);
     ::waitpid(child, nullptr, 0);
   }
-  /// Waits until so many lines stand in a table of a database of the processes.
+  /// Waits until a table in one of the processes' databases has `count` rows.
   void until_count(const char* file, const char* sql, std::int64_t count) {
     run([&]() -> Task<> {
       auto db = co_await sql::Database::open({.path = folder_.path(file)});
       for (;;) {
-        // The tables are made by the processes.
+        // The child processes create the tables.
         const auto found = co_await db->one<std::int64_t>(sql).result();
         if (found && found->value_or(0) >= count) co_return;
         co_await sleep(milliseconds(2));

@@ -12,7 +12,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-/// After a look at the table, or a turn, that failed: doubled each time up to the maximum.
+/// Backoff after a failed poll or turn; doubles up to the maximum.
 constexpr milliseconds kFirstPause{100};
 constexpr milliseconds kMaxPause{10'000};
 /// How often open sagas are counted and old ones are removed.
@@ -62,7 +62,7 @@ Task<std::int64_t> RunnerLoop::begin_turns() {
 }
 
 Task<std::int64_t> RunnerLoop::begin_turns_of(const Plan* plan, std::int64_t now_ms) {
-  // One more than there can be room for, to know whether any is passed over.
+  // Fetch one more than can fit, to detect whether any saga is skipped.
   const std::size_t most = state_.options().max_active + in_turn_.size() + deferred_.size() + 1;
   DueQuery query{.definition = plan->name,
                  .version = plan->version,
@@ -153,7 +153,7 @@ Task<Change> RunnerLoop::attempt(PendingCall call) {
   co_return co_await std::move(result);
 }
 
-// Until the outcome is stored, or another has the saga: then that one makes the call again.
+// Retries until the outcome is stored or another runner owns the saga; that runner then repeats the call.
 Task<> RunnerLoop::conclude(PendingCall call, SagaEvent event, Change change) {
   for (int failures = 0;;) {
     auto calls = co_await panic_as_error(conclude_transaction(call, event, change)).result();
@@ -201,7 +201,7 @@ Task<> RunnerLoop::keep_house() {
     const std::int64_t kept_ms = milliseconds(state_.options().keep_ended).count();
     const auto purged = co_await purge_ended(state_.database(), state_.now_ms() - kept_ms).result();
     if (!purged) log::warning("cannot remove old sagas", {{"error", purged.error().to_string()}});
-    // Those that another instance has helped on.
+    // Drop entries for sagas that another instance has advanced.
     const std::int64_t old_ms = state_.now_ms() - 2 * kMaxPause.count();
     std::erase_if(deferred_, [&](const auto& deferred) { return deferred.second.until_ms < old_ms; });
     co_await sleep(kHouseInterval);

@@ -23,7 +23,7 @@ class RunnerLoop {
   RunnerLoop(const RunnerLoop&) = delete;
   RunnerLoop& operator=(const RunnerLoop&) = delete;
 
-  /// Until it is cancelled.
+  /// Runs until cancelled.
   Task<> run();
 
  private:
@@ -37,7 +37,7 @@ class RunnerLoop {
   Task<> renew();
   Task<> keep_house();
 
-  /// Begins the turns that are due; gives when the next ones will be.
+  /// Starts the turns that are due and returns the next due time.
   Task<std::int64_t> begin_turns();
   Task<std::int64_t> begin_turns_of(const Plan* plan, std::int64_t now_ms);
   Task<> take_turn(std::string id);
@@ -54,9 +54,9 @@ class RunnerLoop {
   RunnerState& state_;
   Scope* scope_ = nullptr;
   std::unordered_set<std::string> in_turn_;
-  /// The last look left sagas that were due, for want of room or because they had a turn: their end looks again.
+  /// The last poll skipped due sagas (no capacity, or already in a turn), so poll again when that work finishes.
   bool passed_over_ = false;
-  /// Calls under way by saga.
+  /// The number of in-flight calls per saga.
   std::unordered_map<std::string, std::size_t> calling_;
   /// Sagas whose turn failed, such as one whose command cannot be published.
   std::unordered_map<std::string, Deferral> deferred_;

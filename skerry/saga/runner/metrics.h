@@ -33,7 +33,7 @@ class SagaMetrics {
   void count_changes(const std::string& saga, const Progress& before, const Progress& after);
   void count_ignored_reply(const char* reason) { ignored_.with({reason}).increment(); }
 
-  /// Shows the open sagas; those of plans that are not in `open` have none.
+  /// Updates the open-saga gauges. Plans missing from `open` report zero.
   void show_open(const std::vector<const Plan*>& plans, const std::vector<OpenCount>& open, std::int64_t now_ms);
 
  private:

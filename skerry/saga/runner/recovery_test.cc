@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Sagas whose instance stops, stands still or fails, and instances that share a database. Processes that are killed are
-// in crash_test.cc.
+// Tests sagas whose instance stops, stalls or fails, and instances that share a database. See crash_test.cc for killed
+// processes.
 #include <algorithm>
 
 #include "skerry/saga/admin.h"
@@ -35,7 +35,7 @@ class RunnerRecovery : public RunnerTest {
   }
 };
 
-TEST_F(RunnerRecovery, a_stopped_runner_leaves_its_sagas_to_others_at_once) {
+TEST_F(RunnerRecovery, stopped_runner_releases_its_sagas_immediately) {
   run([&]() -> Task<> {
     auto db = co_await open();
     Shop shop;
@@ -63,7 +63,7 @@ TEST_F(RunnerRecovery, a_stopped_runner_leaves_its_sagas_to_others_at_once) {
   });
 }
 
-TEST_F(RunnerRecovery, what_a_runner_finds_after_it_lost_its_lease_is_dropped) {
+TEST_F(RunnerRecovery, discards_result_after_lease_is_lost) {
   run([&]() -> Task<> {
     auto db = co_await open();
     Shop shop;
@@ -71,7 +71,7 @@ TEST_F(RunnerRecovery, what_a_runner_finds_after_it_lost_its_lease_is_dropped) {
     skerry::Event gate;
     skerry::Event open_gate;
     open_gate.set();
-    // Its clock is an hour late, so to everybody else its leases have ended, as those of one that stands still.
+    // This runner's clock is an hour behind, so others see its leases as expired, as if it had stalled.
     const auto late = [] {
       return std::chrono::floor<milliseconds>(std::chrono::system_clock::now() - std::chrono::hours(1));
     };
@@ -87,7 +87,7 @@ TEST_F(RunnerRecovery, what_a_runner_finds_after_it_lost_its_lease_is_dropped) {
       scope.go([&]() { return other.run(); });
       co_await until(*db, other, "o1", State::kCompleted);
       gate.set();
-      // A saga of its own goes through the slow runner's loop after the lost one's end has.
+      // The slow runner's loop processes this new saga after the lost saga's result.
       co_await start(*db, slow, "o2");
       co_await until(*db, other, "o2", State::kCompleted);
       scope.cancel();
@@ -99,7 +99,7 @@ TEST_F(RunnerRecovery, what_a_runner_finds_after_it_lost_its_lease_is_dropped) {
   });
 }
 
-TEST_F(RunnerRecovery, a_lease_is_renewed_as_long_as_the_call_runs_so_nobody_else_makes_it) {
+TEST_F(RunnerRecovery, renews_lease_during_call_to_prevent_duplicates) {
   run([&]() -> Task<> {
     auto db = co_await open();
     Shop shop;
@@ -152,7 +152,7 @@ TEST_F(RunnerRecovery, two_runners_share_the_work_and_make_no_call_twice) {
   });
 }
 
-TEST_F(RunnerRecovery, a_command_that_cannot_be_published_is_tried_again_and_holds_up_nobody) {
+TEST_F(RunnerRecovery, retries_failed_publish_without_blocking_other_sagas) {
   Shop shop;
   shop.answer("o1/publish", {fail(Error::unavailable("no outbox")), fail(Error::unavailable("no outbox"))});
   Definition<Order> definition("order", 1);
@@ -171,7 +171,7 @@ TEST_F(RunnerRecovery, a_command_that_cannot_be_published_is_tried_again_and_hol
   });
 }
 
-TEST_F(RunnerRecovery, an_unknown_version_is_left_alone_and_reported) {
+TEST_F(RunnerRecovery, skips_and_reports_unknown_version) {
   run([&]() -> Task<> {
     auto db = co_await open();
     Shop shop;
@@ -197,7 +197,7 @@ TEST_F(RunnerRecovery, an_unknown_version_is_left_alone_and_reported) {
   });
 }
 
-TEST_F(RunnerRecovery, a_version_whose_steps_were_changed_is_left_alone_too) {
+TEST_F(RunnerRecovery, skips_version_with_changed_steps) {
   run([&]() -> Task<> {
     auto db = co_await open();
     Runner runner(*db);
@@ -213,7 +213,7 @@ TEST_F(RunnerRecovery, a_version_whose_steps_were_changed_is_left_alone_too) {
   });
 }
 
-TEST_F(RunnerRecovery, two_versions_run_side_by_side_and_new_sagas_are_of_the_higher) {
+TEST_F(RunnerRecovery, two_versions_coexist_and_new_sagas_use_latest) {
   Shop shop;
   Definition<Order> second("order", 2);
   second.step("only").run([&](Call<Order>& call) -> Task<> { co_await shop.call(call.key); });

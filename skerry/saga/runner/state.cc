@@ -10,7 +10,7 @@
 namespace skerry::saga::internal {
 
 RunnerState::RunnerState(sql::Database& database, RunnerOptions options)
-    // With the process, since a forked one goes on with its parent's random numbers.
+    // Includes the PID, since a forked process continues its parent's random sequence.
     : database_(database), options_(std::move(options)), owner_(fmt::format("{}-{}", ::getpid(), random_id())) {}
 
 Time RunnerState::now() const {

@@ -21,7 +21,7 @@
 
 namespace skerry::saga::internal {
 
-/// When nothing is due.
+/// The due time used when nothing is scheduled.
 inline constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
 
 class RunnerState {
@@ -32,7 +32,7 @@ class RunnerState {
 
   sql::Database& database() { return database_; }
   const RunnerOptions& options() const { return options_; }
-  /// What this runner's leases are in the name of: another one after a restart.
+  /// This runner's lease owner ID. Changes on restart.
   const std::string& owner() const { return owner_; }
   Time now() const;
   std::int64_t now_ms() const { return now().time_since_epoch().count(); }
@@ -40,16 +40,16 @@ class RunnerState {
 
   Result<> add(AnyDefinition definition);
   const AnyDefinition* find(const std::string& name, int version) const;
-  /// Of the highest version.
+  /// Returns the definition with the highest version.
   const AnyDefinition* find_latest(const std::string& name) const;
   std::vector<const Plan*> plans() const;
 
-  /// Any worker: something was committed that is due then.
+  /// Signals that newly committed work is due at `due_ms`. Safe to call from any worker.
   void wake_for(std::optional<std::int64_t> due_ms) {
     if (due_ms && *due_ms < planned_ms_.load()) wake_.set();
   }
   void wake() { wake_.set(); }
-  // For the loop: what is committed from begin_look() on wakes it, unless it is due after what plan() says.
+  // For the loop: any commit after begin_look() wakes it, unless due later than the time passed to plan().
   void begin_look() {
     planned_ms_.store(kNever);
     wake_.reset();

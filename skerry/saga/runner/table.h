@@ -17,7 +17,7 @@
 
 namespace skerry::saga::internal {
 
-/// Rows of ended sagas that one purge() removes at most, so that it does not keep the writers waiting.
+/// Maximum number of finished sagas removed per purge_ended(), to avoid blocking writers.
 inline constexpr int kMaxPurged = 1'000;
 
 struct SagaRow {
@@ -43,7 +43,7 @@ BOOST_DESCRIBE_STRUCT(SagaRow, (),
                       (id, definition, version, state, data, progress, traceparent, tracestate, baggage, created_ms,
                        changed_ms, due_ms, owner, lease_until_ms, fence))
 
-/// Which rows a look at the table is for: those of one definition that `owner` may work on at `now_ms`.
+/// Selects the rows of one definition that `owner` may work on at `now_ms`.
 struct DueQuery {
   std::string definition;
   int version = 0;
@@ -62,7 +62,7 @@ struct OpenCount {
 };
 BOOST_DESCRIBE_STRUCT(OpenCount, (), (definition, version, state, count, oldest_ms))
 
-/// What list() gives: the newest first, of one state or of all.
+/// Selects the rows for list(): newest first, optionally filtered by state.
 struct ListQuery {
   std::optional<std::string> state;
   std::optional<std::string> definition;
@@ -71,19 +71,19 @@ struct ListQuery {
 };
 
 Task<> create_tables(sql::Database& database);
-/// ALREADY_EXISTS for an id that is taken.
+/// Fails with ALREADY_EXISTS for a duplicate ID.
 Task<> insert_row(sql::Transaction& tx, SagaRow row);
-/// Writes what changes: everything but id, definition, version, created_ms and the trace.
+/// Writes the mutable columns: all except id, definition, version, created_ms and the trace.
 Task<> update_row(sql::Transaction& tx, SagaRow row);
 Task<std::optional<SagaRow>> find_row(sql::Executor& executor, std::string id);
 Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, ListQuery query);
 
-/// Ids of the rows that are free or the owner's and due, or leased to others whose lease has ended.
+/// Returns the IDs of due rows that are unleased or leased to the owner, and of rows whose foreign lease has expired.
 Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query);
-/// When, after now, the next row of the kind will be so.
+/// Returns the next future time at which a row will match due_ids().
 Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery query);
 Task<> renew_leases(sql::Database& database, std::string owner, std::int64_t until_ms);
-/// Frees all rows of the owner, to be claimed at once.
+/// Releases all the owner's rows so that they can be claimed immediately.
 Task<> release_leases(sql::Database& database, std::string owner);
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms);
 Task<std::vector<OpenCount>> count_open(sql::Executor& executor);

@@ -33,7 +33,7 @@ class SagaTable : public RunnerTest {
   }
 };
 
-TEST_F(SagaTable, gives_what_is_due_and_free_or_mine_and_what_others_have_lost) {
+TEST_F(SagaTable, returns_due_unleased_or_own_rows_and_expired_leases) {
   with_table([](sql::Database& db) -> Task<> {
     co_await add(db, {.id = "free", .due_ms = 100});
     co_await add(db, {.id = "mine", .due_ms = 50, .owner = "me", .lease_until_ms = 10});
@@ -74,7 +74,7 @@ TEST_F(SagaTable, renews_and_releases_the_leases_of_one_owner) {
   });
 }
 
-TEST_F(SagaTable, removes_only_what_has_ended_long_ago) {
+TEST_F(SagaTable, purges_only_old_finished_sagas) {
   with_table([](sql::Database& db) -> Task<> {
     co_await add(db, {.id = "old", .state = "completed", .changed_ms = 10});
     co_await add(db, {.id = "new", .state = "cancelled", .changed_ms = 100});
@@ -86,7 +86,7 @@ TEST_F(SagaTable, removes_only_what_has_ended_long_ago) {
   });
 }
 
-TEST_F(SagaTable, counts_what_is_open) {
+TEST_F(SagaTable, counts_open_sagas) {
   with_table([](sql::Database& db) -> Task<> {
     co_await add(db, {.id = "a", .created_ms = 30});
     co_await add(db, {.id = "b", .created_ms = 20});
@@ -98,7 +98,7 @@ TEST_F(SagaTable, counts_what_is_open) {
   });
 }
 
-TEST_F(SagaTable, the_looks_of_the_loop_use_their_indexes) {
+TEST_F(SagaTable, poll_queries_use_indexes) {
   with_table([](sql::Database& db) -> Task<> {
     const auto plan = co_await db.query<sql::Row>(
         "explain query plan select id from skerry_saga where definition = ? and version = ? and due_ms <= ? "

@@ -56,7 +56,7 @@ class RunnerTelemetry : public RunnerTest {
   std::vector<std::unique_ptr<SpanData>> spans_;
 };
 
-TEST_F(RunnerTelemetry, every_step_is_below_the_span_in_which_the_saga_started) {
+TEST_F(RunnerTelemetry, step_spans_descend_from_saga_start_span) {
   Shop shop;
   shop.answer("o1/points", {fail(Error::unavailable("down"))});
   shop.answer("o1/logistics", {fail(Error::failed_precondition("not served"))});
@@ -81,7 +81,7 @@ TEST_F(RunnerTelemetry, every_step_is_below_the_span_in_which_the_saga_started) 
   EXPECT_EQ(find("saga order/logistics")->status.code, telemetry::SpanStatusCode::kError);
 }
 
-TEST_F(RunnerTelemetry, a_command_that_follows_a_reply_is_below_the_reply_in_the_same_trace) {
+TEST_F(RunnerTelemetry, command_span_descends_from_preceding_reply_in_same_trace) {
   telemetry::SpanContext other_trace;
   run_observed(command_definition(), [&](sql::Database& db, Runner& runner) -> Task<> {
     telemetry::SpanContext trace;
@@ -105,7 +105,7 @@ TEST_F(RunnerTelemetry, a_command_that_follows_a_reply_is_below_the_reply_in_the
   EXPECT_EQ(end->links[0].trace_id, other_trace.trace_id);
 }
 
-TEST_F(RunnerTelemetry, baggage_goes_along_to_steps_that_run_later) {
+TEST_F(RunnerTelemetry, propagates_baggage_to_later_steps) {
   std::string seen;
   Definition<Order> definition("order", 1);
   definition.step("look").run([&](Call<Order>&) -> Task<> {
@@ -122,7 +122,7 @@ TEST_F(RunnerTelemetry, baggage_goes_along_to_steps_that_run_later) {
   EXPECT_EQ(seen, "tenant=blue");
 }
 
-TEST_F(RunnerTelemetry, counts_steps_ends_compensations_retries_and_useless_replies) {
+TEST_F(RunnerTelemetry, counts_steps_outcomes_compensations_retries_and_ignored_replies) {
   Shop shop;
   shop.answer("o1/reserve", {fail(Error::unavailable("down"))});
   shop.answer("o1/charge", {fail(Error::failed_precondition("declined"))});
@@ -144,7 +144,7 @@ TEST_F(RunnerTelemetry, counts_steps_ends_compensations_retries_and_useless_repl
   EXPECT_EQ(metric("skerry_saga_replies_ignored_total", {"unknown"}), 1);
 }
 
-TEST_F(RunnerTelemetry, shows_open_sagas_their_age_and_those_nobody_knows) {
+TEST_F(RunnerTelemetry, reports_open_sagas_their_age_and_unknown_definitions) {
   internal::SagaMetrics metrics(telemetry_.metrics());
   const Plan order{"order", 1, {}};
   const std::vector<const Plan*> plans{&order};

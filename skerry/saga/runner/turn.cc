@@ -17,7 +17,7 @@ Error unknown_definition(const SagaRow& row) {
       row.id, row.version, row.definition);
 }
 
-/// Reasons come from others; the row has to stay readable.
+/// Reasons are external input; sanitise them so that the row stays readable.
 std::string fit_for_row(std::string_view reason) {
   std::string fit;
   append_valid_utf8(fit, reason.substr(0, kMaxReasonBytes));
@@ -55,7 +55,7 @@ Turn::Turn(RunnerState& state, sql::Transaction& tx, const AnyDefinition& defini
       progress_(std::move(progress)),
       before_(progress_),
       trace_(telemetry::parse_trace_headers(row_.traceparent, row_.tracestate).value_or(telemetry::SpanContext())) {
-  // What moves the saga is the cause of what follows: its baggage, with an event's ids, goes on with it.
+  // The trigger of this turn causes the next steps, so propagate its baggage, including any event IDs.
   const telemetry::Baggage& baggage = telemetry::current_baggage();
   if (!baggage.empty()) row_.baggage = baggage.header();
 }
@@ -205,7 +205,7 @@ void Turn::set_lease() {
   }
 }
 
-// Within the transaction, so that the line has its trace; one that is rolled back is tried again and reports again.
+// Logs inside the transaction so that the line has its trace. A rolled-back turn is retried and logs again.
 void Turn::report() const {
   if (progress_.state == before_.state) return;
   if (progress_.state == State::kStuck) {

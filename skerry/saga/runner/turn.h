@@ -21,18 +21,18 @@
 
 namespace skerry::saga::internal {
 
-/// Of a saga's data as JSON, and of a reason.
+/// Size limits for a saga's JSON data and for a reason.
 inline constexpr std::size_t kMaxDataBytes = std::size_t{1} << 20;
 inline constexpr std::size_t kMaxReasonBytes = 1'000;
 
-/// A call that a committed turn has handed out.
+/// A call dispatched by a committed turn.
 struct PendingCall {
   const AnyDefinition* definition;
   std::size_t step;
-  /// Of the lease under which it runs.
+  /// The fencing token of the lease under which the call runs.
   std::int64_t fence;
   CallInput input;
-  /// The saga's.
+  /// The saga's trace context.
   telemetry::SpanContext trace;
   std::string baggage;
 
@@ -41,23 +41,23 @@ struct PendingCall {
   const Action& action() const { return input.key.compensates() ? actions().compensate : actions().run; }
 };
 
-/// Errors: INVALID_ARGUMENT for data that is too large, or could not be read again because it is no UTF-8.
+/// Errors: INVALID_ARGUMENT if the data is too large, or is invalid UTF-8 and so could not be read back.
 Result<> check_data(const std::string& data);
 
 /// The span of one attempt, under the saga's trace: a child of the running span where that belongs to the trace.
 telemetry::SpanOptions attempt_span_options(const telemetry::SpanContext& trace);
 std::string attempt_span_name(const std::string& saga, const Key& key);
 
-/// Gives what the task gives; its panic is an INTERNAL error.
+/// Returns the task's result, converting a panic to an INTERNAL error.
 template <class T>
 Task<T> panic_as_error(Task<T> task);
 
 class Turn {
  public:
-  /// nullopt if there is no such saga. UNAVAILABLE if this process does not have its definition, or another than the
-  /// saga was started with under the same version.
+  /// Returns nullopt if there is no such saga. Fails with UNAVAILABLE if this process lacks its definition, or if the
+  /// definition has changed since the saga started without a new version.
   static Task<std::optional<Turn>> load(RunnerState& state, sql::Transaction& tx, std::string id);
-  /// Of a saga that is new; save() inserts it.
+  /// Creates the turn for a new saga; save() inserts it.
   static Turn create(RunnerState& state, sql::Transaction& tx, const AnyDefinition& definition, std::string id,
                      std::string data);
 
@@ -66,20 +66,20 @@ class Turn {
   /// nullopt for a step that the saga does not have.
   std::optional<std::size_t> find_step(const std::string& name) const;
 
-  /// Leases the saga to this runner if it is free, or its lease has ended, and lets the turn hand out calls. False if
-  /// it is another's.
+  /// Leases the saga to this runner if it is unleased or its lease has expired, and lets the turn dispatch calls.
+  /// Returns false if another runner holds the lease.
   Task<bool> claim();
-  /// Lets the turn hand out calls under the lease with this fence. False if that lease is lost.
+  /// Lets the turn dispatch calls under the lease with this fencing token. Returns false if that lease is lost.
   bool keep_lease(std::int64_t fence);
-  /// Errors: INVALID_ARGUMENT for a change that makes data that cannot be kept.
+  /// Errors: INVALID_ARGUMENT if the change produces data that cannot be stored.
   Result<> check(const Change& change) const;
-  /// Applies the event and carries out what follows; `change` makes the new data if a success is applied. False if the
-  /// event meant nothing.
+  /// Applies the event and executes its effects. `change` produces the new data if a success is applied. Returns false
+  /// if the event was ignored.
   Task<bool> feed(SagaEvent event, Change change = nullptr);
-  /// Writes the row. The lease ends with the last call; once the transaction is on disk, the runner's loop is woken for
-  /// what is due. Last.
+  /// Writes the row; call this last. The lease is released when no calls remain. Once the transaction is durable, the
+  /// runner's loop is woken for any due work.
   Task<> save();
-  /// What to call once the transaction is on disk.
+  /// Returns the calls to make once the transaction is durable.
   std::vector<PendingCall> take_calls() { return std::move(calls_); }
 
  private:
@@ -101,7 +101,7 @@ class Turn {
   Progress before_;
   telemetry::SpanContext trace_;
   std::vector<PendingCall> calls_;
-  // Set in the turns of the runner's loop alone, which makes the calls after the commit.
+  // Set only in turns of the runner's loop, which makes the calls after the commit.
   bool may_call_ = false;
   bool new_ = false;
 };

@@ -33,10 +33,10 @@ struct Order {
 };
 BOOST_DESCRIBE_STRUCT(Order, (), (item, cents, tracking))
 
-/// What the steps of the tests do to the world: notes every call, and what each is to answer.
+/// A fake participant for test steps: records every call and returns scripted results.
 class Shop {
  public:
-  /// The next calls of this key answer so, one after the other; then success.
+  /// The next calls with this key return these results in order; later calls succeed.
   void answer(const std::string& key, std::vector<Result<>> answers) {
     const std::lock_guard lock(mutex_);
     answers_[key] = std::move(answers);
@@ -68,7 +68,7 @@ class Shop {
 inline constexpr Retry kFastRetry{
     .max_attempts = 3, .first_delay = std::chrono::milliseconds(1), .max_delay = std::chrono::milliseconds(4)};
 
-/// reserve, charge, then points beside logistics; every step is a call of the shop. The end is written into `ends`.
+/// reserve, charge, then points and logistics concurrently. Each step calls the shop. The outcome goes into `ends`.
 inline Definition<Order> call_definition(Shop& shop, int version = 1) {
   Definition<Order> order("order", version);
   const auto call = [&shop](Call<Order>& of) -> Task<> { co_await shop.call(of.key); };  // tidy: allow(capture) copied
@@ -118,7 +118,7 @@ class RunnerTest : public ::testing::Test {
     EXPECT_TRUE(result.has_value()) << result.error().to_string();
   }
 
-  /// Runs body(db, runner), a Task<>, beside the runner's loop.
+  /// Runs body(db, runner), a Task<>, concurrently with the runner's loop.
   template <class F>
   void run_with(const Definition<Order>& definition, F body, RunnerOptions options = {}) {
     run([&]() -> Task<> {

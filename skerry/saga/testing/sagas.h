@@ -35,7 +35,7 @@ inline StepPlan call_step(std::string name, std::size_t stage) {
   return step;
 }
 
-/// reserve, then charge, then points beside logistics.
+/// reserve, then charge, then points and logistics concurrently.
 inline Plan shop_plan(StepPlan (*make)(std::string, std::size_t) = command_step) {
   return {"order", 1, {make("reserve", 0), make("charge", 1), make("points", 2), make("logistics", 2)}};
 }
@@ -55,7 +55,7 @@ class Driven {
   Effects cancel() { return feed({EventKind::kCancel, 0, 0, "changed my mind"}); }
   Effects retry() { return feed({EventKind::kRetry}); }
   Effects claim() { return feed({EventKind::kClaim}); }
-  /// Moves the time to the next due one.
+  /// Advances the clock to the next due time.
   Effects next_timer() {
     const auto due = next_due(progress_);
     EXPECT_TRUE(due) << "nothing is due";

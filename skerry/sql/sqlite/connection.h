@@ -76,7 +76,7 @@ class Connection {
   /// The variant of control() for workers; see run_at_once().
   std::optional<Result<>> control_at_once(const char* sql);
 
-  /// False when no transaction is open, also because SQLite has rolled it back itself (a full disk, an I/O error).
+  /// False if no transaction is open, including after an automatic rollback by SQLite (full disk, I/O error).
   bool in_transaction() const;
   /// True if a deferred foreign key is currently violated, so that a commit would fail.
   bool has_open_foreign_keys() const;

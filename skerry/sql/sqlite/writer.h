@@ -25,12 +25,12 @@
 
 namespace skerry::sql::internal {
 
-/// Transactions that one commit may make durable.
+/// Maximum number of transactions per group commit.
 inline constexpr std::size_t kMaxGroup = 64;
 
 enum class TransactionKind : std::uint8_t {
   kShared,     // may share its commit
-  kExclusive,  // BEGIN EXCLUSIVE, alone
+  kExclusive,  // BEGIN EXCLUSIVE; does not share its commit
 };
 
 class Writer {
@@ -40,7 +40,7 @@ class Writer {
     std::optional<Result<>> outcome;
   };
 
-  /// One transaction's hold of the writer. Nothing is begun before its first statement.
+  /// One transaction's ownership of the writer. The transaction begins lazily, at its first statement.
   class Turn {
    public:
     Turn(Writer& writer, TransactionKind kind, Mutex::Guard guard);
@@ -52,7 +52,7 @@ class Writer {
     Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists);
     Task<> run_script(std::string sql);
 
-    /// Keeps what was done (and waits until it is on disk) or undoes it. Called once, shielded from cancellation.
+    /// Commits (and waits until durable) or rolls back. Called once, shielded from cancellation.
     Task<> finish(bool succeeded);
 
    private:
@@ -64,7 +64,7 @@ class Writer {
     Writer& writer_;
     const TransactionKind kind_;
     std::optional<Mutex::Guard> guard_;
-    // The children of a scope in the body may use the transaction at once.
+    // Child tasks of a scope in the body may use the transaction concurrently.
     Mutex one_at_a_time_;
     std::shared_ptr<Group> group_;  // set when begun
     std::optional<Error> own_failure_;
@@ -83,9 +83,9 @@ class Writer {
   Task<Mutex::Guard> wait_for_turn();
 
  private:
-  // On a worker; false when begin() has to be run on the pool.
+  // Runs on a worker. Returns false if begin() must run on the pool.
   bool begin_at_once(Turn& turn);
-  // These run on the pool; on a worker begin() inside an open group, and end() of a success without a commit.
+  // These run on the pool, except begin() in an open group and a successful end() without a commit (on a worker).
   Result<> begin(Turn& turn, Connection::Deadline deadline);
   void end(Turn& turn, bool succeeded, bool commit_now);
   void commit();

@@ -21,14 +21,14 @@
 
 namespace skerry::sql {
 
-/// EXPECT_EQ for what a task gives.
+/// EXPECT_EQ on a task's result.
 template <class T, class U>
 Task<> expect_equal(Task<T> task, U expected, std::source_location where = std::source_location::current()) {
   const T got = co_await std::move(task);
   EXPECT_EQ(got, expected) << "at line " << where.line();
 }
 
-/// Fails the test where a body of coroutines failed.
+/// Fails the test if the coroutine body failed.
 inline void expect_ran(const Result<>& result) { EXPECT_TRUE(result.has_value()) << result.error().to_string(); }
 
 class SqlTest : public ::testing::Test {
@@ -52,7 +52,7 @@ class SqlTest : public ::testing::Test {
     });
   }
 
-  /// Runs body() in `count` processes that begin together; gives how many exited with 0.
+  /// Runs body() in `count` processes started simultaneously. Returns how many exited with 0.
   static int run_in_processes(int count, const std::function<bool()>& body) {
     int gate[2];
     EXPECT_EQ(::pipe(gate), 0);
