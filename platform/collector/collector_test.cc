@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The whole way of a span: a process's telemetry, the exporter, the collector's port, its disk, the query API.
+// End-to-end path of a span: process telemetry, exporter, collector port, disk, query API.
 #include "platform/collector/collector.h"
 
 #include <gtest/gtest.h>
@@ -42,7 +42,7 @@ class CollectorTest : public fixtures::CollectorFixture {
   double exported(std::string_view name) {
     return telemetry_.metrics().counter(name, "", {{"signal", "spans"}}).value();
   }
-  // A failed span and one below it; gives the trace's id.
+  // Creates a failed span with one child and returns the trace ID.
   std::string make_trace() {
     Span outer(telemetry_, "POST /orders", {.kind = telemetry::SpanKind::kServer, .new_trace = true});
     outer.set("order.items", 3);
@@ -83,9 +83,9 @@ class CollectorTest : public fixtures::CollectorFixture {
   Telemetry telemetry_;
 };
 
-TEST_F(CollectorTest, shows_what_an_exporter_sent_by_grpc) { check_way("grpc://", &CollectorEndpoints::otlp_grpc); }
+TEST_F(CollectorTest, serves_spans_exported_over_grpc) { check_way("grpc://", &CollectorEndpoints::otlp_grpc); }
 
-TEST_F(CollectorTest, shows_what_an_exporter_sent_by_http) { check_way("http://", &CollectorEndpoints::otlp_http); }
+TEST_F(CollectorTest, serves_spans_exported_over_http) { check_way("http://", &CollectorEndpoints::otlp_http); }
 
 TEST_F(CollectorTest, remembers_traces_after_a_restart) {
   std::string id;
@@ -102,7 +102,7 @@ TEST_F(CollectorTest, remembers_traces_after_a_restart) {
   });
 }
 
-TEST_F(CollectorTest, what_ended_while_it_was_away_arrives_when_it_is_back) {
+TEST_F(CollectorTest, spans_ended_during_downtime_arrive_after_restart) {
   run([]() -> Task<> { co_return; });
   // The same ports from here on.
   options_.otlp_http = endpoints_.otlp_http;
@@ -126,7 +126,7 @@ TEST_F(CollectorTest, what_ended_while_it_was_away_arrives_when_it_is_back) {
   EXPECT_EQ(exported("skerry_otlp_dropped_total"), 0);
 }
 
-TEST_F(CollectorTest, a_noisy_service_loses_its_own_oldest_traces_and_no_other_service_any) {
+TEST_F(CollectorTest, a_noisy_service_evicts_only_its_own_oldest_traces) {
   options_.store.service_quota_bytes = 256 * 1024;
   run([this]() -> Task<> {
     co_await expect_post(200, make_request("quiet", {{.trace = 1}}).SerializeAsString(), fixtures::kProtobuf);
@@ -149,7 +149,7 @@ TEST_F(CollectorTest, a_noisy_service_loses_its_own_oldest_traces_and_no_other_s
   });
 }
 
-TEST_F(CollectorTest, says_when_a_port_is_taken_and_can_still_be_stopped) {
+TEST_F(CollectorTest, reports_port_in_use_and_can_still_stop) {
   run([this]() -> Task<> {
     CollectorOptions options = options_;
     options.data = directory_.path() / "second";
@@ -162,7 +162,7 @@ TEST_F(CollectorTest, says_when_a_port_is_taken_and_can_still_be_stopped) {
   });
 }
 
-TEST_F(CollectorTest, a_second_one_on_the_same_data_is_refused) {
+TEST_F(CollectorTest, rejects_second_collector_on_same_directory) {
   run([this]() -> Task<> {
     const auto second = co_await Collector::open(options_).result();
     EXPECT_FALSE(second.has_value());
@@ -170,7 +170,7 @@ TEST_F(CollectorTest, a_second_one_on_the_same_data_is_refused) {
   });
 }
 
-TEST_F(CollectorTest, counts_what_it_does_and_does_not_trace_itself) {
+TEST_F(CollectorTest, records_metrics_but_does_not_trace_itself) {
   telemetry_.spans().open();
   Runtime runtime({.workers = 2});
   const auto result = runtime.run([&]() -> Task<> {
@@ -179,7 +179,7 @@ TEST_F(CollectorTest, counts_what_it_does_and_does_not_trace_itself) {
     endpoints_ = co_await collector_->listen();
     client_.emplace();
     {
-      // The client's side is not what this is about.
+      // Client-side telemetry is not under test.
       telemetry::AttachTelemetry unobserved(Telemetry::none());
       co_await expect_post(200, make_request("user", {{.trace = 1}}).SerializeAsString(), fixtures::kProtobuf);
       co_await expect_spans(1, 1);

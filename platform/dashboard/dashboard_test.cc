@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The dashboard on a real port, before a real server of the trace query API.
+// Tests the dashboard on a real port, backed by a real trace query API server.
 #include "platform/dashboard/dashboard.h"
 
 #include <gtest/gtest.h>
@@ -23,7 +23,7 @@ Task<std::string> dashboard_listen(http::Server& server) {
   co_return "http://" + address.to_string();
 }
 
-/// A trace store that answers with the target it was asked for.
+/// A fake trace store that echoes the request target.
 Task<http::Response> echo_target(http::Request request) {
   if (request.path() == "/api/traces/abc") {
     co_return http::json(R"({"data":null,"errors":[{"code":404,"msg":"trace not found"}]})", 404);
@@ -55,7 +55,7 @@ struct Ask {
 
 class DashboardTest : public ::testing::Test {
  protected:
-  /// Runs the requests one after the other against a dashboard before `traces`.
+  /// Runs the requests sequentially against a dashboard backed by `traces`.
   std::vector<Answer> ask(std::vector<Ask> asks, ReadRegistry registry = one_user, http::Handler traces = echo_target) {
     Runtime runtime({.workers = 1});
     Result<std::vector<Answer>> answers = runtime.run([&]() -> Task<std::vector<Answer>> {
@@ -99,7 +99,7 @@ class DashboardTest : public ::testing::Test {
   TestPage page_;
 };
 
-TEST_F(DashboardTest, tells_what_is_registered) {
+TEST_F(DashboardTest, lists_registered_instances) {
   const std::vector<Answer> answers = ask({{"/api/registry/services"}});
   EXPECT_EQ(answers.at(0).status, 200);
   EXPECT_EQ(answers.at(0).headers.get("content-type"), "application/json");
@@ -108,7 +108,7 @@ TEST_F(DashboardTest, tells_what_is_registered) {
   EXPECT_NE(answers.at(0).body.find(R"("address":"127.0.0.1:4001")"), std::string::npos);
 }
 
-TEST_F(DashboardTest, answers_503_with_the_reason_while_the_registry_cannot_be_read) {
+TEST_F(DashboardTest, returns_503_with_reason_when_registry_is_unreadable) {
   const std::vector<Answer> answers = ask({{"/api/registry/services"}}, no_registry);
   EXPECT_EQ(answers.at(0).status, 503);
   EXPECT_NE(answers.at(0).body.find("no endpoint answers"), std::string::npos);
@@ -142,7 +142,7 @@ TEST_F(DashboardTest, passes_errors_of_the_query_api_through) {
   EXPECT_NE(answers.at(0).body.find("trace not found"), std::string::npos);
 }
 
-TEST_F(DashboardTest, lets_no_path_lead_to_other_places_of_the_trace_store) {
+TEST_F(DashboardTest, prevents_path_traversal_to_trace_store) {
   const std::vector<Answer> answers =
       ask({{"/api/services/..%2F..%2Fmetrics%3Fx/operations"}, {"/api/traces/..%2Fx"}, {"/api/lineage/..%2F..%2Fx"}});
   EXPECT_EQ(answers.at(0).body, R"({"target":"/api/services/..%2F..%2Fmetrics%3Fx/operations"})");
@@ -150,9 +150,9 @@ TEST_F(DashboardTest, lets_no_path_lead_to_other_places_of_the_trace_store) {
   EXPECT_EQ(answers.at(2).body, R"({"target":"/api/lineage/..%2F..%2Fx"})");
 }
 
-TEST_F(DashboardTest, answers_503_while_the_trace_store_cannot_be_reached) {
+TEST_F(DashboardTest, returns_503_when_trace_store_is_unreachable) {
   Runtime runtime({.workers = 1});
-  // Nobody listens on the discard port.
+  // Nothing listens on the discard port.
   const Result<std::vector<Answer>> answers =
       runtime.run([&] { return ask_dashboard({{"/api/services"}}, one_user, "http://127.0.0.1:9", nullptr); });
   ASSERT_TRUE(answers.has_value()) << answers.error().to_string();
@@ -160,14 +160,14 @@ TEST_F(DashboardTest, answers_503_while_the_trace_store_cannot_be_reached) {
   EXPECT_NE(answers->at(0).body.find("the trace store at 127.0.0.1:9 cannot be reached"), std::string::npos);
 }
 
-TEST_F(DashboardTest, passes_an_answer_on_while_it_is_still_being_made) {
+TEST_F(DashboardTest, streams_upstream_responses) {
   Runtime runtime({.workers = 1});
   const Result<> ran = runtime.run([&]() -> Task<> {
     Event seen;
     http::Server store([&seen](http::Request) -> Task<http::Response> {
       co_return http::Response::stream(200, {}, [&seen](http::BodyWriter body) -> Task<> {
         co_await body.write("first");
-        // Only a client that has the first part lets the second follow.
+        // Send the second part only after the client has received the first.
         co_await seen.wait();
         co_await body.write("second");
       });
@@ -192,7 +192,7 @@ TEST_F(DashboardTest, passes_an_answer_on_while_it_is_still_being_made) {
   EXPECT_TRUE(ran.has_value()) << ran.error().to_string();
 }
 
-TEST_F(DashboardTest, serves_the_page_and_gives_unknown_parts_of_the_api_404) {
+TEST_F(DashboardTest, serves_page_and_returns_404_for_unknown_api_paths) {
   page_.write_usual();
   const std::vector<Answer> answers = ask({{"/"},
                                            {"/assets/index-Bq3xkT1a.js"},
@@ -230,19 +230,19 @@ TEST_F(DashboardTest, has_no_admin_endpoints_of_services) {
   }
 }
 
-TEST_F(DashboardTest, is_not_made_before_something_that_is_no_url) {
+TEST_F(DashboardTest, creation_fails_with_invalid_url) {
   const auto made = Dashboard::make({.page_directory = {}, .read_registry = one_user, .trace_query = "localhost"});
   ASSERT_FALSE(made.has_value());
   EXPECT_EQ(made.error().code(), Code::kInvalidArgument);
 }
 
-TEST_F(DashboardTest, is_not_made_without_a_registry) {
+TEST_F(DashboardTest, creation_fails_without_registry) {
   const auto made = Dashboard::make({.page_directory = {}, .read_registry = {}, .trace_query = "http://127.0.0.1:1"});
   ASSERT_FALSE(made.has_value());
   EXPECT_EQ(made.error().code(), Code::kInvalidArgument);
 }
 
-TEST_F(DashboardTest, tells_the_health_of_what_is_registered_and_stops_while_it_asks) {
+TEST_F(DashboardTest, reports_instance_health_and_stops_during_probes) {
   Runtime runtime({.workers = 2});
   const Result<> ran = runtime.run([&]() -> Task<> {
     Event never;

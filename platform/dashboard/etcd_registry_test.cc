@@ -31,7 +31,7 @@ class EtcdRegistry : public ::testing::Test {
       etcd::ClientOptions{.call_timeout = 500ms, .attempt_timeout = 50ms, .backoff = {.first = 1ms, .max = 5ms}});
 };
 
-TEST_F(EtcdRegistry, is_every_instance_of_every_namespace_and_nothing_else) {
+TEST_F(EtcdRegistry, lists_only_instances_across_all_namespaces) {
   register_instance({.id = "user-1", .service = "user", .address = "127.0.0.1:1"});
   register_instance({.id = "order-1", .service = "order", .namespace_ = "blue", .address = "127.0.0.1:2"});
   store_.put("/skerry/config/public/default/order", "{}");
@@ -45,7 +45,7 @@ TEST_F(EtcdRegistry, is_every_instance_of_every_namespace_and_nothing_else) {
   EXPECT_EQ(view.ignored, 0U);
 }
 
-TEST_F(EtcdRegistry, is_asked_at_each_reading) {
+TEST_F(EtcdRegistry, queries_etcd_on_every_read) {
   EXPECT_EQ(read()->size(), 0U);
   register_instance({.id = "user-1", .service = "user", .address = "127.0.0.1:1"});
   EXPECT_EQ(read()->size(), 1U);
@@ -53,7 +53,7 @@ TEST_F(EtcdRegistry, is_asked_at_each_reading) {
   EXPECT_EQ(read()->size(), 0U);
 }
 
-TEST_F(EtcdRegistry, that_is_down_is_an_error_and_not_an_empty_list) {
+TEST_F(EtcdRegistry, returns_error_instead_of_empty_list_when_down) {
   register_instance({.id = "user-1", .service = "user", .address = "127.0.0.1:1"});
   member_->down = true;
   EXPECT_FALSE(read().has_value());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The server as a whole: its data directory, what survives a restart, what it answers that is not gRPC, and how it
-// stops.
+// Whole-server tests: the data directory, persistence across restarts, non-gRPC endpoints and
+// shutdown.
 #include "platform/etcd/server.h"
 
 #include <gtest/gtest.h>
@@ -52,7 +52,7 @@ Task<Page> get_page(std::string url) {
   co_return std::move(page);
 }
 
-TEST_F(EtcdServer, tells_its_address_when_the_system_chose_the_port) {
+TEST_F(EtcdServer, reports_address_with_ephemeral_port) {
   run([](Server& server) -> Task<> {
     EXPECT_NE(server.address().port(), 0);
     EXPECT_EQ(server.url(), fmt::format("http://127.0.0.1:{}", server.address().port()));
@@ -79,7 +79,7 @@ TEST_F(EtcdServer, answers_health_version_and_metrics_over_plain_http) {
   });
 }
 
-TEST_F(EtcdServer, says_that_it_serves_to_those_who_ask_over_grpc) {
+TEST_F(EtcdServer, grpc_health_reports_serving) {
   run([](Server& server) -> Task<> {
     auto health = grpc::make_client<::grpc::health::v1::Health>(grpc::Channel::create(server.address().to_string()));
     const auto answer = co_await health->Check({});
@@ -126,7 +126,7 @@ TEST_F(EtcdServer, stays_alive_and_ready_unless_a_restart_or_another_server_woul
   });
 }
 
-TEST_F(EtcdServer, has_its_data_directory_alone) {
+TEST_F(EtcdServer, locks_its_data_directory) {
   run([this](Server&) -> Task<> {
     auto second = co_await Server::open(options_in(directory_.path().string())).result();
     EXPECT_EQ(second.error().code(), Code::kFailedPrecondition);
@@ -134,7 +134,7 @@ TEST_F(EtcdServer, has_its_data_directory_alone) {
   });
 }
 
-TEST_F(EtcdServer, goes_on_after_a_restart_with_the_same_keys_revisions_and_leases) {
+TEST_F(EtcdServer, keys_revisions_and_leases_survive_restart) {
   run([](Server& server) -> Task<> {
     co_await server.engine().lease_grant(from_text<LeaseGrantRequest>("TTL: 300 ID: 7"));
     co_await server.engine().put(put_request("leased", "1", 7));
@@ -155,7 +155,7 @@ TEST_F(EtcdServer, goes_on_after_a_restart_with_the_same_keys_revisions_and_leas
   });
 }
 
-TEST_F(EtcdServer, a_lease_that_nobody_renews_ends_after_a_restart_too) {
+TEST_F(EtcdServer, unrenewed_lease_expires_after_restart) {
   run([](Server& server) -> Task<> {
     co_await server.engine().lease_grant(from_text<LeaseGrantRequest>("TTL: 2 ID: 7"));
     co_await server.engine().put(put_request("leased", "1", 7));

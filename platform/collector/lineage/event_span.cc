@@ -19,7 +19,7 @@ std::string attribute_text(const OtlpSpan& span, std::string_view key) {
   return value == nullptr ? std::string() : value_text(*value);
 }
 
-// The first of two names that has a text.
+// Returns the first non-empty value of the two attributes.
 std::string attribute_text(const OtlpSpan& span, std::string_view key, std::string_view otherwise) {
   std::string text = attribute_text(span, key);
   return text.empty() ? attribute_text(span, otherwise) : text;

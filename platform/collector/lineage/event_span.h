@@ -20,7 +20,7 @@
 
 namespace skerry::platform::collector {
 
-/// What CloudEvents tells events apart by.
+/// An event's identity, as defined by CloudEvents.
 struct EventKey {
   std::string source;
   std::string id;
@@ -32,7 +32,7 @@ struct EventSpan {
 
   Role role = Role::kPublished;
   EventKey event;
-  // Empty where the span does not say.
+  // Empty if not set on the span.
   std::string type;
   std::string topic;
   std::string key;
@@ -40,12 +40,12 @@ struct EventSpan {
   std::string causation_id;
   std::string group;
   std::string outcome;
-  /// From 1; 0 where the span does not say.
+  /// 1-based; 0 if not set on the span.
   std::uint32_t attempt = 0;
 };
 
-/// nullopt for a span that is about something else, or does not say about which event it is. Publishing is a span of
-/// kind PRODUCER; handling is one of kind CONSUMER whose messaging.operation.type is "process".
+/// Returns nullopt if the span is unrelated to events or does not identify its event. Publish spans have kind PRODUCER;
+/// handler spans have kind CONSUMER and messaging.operation.type "process".
 std::optional<EventSpan> event_span_of(const OtlpSpan& span);
 
 }  // namespace skerry::platform::collector

@@ -13,7 +13,7 @@ using fixtures::process_span;
 using fixtures::publish_span;
 using fixtures::SpanSpec;
 
-TEST(EventSpan, a_producer_span_says_what_was_published) {
+TEST(EventSpan, producer_span_describes_published_event) {
   const auto span = event_span_of(make_span(publish_span({}, {.id = "e1", .cause = "e0"})));
   ASSERT_TRUE(span.has_value());
   EXPECT_EQ(span->role, EventSpan::Role::kPublished);
@@ -27,7 +27,7 @@ TEST(EventSpan, a_producer_span_says_what_was_published) {
   EXPECT_EQ(span->attempt, 0U);
 }
 
-TEST(EventSpan, a_consumer_span_says_who_handled_it_for_which_time) {
+TEST(EventSpan, consumer_span_identifies_handler_and_attempt) {
   const auto span =
       event_span_of(make_span(process_span({}, {.id = "e1", .group = "points", .attempt = 3, .outcome = "stale"})));
   ASSERT_TRUE(span.has_value());
@@ -37,7 +37,7 @@ TEST(EventSpan, a_consumer_span_says_who_handled_it_for_which_time) {
   EXPECT_EQ(span->outcome, "stale");
 }
 
-TEST(EventSpan, an_attempt_that_is_no_count_is_none) {
+TEST(EventSpan, ignores_invalid_attempt_number) {
   for (const std::int64_t attempt :
        {std::int64_t{-1}, std::int64_t{1} << 32, std::numeric_limits<std::int64_t>::max()}) {
     const auto span = event_span_of(make_span(process_span({}, {.id = "e1", .attempt = attempt})));
@@ -48,7 +48,7 @@ TEST(EventSpan, an_attempt_that_is_no_count_is_none) {
   EXPECT_EQ(event_span_of(make_span(text))->attempt, 0U);
 }
 
-TEST(EventSpan, the_names_of_the_conventions_are_enough) {
+TEST(EventSpan, semantic_convention_attributes_suffice) {
   const auto span = event_span_of(
       make_span({.kind = OtlpSpan::SPAN_KIND_PRODUCER,
                  .attributes = {{"messaging.message.id", "m1"}, {"cloudevents.event_causationid", "m0"}}}));
@@ -57,7 +57,7 @@ TEST(EventSpan, the_names_of_the_conventions_are_enough) {
   EXPECT_EQ(span->causation_id, "m0");
 }
 
-TEST(EventSpan, spans_of_anything_else_are_none) {
+TEST(EventSpan, ignores_unrelated_spans) {
   EXPECT_FALSE(event_span_of(make_span({.kind = OtlpSpan::SPAN_KIND_PRODUCER})).has_value());
   EXPECT_FALSE(event_span_of(make_span({.attributes = {{"messaging.message.id", "m1"}}})).has_value());
   // A consumer that only received it.

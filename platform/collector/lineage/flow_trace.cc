@@ -69,7 +69,7 @@ std::size_t FlowTrace::handling_above(std::size_t at) {
       found = above_[up];
       break;
     }
-    above_[up] = kNone;  // where parents go in a circle, this ends it
+    above_[up] = kNone;  // terminates parent cycles
     way.push_back(up);
   }
   for (const std::size_t passed : way) above_[passed] = found;

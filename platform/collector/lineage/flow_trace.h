@@ -19,15 +19,15 @@
 
 namespace skerry::platform::collector {
 
-/// Traces that are looked for beside the one that was asked for, because handlers' spans link to them. None is read any
-/// more when all together have kMaxSpansPerTrace spans.
+/// Maximum number of additional traces looked up through handler span links. Loading stops once the traces total
+/// kMaxSpansPerTrace spans.
 inline constexpr std::size_t kMaxLinkedTraces = 16;
 
-/// The trace, and those that handlers' spans in it, or in these, link to; empty where there is no such trace. A linked
-/// trace that is not stored is left out. Where there are too many, one of them is marked as truncated.
+/// Returns the trace and those transitively linked from its handler spans; empty if the trace is not found. Skips
+/// linked traces that are not stored. If there are too many, one is marked as truncated.
 std::vector<StoredTrace> traces_of_flow(const TraceStore& store, const telemetry::TraceId& id);
 
-/// Spans are named by their place in the trace.
+/// Spans are identified by their index in the trace.
 class FlowTrace {
  public:
   static constexpr std::size_t kNone = ~std::size_t{0};
@@ -37,11 +37,11 @@ class FlowTrace {
 
   std::size_t size() const { return events_.size(); }
   const StoredSpan& span(std::size_t at) const { return trace_.spans[at]; }
-  /// nullopt where the span is about something else.
+  /// Returns nullopt if the span is unrelated to events.
   const std::optional<EventSpan>& event(std::size_t at) const { return events_[at]; }
 
-  /// The nearest span above in which an event was handled; kNone where there is none. All spans together take time in
-  /// proportion to their number.
+  /// Returns the nearest ancestor span that handled an event, or kNone. Querying all spans takes linear time in
+  /// total.
   std::size_t handling_above(std::size_t at);
 
  private:
@@ -52,7 +52,7 @@ class FlowTrace {
   const StoredTrace& trace_;
   std::unordered_map<std::string_view, std::size_t> by_id_;
   std::vector<std::optional<EventSpan>> events_;
-  /// What handling_above() found for the spans on its ways.
+  /// Memoized handling_above() results for the spans it has visited.
   std::vector<std::size_t> above_;
 };
 

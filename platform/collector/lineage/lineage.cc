@@ -27,9 +27,9 @@ std::string instance_of(const SpanOrigin& origin) {
 /// An event while its spans are collected.
 struct Draft {
   LineageEvent event;
-  /// The event whose handling was above the publishing span; the id that the spans state goes before it.
+  /// The event handled by an ancestor of the publish span. An explicit causation ID takes precedence.
   std::optional<EventKey> handled_above;
-  /// Publishing, or the attempt that it was a part of.
+  /// The publish or its enclosing attempt failed.
   bool failed = false;
 };
 
@@ -42,11 +42,11 @@ void fill_event(LineageEvent& event, const EventSpan& span) {
   fill(event.topic, span.topic);
   fill(event.record_key, span.key);
   fill(event.correlation_id, span.correlation_id);
-  // Nothing is its own cause.
+  // An event cannot cause itself.
   if (span.causation_id != span.event.id) fill(event.causation_id, span.causation_id);
 }
 
-// Whether a failure was tried again is seen when all attempts are there.
+// Retries are detected later, once all attempts are collected.
 HandlingOutcome outcome_of(const std::string& stated, bool failed) {
   for (const HandlingOutcome outcome :
        {HandlingOutcome::kDuplicate, HandlingOutcome::kStale, HandlingOutcome::kParked, HandlingOutcome::kDead}) {
@@ -89,7 +89,7 @@ class LineageBuilder {
   }
 
  private:
-  // Null past the limit.
+  // Returns null if the limit is exceeded.
   Draft* draft_of(const EventKey& key) {
     const auto found = drafts_.find(key);
     if (found != drafts_.end()) return &found->second;
@@ -102,7 +102,7 @@ class LineageBuilder {
     return &draft;
   }
 
-  // An event that was sent twice was published when that first succeeded.
+  // If an event was sent twice, use the first successful publish.
   static void add_publication(Draft& draft, const StoredTrace& trace, FlowTrace& flow, std::size_t at) {
     const StoredSpan& stored = flow.span(at);
     const std::uint64_t started_at = stored.span.start_time_unix_nano();
@@ -156,7 +156,7 @@ class LineageBuilder {
     event.abandoned = draft.failed && event.handled.empty();
   }
 
-  // A stated cause is an id alone: of events that share it, the one is meant whose handling is above, else the first.
+  // An explicit cause is only an ID. If events share it, prefer the one an ancestor span handled, else the first.
   void draw_edges(const std::vector<Draft>& drafts) {
     std::map<EventKey, std::size_t> by_key;
     std::map<std::string_view, std::size_t> by_id;
@@ -173,7 +173,7 @@ class LineageBuilder {
       if (by_way == by_key.end() && named == by_id.end()) continue;
       const std::size_t from = by_way != by_key.end() ? by_way->second : named->second;
       const std::uint64_t caused_at = drafts[from].event.at();
-      // Clocks differ: an effect before its cause took no time that could be told.
+      // Clock skew can put an effect before its cause; clamp the latency to zero.
       lineage_.edges.push_back({.from = from, .to = to, .latency = std::max(effect.at(), caused_at) - caused_at});
     }
   }

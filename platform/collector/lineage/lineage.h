@@ -40,7 +40,7 @@ enum class HandlingOutcome : std::uint8_t {
 /// "ok", "error", "retried", "duplicate", "stale", "parked", "dead".
 std::string_view handling_outcome_name(HandlingOutcome outcome);
 
-/// One attempt of one group. Times are in nanoseconds since 1970, durations in nanoseconds; so below.
+/// One attempt by one group. Here and below, times are Unix nanoseconds and durations are nanoseconds.
 struct EventHandling {
   std::string service;
   std::string group;
@@ -51,9 +51,9 @@ struct EventHandling {
   std::uint64_t started_at = 0;
   std::uint64_t duration = 0;
   HandlingOutcome outcome = HandlingOutcome::kOk;
-  /// From 1: what the span says, else its number among the group's.
+  /// 1-based. Taken from the span, or else from the position among the group's attempts.
   std::uint32_t attempt = 0;
-  /// Why it failed; cut to kMaxHandlingErrorBytes.
+  /// The failure reason, truncated to kMaxHandlingErrorBytes.
   std::string error;
 };
 
@@ -71,21 +71,21 @@ struct LineageEvent {
   std::string topic;
   std::string record_key;
   std::string correlation_id;
-  /// Empty where nothing is known to have caused it. The cause itself may be none of the events here.
+  /// Empty if the cause is unknown. May refer to an event outside this lineage.
   std::string causation_id;
   /// nullopt where only handlers were seen.
   std::optional<EventPublication> published;
-  /// Publishing it failed, or was part of an attempt that failed, and nobody was seen to handle it: it was most likely
-  /// rolled back.
+  /// The publish or its enclosing attempt failed and no handler was seen, so the event was most likely rolled
+  /// back.
   bool abandoned = false;
-  /// In the order of their start.
+  /// Sorted by start time.
   std::vector<EventHandling> handled;
 
   /// When it was published; where that was not seen, when it was first handled.
   std::uint64_t at() const { return published ? published->at : handled.front().started_at; }
 };
 
-/// Numbers of events.
+/// `from` and `to` are event indices.
 struct LineageEdge {
   std::size_t from = 0;
   std::size_t to = 0;
@@ -94,17 +94,17 @@ struct LineageEdge {
 };
 
 struct Lineage {
-  /// That was asked for.
+  /// The requested trace.
   telemetry::TraceId trace_id;
   /// By at(), then key.
   std::vector<LineageEvent> events;
   /// By `to`; an event has at most one cause.
   std::vector<LineageEdge> edges;
-  /// A limit cut something off.
+  /// True if a limit was exceeded.
   bool truncated = false;
 };
 
-/// Precondition: not empty; the first one is the one that was asked for.
+/// Precondition: `traces` is not empty and starts with the requested trace.
 Lineage lineage_of(const std::vector<StoredTrace>& traces);
 
 }  // namespace skerry::platform::collector

@@ -31,7 +31,7 @@ class LineageApi : public fixtures::CollectorFixture {
   }
 };
 
-TEST_F(LineageApi, answers_who_published_and_who_handled_what) {
+TEST_F(LineageApi, returns_publishers_and_handlers) {
   run([this]() -> Task<> {
     co_await store("order", {publish_span({.span = 2, .start = 1005, .duration = 1}, {.id = "accepted"})});
     co_await store(
@@ -85,7 +85,7 @@ TEST_F(LineageApi, a_trace_without_events_has_an_empty_lineage) {
   });
 }
 
-TEST_F(LineageApi, wrong_questions_are_answered_as_for_traces) {
+TEST_F(LineageApi, reports_bad_requests_like_the_trace_api) {
   run([this]() -> Task<> {
     co_await expect_error("xyz", 400, "trace ID");
     co_await expect_error(trace_id(9).to_hex(), 404, "trace not found");
@@ -99,7 +99,7 @@ TEST_F(LineageApi, follows_the_links_of_handlers_to_other_traces) {
                    {process_span({.trace = 2, .span = 2, .start = 1010, .links = {{1, 1}, {77, 1}}}, {.id = "a"}),
                     publish_span({.trace = 2, .span = 3, .parent = 2, .start = 1011}, {.id = "b"})});
     co_await store("points", {process_span({.trace = 3, .span = 4, .start = 1020, .links = {{2, 3}}}, {.id = "b"})});
-    // A link of another kind of span is none that an event took.
+    // Links from other kinds of span do not represent event flow.
     co_await store("cron", {{.trace = 4, .span = 5, .links = {{1, 1}}}});
     const boost::json::value all = co_await data("/api/lineage/" + trace_id(3).to_hex());
     EXPECT_EQ(all.at("trace_id").as_string(), trace_id(3).to_hex());

@@ -51,7 +51,7 @@ std::vector<std::string_view> outcomes_of(const LineageEvent& event) {
 using Names = std::vector<std::string>;
 using Outcomes = std::vector<std::string_view>;
 
-// An order is accepted; the inventory reserves and says so; points and logistics handle that side by side.
+// An order is accepted; inventory publishes a reservation; points and logistics handle it concurrently.
 std::vector<StoredSpan> order_flow() {
   return {
       stored_span("order", {.span = 1, .name = "POST /orders", .start = 1000, .duration = 9}),
@@ -80,7 +80,7 @@ TEST(Lineage, an_event_published_while_another_is_handled_was_caused_by_it) {
   EXPECT_EQ(lineage.edges[0].latency, 40 * kMilli);
 }
 
-TEST(Lineage, an_event_says_who_published_and_who_handled_it) {
+TEST(Lineage, event_lists_publisher_and_handlers) {
   const Lineage lineage = lineage_of_spans(order_flow());
   const LineageEvent& reserved = lineage.events[1];
   EXPECT_EQ(reserved.type, "shop.reserved");
@@ -119,13 +119,13 @@ TEST(Lineage, an_event_that_was_published_elsewhere_is_known_by_its_handlers) {
   EXPECT_FALSE(lineage.events[0].published.has_value());
   EXPECT_FALSE(lineage.events[0].abandoned);
   EXPECT_EQ(lineage.events[0].at(), 1020 * kMilli);
-  // The cause is told although it is not here.
+  // The cause is reported even though it is not in the trace.
   EXPECT_EQ(lineage.events[0].causation_id, "gone");
   EXPECT_EQ(edges_of(lineage), (Names{"accepted>reserved"}));
   EXPECT_EQ(lineage.edges[0].latency, 5 * kMilli);
 }
 
-TEST(Lineage, a_stated_cause_counts_more_than_the_way_of_the_spans) {
+TEST(Lineage, explicit_cause_overrides_span_ancestry) {
   const Lineage lineage = lineage_of_spans({
       stored_span("a", publish_span({.span = 1, .start = 1000}, {.id = "first"})),
       stored_span("a", publish_span({.span = 2, .start = 1001}, {.id = "second"})),
@@ -135,7 +135,7 @@ TEST(Lineage, a_stated_cause_counts_more_than_the_way_of_the_spans) {
   EXPECT_EQ(edges_of(lineage), (Names{"first>third"}));
 }
 
-TEST(Lineage, the_same_id_of_another_source_is_another_event) {
+TEST(Lineage, same_id_from_different_source_is_a_distinct_event) {
   const Lineage lineage = lineage_of_spans({
       stored_span("a", publish_span({.span = 1, .start = 1000}, {.id = "1", .source = "/a"})),
       stored_span("b", publish_span({.span = 2, .start = 1001}, {.id = "1", .source = "/b"})),
@@ -144,7 +144,7 @@ TEST(Lineage, the_same_id_of_another_source_is_another_event) {
   });
   ASSERT_EQ(lineage.events.size(), 3U);
   EXPECT_EQ(lineage.events[0].key, (EventKey{.source = "/a", .id = "1"}));
-  // An id alone names its cause; of those that share it the one counts that was being handled.
+  // A cause is only an ID. Among events that share it, the one being handled wins.
   ASSERT_EQ(lineage.edges.size(), 1U);
   EXPECT_EQ(lineage.events[lineage.edges[0].from].key.source, "/b");
 }
@@ -183,7 +183,7 @@ TEST(Lineage, an_event_whose_first_publishing_failed_was_published_when_it_succe
   }
 }
 
-TEST(Lineage, an_effect_before_its_cause_by_another_clock_took_no_time) {
+TEST(Lineage, clock_skew_clamps_latency_to_zero) {
   const Lineage lineage = lineage_of_spans({
       stored_span("a", publish_span({.span = 1, .start = 2000}, {.id = "cause"})),
       stored_span("b", process_span({.span = 2, .parent = 1, .start = 1500}, {.id = "cause"})),
@@ -194,7 +194,7 @@ TEST(Lineage, an_effect_before_its_cause_by_another_clock_took_no_time) {
   EXPECT_EQ(lineage.edges[0].latency, 0U);
 }
 
-TEST(Lineage, failed_attempts_were_retried_but_for_the_last_of_each_group) {
+TEST(Lineage, marks_failed_attempts_retried_except_last_per_group) {
   const auto attempt = [](std::uint64_t span, std::uint64_t start, std::string group, bool failed) {
     return stored_span("s", process_span({.span = span, .start = start, .failed = failed, .message = "no luck"},
                                          {.id = "e", .group = std::move(group)}));
@@ -210,7 +210,7 @@ TEST(Lineage, failed_attempts_were_retried_but_for_the_last_of_each_group) {
   EXPECT_EQ(event.handled[3].attempt, 3U);
 }
 
-TEST(Lineage, what_the_sdk_says_of_an_outcome_is_believed) {
+TEST(Lineage, trusts_outcome_reported_by_sdk) {
   std::vector<StoredSpan> spans;
   std::uint64_t span = 0;
   for (const char* outcome : {"duplicate", "stale", "parked", "dead", "handled", "something new"}) {
@@ -223,7 +223,7 @@ TEST(Lineage, what_the_sdk_says_of_an_outcome_is_believed) {
   EXPECT_EQ(lineage.events[0].handled[0].attempt, 7U);
 }
 
-TEST(Lineage, an_event_of_a_failed_attempt_that_nobody_handled_was_abandoned) {
+TEST(Lineage, unhandled_event_of_failed_attempt_is_abandoned) {
   const Lineage lineage = lineage_of_spans({
       stored_span("b", process_span({.span = 1, .start = 1000, .failed = true}, {.id = "cause"})),
       stored_span("b", publish_span({.span = 2, .parent = 1, .start = 1001}, {.id = "rolled-back"})),
@@ -239,7 +239,7 @@ TEST(Lineage, an_event_of_a_failed_attempt_that_nobody_handled_was_abandoned) {
   EXPECT_EQ(abandoned, expected);
 }
 
-TEST(Lineage, handlers_in_traces_of_their_own_are_joined_by_the_events_ids) {
+TEST(Lineage, joins_handlers_in_separate_traces_by_event_id) {
   std::vector<StoredTrace> traces(2);
   traces[0].id = trace_id(2);
   traces[0].spans = {
@@ -264,7 +264,7 @@ TEST(Lineage, does_not_depend_on_the_order_of_the_spans) {
   EXPECT_EQ(reversed.events[1].handled[0].span_id, lineage.events[1].handled[0].span_id);
 }
 
-TEST(Lineage, parents_that_go_in_a_circle_are_survived) {
+TEST(Lineage, tolerates_parent_cycles) {
   const Lineage lineage = lineage_of_spans({
       stored_span("a", publish_span({.span = 1, .parent = 3, .start = 1000}, {.id = "a"})),
       stored_span("a", {.span = 2, .parent = 1, .start = 1001}),
@@ -288,7 +288,7 @@ TEST(Lineage, a_deep_chain_is_followed_to_its_end) {
   EXPECT_EQ(lineage_of_spans(std::move(spans)).edges.size(), 1000U);
 }
 
-TEST(Lineage, is_cut_at_its_limits) {
+TEST(Lineage, truncates_at_limits) {
   std::vector<StoredSpan> many;
   for (std::uint64_t n = 1; n <= kMaxLineageEvents + 1; ++n) {
     many.push_back(stored_span("a", publish_span({.span = n, .start = n}, {.id = std::to_string(n)})));

@@ -13,8 +13,8 @@
 namespace skerry::platform::collector {
 namespace {
 
-// protobuf's JSON reader has taken the hexadecimal digits for base64. All of them are base64 digits too, and the
-// lengths of the ids are multiples of four, so encoding the bytes again gives back the text that was sent.
+// protobuf's JSON parser decoded the hex digits as base64. Hex digits are valid base64 and ID lengths are multiples of
+// four, so re-encoding the bytes recovers the original text.
 void repair_id(std::string* id) {
   if (id->empty()) return;
   *id = hex_decode(base64_encode(*id, false)).value_or(std::string());
@@ -39,7 +39,7 @@ void repair_ids(OtlpTraceRequest& request) {
 }  // namespace
 
 Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding) {
-  // protobuf would write to standard error what a client sent wrong.
+  // Keep protobuf from logging malformed client input to stderr.
   const google::protobuf::LogSilencer silencer;
   OtlpTraceRequest request;
   if (body.size() > kMaxExportBytes) {

@@ -16,21 +16,21 @@
 
 namespace skerry::platform::collector {
 
-/// The size of one export request, after decompression.
+/// Maximum size of an export request after decompression.
 inline constexpr std::size_t kMaxExportBytes = 16 * 1024 * 1024;
 
 enum class OtlpEncoding : std::uint8_t { kProtobuf, kJson };
 
-/// INVALID_ARGUMENT for what is no request. Unknown fields are skipped. In JSON, an id
-/// that is no hexadecimal number of the right length comes out empty, so that the store refuses that span alone, or,
-/// where it is no base64 either, refuses the request.
+/// Returns INVALID_ARGUMENT for a malformed request. Skips unknown fields. In JSON, an ID that is not hex of the right
+/// length decodes as empty, so the store rejects only that span. If the ID is not valid base64 either, the whole
+/// request is rejected.
 Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding);
 
-/// The answer to a request: empty where all was stored, else with `partial_success`.
+/// Builds the response: empty if all spans were stored, otherwise with `partial_success`.
 opentelemetry::proto::collector::trace::v1::ExportTraceServiceResponse trace_response(const AppendOutcome& outcome);
 std::string encode_trace_response(const AppendOutcome& outcome, OtlpEncoding encoding);
 
-/// The body of a failed HTTP answer: google.rpc.Status with the code and message, in the request's encoding.
+/// The body of an HTTP error response: google.rpc.Status with the code and message, in the request's encoding.
 std::string encode_otlp_error(const Error& error, OtlpEncoding encoding);
 
 }  // namespace skerry::platform::collector

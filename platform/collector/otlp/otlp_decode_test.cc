@@ -64,14 +64,14 @@ TEST(OtlpDecode, reads_json_with_hexadecimal_ids_and_numeric_enums) {
   EXPECT_EQ(span.attributes(5).value().bytes_value(), std::string("\0\1\2", 3));
 }
 
-TEST(OtlpDecode, json_and_protobuf_give_the_same) {
+TEST(OtlpDecode, json_and_protobuf_decode_identically) {
   const OtlpTraceRequest from_json = decode_trace_request(kJsonRequest, OtlpEncoding::kJson).value();
   const auto from_protobuf = decode_trace_request(from_json.SerializeAsString(), OtlpEncoding::kProtobuf);
   ASSERT_TRUE(from_protobuf.has_value());
   EXPECT_EQ(from_protobuf->SerializeAsString(), from_json.SerializeAsString());
 }
 
-TEST(OtlpDecode, an_id_that_is_none_comes_out_empty_and_spoils_nothing_else) {
+TEST(OtlpDecode, invalid_id_decodes_as_empty_without_affecting_the_rest) {
   for (const char* id : {"zzzz", "5b8efff798038103d269b633813f", "5b8efff798038103d269b633813fc6-_", ""}) {
     const std::string json = R"({"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":")" + std::string(id) +
                              R"(","spanId":"eee19b7ec3c1b174"},{"traceId":"5b8efff798038103d269b633813fc60c"}]}]}]})";
@@ -83,7 +83,7 @@ TEST(OtlpDecode, an_id_that_is_none_comes_out_empty_and_spoils_nothing_else) {
   }
 }
 
-TEST(OtlpDecode, refuses_what_is_no_request) {
+TEST(OtlpDecode, rejects_malformed_requests) {
   for (const char* body : {"", "[]", "{", R"({"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"xyz"}]}]}]})",
                            R"({"resourceSpans":[{"resource":7}]})", "\xFF"}) {
     const auto request = decode_trace_request(body, OtlpEncoding::kJson);
@@ -95,7 +95,7 @@ TEST(OtlpDecode, refuses_what_is_no_request) {
   EXPECT_TRUE(decode_trace_request("", OtlpEncoding::kProtobuf).has_value()) << "an empty request is one";
 }
 
-TEST(OtlpDecode, refuses_values_nested_without_end) {
+TEST(OtlpDecode, rejects_excessive_nesting) {
   std::string value = R"({"stringValue":"x"})";
   for (int i = 0; i < 5000; ++i) value.insert(0, R"({"arrayValue":{"values":[)").append("]}}");
   const std::string json = R"({"resourceSpans":[{"resource":{"attributes":[{"key":"k","value":)" + value + "}]}}]}";
@@ -106,11 +106,11 @@ TEST(OtlpDecode, refuses_values_nested_without_end) {
   EXPECT_FALSE(decode_trace_request(request.SerializeAsString(), OtlpEncoding::kProtobuf).has_value());
 }
 
-TEST(OtlpDecode, refuses_more_than_the_limit) {
+TEST(OtlpDecode, rejects_oversized_requests) {
   EXPECT_FALSE(decode_trace_request(std::string(kMaxExportBytes + 1, ' '), OtlpEncoding::kJson).has_value());
 }
 
-TEST(OtlpResponse, says_what_was_rejected) {
+TEST(OtlpResponse, reports_rejected_spans) {
   const AppendOutcome outcome{.accepted = 1, .rejected = 3, .message = "too \"large\""};
   ExportTraceServiceResponse response;
   ASSERT_TRUE(response.ParseFromString(encode_trace_response(outcome, OtlpEncoding::kProtobuf)));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever the bytes of an export request, in protobuf and in JSON: spans that are accepted come back from their
-// records as they went in, and the JSON written of them can be read. The first byte chooses the encoding.
+// Fuzzes protobuf and JSON export requests. Accepted spans must round-trip through their records, and their JSON output
+// must parse. The first byte selects the encoding.
 #include <boost/json/value.hpp>
 
 #include <cstdint>

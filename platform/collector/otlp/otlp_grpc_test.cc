@@ -30,7 +30,7 @@ class OtlpGrpcTest : public fixtures::CollectorFixture {
   }
 };
 
-TEST_F(OtlpGrpcTest, takes_spans_and_answers_with_nothing_to_complain_about) {
+TEST_F(OtlpGrpcTest, accepts_spans_with_full_success) {
   run([this]() -> Task<> {
     const auto traces = client_of<TraceService>(endpoints_.otlp_grpc);
     const auto response = co_await traces->Export(make_request("order", {{.trace = 1}, {.trace = 1, .span = 2}}));
@@ -50,7 +50,7 @@ TEST_F(OtlpGrpcTest, both_ports_speak_both_protocols) {
   });
 }
 
-TEST_F(OtlpGrpcTest, says_which_spans_can_never_be_stored) {
+TEST_F(OtlpGrpcTest, reports_permanently_rejected_spans) {
   run([this]() -> Task<> {
     const auto traces = client_of<TraceService>(endpoints_.otlp_grpc);
     auto request = make_request("order", {{.trace = 1}, {.trace = 1, .span = 2}});
@@ -61,7 +61,7 @@ TEST_F(OtlpGrpcTest, says_which_spans_can_never_be_stored) {
   });
 }
 
-TEST_F(OtlpGrpcTest, a_message_over_the_limit_is_refused_and_the_next_is_taken) {
+TEST_F(OtlpGrpcTest, rejects_oversized_message_and_accepts_the_next) {
   run([this]() -> Task<> {
     const auto traces = client_of<TraceService>(endpoints_.otlp_grpc);
     const auto huge = make_request("order", {{.attributes = {{"pad", std::string(kMaxExportBytes, 'p')}}}});
@@ -80,7 +80,7 @@ TEST_F(OtlpGrpcTest, other_signals_are_unimplemented) {
   });
 }
 
-TEST_F(OtlpGrpcTest, many_clients_at_once_lose_nothing) {
+TEST_F(OtlpGrpcTest, concurrent_clients_lose_no_spans) {
   options_.receiver.max_exports_in_progress = 1000;
   run([this]() -> Task<> {
     const auto traces = client_of<TraceService>(endpoints_.otlp_grpc);

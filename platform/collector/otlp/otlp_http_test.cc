@@ -33,7 +33,7 @@ class OtlpHttpTest : public fixtures::CollectorFixture {
   }
 };
 
-TEST_F(OtlpHttpTest, takes_protobuf_and_answers_in_protobuf) {
+TEST_F(OtlpHttpTest, responds_to_protobuf_with_protobuf) {
   run([this]() -> Task<> {
     const Answer answer = co_await post(one_span(1), kProtobuf);
     EXPECT_EQ(answer.status, 200);
@@ -45,7 +45,7 @@ TEST_F(OtlpHttpTest, takes_protobuf_and_answers_in_protobuf) {
   });
 }
 
-TEST_F(OtlpHttpTest, takes_json_and_answers_in_json) {
+TEST_F(OtlpHttpTest, responds_to_json_with_json) {
   run([this]() -> Task<> {
     const Answer answer = co_await post(std::string(kJsonExport), "application/json; charset=utf-8");
     EXPECT_EQ(answer.status, 200);
@@ -56,7 +56,7 @@ TEST_F(OtlpHttpTest, takes_json_and_answers_in_json) {
   });
 }
 
-TEST_F(OtlpHttpTest, takes_compressed_bodies_of_both_encodings) {
+TEST_F(OtlpHttpTest, accepts_compressed_bodies_in_both_encodings) {
   run([this]() -> Task<> {
     const std::string zipped = grpc::compress(grpc::Compression::kGzip, one_span(2));
     const std::string zipped_json = grpc::compress(grpc::Compression::kGzip, kJsonExport);
@@ -86,7 +86,7 @@ TEST_F(OtlpHttpTest, malformed_bodies_are_400_with_a_status_message_and_store_no
   });
 }
 
-TEST_F(OtlpHttpTest, other_types_methods_and_paths_are_refused) {
+TEST_F(OtlpHttpTest, rejects_other_types_methods_and_paths) {
   run([this]() -> Task<> {
     co_await expect_post(415, one_span(1), "text/plain");
     co_await expect_post(415, one_span(1), "");
@@ -138,7 +138,7 @@ TEST_F(OtlpHttpTest, a_batch_of_many_spans_is_stored_whole) {
   });
 }
 
-TEST_F(OtlpHttpTest, requests_past_the_limit_are_told_to_come_back) {
+TEST_F(OtlpHttpTest, requests_over_the_limit_are_told_to_retry) {
   options_.receiver.max_exports_in_progress = 1;
   run([this]() -> Task<> {
     http::RequestHead head;
@@ -147,7 +147,7 @@ TEST_F(OtlpHttpTest, requests_past_the_limit_are_told_to_come_back) {
     head.authority = endpoints_.otlp_http.to_string();
     co_await head.headers.add("content-type", kProtobuf);
     const std::string body = one_span(1);
-    // Neither gives its place up before its body has come, so one is refused.
+    // Neither request releases its slot until its body arrives, so one is rejected.
     std::vector<http::Exchange> slow;
     for (int i = 0; i < 2; ++i) {
       slow.push_back(co_await client_->open(head));

@@ -15,7 +15,7 @@ namespace {
 
 namespace trace_v1 = opentelemetry::proto::collector::trace::v1;
 
-/// What a client is told to wait that came too many.
+/// Retry-After value for requests over the concurrency limit.
 constexpr std::string_view kRetryAfterSeconds = "1";
 
 // The media type without its parameters, in lower case.
@@ -37,7 +37,7 @@ std::optional<OtlpEncoding> encoding_of(const http::Headers& headers) {
 http::Response otlp_answer(int status, OtlpEncoding encoding, std::string body) {
   http::Response response(status, http::Body(std::move(body)));
   const bool json = encoding == OtlpEncoding::kJson;
-  // Neither the name nor the value can be refused.
+  // Cannot fail: the name and value are valid.
   (void)response.headers.add("content-type", json ? "application/json" : "application/x-protobuf");
   return response;
 }
@@ -61,7 +61,7 @@ Result<std::string> decoded_body(std::string body, std::string_view content_enco
   return fail(Error::invalid_argument("the request body is not valid {} data", content_encoding));
 }
 
-// On the blocking pool: all that follows once the body is here.
+// Processes a fully received body. Runs on the blocking pool.
 Result<AppendOutcome> store_body(TraceStore& store, std::string body, std::string_view content_encoding,
                                  OtlpEncoding encoding) {
   Result<std::string> plain = decoded_body(std::move(body), content_encoding);
@@ -73,7 +73,7 @@ Result<AppendOutcome> store_body(TraceStore& store, std::string body, std::strin
 
 }  // namespace
 
-// One of the places for requests in progress, where one was free.
+// Holds an in-flight request slot, if one was free.
 class OtlpReceiver::Slot {
  public:
   explicit Slot(OtlpReceiver& receiver) : receiver_(receiver), taken_(receiver.slots_.try_acquire()) {

@@ -55,7 +55,7 @@ void write_references(JsonWriter& json, const OtlpSpan& span) {
   json.end_array();
 }
 
-// What OTLP says outside of attributes and Jaeger says in tags, by the names of OpenTelemetry's mapping to Jaeger.
+// Converts OTLP's non-attribute fields to tags, named as in OpenTelemetry's Jaeger mapping.
 void write_tags(JsonWriter& json, const StoredSpan& stored) {
   const OtlpSpan& span = stored.span;
   json.key("tags").begin_array();
@@ -111,8 +111,8 @@ void write_span(JsonWriter& json, const StoredSpan& stored, std::string_view pro
   json.end_object();
 }
 
-// The processes of a trace, numbered p1, p2 ... in the order in which they first occur. Those with the same resource
-// are one, whichever instrumentation made the span.
+// The processes of a trace, numbered p1, p2 ... by first occurrence. Spans with the same resource share a process,
+// regardless of instrumentation scope.
 class Processes {
  public:
   explicit Processes(const StoredTrace& trace) {

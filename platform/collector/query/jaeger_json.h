@@ -14,19 +14,19 @@
 
 namespace skerry::platform::collector {
 
-/// The answer of /api/traces and /api/traces/{id}.
+/// Response for /api/traces and /api/traces/{id}.
 std::string jaeger_traces(const std::vector<StoredTrace>& traces, std::size_t limit);
-/// The answer of /api/services.
+/// Response for /api/services.
 std::string jaeger_services(const std::vector<std::string>& services);
-/// The answer of /api/services/{service}/operations: names alone.
+/// Response for /api/services/{service}/operations: names only.
 std::string jaeger_operation_names(const std::vector<Operation>& operations);
-/// The answer of /api/operations: names and kinds. `kind` restricts them where it is not empty.
+/// Response for /api/operations: names and kinds, filtered by `kind` if it is not empty.
 std::string jaeger_operations(const std::vector<Operation>& operations, std::string_view kind);
-/// The answer of /api/dependencies.
+/// Response for /api/dependencies.
 std::string jaeger_dependencies(const std::vector<ServiceCall>& calls);
-/// Ends an answer whose data was written under the key "data" of the object that `json` began with.
+/// Finishes a response whose payload was written under the "data" key of the top-level object in `json`.
 void end_jaeger_envelope(JsonWriter& json, std::size_t total, std::size_t limit);
-/// An answer without data, for an HTTP status of 400 and above.
+/// An error response without data, for HTTP status 400 and above.
 std::string jaeger_error(int status, std::string_view message);
 
 }  // namespace skerry::platform::collector

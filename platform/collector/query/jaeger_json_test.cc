@@ -48,7 +48,7 @@ boost::json::value tag_of(const boost::json::value& tags, std::string_view key, 
   return nullptr;
 }
 
-TEST(JaegerJson, has_the_shape_that_jaegers_page_reads) {
+TEST(JaegerJson, matches_format_expected_by_jaeger_ui) {
   StoredTrace trace{.id = fixtures::trace_id(1), .spans = {}};
   const auto gateway = origin_of("gateway");
   trace.spans.push_back({gateway, fixtures::make_span({.span = 1, .name = "POST", .start = 1000, .duration = 20})});
@@ -130,13 +130,13 @@ TEST(JaegerJson, events_are_logs_and_links_are_references) {
   EXPECT_EQ(json.at("references").at(0).at("traceID"), "aa000000000000000000000000000009");
 }
 
-TEST(JaegerJson, a_cut_trace_says_so) {
+TEST(JaegerJson, flags_truncated_traces) {
   StoredTrace trace = one_span_trace(fixtures::make_span({}));
   trace.truncated = true;
   EXPECT_EQ(trace_json(std::move(trace)).at("warnings").as_array().size(), 1U);
 }
 
-TEST(JaegerJson, every_answer_has_the_envelope) {
+TEST(JaegerJson, every_response_has_the_envelope) {
   EXPECT_EQ(jaeger_services({"a", "b"}), R"({"data":["a","b"],"total":2,"limit":0,"offset":0,"errors":null})");
   EXPECT_EQ(jaeger_traces({}, 20), R"({"data":[],"total":0,"limit":20,"offset":0,"errors":null})");
   EXPECT_EQ(jaeger_dependencies({{"a", "b", 3}}),

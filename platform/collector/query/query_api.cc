@@ -18,7 +18,7 @@ namespace skerry::platform::collector {
 namespace {
 
 constexpr std::uint64_t kNanosPerMilli = 1'000'000;
-/// What Jaeger's page looks back at when it says nothing else.
+/// The Jaeger UI's default lookback.
 constexpr std::uint64_t kDependenciesLookbackMs = 7ULL * 24 * 3600 * 1000;
 constexpr std::string_view kBadTraceId = "invalid trace ID: expected 1 to 32 hexadecimal digits, not all zero";
 constexpr std::string_view kNoTrace = "trace not found";

@@ -26,7 +26,7 @@ class QueryApi {
   /// `store` must outlive the api and every request.
   explicit QueryApi(const TraceStore& store) : store_(store) {}
 
-  /// Adds the routes. The api must outlive the routes. Precondition: none of them is there yet.
+  /// Adds the routes, which this object must outlive. Precondition: none is registered yet.
   void add_routes(http::Routes& routes) const;
 
  private:

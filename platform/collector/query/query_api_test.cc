@@ -83,7 +83,7 @@ TEST_F(QueryApiTest, lists_services_and_operations) {
   });
 }
 
-TEST_F(QueryApiTest, a_service_with_a_slash_in_its_name_can_be_asked_for) {
+TEST_F(QueryApiTest, supports_service_names_with_slashes) {
   run([this]() -> Task<> {
     co_await store("shop/order", {{.trace = 1, .name = "ship"}});
     const boost::json::value names = co_await data("/api/services/shop%2Forder/operations");
@@ -91,7 +91,7 @@ TEST_F(QueryApiTest, a_service_with_a_slash_in_its_name_can_be_asked_for) {
   });
 }
 
-TEST_F(QueryApiTest, shows_who_calls_whom) {
+TEST_F(QueryApiTest, returns_service_dependencies) {
   run([this]() -> Task<> {
     co_await store_traces();
     const boost::json::value calls = co_await data("/api/dependencies?endTs=10000&lookback=10000");
@@ -102,7 +102,7 @@ TEST_F(QueryApiTest, shows_who_calls_whom) {
   });
 }
 
-TEST_F(QueryApiTest, wrong_questions_are_answered_in_jaegers_form) {
+TEST_F(QueryApiTest, reports_bad_requests_in_jaeger_format) {
   run([this]() -> Task<> {
     co_await expect_error("/api/traces/xyz", 400, "trace ID");
     co_await expect_error("/api/traces/" + fixtures::trace_id(9).to_hex(), 404, "not found");
@@ -115,7 +115,7 @@ TEST_F(QueryApiTest, wrong_questions_are_answered_in_jaegers_form) {
   });
 }
 
-TEST_F(QueryApiTest, other_paths_and_methods_are_refused) {
+TEST_F(QueryApiTest, rejects_other_paths_and_methods) {
   run([this]() -> Task<> {
     const Answer unknown = co_await get("/api/nothing");
     EXPECT_EQ(unknown.status, 404);

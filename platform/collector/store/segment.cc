@@ -63,8 +63,8 @@ Result<> Segment::load(std::string_view content) {
   }
   bytes_ = at;
   torn_bytes_ = content.size() - at;
-  // Records are found one after the other: behind a broken one nothing can be read, and what is appended next must
-  // follow the last good one.
+  // Records are scanned sequentially, so nothing after a corrupt one is readable. The next append must directly follow
+  // the last valid record.
   if (torn_bytes_ > 0 && ::ftruncate(file_.get(), static_cast<off_t>(at)) != 0) {
     return fail(system_error(errno, "truncating the incomplete tail of " + path_.string()));
   }
@@ -125,7 +125,7 @@ Result<> Segment::write(std::string_view bytes) {
     if (count < 0 && errno == EINTR) continue;
     if (count <= 0) {
       Error error = system_error(count < 0 ? errno : EIO, "writing " + path_.string());
-      // Should this fail too, then the next append overwrites the part, or the next start cuts it off.
+      // If this fails too, the next append overwrites the partial write, or the next startup truncates it.
       if (::ftruncate(file_.get(), static_cast<off_t>(bytes_)) != 0)
         error = std::move(error).annotate("truncating the partial write also failed");
       return fail(std::move(error));
@@ -138,7 +138,7 @@ Result<> Segment::write(std::string_view bytes) {
 }
 
 std::optional<std::string> Segment::read_payload(const SpanIndex::Entry& entry) const {
-  // One read gets most records whole.
+  // Most records fit in a single read.
   std::string record(1024, '\0');
   std::size_t filled = 0;
   const auto fill = [&] {

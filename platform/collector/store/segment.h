@@ -22,10 +22,10 @@ namespace skerry::platform::collector {
 
 class Segment {
  public:
-  /// Makes the file, which must not exist.
+  /// Creates the file, which must not exist.
   static Result<std::unique_ptr<Segment>> create(std::filesystem::path path, std::uint64_t number,
                                                  std::string_view service);
-  /// Reads the index of an existing file. DATA_LOSS where not even the header can be read.
+  /// Reads the index of an existing file. Returns DATA_LOSS if even the header is unreadable.
   static Result<std::unique_ptr<Segment>> open(std::filesystem::path path, std::uint64_t number);
   Segment(const Segment&) = delete;
   Segment& operator=(const Segment&) = delete;
@@ -36,12 +36,12 @@ class Segment {
     const OtlpSpan* span;
     SpanKey key;
   };
-  /// Appends all or, on an error of the disk, none.
+  /// Appends all items, or none on a disk error.
   Result<> append(const std::vector<Item>& items);
 
-  /// The span of an entry of the index; nullopt where the file has become unreadable.
+  /// Reads the span for an index entry. Returns nullopt if the file has become unreadable.
   std::optional<StoredSpan> read(const SpanIndex::Entry& entry) const;
-  /// Its key alone; `name` is empty.
+  /// Reads only the key; `name` is empty.
   std::optional<SpanKey> read_key(const SpanIndex::Entry& entry) const;
 
   const SpanIndex& index() const { return index_; }
@@ -50,7 +50,7 @@ class Segment {
   std::uint64_t number() const { return number_; }
   /// The length of the file.
   std::uint64_t bytes() const { return bytes_; }
-  /// Bytes that were cut off when the file was opened.
+  /// Bytes truncated when the file was opened.
   std::uint64_t torn_bytes() const { return torn_bytes_; }
   /// When a span was last appended, as far as the file system knows.
   std::chrono::system_clock::time_point last_written() const { return last_written_; }

@@ -23,7 +23,7 @@ void append_number(std::string& out, T number) {
   for (std::size_t i = 0; i < sizeof(T); ++i) out += static_cast<char>(number >> (8 * i) & 0xff);
 }
 
-// Reads from the front of a text that the caller knows to be long enough.
+// Consumes bytes from a buffer. The caller guarantees that it is long enough.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) : bytes_(bytes) {}
@@ -98,7 +98,7 @@ std::optional<std::string_view> read_record(std::string_view rest) {
   Reader reader(rest);
   const auto length = reader.number<std::uint32_t>();
   const auto checksum = reader.number<std::uint32_t>();
-  // A length of zero is what a file holds that was enlarged and never written.
+  // A zero length appears when a file was extended but never written.
   if (length == 0 || length > kMaxRecordBytes || length > reader.rest().size()) return std::nullopt;
   const std::string_view payload = reader.take(length);
   if (crc32c(payload) != checksum) return std::nullopt;
@@ -137,7 +137,7 @@ std::optional<SpanKey> key_of(const OtlpSpan& span) {
   key.span_id = *span_id;
   if (!span.parent_span_id().empty()) {
     if (span.parent_span_id().size() != telemetry::SpanId::kBytes) return std::nullopt;
-    // Zeros mean "none", as some clients write it.
+    // Some clients send all zeros for "no parent".
     key.parent_id = telemetry::SpanId::from_bytes(span.parent_span_id()).value_or(telemetry::SpanId());
   }
   key.start = span.start_time_unix_nano();

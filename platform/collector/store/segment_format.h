@@ -26,7 +26,7 @@ namespace skerry::platform::collector {
 
 inline constexpr std::uint32_t kSegmentVersion = 1;
 inline constexpr std::size_t kRecordHeaderBytes = 8;
-/// A span that takes more is refused, and a length beyond it marks the end of what can be read.
+/// Larger spans are rejected. A larger length field marks the end of the readable data.
 inline constexpr std::size_t kMaxRecordBytes = 256 * 1024;
 
 enum class RecordType : std::uint8_t { kOrigin = 1, kSpan = 2 };
@@ -60,25 +60,25 @@ Result<SegmentHeader> decode_segment_header(std::string_view file);
 
 /// Appends a record to `out`.
 void append_record(std::string& out, std::string_view payload);
-/// The payload of the record at the start of `rest`; nullopt where it is cut off, too long or does not match its
-/// checksum. The record is kRecordHeaderBytes longer than its payload.
+/// Returns the payload of the first record in `rest`, or nullopt if it is truncated, too long or fails its checksum.
+/// The record is kRecordHeaderBytes longer than its payload.
 std::optional<std::string_view> read_record(std::string_view rest);
 
 /// The length of the whole record at the start of `rest`, as its header says. Precondition: at least a header.
 std::size_t record_bytes(std::string_view rest);
 
 std::string encode_origin(const OtlpResource& resource, const OtlpScope& scope);
-/// nullopt where the payload is no origin.
+/// Returns nullopt if the payload is not an origin.
 std::shared_ptr<const SpanOrigin> decode_origin(std::string_view payload, std::string_view service);
 
 /// The key of a valid span (see SpanKey); nullopt where an id has the wrong length or is zero. `name` refers to the
 /// span's.
 std::optional<SpanKey> key_of(const OtlpSpan& span);
-/// The record of a span with this key. Takes the message apart, which is why it wants a copy.
+/// Encodes a span record with this key. Takes `span` by value because encoding modifies it.
 std::string encode_span(const SpanKey& key, OtlpSpan span);
-/// nullopt where the payload is no span. `name` refers to the payload.
+/// Returns nullopt if the payload is not a span. `name` points into the payload.
 std::optional<SpanKey> decode_span_key(std::string_view payload);
-/// The whole span; nullopt likewise.
+/// Decodes the full span. Returns nullopt if the payload is not a span.
 std::optional<OtlpSpan> decode_span(std::string_view payload);
 
 }  // namespace skerry::platform::collector

@@ -12,7 +12,7 @@ using fixtures::make_span;
 
 std::string as_bytes(const google::protobuf::Message& message) { return message.SerializeAsString(); }
 
-TEST(SegmentFormat, the_header_says_the_service) {
+TEST(SegmentFormat, header_contains_service_name) {
   const std::string header = encode_segment_header("order");
   const Result<SegmentHeader> decoded = decode_segment_header(header + "what follows");
   ASSERT_TRUE(decoded.has_value());
@@ -20,7 +20,7 @@ TEST(SegmentFormat, the_header_says_the_service) {
   EXPECT_EQ(decoded->bytes, header.size());
 }
 
-TEST(SegmentFormat, a_damaged_or_cut_header_is_data_loss) {
+TEST(SegmentFormat, corrupt_or_truncated_header_is_data_loss) {
   const std::string header = encode_segment_header("order");
   for (std::size_t i = 0; i < header.size(); ++i) {
     EXPECT_FALSE(decode_segment_header(header.substr(0, i)).has_value()) << "cut at " << i;
@@ -32,7 +32,7 @@ TEST(SegmentFormat, a_damaged_or_cut_header_is_data_loss) {
   }
 }
 
-TEST(SegmentFormat, a_record_is_read_back_and_any_damage_is_seen) {
+TEST(SegmentFormat, record_round_trips_and_corruption_is_detected) {
   std::string file;
   append_record(file, "first");
   const std::size_t second = file.size();
@@ -49,7 +49,7 @@ TEST(SegmentFormat, a_record_is_read_back_and_any_damage_is_seen) {
   EXPECT_FALSE(read_record(std::string(64, '\0')).has_value()) << "zeros are no record";
 }
 
-TEST(SegmentFormat, a_span_comes_back_as_it_was) {
+TEST(SegmentFormat, span_round_trips) {
   OtlpSpan span = make_span({.trace = 7,
                              .span = 8,
                              .parent = 9,
@@ -67,7 +67,7 @@ TEST(SegmentFormat, a_span_comes_back_as_it_was) {
   EXPECT_EQ(as_bytes(*decoded), as_bytes(span));
 }
 
-TEST(SegmentFormat, the_key_of_a_span_needs_no_message) {
+TEST(SegmentFormat, span_key_decodes_without_the_message) {
   const OtlpSpan span = make_span({.trace = 7, .span = 8, .parent = 9, .name = "op", .start = 5, .duration = 3});
   SpanKey key = *key_of(span);
   key.origin = 4;
@@ -100,7 +100,7 @@ TEST(SegmentFormat, ids_of_a_wrong_length_or_of_zeros_have_no_key) {
   EXPECT_FALSE(key_of(span)->parent_id.valid());
 }
 
-TEST(SegmentFormat, a_span_that_ends_before_it_starts_has_no_length) {
+TEST(SegmentFormat, span_ending_before_its_start_has_zero_duration) {
   OtlpSpan span = make_span({});
   span.set_end_time_unix_nano(1);
   EXPECT_EQ(key_of(span)->duration, 0U);
@@ -120,7 +120,7 @@ TEST(SegmentFormat, an_origin_keeps_resource_and_scope) {
   EXPECT_FALSE(decode_span_key(payload).has_value());
 }
 
-TEST(SegmentFormat, no_cut_of_a_span_payload_is_taken_for_a_key_with_its_name) {
+TEST(SegmentFormat, truncated_payload_does_not_decode_as_key_with_name) {
   const OtlpSpan span = make_span({.name = "a rather long name of an operation"});
   const std::string payload = encode_span(*key_of(span), span);
   for (std::size_t i = 0; i < payload.size(); ++i) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever a file of the trace store has become: opening it never crashes, keeps a prefix, and what was kept once is
-// kept again. In half of the runs the checksums are made right first, so that the contents are reached.
+// Fuzzes segment files. Opening must not crash, must keep a prefix, and must keep it again on reopening. Half of the
+// runs fix the checksums first, to reach the record contents.
 #include <stdlib.h>
 
 #include <cstdint>
@@ -29,7 +29,7 @@ std::string with_right_checksums(std::string_view data) {
 
 std::size_t read_all(const Segment& segment) {
   for (const SpanIndex::Entry& entry : segment.index().entries()) {
-    // A record may hold a message that is none: then the span is unreadable.
+    // A record may hold an invalid message, which makes the span unreadable.
     const auto stored = segment.read(entry);
     SKERRY_CHECK(segment.read_key(entry).has_value(), "what is in the index has a key");
     if (stored) SKERRY_CHECK(stored->origin != nullptr, "a span has an origin");

@@ -50,7 +50,7 @@ class SegmentTest : public ::testing::Test {
 
 using Names = std::vector<std::string>;
 
-TEST_F(SegmentTest, spans_are_read_back_also_after_opening_again) {
+TEST_F(SegmentTest, spans_are_readable_before_and_after_reopening) {
   {
     auto segment = create();
     append(*segment, {{.span = 1, .name = "a"}, {.span = 2, .name = "b"}});
@@ -81,7 +81,7 @@ TEST_F(SegmentTest, an_origin_is_written_once) {
   EXPECT_EQ(segment->bytes() - reopened, same_origin) << "known again after opening";
 }
 
-TEST_F(SegmentTest, a_torn_tail_is_cut_off_wherever_it_was_torn) {
+TEST_F(SegmentTest, truncates_torn_tail_at_any_offset) {
   auto segment = create();
   append(*segment, {{.span = 1, .name = "first"}});
   const std::size_t whole = segment->bytes();
@@ -98,7 +98,7 @@ TEST_F(SegmentTest, a_torn_tail_is_cut_off_wherever_it_was_torn) {
   }
 }
 
-TEST_F(SegmentTest, what_is_appended_after_a_torn_tail_is_found_again) {
+TEST_F(SegmentTest, appends_after_torn_tail_are_preserved) {
   auto segment = create();
   append(*segment, {{.span = 1, .name = "first"}});
   append(*segment, {{.span = 2, .name = "torn"}});
@@ -113,7 +113,7 @@ TEST_F(SegmentTest, what_is_appended_after_a_torn_tail_is_found_again) {
   EXPECT_EQ(segment->torn_bytes(), 0U);
 }
 
-TEST_F(SegmentTest, a_tail_of_zeros_is_cut_off) {
+TEST_F(SegmentTest, truncates_zero_filled_tail) {
   auto segment = create();
   append(*segment, {{.span = 1, .name = "first"}});
   segment.reset();
@@ -121,7 +121,7 @@ TEST_F(SegmentTest, a_tail_of_zeros_is_cut_off) {
   EXPECT_EQ(names(**reopen()), Names{"first"});
 }
 
-TEST_F(SegmentTest, damage_in_the_middle_loses_what_follows_and_nothing_before) {
+TEST_F(SegmentTest, mid_file_corruption_preserves_only_earlier_records) {
   auto segment = create();
   append(*segment, {{.span = 1, .name = "first"}});
   const std::size_t second = segment->bytes();
@@ -133,7 +133,7 @@ TEST_F(SegmentTest, damage_in_the_middle_loses_what_follows_and_nothing_before) 
   EXPECT_EQ(names(**reopen()), Names{"first"});
 }
 
-TEST_F(SegmentTest, a_span_damaged_while_the_file_is_open_is_unreadable_and_the_others_are_not) {
+TEST_F(SegmentTest, corruption_while_open_affects_only_that_span) {
   auto segment = create();
   append(*segment, {{.span = 1, .name = "first"}, {.span = 2, .name = "second"}});
   std::fstream file(path_, std::ios::binary | std::ios::in | std::ios::out);

@@ -88,7 +88,7 @@ std::vector<ServiceSpans::Match> ServiceSpans::matches(const TraceQuery& query) 
 std::vector<Operation> ServiceSpans::operations() const {
   std::set<Operation> found;
   for (const auto& segment : segments_) {
-    // A name and a kind are looked at once for each file, not once for each span.
+    // Process each name and kind once per file instead of once per span.
     std::set<std::pair<std::uint32_t, std::uint8_t>> seen;
     for (const SpanIndex::Entry& entry : segment->index().entries()) {
       const std::uint8_t kind = entry.flags & SpanKey::kKindMask;

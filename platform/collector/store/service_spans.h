@@ -29,23 +29,23 @@ class ServiceSpans {
   void add(std::unique_ptr<Segment> segment);
   /// Appends to the last file; the caller has added one.
   Result<> append(const std::vector<Segment::Item>& items);
-  /// Deletes the oldest file and gives the number of its spans. Precondition: not empty().
+  /// Deletes the oldest file and returns its span count. Precondition: not empty().
   std::uint64_t forget_oldest();
 
   /// One span that matches a query.
   struct Match {
     const Segment* segment;
     const SpanIndex::Entry* entry;
-    /// The entry's, here because the matches are compared by it.
+    /// Copied from the entry because it is the sort key.
     std::uint64_t start;
-    /// Of two that started at once, the one that was stored later is the greater.
+    /// For equal start times, the span stored later compares greater.
     friend bool operator<(const Match& a, const Match& b) {
       if (a.start != b.start) return a.start < b.start;
       return std::pair(a.segment->number(), a.entry->offset) < std::pair(b.segment->number(), b.entry->offset);
     }
   };
-  /// The spans that match but for the tags, as a heap (std::pop_heap) with the latest on top: of many matches a search
-  /// looks at few.
+  /// Returns the matching spans, ignoring tags, as a heap (std::pop_heap) with the latest on top, because a search
+  /// examines only a few of many matches.
   std::vector<Match> matches(const TraceQuery& query) const;
   std::vector<Operation> operations() const;
 

@@ -17,12 +17,12 @@ namespace skerry::platform::collector {
 class SpanIndex {
  public:
   struct Entry {
-    /// The lower half of the trace id. Two traces may share it: whoever reads the span compares the whole id.
+    /// The low half of the trace ID. May collide, so readers must compare the span's full ID.
     std::uint64_t trace = 0;
     std::uint64_t span = 0;
     /// 0 for the root of a trace.
     std::uint64_t parent = 0;
-    /// Nanoseconds since 1970, and nanoseconds.
+    /// Start in Unix nanoseconds; duration in nanoseconds.
     std::uint64_t start = 0;
     std::uint64_t duration = 0;
     /// Where the record begins in the file.
@@ -37,7 +37,7 @@ class SpanIndex {
   const std::vector<Entry>& entries() const { return entries_; }
   const std::string& operation(const Entry& entry) const { return operations_[entry.operation]; }
   const std::vector<std::string>& operations() const { return operations_; }
-  /// The number of the operation in this file; nullopt where it does not occur.
+  /// Returns the operation's index in this file, or nullopt if absent.
   std::optional<std::uint32_t> find_operation(std::string_view name) const;
 
   /// Calls visit(entry) for each span whose trace may be `trace`, latest first.
@@ -56,14 +56,14 @@ class SpanIndex {
     using is_transparent = void;
     std::size_t operator()(std::string_view name) const { return std::hash<std::string_view>()(name); }
   };
-  // Not every client's ids are random: the multiplication brings all bits of an id into the upper ones.
+  // Some clients use non-random IDs; the multiplication mixes all bits into the high ones.
   std::size_t bucket_of(std::uint64_t trace) const { return trace * 0x9E3779B97F4A7C15U >> 32 & (buckets_.size() - 1); }
   std::uint32_t intern(std::string_view name);
   void link(std::uint32_t at);
   void grow_buckets();
 
   std::vector<Entry> entries_;
-  // Heads of the chains; their number is a power of two, at least that of the entries.
+  // Hash chain heads. The size is a power of two and at least the number of entries.
   std::vector<std::uint32_t> buckets_;
   std::vector<std::string> operations_;
   std::unordered_map<std::string, std::uint32_t, HashName, std::equal_to<>> operation_numbers_;

@@ -10,7 +10,7 @@
 namespace skerry::platform::collector {
 namespace {
 
-// The decoders refuse deeper nesting, so this is only reached by values made here.
+// The decoders reject deeper nesting, so only locally built values reach this limit.
 constexpr int kMaxValueDepth = 100;
 
 void write_json(JsonWriter& json, const OtlpValue& value, int depth) {

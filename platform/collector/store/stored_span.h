@@ -21,7 +21,7 @@ using OtlpScope = opentelemetry::proto::common::v1::InstrumentationScope;
 using OtlpValue = opentelemetry::proto::common::v1::AnyValue;
 using OtlpAttribute = opentelemetry::proto::common::v1::KeyValue;
 
-/// What many spans have in common: the process and the instrumentation that made them.
+/// Data shared by many spans: the process and instrumentation that produced them.
 struct SpanOrigin {
   std::string service;
   OtlpResource resource;
@@ -35,18 +35,18 @@ struct StoredSpan {
 
 struct StoredTrace {
   telemetry::TraceId id;
-  /// In the order of their start.
+  /// Sorted by start time.
   std::vector<StoredSpan> spans;
   /// There were more spans than kMaxSpansPerTrace.
   bool truncated = false;
 };
 
-/// The name under which spans of a resource without a service.name are kept, as OpenTelemetry has it.
+/// OpenTelemetry's default name for a resource without service.name.
 inline constexpr std::string_view kUnknownService = "unknown_service";
 inline constexpr std::size_t kMaxServiceBytes = 255;
 inline constexpr std::size_t kMaxOperationBytes = 1024;
 
-/// The resource's service.name, cut to kMaxServiceBytes.
+/// The resource's service.name, truncated to kMaxServiceBytes.
 std::string service_of(const OtlpResource& resource);
 
 /// The value as text, as tags are compared and shown: numbers in decimal, lists and maps as JSON.

@@ -15,14 +15,14 @@ namespace skerry::platform::collector {
 namespace {
 
 constexpr std::uint64_t kNanosPerMicro = 1000;
-/// How far back a query looks that says nothing about time.
+/// Lookback for queries without a time range.
 constexpr std::uint64_t kDefaultLookback = 2ULL * 24 * 3600 * 1'000'000'000;
 
 struct Unit {
   std::string_view name;
   double nanoseconds;
 };
-// Longer names first, since "m" begins "ms".
+// Longer names first, since "m" is a prefix of "ms".
 constexpr std::array<Unit, 9> kUnits{{{"ns", 1},
                                       {"us", 1e3},
                                       {"\xC2\xB5s", 1e3},
@@ -51,7 +51,7 @@ class RequestReader {
 
   Result<TraceRequest> read() {
     for (const auto& [name, value] : parameters_) {
-      // The page sends empty fields along.
+      // The UI also sends empty fields.
       if (value.empty()) continue;
       Result<> taken = take(name, value);
       if (!taken) return fail(std::move(taken));
@@ -72,7 +72,7 @@ class RequestReader {
     if (name == "service") {
       query.service = value;
     } else if (name == "operation") {
-      // What the page sends for "any".
+      // The UI sends "all" for any operation.
       if (value != "all") query.operation = value;
     } else if (name == "start") {
       has_start_ = true;
@@ -103,7 +103,7 @@ class RequestReader {
     if (!micros || *micros > std::numeric_limits<std::uint64_t>::max() / kNanosPerMicro) {
       return fail(bad_parameter(name, value, "microseconds since the Unix epoch"));
     }
-    // The last microsecond is meant as a whole.
+    // Include all of the last microsecond.
     place = *micros * kNanosPerMicro;
     if (name == "end") place += std::min(kNanosPerMicro - 1, std::numeric_limits<std::uint64_t>::max() - place);
     return {};

@@ -19,7 +19,7 @@ namespace skerry::platform::collector {
 inline constexpr std::size_t kDefaultTracesPerQuery = 20;
 inline constexpr std::size_t kMaxTracesPerQuery = 1500;
 
-/// All conditions hold for one and the same span.
+/// A single span must satisfy all conditions.
 struct TraceQuery {
   std::string service;
   /// Empty: any.
@@ -38,7 +38,7 @@ struct TraceQuery {
 
 struct Operation {
   std::string name;
-  /// "server", "client" ...; empty where the span says nothing.
+  /// "server", "client" ...; empty if unspecified.
   std::string kind;
   friend auto operator<=>(const Operation&, const Operation&) = default;
 };
@@ -53,9 +53,9 @@ struct ServiceCall {
 /// A query string's parameters, decoded, in their order.
 using QueryParameters = std::vector<std::pair<std::string, std::string>>;
 
-/// What `GET /api/traces` asks for.
+/// A parsed `GET /api/traces` request.
 struct TraceRequest {
-  /// Where traceID was given: these, and the query means nothing.
+  /// The traceID parameters. If any are given, `query` is ignored.
   std::vector<telemetry::TraceId> ids;
   TraceQuery query;
 };
@@ -66,15 +66,15 @@ struct TraceRequest {
 /// 1970. Fails with INVALID_ARGUMENT, which names the parameter.
 Result<TraceRequest> parse_trace_request(const QueryParameters& parameters, std::uint64_t now);
 
-/// A trace id as people type it: up to 32 hexadecimal digits of either case; fewer are filled up with zeros on the
-/// left.
+/// Parses a user-entered trace ID: up to 32 hex digits, case-insensitive. Shorter IDs are left-padded with
+/// zeros.
 std::optional<telemetry::TraceId> parse_trace_id(std::string_view text);
 
-/// A duration as Go writes it: "1.5s", "100ms", "2h45m", "300us"; in nanoseconds. "d" and "w" for days and
-/// weeks are understood too, since Jaeger's page offers them.
+/// Parses a Go duration ("1.5s", "100ms", "2h45m", "300us") into nanoseconds. Also accepts "d" and "w" for days and
+/// weeks, since the Jaeger UI offers them.
 std::optional<std::uint64_t> parse_go_duration(std::string_view text);
 
-/// The span kind's word in tags and operations; empty for none.
+/// The span kind's name in tags and operations; empty if unspecified.
 std::string_view span_kind_name(int kind);
 
 }  // namespace skerry::platform::collector

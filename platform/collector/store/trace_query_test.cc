@@ -16,7 +16,7 @@ TraceQuery query_of(const QueryParameters& parameters) {
   return request ? request->query : TraceQuery();
 }
 
-TEST(TraceQuery, reads_what_jaegers_page_sends) {
+TEST(TraceQuery, parses_jaeger_ui_requests) {
   const TraceQuery query = query_of({{"service", "order"},
                                      {"operation", "POST /orders"},
                                      {"start", "1699999000000000"},
@@ -37,7 +37,7 @@ TEST(TraceQuery, reads_what_jaegers_page_sends) {
   EXPECT_EQ(query.tags, tags);
 }
 
-TEST(TraceQuery, a_service_is_enough) {
+TEST(TraceQuery, only_service_is_required) {
   const TraceQuery query = query_of({{"service", "order"}});
   EXPECT_EQ(query.limit, kDefaultTracesPerQuery);
   EXPECT_EQ(query.start_from, kNow - 48 * kHour);
@@ -62,7 +62,7 @@ TEST(TraceQuery, the_limit_is_bounded) {
   EXPECT_EQ(query_of({{"service", "a"}, {"limit", "1000000"}}).limit, kMaxTracesPerQuery);
 }
 
-TEST(TraceQuery, any_operation_is_called_all) {
+TEST(TraceQuery, all_matches_any_operation) {
   EXPECT_EQ(query_of({{"service", "a"}, {"operation", "all"}}).operation, "");
 }
 
@@ -100,7 +100,7 @@ TEST(TraceQuery, an_error_names_the_parameter) {
   }
 }
 
-TEST(GoDuration, reads_what_go_writes) {
+TEST(GoDuration, parses_go_format) {
   EXPECT_EQ(parse_go_duration("1.5s"), 1'500'000'000U);
   EXPECT_EQ(parse_go_duration("100ms"), 100'000'000U);
   EXPECT_EQ(parse_go_duration("300us"), 300'000U);
@@ -110,7 +110,7 @@ TEST(GoDuration, reads_what_go_writes) {
   EXPECT_EQ(parse_go_duration("0"), 0U);
 }
 
-TEST(GoDuration, refuses_the_rest) {
+TEST(GoDuration, rejects_invalid_durations) {
   for (const char* text : {"", "5", "s", "-1s", "1e3s", "1s5", "infs", "nans", "1 s", "99999999999h"}) {
     EXPECT_FALSE(parse_go_duration(text).has_value()) << text;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the trace store answers to queries.
+// Tests for trace store queries.
 #include <gtest/gtest.h>
 
 #include "platform/collector/store/trace_store.h"
@@ -19,7 +19,7 @@ class TraceSearchTest : public ::testing::Test {
   void append(std::string_view service, const std::vector<SpanSpec>& specs) {
     ASSERT_TRUE(store_->append(make_request(service, specs)).has_value());
   }
-  // The numbers of the traces found, in the order of the answer.
+  // Returns the numbers of the matching traces, in result order.
   std::vector<std::uint64_t> found(const TraceQuery& query) const {
     std::vector<std::uint64_t> numbers;
     for (const StoredTrace& trace : store_->search(query)) {
@@ -36,7 +36,7 @@ class TraceSearchTest : public ::testing::Test {
 
 using Numbers = std::vector<std::uint64_t>;
 
-TEST_F(TraceSearchTest, gives_whole_traces_of_a_service_latest_first) {
+TEST_F(TraceSearchTest, returns_full_traces_of_a_service_latest_first) {
   append("order", {{.trace = 1, .span = 1, .start = 100}, {.trace = 3, .span = 2, .start = 300}});
   append("order", {{.trace = 2, .span = 3, .start = 200}});
   append("user", {{.trace = 1, .span = 4, .parent = 1, .start = 101}, {.trace = 4, .span = 5, .start = 400}});
@@ -46,7 +46,7 @@ TEST_F(TraceSearchTest, gives_whole_traces_of_a_service_latest_first) {
   EXPECT_EQ(store_->search({.service = "order"}).back().spans.size(), 2U) << "with the spans of other services";
 }
 
-TEST_F(TraceSearchTest, a_trace_with_many_matching_spans_is_given_once) {
+TEST_F(TraceSearchTest, returns_trace_once_for_multiple_matching_spans) {
   append("order", {{.trace = 1, .span = 1, .start = 100},
                    {.trace = 1, .span = 2, .start = 150},
                    {.trace = 2, .span = 3, .start = 120}});
@@ -70,7 +70,7 @@ TEST_F(TraceSearchTest, times_include_both_ends) {
   EXPECT_EQ(found({.service = "order", .start_from = 2 * kMilli + 1, .start_to = 4 * kMilli - 1}), Numbers{3});
 }
 
-TEST_F(TraceSearchTest, durations_are_those_of_the_services_spans) {
+TEST_F(TraceSearchTest, duration_filter_applies_to_spans_of_the_service) {
   append("order", {{.trace = 1, .span = 1, .duration = 10}, {.trace = 2, .span = 2, .duration = 100}});
   append("user", {{.trace = 1, .span = 3, .parent = 1, .duration = 500}});
   EXPECT_EQ(found({.service = "order", .min_duration = 50 * kMilli}), Numbers{2});
@@ -106,7 +106,7 @@ TEST_F(TraceSearchTest, operations_are_listed_once_with_each_kind) {
   EXPECT_TRUE(store_->operations("none").empty());
 }
 
-TEST_F(TraceSearchTest, calls_are_counted_where_the_parent_is_of_another_service) {
+TEST_F(TraceSearchTest, counts_calls_when_parent_is_in_another_service) {
   append("gateway", {{.trace = 1, .span = 1, .start = 10}, {.trace = 1, .span = 2, .parent = 1, .start = 11}});
   append("order",
          {{.trace = 1, .span = 3, .parent = 2, .start = 12}, {.trace = 1, .span = 4, .parent = 3, .start = 13}});

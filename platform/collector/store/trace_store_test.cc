@@ -44,7 +44,7 @@ class TraceStoreTest : public ::testing::Test {
   disk::TemporaryDirectory directory_;
 };
 
-TEST_F(TraceStoreTest, gives_back_a_trace_over_several_services_in_the_order_of_time) {
+TEST_F(TraceStoreTest, returns_multi_service_trace_in_time_order) {
   auto store = open();
   append(*store, "user", {{.trace = 1, .span = 3, .parent = 2, .name = "GetUser", .start = 1002}});
   append(*store, "gateway", {{.trace = 1, .span = 1, .name = "POST", .start = 1000}});
@@ -74,7 +74,7 @@ TEST_F(TraceStoreTest, remembers_everything_after_a_restart) {
   EXPECT_EQ(store->statistics().stored_spans, 3U);
 }
 
-TEST_F(TraceStoreTest, what_was_appended_survives_kill_9) {
+TEST_F(TraceStoreTest, appended_spans_survive_kill_9) {
   int ready[2];
   ASSERT_EQ(::pipe(ready), 0);
   const pid_t child = ::fork();
@@ -89,7 +89,7 @@ TEST_F(TraceStoreTest, what_was_appended_survives_kill_9) {
   std::uint64_t acknowledged = 0;
   while (acknowledged < 500) ASSERT_EQ(::read(ready[0], &acknowledged, sizeof acknowledged), 8);
   ::kill(child, SIGKILL);
-  // What was acknowledged before the kill took effect counts too.
+  // Include appends acknowledged before the kill took effect.
   for (std::uint64_t more = 0; ::read(ready[0], &more, sizeof more) == 8;) acknowledged = more;
   ::close(ready[0]);
   ASSERT_EQ(::waitpid(child, nullptr, 0), child);
@@ -97,7 +97,7 @@ TEST_F(TraceStoreTest, what_was_appended_survives_kill_9) {
   for (std::uint64_t i = 1; i <= acknowledged; ++i) ASSERT_TRUE(store->find(trace_id(i)).has_value()) << i;
 }
 
-TEST_F(TraceStoreTest, a_torn_file_loses_its_last_span_alone) {
+TEST_F(TraceStoreTest, torn_file_loses_only_its_last_span) {
   {
     auto store = open();
     append(*store, "order", {{.trace = 1, .span = 1}});
@@ -112,7 +112,7 @@ TEST_F(TraceStoreTest, a_torn_file_loses_its_last_span_alone) {
   EXPECT_GT(store->statistics().torn_bytes, 0U);
 }
 
-TEST_F(TraceStoreTest, files_that_hold_nothing_readable_are_removed_and_others_left_alone) {
+TEST_F(TraceStoreTest, removes_unreadable_segments_and_keeps_other_files) {
   std::ofstream(directory_.path() / "0000000000000007.spans") << "SKERR";
   std::ofstream(directory_.path() / "0000000000000008.spans") << "";
   std::ofstream(directory_.path() / "notes.txt") << "not ours";
@@ -124,7 +124,7 @@ TEST_F(TraceStoreTest, files_that_hold_nothing_readable_are_removed_and_others_l
   EXPECT_TRUE(std::filesystem::exists(directory_.path() / "notes.txt"));
 }
 
-TEST_F(TraceStoreTest, a_second_process_is_kept_out) {
+TEST_F(TraceStoreTest, second_process_is_locked_out) {
   auto store = open();
   const auto second = TraceStore::open(directory_.path(), {});
   ASSERT_FALSE(second.has_value());
@@ -133,7 +133,7 @@ TEST_F(TraceStoreTest, a_second_process_is_kept_out) {
 
 constexpr TraceStoreOptions kSmallQuota{.service_quota_bytes = 128 * 1024, .total_quota_bytes = 10 * 1024 * 1024};
 
-TEST_F(TraceStoreTest, a_noisy_service_forgets_its_own_oldest_and_nothing_of_others) {
+TEST_F(TraceStoreTest, noisy_service_evicts_only_its_own_oldest_spans) {
   auto store = open(kSmallQuota);
   append(*store, "quiet", {{.trace = 100'000, .span = 1}});
   fill(*store, "noisy", 1, 1000);
@@ -147,7 +147,7 @@ TEST_F(TraceStoreTest, a_noisy_service_forgets_its_own_oldest_and_nothing_of_oth
   EXPECT_EQ(store->statistics().stored_spans + store->statistics().forgotten_spans, 1001U);
 }
 
-TEST_F(TraceStoreTest, one_big_request_keeps_the_quota_too) {
+TEST_F(TraceStoreTest, enforces_quota_for_one_large_request) {
   auto store = open(kSmallQuota);
   std::vector<SpanSpec> specs;
   for (std::uint64_t i = 1; i <= 1000; ++i) {
@@ -158,7 +158,7 @@ TEST_F(TraceStoreTest, one_big_request_keeps_the_quota_too) {
   EXPECT_TRUE(store->find(trace_id(1000)).has_value());
 }
 
-TEST_F(TraceStoreTest, over_the_total_the_largest_service_forgets_first) {
+TEST_F(TraceStoreTest, total_quota_evicts_from_largest_service_first) {
   auto store = open({.service_quota_bytes = 400 * 1024, .total_quota_bytes = 500 * 1024});
   fill(*store, "small", 1, 50);
   fill(*store, "first", 1000, 300);
@@ -170,7 +170,7 @@ TEST_F(TraceStoreTest, over_the_total_the_largest_service_forgets_first) {
   EXPECT_FALSE(store->find(trace_id(1000)).has_value());
 }
 
-TEST_F(TraceStoreTest, a_total_smaller_than_one_file_a_service_is_kept_as_well) {
+TEST_F(TraceStoreTest, enforces_total_quota_below_one_file_per_service) {
   auto store = open({.service_quota_bytes = 1024 * 1024, .total_quota_bytes = 20 * 1024});
   for (std::uint64_t i = 0; i < 20; ++i) fill(*store, "service" + std::to_string(i), 1 + i * 5, 5);
   EXPECT_LE(disk_bytes(), 20U * 1024);
@@ -226,7 +226,7 @@ TEST_F(TraceStoreTest, spans_of_too_many_services_are_rejected) {
   EXPECT_EQ(store->services().size(), 2U);
 }
 
-TEST_F(TraceStoreTest, a_service_silent_for_long_makes_room_for_a_new_one) {
+TEST_F(TraceStoreTest, evicts_long_idle_service_for_a_new_one) {
   auto store = open({.max_services = 2, .stale_after = std::chrono::seconds(0)});
   append(*store, "old", {{.trace = 1, .span = 1}});
   append(*store, "newer", {{.trace = 2, .span = 2}});
@@ -242,7 +242,7 @@ TEST_F(TraceStoreTest, a_span_sent_twice_is_shown_once) {
   EXPECT_EQ(store->find(trace_id(1))->spans.size(), 1U);
 }
 
-TEST_F(TraceStoreTest, a_trace_without_end_is_cut_and_says_so) {
+TEST_F(TraceStoreTest, oversized_trace_is_truncated_and_flagged) {
   auto store = open();
   std::vector<SpanSpec> specs;
   for (std::uint64_t i = 1; i <= kMaxSpansPerTrace + 10; ++i) specs.push_back({.trace = 1, .span = i});
@@ -252,7 +252,7 @@ TEST_F(TraceStoreTest, a_trace_without_end_is_cut_and_says_so) {
   EXPECT_TRUE(trace->truncated);
 }
 
-TEST_F(TraceStoreTest, threads_write_and_read_at_once) {
+TEST_F(TraceStoreTest, supports_concurrent_reads_and_writes) {
   auto store = open(kSmallQuota);
   std::vector<std::thread> threads;
   for (int t = 0; t < 3; ++t) {

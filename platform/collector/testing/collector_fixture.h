@@ -72,13 +72,13 @@ class CollectorFixture : public ::testing::Test {
     const Answer answer = co_await post(std::move(body), type, encoding);
     EXPECT_EQ(answer.status, status) << type << ' ' << encoding << ' ' << answer.body;
   }
-  /// Asks the query API.
+  /// Sends a GET to the query API.
   Task<Answer> get(std::string target) {
     http::Request request;
     request.target = std::move(target);
     co_return co_await send(endpoints_.query, std::move(request));
   }
-  /// The "data" of an answer of the query API.
+  /// Returns the "data" field of a query API response.
   Task<boost::json::value> data(std::string target) {
     const Answer answer = co_await get(std::move(target));
     if (answer.status != 200) co_return Error::internal("status {}: {}", answer.status, answer.body);

@@ -35,16 +35,16 @@ struct SpanSpec {
   /// 0: a root.
   std::uint64_t parent = 0;
   std::string name = "operation";
-  /// Milliseconds since 1970, and milliseconds.
+  /// Start in Unix milliseconds; duration in milliseconds.
   std::uint64_t start = 1000;
   std::uint64_t duration = 10;
   OtlpSpan::SpanKind kind = OtlpSpan::SPAN_KIND_SERVER;
   bool failed = false;
-  /// What it says about the failure.
+  /// The error status message.
   std::string message = {};
   std::vector<std::pair<std::string, std::string>> attributes = {};
   std::vector<std::pair<std::string, std::int64_t>> numbers = {};
-  /// Traces and spans.
+  /// (trace, span) pairs.
   std::vector<std::pair<std::uint64_t, std::uint64_t>> links = {};
 };
 

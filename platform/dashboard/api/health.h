@@ -30,51 +30,51 @@ namespace skerry::platform::dashboard {
 
 /// An instance that takes longer is unreachable.
 inline constexpr std::chrono::milliseconds kHealthTimeout{800};
-/// From the end of a round to the earliest beginning of the next.
+/// Minimum interval between the end of one probe round and the start of the next.
 inline constexpr std::chrono::milliseconds kHealthFreshness{1'500};
-/// How long a view with instances that were never asked waits for their first answer, so that a page which has just
-/// been opened shows them at once where they are quick.
+/// How long a view waits for the first response from unprobed instances, so that a newly opened page shows the health
+/// of fast instances immediately.
 inline constexpr std::chrono::milliseconds kFirstHealthWait{300};
-/// Addresses that are asked at the same time, and how many of a view are asked at all.
+/// Limits on concurrent probes and on addresses probed per view.
 inline constexpr std::size_t kMaxHealthRequests = 32;
 inline constexpr std::size_t kMaxHealthInstances = 200;
-/// Of the answer to /ready, and of what of it is shown.
+/// Size limits for the /ready response and for its displayed part.
 inline constexpr std::size_t kMaxHealthBodyBytes = 64 * 1024;
 inline constexpr std::size_t kMaxHealthDetailBytes = 200;
 
-/// What is known of an instance: InstanceView's `health` and `health_detail`.
+/// An instance's health: InstanceView's `health` and `health_detail`.
 struct Health {
   std::optional<std::string> state;
   std::optional<std::string> detail;
   bool operator==(const Health&) const = default;
 };
 
-/// What an answer to /ready says: "ready" for 200, "not_ready" with the error's message for 503. Nothing for any other
-/// status: the instance has no /ready, and the dashboard does not know. Pure.
+/// Interprets a /ready response: "ready" for 200, "not_ready" with the error message for 503. Empty for any other
+/// status: the instance has no /ready, so its health is unknown. Pure function.
 Health read_health(int status, std::string_view body);
 
 class HealthBoard {
  public:
   /// `client` outlives the board.
   explicit HealthBoard(http::Client& client) : client_(client) {}
-  /// Precondition: nothing is being asked: closed, or never filled a view, or the runtime has ended.
+  /// Precondition: no probe is in flight (closed, fill() never called, or the runtime has stopped).
   ~HealthBoard() = default;
   HealthBoard(const HealthBoard&) = delete;
   HealthBoard& operator=(const HealthBoard&) = delete;
 
-  /// The view with `health` and `health_detail` as they are known. Instances are asked at their admin address, or at
-  /// their address where they have no other. Takes kFirstHealthWait at most. Fails only when cancelled. May be called
-  /// on every worker at once.
+  /// Returns the view with the known `health` and `health_detail`. Probes each instance at its admin address, falling
+  /// back to its main address. Takes at most kFirstHealthWait. Fails only when cancelled. Safe to call concurrently
+  /// from any worker.
   Task<RegistryView> fill(RegistryView view);
 
-  /// Begins no more rounds, and waits until the one that is under way has stopped, which takes kHealthTimeout at most.
+  /// Stops starting rounds and waits for the current one to end, which takes at most kHealthTimeout.
   Task<> close();
 
  private:
-  /// What a round asks: the addresses of one view, sorted and each once.
+  /// The addresses probed in a round: those of one view, sorted and deduplicated.
   using Addresses = std::vector<std::string>;
 
-  /// The event of the round to wait for, which is begun where one is due; null where nothing is to be waited for.
+  /// Starts a round if one is due. Returns the round's completion event, or null if there is no need to wait.
   std::shared_ptr<Event> look_after(const Addresses& addresses);
   Task<> run_round(std::shared_ptr<const Addresses> addresses, std::shared_ptr<Event> done);
   Task<> ask_share(std::shared_ptr<const Addresses> addresses, std::size_t first);
@@ -83,9 +83,9 @@ class HealthBoard {
 
   http::Client& client_;
   mutable std::mutex mutex_;
-  /// By address; of the last round's instances and those of the round that is under way.
+  /// Keyed by address. Covers the instances of the previous and current rounds.
   std::map<std::string, Health, std::less<>> known_;
-  /// Of the round that is under way; null without one.
+  /// Completion event of the current round; null when idle.
   std::shared_ptr<Event> running_;
   std::chrono::steady_clock::time_point next_round_{};
   bool closing_ = false;

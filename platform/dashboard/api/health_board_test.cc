@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// HealthBoard before instances that are real servers.
+// Tests HealthBoard against real servers.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -51,7 +51,7 @@ void run_board(std::function<Task<>()> body) {
   EXPECT_TRUE(ran.has_value()) << ran.error().to_string();
 }
 
-TEST(HealthBoard, asks_all_instances_at_their_admin_address) {
+TEST(HealthBoard, probes_all_instances_at_their_admin_address) {
   run_board([]() -> Task<> {
     http::Server ready([](http::Request request) -> Task<http::Response> {
       co_return request.path() == "/ready" ? http::text("ok") : http::not_found(request);
@@ -59,7 +59,7 @@ TEST(HealthBoard, asks_all_instances_at_their_admin_address) {
     http::Server busy([](http::Request) -> Task<http::Response> {
       co_return http::error_response(Error::unavailable("filling the database"));
     });
-    // Nobody listens on the discard port.
+    // Nothing listens on the discard port.
     RegistryView view = board_view({"127.0.0.1:9", co_await board_listen(busy), "127.0.0.1:9"});
     view.services[0].instances[0].admin_address = co_await board_listen(ready);
     http::Client client;
@@ -77,7 +77,7 @@ TEST(HealthBoard, asks_all_instances_at_their_admin_address) {
   });
 }
 
-TEST(HealthBoard, asks_nobody_at_what_is_no_address) {
+TEST(HealthBoard, does_not_probe_invalid_addresses) {
   run_board([]() -> Task<> {
     std::atomic<int> asked = 0;
     http::Server server([&asked](http::Request) -> Task<http::Response> {
@@ -94,7 +94,7 @@ TEST(HealthBoard, asks_nobody_at_what_is_no_address) {
   });
 }
 
-TEST(HealthBoard, answers_visits_within_its_freshness_from_one_round) {
+TEST(HealthBoard, reuses_results_while_fresh) {
   run_board([]() -> Task<> {
     std::atomic<int> asked = 0;
     http::Server server([&asked](http::Request) -> Task<http::Response> {
@@ -134,7 +134,7 @@ TEST(HealthBoard, notices_an_instance_that_becomes_ready) {
   });
 }
 
-TEST(HealthBoard, keeps_no_visit_waiting_for_an_instance_that_does_not_answer) {
+TEST(HealthBoard, unresponsive_instance_does_not_block_requests) {
   run_board([]() -> Task<> {
     Event never;
     http::Server silent([&never](http::Request) -> Task<http::Response> {
@@ -158,11 +158,11 @@ TEST(HealthBoard, keeps_no_visit_waiting_for_an_instance_that_does_not_answer) {
   });
 }
 
-TEST(HealthBoard, asks_no_more_addresses_than_its_limit) {
+TEST(HealthBoard, limits_number_of_probed_addresses) {
   run_board([]() -> Task<> {
     constexpr std::size_t kBeyond = 50;
     std::vector<std::string> addresses;
-    // Nobody listens on the discard port of any of these.
+    // Nothing listens on the discard port of these hosts.
     for (std::size_t host = 1; host <= kMaxHealthInstances + kBeyond; ++host) {
       addresses.push_back("127.77.0." + std::to_string(host) + ":9");
     }
@@ -178,7 +178,7 @@ TEST(HealthBoard, asks_no_more_addresses_than_its_limit) {
   });
 }
 
-/// Says that it is ready, and counts how many ask at the same time.
+/// Reports ready and counts concurrent probes.
 struct BoardCrowd {
   std::atomic<int> at_once = 0;
   std::atomic<int> most_at_once = 0;
@@ -192,7 +192,7 @@ struct BoardCrowd {
   }
 };
 
-/// How many ask at the same time before instances at so many addresses, so many of them at each.
+/// Returns the peak probe concurrency for the given numbers of addresses and instances per address.
 Task<int> most_at_once_before(std::size_t address_count, std::size_t instances_at_each) {
   BoardCrowd crowd;
   http::Server server([&crowd](http::Request) { return crowd.answer(); });
@@ -212,7 +212,7 @@ Task<int> most_at_once_before(std::size_t address_count, std::size_t instances_a
   co_return crowd.most_at_once;
 }
 
-TEST(HealthBoard, asks_few_at_the_same_time) {
+TEST(HealthBoard, limits_concurrent_probes) {
   run_board([]() -> Task<> {
     const int most = co_await most_at_once_before(kMaxHealthRequests + 8, 1);
     EXPECT_GT(most, 1);
@@ -220,14 +220,14 @@ TEST(HealthBoard, asks_few_at_the_same_time) {
   });
 }
 
-TEST(HealthBoard, asks_instances_that_share_an_address_once) {
+TEST(HealthBoard, probes_shared_address_once) {
   run_board([]() -> Task<> {
     const int most = co_await most_at_once_before(1, 20);
     EXPECT_EQ(most, 1);
   });
 }
 
-TEST(HealthBoard, forgets_who_has_left_the_registry) {
+TEST(HealthBoard, drops_deregistered_instances) {
   run_board([]() -> Task<> {
     std::atomic<bool> answers = true;
     http::Server server([&answers](http::Request) -> Task<http::Response> {
@@ -240,7 +240,7 @@ TEST(HealthBoard, forgets_who_has_left_the_registry) {
     HealthBoard board(client);
     co_await wait_for_health(board, left, 0, "ready");
     answers = false;
-    // Asks the other one alone; only then is the first one's address unknown again.
+    // The first address becomes unknown again only after a round that probes just the other instance.
     co_await wait_for_health(board, stays, 0, "ready");
     co_await wait_for_health(board, left, 0, std::nullopt);
     co_await board.close();
@@ -249,7 +249,7 @@ TEST(HealthBoard, forgets_who_has_left_the_registry) {
   });
 }
 
-TEST(HealthBoard, begins_nothing_after_it_was_closed) {
+TEST(HealthBoard, starts_no_probes_after_close) {
   run_board([]() -> Task<> {
     std::atomic<int> asked = 0;
     http::Server server([&asked](http::Request) -> Task<http::Response> {

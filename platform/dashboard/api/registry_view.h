@@ -29,7 +29,7 @@ struct InstanceView {
   std::string started_at;
   std::map<std::string, std::string> metadata;
   std::uint32_t weight = 1;
-  /// "ready", "not_ready" or "unreachable"; nullopt where the instance was not asked (health.h) or has no /ready.
+  /// "ready", "not_ready" or "unreachable"; nullopt if the instance was not probed (health.h) or has no /ready.
   std::optional<std::string> health;
   /// Why it is not ready.
   std::optional<std::string> health_detail;

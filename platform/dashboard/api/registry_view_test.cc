@@ -31,7 +31,7 @@ TEST(RegistryView, groups_instances_by_namespace_and_service_in_order) {
   EXPECT_EQ(view.ignored, 0U);
 }
 
-TEST(RegistryView, tells_all_that_an_instance_says_of_itself) {
+TEST(RegistryView, includes_all_instance_fields) {
   discovery::Instance instance = view_instance("user", "user-1");
   instance.admin_address = "127.0.0.1:4002";
   instance.version = "1.2";
@@ -44,9 +44,9 @@ TEST(RegistryView, tells_all_that_an_instance_says_of_itself) {
             R"("started_at":"2026-03-01T12:00:00.000Z","metadata":{"zone":"local"},"weight":5}]}],"ignored":0})");
 }
 
-TEST(RegistryView, of_nothing_is_an_empty_list) { EXPECT_EQ(to_json(view_of({})), R"({"services":[],"ignored":0})"); }
+TEST(RegistryView, handles_empty_registry) { EXPECT_EQ(to_json(view_of({})), R"({"services":[],"ignored":0})"); }
 
-TEST(RegistryView, counts_what_is_no_instance_and_shows_the_others) {
+TEST(RegistryView, counts_invalid_entries_and_shows_the_rest) {
   const RegistryView view = view_of({{.key = "/skerry/services/public/user/x", .value = "hello"},
                                      {.key = "/skerry/services/public/user", .value = "{}"},
                                      {.key = "/skerry/services/public/user/y", .value = R"({"id":"z"})"},

@@ -9,7 +9,7 @@
 namespace skerry::platform::dashboard {
 namespace {
 
-/// The server's path before the API's, without a slash at its end.
+/// The server's path prefix, without a trailing slash.
 std::string base_path(const http::Uri& server) {
   return server.path.ends_with('/') ? server.path.substr(0, server.path.size() - 1) : server.path;
 }

@@ -16,18 +16,18 @@
 
 namespace skerry::platform::dashboard {
 
-/// Until the head of the answer.
+/// Timeout for receiving the response headers.
 inline constexpr std::chrono::seconds kTraceQueryTimeout{15};
 
 class TraceProxy {
  public:
-  /// `client` outlives the proxy. Of `server` everything but the query counts; its path, if it has one, comes before
-  /// the paths of the API.
+  /// `client` must outlive the proxy. The query of `server` is ignored; its path, if any, is prepended to the API
+  /// paths.
   TraceProxy(http::Client& client, http::Uri server);
 
-  /// Asks for `path` (percent-encoded) with the query of `request`. Of the request nothing else is passed on, since a
-  /// browser's cookies are none of that server's business. UNAVAILABLE where the server cannot be reached,
-  /// DEADLINE_EXCEEDED where it does not answer; any status of an answer is passed on.
+  /// Requests `path` (percent-encoded) with the query of `request`. Forwards nothing else, so browser cookies do not
+  /// leak upstream. Fails with UNAVAILABLE if the server is unreachable and DEADLINE_EXCEEDED if it does not respond.
+  /// Any response status is passed through.
   Task<http::Response> pass_on(http::Request request, std::string path);
 
  private:

@@ -75,7 +75,7 @@ Task<http::Response> Page::serve(http::Request request) {
   const std::optional<std::string> decoded = http::percent_decode(request.path());
   const std::string path = decoded.value_or("/");
   const bool is_index = path == "/" || path == kIndexPath;
-  // Assets come from the page that is loaded, so that a visit looks at the disk once and not for each of its files.
+  // Serve assets from the loaded snapshot, so that a page load checks the disk once instead of once per file.
   std::shared_ptr<const Snapshot> snapshot = is_index ? nullptr : loaded();
   if (snapshot == nullptr) snapshot = co_await newest();
   auto found = snapshot->files.find(is_index ? kIndexPath : path);

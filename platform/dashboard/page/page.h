@@ -25,8 +25,8 @@ class Page {
   Page(const Page&) = delete;
   Page& operator=(const Page&) = delete;
 
-  /// The file that the request's path names. A path that names none is a place within the page where a browser asks for
-  /// HTML, and answered with index.html; otherwise 404. Honours If-None-Match. May be called on every worker at once.
+  /// Serves the file at the request path. Unknown paths are client-side routes and get index.html if the browser asks
+  /// for HTML, otherwise 404. Honours If-None-Match. Safe to call concurrently from any worker.
   Task<http::Response> serve(http::Request request);
 
  private:
@@ -34,7 +34,7 @@ class Page {
     std::string stamp;
     /// Empty where there is no page.
     PageFiles files;
-    /// Why there is none.
+    /// Why the page is unavailable.
     std::string problem;
   };
 

@@ -32,7 +32,7 @@ struct PageFile {
   std::string entity_tag;
 };
 
-/// By the path of the URL: "/index.html", "/assets/index-Bq3xkT1a.js".
+/// Keyed by URL path: "/index.html", "/assets/index-Bq3xkT1a.js".
 using PageFiles = std::map<std::string, PageFile, std::less<>>;
 
 /// Loads the directory recursively, skipping hidden files and symlinks. Blocks. Fails with NOT_FOUND if index.html is

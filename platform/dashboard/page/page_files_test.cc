@@ -9,7 +9,7 @@
 namespace skerry::platform::dashboard {
 namespace {
 
-TEST(PageFiles, loads_all_files_with_their_types_by_the_path_of_the_url) {
+TEST(PageFiles, loads_files_and_types_keyed_by_url_path) {
   const TestPage page;
   page.write_usual();
   const Result<PageFiles> files = load_page(page.directory());
@@ -21,7 +21,7 @@ TEST(PageFiles, loads_all_files_with_their_types_by_the_path_of_the_url) {
   EXPECT_EQ(files->at("/assets/index-Cz_0-9aZ.css").content_type, "text/css; charset=utf-8");
 }
 
-TEST(PageFiles, takes_a_folder_with_a_slash_at_its_end) {
+TEST(PageFiles, accepts_directory_with_trailing_slash) {
   const TestPage page;
   page.write_usual();
   const Result<PageFiles> files = load_page(page.directory() / "");
@@ -29,7 +29,7 @@ TEST(PageFiles, takes_a_folder_with_a_slash_at_its_end) {
   EXPECT_TRUE(files->contains("/assets/index-Bq3xkT1a.js"));
 }
 
-TEST(PageFiles, follows_no_link_out_of_the_page) {
+TEST(PageFiles, does_not_follow_symlinks_outside_the_page) {
   const TestPage page;
   page.write_usual();
   std::filesystem::create_symlink(page.directory() / "../secret.txt", page.directory() / "link.txt");
@@ -39,21 +39,21 @@ TEST(PageFiles, follows_no_link_out_of_the_page) {
   EXPECT_EQ(files->size(), 4U);
 }
 
-TEST(PageFiles, leaves_hidden_files_out) {
+TEST(PageFiles, skips_hidden_files) {
   const TestPage page;
   page.write_usual();
   page.write(".sources", "a sum");
   EXPECT_FALSE(load_page(page.directory())->contains("/.sources"));
 }
 
-TEST(PageFiles, are_found_beside_the_sources_that_a_program_was_built_from) {
+TEST(PageFiles, are_found_in_the_source_tree) {
   const TestPage page;
   const std::filesystem::path root = page.directory();
   page.write("web/package.json", "{}");
   EXPECT_EQ(find_page(root / "build/release/bin/skerry"), root / "web/dist") << "before the page is built, too";
 }
 
-TEST(PageFiles, are_found_where_they_were_installed_with_the_program) {
+TEST(PageFiles, are_found_in_the_install_tree) {
   const TestPage page;
   const std::filesystem::path root = page.directory();
   EXPECT_EQ(find_page(root / "bin/skerry"), root / "share/skerry/dashboard");
@@ -61,7 +61,7 @@ TEST(PageFiles, are_found_where_they_were_installed_with_the_program) {
   EXPECT_EQ(find_page(root / "bin/skerry"), root / "share/skerry/dashboard");
 }
 
-TEST(PageFiles, reads_files_that_are_larger_than_a_piece_of_reading_byte_by_byte) {
+TEST(PageFiles, reads_files_larger_than_one_chunk_intact) {
   const TestPage page;
   std::string bytes;
   for (int index = 0; index < 100'000; ++index) bytes += static_cast<char>(index * 7);
@@ -77,7 +77,7 @@ TEST(PageFiles, is_not_found_without_an_index) {
   EXPECT_EQ(page_stamp(page.directory()), "");
 }
 
-TEST(PageFiles, refuses_what_is_more_than_a_page) {
+TEST(PageFiles, rejects_page_exceeding_limits) {
   const TestPage many;
   many.write("index.html", "");
   for (std::size_t index = 0; index < kMaxPageFiles; ++index) many.write(std::to_string(index), "");
@@ -88,7 +88,7 @@ TEST(PageFiles, refuses_what_is_more_than_a_page) {
   EXPECT_EQ(load_page(large.directory()).error().code(), Code::kResourceExhausted);
 }
 
-TEST(PageFiles, tells_names_with_a_hash_from_others) {
+TEST(PageFiles, detects_hashed_names) {
   EXPECT_TRUE(has_hashed_name("/assets/index-Bq3xkT1a.js"));
   EXPECT_TRUE(has_hashed_name("/assets/index-Cz_0-9aZ.css.map"));
   EXPECT_FALSE(has_hashed_name("/index-Bq3xkT1a.js"));
@@ -98,7 +98,7 @@ TEST(PageFiles, tells_names_with_a_hash_from_others) {
   EXPECT_FALSE(has_hashed_name("/assets/index-Bq3 kT1a.js"));
 }
 
-TEST(PageFiles, gives_tags_that_differ_with_the_content) {
+TEST(PageFiles, etags_depend_on_content) {
   const TestPage page;
   page.write("index.html", "one");
   page.write("same.txt", "one");
@@ -109,7 +109,7 @@ TEST(PageFiles, gives_tags_that_differ_with_the_content) {
   EXPECT_NE(load_page(page.directory())->at("/index.html").entity_tag, before);
 }
 
-TEST(PageFiles, has_another_stamp_after_another_build) {
+TEST(PageFiles, stamp_changes_after_rebuild) {
   const TestPage page;
   page.write("index.html", "one");
   const std::string before = page_stamp(page.directory());

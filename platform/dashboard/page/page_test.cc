@@ -36,7 +36,7 @@ class PageTest : public ::testing::Test {
 
 constexpr const char* kBrowserAccept = "text/html,application/xhtml+xml,*/*;q=0.8";
 
-TEST_F(PageTest, serves_the_index_for_the_root_and_has_it_checked_each_time) {
+TEST_F(PageTest, serves_index_at_root_with_revalidation) {
   files_.write_usual();
   for (const char* target : {"/", "/index.html", "/?x=1"}) {
     const PageAnswer answer = get(target);
@@ -48,7 +48,7 @@ TEST_F(PageTest, serves_the_index_for_the_root_and_has_it_checked_each_time) {
   }
 }
 
-TEST_F(PageTest, lets_browsers_keep_hashed_assets_for_ever_and_other_files_not) {
+TEST_F(PageTest, only_hashed_assets_are_cached_forever) {
   files_.write_usual();
   const PageAnswer script = get("/assets/index-Bq3xkT1a.js");
   EXPECT_EQ(script.body, "start()");
@@ -57,7 +57,7 @@ TEST_F(PageTest, lets_browsers_keep_hashed_assets_for_ever_and_other_files_not) 
   EXPECT_EQ(get("/robots.txt").header("cache-control"), "no-cache");
 }
 
-TEST_F(PageTest, protects_every_file_by_a_content_policy) {
+TEST_F(PageTest, sets_content_security_policy_on_every_file) {
   files_.write_usual();
   for (const char* target : {"/", "/assets/index-Bq3xkT1a.js"}) {
     EXPECT_TRUE(get(target).header("content-security-policy").starts_with("default-src 'self';"));
@@ -65,7 +65,7 @@ TEST_F(PageTest, protects_every_file_by_a_content_policy) {
   }
 }
 
-TEST_F(PageTest, answers_304_without_a_body_to_who_has_the_file) {
+TEST_F(PageTest, returns_304_when_etag_matches) {
   files_.write_usual();
   const std::string tag = get("/").header("etag");
   for (const std::string& condition : {tag, "W/" + tag, "\"other\", " + tag, std::string("*")}) {
@@ -77,7 +77,7 @@ TEST_F(PageTest, answers_304_without_a_body_to_who_has_the_file) {
   EXPECT_EQ(get("/", kBrowserAccept, "\"other\"").status, 200);
 }
 
-TEST_F(PageTest, gives_a_browser_the_index_for_any_place_and_others_404) {
+TEST_F(PageTest, unknown_paths_return_index_to_browsers_and_404_to_others) {
   files_.write_usual();
   EXPECT_EQ(get("/some/place", kBrowserAccept).body, "<title>Skerry</title>");
   EXPECT_EQ(get("/some/place").status, 404);
@@ -85,7 +85,7 @@ TEST_F(PageTest, gives_a_browser_the_index_for_any_place_and_others_404) {
   EXPECT_EQ(get("/metrics").status, 404);
 }
 
-TEST_F(PageTest, lets_no_path_out_of_the_page) {
+TEST_F(PageTest, prevents_path_traversal) {
   files_.write_usual();
   for (const char* target : {"/../secret.txt", "/assets/../../secret.txt", "/%2e%2e/secret.txt", "/..%2fsecret.txt",
                              "//secret.txt", "/assets/..%2f..%2fsecret.txt", "/secret.txt", "/%2e%2e%2fsecret.txt",
@@ -97,7 +97,7 @@ TEST_F(PageTest, lets_no_path_out_of_the_page) {
   }
 }
 
-TEST_F(PageTest, says_how_to_build_the_page_where_there_is_none) {
+TEST_F(PageTest, shows_build_instructions_when_page_is_missing) {
   const PageAnswer answer = get("/", kBrowserAccept);
   EXPECT_EQ(answer.status, 200);
   EXPECT_EQ(answer.header("content-type"), "text/html; charset=utf-8");
@@ -107,7 +107,7 @@ TEST_F(PageTest, says_how_to_build_the_page_where_there_is_none) {
   EXPECT_NE(answer.body.find(files_.directory().string()), std::string::npos);
 }
 
-TEST_F(PageTest, shows_a_page_that_is_built_while_it_runs_and_one_that_is_built_again) {
+TEST_F(PageTest, picks_up_builds_and_rebuilds_while_running) {
   EXPECT_NE(get("/").body.find("npm ci"), std::string::npos);
   files_.write_usual();
   EXPECT_EQ(get("/").body, "<title>Skerry</title>");
@@ -120,7 +120,7 @@ TEST_F(PageTest, shows_a_page_that_is_built_while_it_runs_and_one_that_is_built_
   EXPECT_EQ(get("/assets/index-Bq3xkT1a.js").status, 404);
 }
 
-TEST_F(PageTest, names_the_folder_as_text_and_not_as_html) {
+TEST_F(PageTest, html_escapes_directory_name) {
   Page page(files_.directory() / "<script>&");
   const Result<std::string> body = runtime_.run([&]() -> Task<std::string> {
     http::Response response = co_await page.serve(http::Request());

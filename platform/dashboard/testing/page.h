@@ -18,7 +18,7 @@ class TestPage {
   TestPage(const TestPage&) = delete;
   TestPage& operator=(const TestPage&) = delete;
 
-  /// Where the page is; beside it is what must never be served.
+  /// The page directory. Its siblings must never be served.
   std::filesystem::path directory() const { return root_.path() / "dist"; }
 
   void write(const std::filesystem::path& path, std::string_view bytes) const {

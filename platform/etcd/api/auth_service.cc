@@ -15,7 +15,7 @@ using etcdserverpb::AuthUserListResponse;
 using storage::AuthCommand;
 using storage::Caller;
 
-// What may be seen, and by whom. Each takes the state and the caller.
+// Read operations and their access checks. Each takes the state and the caller.
 
 Result<AuthStatusResponse> auth_status(const AuthStore& auth, const Caller& caller) {
   if (auto allowed = auth.check_root(caller); !allowed) return fail(std::move(allowed));
@@ -25,7 +25,7 @@ Result<AuthStatusResponse> auth_status(const AuthStore& auth, const Caller& call
   return response;
 }
 
-// Everybody may look at themselves.
+// Users may read their own record.
 Result<AuthUserGetResponse> user_get(const AuthStore& auth, const Caller& caller, const AuthUserGetRequest& request) {
   auto allowed = auth.check_root(caller);
   if (!allowed && request.name() != caller.user()) return fail(std::move(allowed));
@@ -43,7 +43,7 @@ Result<AuthUserListResponse> user_list(const AuthStore& auth, const Caller& call
   return response;
 }
 
-// Everybody may look at the roles they have.
+// Users may read their own roles.
 Result<AuthRoleGetResponse> role_get(const AuthStore& auth, const Caller& caller, const AuthRoleGetRequest& request) {
   if (auto allowed = auth.check_root(caller); !allowed) {
     const storage::AuthUser* user = auth.find_user(caller.user());

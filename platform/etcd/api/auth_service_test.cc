@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Authentication as clients meet it: over the loopback, with tokens and with certificates.
+// End-to-end authentication tests over loopback, with tokens and certificates.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -70,7 +70,7 @@ class EtcdAuthService : public ::testing::Test {
   std::shared_ptr<net::TlsClient> client_tls_;
 };
 
-TEST_F(EtcdAuthService, whoever_logs_in_may_do_what_their_roles_allow) {
+TEST_F(EtcdAuthService, authenticated_user_gets_role_permissions) {
   run([&](Server&) -> Task<> {
     co_await enable();
     auto kv = client<etcdserverpb::KV>();
@@ -96,7 +96,7 @@ TEST_F(EtcdAuthService, a_refused_write_is_not_logged) {
   });
 }
 
-TEST_F(EtcdAuthService, a_wrong_name_is_refused_like_a_wrong_password) {
+TEST_F(EtcdAuthService, wrong_name_fails_like_wrong_password) {
   run([&](Server&) -> Task<> {
     EXPECT_EQ(co_await refusal(log_in("root", "r")), "etcdserver: authentication is not enabled");
     co_await enable();
@@ -106,7 +106,7 @@ TEST_F(EtcdAuthService, a_wrong_name_is_refused_like_a_wrong_password) {
   });
 }
 
-TEST_F(EtcdAuthService, a_new_password_ends_what_was_begun_with_the_old_one) {
+TEST_F(EtcdAuthService, password_change_invalidates_old_logins) {
   run([&](Server&) -> Task<> {
     co_await enable();
     const grpc::Metadata alice = co_await log_in("alice", "a");
@@ -124,7 +124,7 @@ TEST_F(EtcdAuthService, a_new_password_ends_what_was_begun_with_the_old_one) {
   });
 }
 
-TEST_F(EtcdAuthService, users_and_their_passwords_survive_the_process) {
+TEST_F(EtcdAuthService, users_and_passwords_survive_restart) {
   run([&](Server&) -> Task<> { co_await enable(); });
   run([&](Server&) -> Task<> {
     auto kv = client<etcdserverpb::KV>();
@@ -133,14 +133,14 @@ TEST_F(EtcdAuthService, users_and_their_passwords_survive_the_process) {
     auto auth = client<etcdserverpb::Auth>();
     auto status = co_await with_metadata(root, auth->AuthStatus({}));
     EXPECT_TRUE(status.enabled());
-    // One at first, and six changes; enabling is none.
+    // Initial revision 1 plus six changes; enabling does not count.
     EXPECT_EQ(status.authrevision(), 7u);
     co_await with_metadata(root, auth->AuthDisable({}));
     EXPECT_EQ(co_await refusal(kv->Range(range_request("a/1"))), "");
   });
 }
 
-TEST_F(EtcdAuthService, a_lock_is_taken_in_its_clients_name) {
+TEST_F(EtcdAuthService, lock_uses_caller_identity) {
   run([&](Server&) -> Task<> {
     co_await enable();
     auto lock = client<v3lockpb::Lock>();
@@ -152,7 +152,7 @@ TEST_F(EtcdAuthService, a_lock_is_taken_in_its_clients_name) {
   });
 }
 
-TEST_F(EtcdAuthService, a_watch_of_others_keys_is_created_and_canceled) {
+TEST_F(EtcdAuthService, unauthorized_watch_is_created_and_canceled) {
   run([&](Server&) -> Task<> {
     co_await enable();
     const grpc::Metadata alice = co_await log_in("alice", "a");
@@ -181,7 +181,7 @@ TEST_F(EtcdAuthService, a_watch_of_others_keys_is_created_and_canceled) {
   });
 }
 
-TEST_F(EtcdAuthService, everybody_may_look_at_themselves_and_root_at_everybody) {
+TEST_F(EtcdAuthService, users_can_read_own_record_and_root_can_read_all) {
   run([&](Server&) -> Task<> {
     co_await enable();
     const grpc::Metadata alice = co_await log_in("alice", "a");
@@ -206,7 +206,7 @@ TEST_F(EtcdAuthService, everybody_may_look_at_themselves_and_root_at_everybody) 
   });
 }
 
-TEST_F(EtcdAuthService, leases_ask_for_the_keys_that_hang_on_them) {
+TEST_F(EtcdAuthService, leases_require_access_to_attached_keys) {
   run([&](Server&) -> Task<> {
     co_await enable();
     const grpc::Metadata alice = co_await log_in("alice", "a");
@@ -242,7 +242,7 @@ TEST_F(EtcdAuthService, a_certificates_common_name_is_a_user) {
     auto kv = client<etcdserverpb::KV>();
     EXPECT_EQ(co_await refusal(kv->Put(put_request("a/1", "x"))), "");
     EXPECT_EQ(co_await refusal(kv->Put(put_request("b/1", "x"))), "etcdserver: permission denied");
-    // A token says more than a certificate.
+    // A token takes precedence over a certificate.
     const grpc::Metadata root = co_await log_in("root", "r");
     EXPECT_EQ(co_await refusal(with_metadata(root, kv->Put(put_request("b/1", "x")))), "");
   });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The Cluster service of a server that is a cluster of one: it names its member, and answers what would change the
-// members as etcd answers a cluster that cannot do it.
+// The Cluster service for a single-member cluster. Lists its member and responds to membership changes as etcd does
+// when a cluster cannot make them.
 #include "platform/etcd/api/services.h"
 #include "platform/etcd/protocol/errors.h"
 #include "skerry/net/address.h"
@@ -9,7 +9,7 @@
 namespace skerry::platform::etcd {
 namespace {
 
-// http://HOST:PORT or https://HOST:PORT, and nothing behind it.
+// http://HOST:PORT or https://HOST:PORT, with no suffix.
 bool is_peer_url(std::string_view url) {
   for (const std::string_view scheme : {"http://", "https://"})
     if (url.starts_with(scheme)) return net::HostPort::parse(url.substr(scheme.size())).has_value();
@@ -50,7 +50,7 @@ class ClusterService final : public etcdserverpb::Cluster {
   }
 
  private:
-  // What only root may change, and only where it is.
+  // Checks that the caller is root and the member exists.
   Result<> find(std::uint64_t member) {
     if (auto allowed = engine_.require_root(); !allowed) return allowed;
     if (member != engine_.header().member_id()) return fail(errors::member_not_found());

@@ -16,8 +16,8 @@ struct HealthCheck {
   std::string_view failure = "";  // empty: passed
 };
 
-// Probes may ask for etcd's checks by name. Reads come out of memory and the member always leads, so the ones without a
-// condition pass whenever anybody answers.
+// Probes may request etcd's checks by name. Reads are served from memory and this member is always the leader, so the
+// unconditional checks pass whenever the server responds.
 std::vector<HealthCheck> checks_of(Engine& engine, std::string_view page) {
   std::vector<HealthCheck> checks = {{"log", engine.writable() ? "" : kLogBroken}, {"serializable_read"}};
   if (page == "/livez") return checks;
@@ -28,7 +28,7 @@ std::vector<HealthCheck> checks_of(Engine& engine, std::string_view page) {
   return checks;
 }
 
-// Whether a part of the query is just this.
+// Whether any query parameter equals `part` exactly.
 bool asks_for(const http::Request& request, std::string_view part) {
   return std::ranges::any_of(request.query() | std::views::split('&'),
                              [&](const auto& given) { return std::ranges::equal(given, part); });

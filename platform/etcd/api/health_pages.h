@@ -12,7 +12,7 @@
 
 namespace skerry::platform::etcd {
 
-/// The answer to a GET; nullopt for other paths.
+/// Handles a GET of a health page. Returns nullopt for other paths.
 std::optional<http::Response> health_page(Engine& engine, const http::Request& request);
 
 }  // namespace skerry::platform::etcd

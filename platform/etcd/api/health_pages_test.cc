@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What needs a disk that fails; the pages of a server that works are in server_test.cc.
+// Tests that need a failing disk. server_test.cc covers the pages of a healthy server.
 #include "platform/etcd/api/health_pages.h"
 
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@ std::string page_of(Engine& engine, const std::string& path) {
   return page ? fmt::format("{} {}", page->status, page->body.bytes()) : "none";
 }
 
-TEST(HealthPages, a_log_that_cannot_be_written_asks_for_a_restart) {
+TEST(HealthPages, unwritable_log_signals_need_for_restart) {
   disk::MemoryDisk disk;
   const auto outcome = run_engine(disk, "data", {}, [&](Engine& engine) -> Task<> {
     EXPECT_EQ(page_of(engine, "/livez"), "200 ok\n");
@@ -34,7 +34,7 @@ TEST(HealthPages, a_log_that_cannot_be_written_asks_for_a_restart) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(HealthPages, there_are_no_others) {
+TEST(HealthPages, ignores_other_paths) {
   disk::MemoryDisk disk;
   const auto outcome = run_engine(disk, "data", {}, [](Engine& engine) -> Task<> {
     for (const char* path : {"/", "/healthy", "/livez/", "/livez/unknown", "/readyz/log/more", "/version"})

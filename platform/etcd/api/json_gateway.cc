@@ -20,7 +20,7 @@ namespace {
 using google::protobuf::Message;
 using google::protobuf::MethodDescriptor;
 
-// As many bytes as the largest request has in base64, and what is around it.
+// The largest request in base64, plus overhead.
 constexpr std::size_t kMaxBodyBytes = std::size_t{4} << 20;
 constexpr std::size_t kMaxMessageBytes = std::size_t{1} << 31;
 
@@ -29,7 +29,7 @@ struct Route {
   std::string_view method;  // "package.Service.Method"
 };
 
-// As the annotations of etcd's rpc.proto have them.
+// Mirrors the annotations in etcd's rpc.proto.
 constexpr auto kRoutes = std::to_array<Route>({
     {"kv/range", "etcdserverpb.KV.Range"},
     {"kv/put", "etcdserverpb.KV.Put"},
@@ -99,7 +99,7 @@ google::protobuf::StringPiece piece(std::string_view text) { return {text.data()
 
 // ---- requests
 
-// The messages of a stream stand one after the other: cuts off the first. What is no object is left to the parser.
+// Splits off the first of a stream's concatenated messages. Non-object input is left to the parser.
 std::string_view take_object(std::string_view& text) {
   int depth = 0;
   bool in_string = false;
@@ -124,7 +124,7 @@ Result<std::string> frames_of(std::string_view text, const MethodDescriptor& met
   do {
     const std::string_view object = method.client_streaming() ? take_object(text) : std::exchange(text, {});
     const std::unique_ptr<Message> message = new_message(method.input_type());
-    // Nothing at all is an empty message, as with etcd.
+    // Empty input is an empty message, as in etcd.
     const auto parsed =
         google::protobuf::util::JsonStringToMessage(piece(object.empty() ? "{}" : object), message.get(), options);
     if (!parsed.ok()) return fail(Error::invalid_argument("{}", parsed.message().ToString()));
@@ -144,19 +144,19 @@ http::Request grpc_request(http::Request& request, const MethodDescriptor& metho
   for (const char* name : {"content-type", "content-length", "te"}) call.headers.remove(name);
   call.headers.add_validated("content-type", "application/grpc");
   call.headers.add_validated("te", "trailers");
-  // The token of Authenticate has another name here.
+  // The Authenticate token uses a different header here.
   if (const auto token = call.headers.get("authorization")) call.headers.add_validated("token", std::string(*token));
   call.body = http::Body(std::move(frames));
   return call;
 }
 
-// A page of another site can make a browser send a POST without asking anybody.
+// CSRF check: a cross-site page can make a browser send a POST without a preflight.
 bool is_from_another_site(const http::Request& request) {
   const auto origin = request.headers.get("origin");
   return origin && !origin->ends_with("://" + request.authority);
 }
 
-// ---- answers
+// ---- responses
 
 Result<std::string> json_of(std::string_view bytes, const MethodDescriptor& method) {
   google::protobuf::util::JsonPrintOptions options;
@@ -178,7 +178,7 @@ std::string quoted(std::string_view text) {
 }
 
 int status_of(const Error& error) {
-  // Here grpc-gateway differs from what the rest of the platform answers.
+  // grpc-gateway maps this code differently from the rest of the platform.
   return error.code() == Code::kFailedPrecondition ? 400 : http::status_of(error);
 }
 
@@ -194,7 +194,7 @@ Result<> outcome_of(const http::Headers& trailers) {
       200);
 }
 
-/// Where a streaming method writes to: its frames go on as lines.
+/// Sink for a streaming method; forwards each frame as a line.
 class JsonLines final : public http::internal::BodySink {
  public:
   JsonLines(http::BodyWriter out, const MethodDescriptor& method)

@@ -17,7 +17,7 @@ namespace skerry::platform::etcd {
 
 class JsonGateway {
  public:
-  /// `grpc` takes calls as HTTP/2 requests, and outlives what the gateway has answered.
+  /// `grpc` accepts calls as HTTP/2 requests and must outlive the gateway's responses.
   explicit JsonGateway(http::Handler grpc) : grpc_(std::move(grpc)) {}
 
   /// Whether the path belongs to the gateway.

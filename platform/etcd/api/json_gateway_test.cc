@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The expected texts are what etcd 3.4 and 3.5 answer to the same requests.
+// The expected strings are the responses of etcd 3.4 and 3.5 to the same requests.
 #include "platform/etcd/api/json_gateway.h"
 
 #include <gtest/gtest.h>
@@ -88,7 +88,7 @@ TEST_F(EtcdJson, errors_have_their_text_code_and_status) {
   });
 }
 
-TEST_F(EtcdJson, the_messages_of_a_stream_stand_one_after_the_other) {
+TEST_F(EtcdJson, stream_messages_are_concatenated) {
   run([](Server& server) -> Task<> {
     co_await post(server, "/v3/lease/grant", R"({"TTL":100,"ID":7})");
     const Answer kept = co_await post(server, "/v3/lease/keepalive", R"({"ID":7} {"ID":"8"})");
@@ -98,7 +98,7 @@ TEST_F(EtcdJson, the_messages_of_a_stream_stand_one_after_the_other) {
   });
 }
 
-TEST_F(EtcdJson, a_watch_goes_on_line_by_line) {
+TEST_F(EtcdJson, watch_streams_json_lines) {
   run([](Server& server) -> Task<> {
     http::Client client;
     http::Response watch = co_await send(client, server, "/v3/watch", R"({"create_request":{"key":"Zm9v"}})");
@@ -111,7 +111,7 @@ TEST_F(EtcdJson, a_watch_goes_on_line_by_line) {
   });
 }
 
-TEST_F(EtcdJson, a_snapshot_comes_in_pieces) {
+TEST_F(EtcdJson, snapshot_streams_in_chunks) {
   run([](Server& server) -> Task<> {
     const Answer snapshot = co_await post(server, "/v3/maintenance/snapshot", "{}");
     EXPECT_EQ(snapshot.status, 200);
@@ -119,7 +119,7 @@ TEST_F(EtcdJson, a_snapshot_comes_in_pieces) {
   });
 }
 
-TEST_F(EtcdJson, pages_of_other_sites_are_refused) {
+TEST_F(EtcdJson, rejects_cross_site_requests) {
   run([](Server& server) -> Task<> {
     const Answer foreign = co_await post(server, "/v3/kv/range", R"({"key":"Zm9v"})", "http://example.com");
     EXPECT_EQ(foreign.status, 403);

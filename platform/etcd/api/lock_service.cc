@@ -6,8 +6,8 @@
 namespace skerry::platform::etcd {
 namespace {
 
-// etcd makes the requests of a lock as its own client, and passes on the texts of their errors without the codes.
-// A server that stops is told apart, since its clients go on with another.
+// etcd issues lock requests as its own client and forwards their error messages without the codes. Shutdown errors are
+// the exception, since clients then fail over to another server.
 template <class T>
 Task<T> with_texts_alone(Task<T> task) {
   Result<T> outcome = co_await std::move(task).result();

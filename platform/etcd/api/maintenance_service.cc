@@ -11,7 +11,7 @@
 namespace skerry::platform::etcd {
 namespace {
 
-// What a snapshot is sent in, as etcd does, and how much of it is made at a time.
+// Snapshot bytes per message (as in etcd) and bytes generated per step.
 constexpr std::size_t kSnapshotBlobBytes = std::size_t{32} << 10;
 constexpr std::size_t kSnapshotStepBytes = std::size_t{1} << 20;
 
@@ -41,7 +41,7 @@ class MaintenanceService final : public etcdserverpb::Maintenance {
   }
   Task<etcdserverpb::DefragmentResponse> Defragment(etcdserverpb::DefragmentRequest) override {
     co_await engine_.require_root();
-    // Nothing to do: memory is given back by compaction, and the log by snapshots.
+    // No-op: compaction reclaims memory and snapshots reclaim log space.
     co_return etcdserverpb::DefragmentResponse();
   }
   Task<etcdserverpb::HashResponse> Hash(etcdserverpb::HashRequest) override {
@@ -66,14 +66,14 @@ class MaintenanceService final : public etcdserverpb::Maintenance {
   Task<etcdserverpb::DowngradeResponse> Downgrade(etcdserverpb::DowngradeRequest request) override {
     co_await engine_.require_root();
     if (request.action() == etcdserverpb::DowngradeRequest::CANCEL) {
-      // There never is one to cancel, which etcd tells nobody either.
+      // There is never a downgrade to cancel; etcd does not report that either.
       etcdserverpb::DowngradeResponse response;
       *response.mutable_header() = engine_.header();
       response.set_version(std::string(kEtcdClusterVersion));
       co_return std::move(response);
     }
     if (!is_version(request.version())) co_await errors::wrong_downgrade_version_format();
-    // There is one format of the data, and none to go back to.
+    // There is no older data format to downgrade to.
     co_return errors::invalid_downgrade_version();
   }
   Task<> Snapshot(etcdserverpb::SnapshotRequest, grpc::Sender<etcdserverpb::SnapshotResponse> responses) override {

@@ -14,12 +14,12 @@
 
 namespace skerry::platform::etcd {
 
-/// Keys and values in one piece; the last of them may go above it.
+/// Key and value bytes per piece. The last entry may exceed the limit.
 inline constexpr std::size_t kFullRangePieceBytes = std::size_t{1} << 20;
 
 class RangePieces {
  public:
-  /// Unimplemented for an order or a filter that needs the whole answer at once.
+  /// Returns Unimplemented if the sort order or a filter needs the full result.
   static Result<> check(const etcdserverpb::RangeRequest& request);
 
   /// Precondition: the request passed both checks.

@@ -33,7 +33,7 @@ class RangePiecesTest : public ::testing::Test {
   MvccStore store_;
 };
 
-TEST_F(RangePiecesTest, together_are_the_whole_answer) {
+TEST_F(RangePiecesTest, combine_into_the_full_response) {
   for (const std::string text :
        {"key: 'k' range_end: 'l'", "key: 'k' range_end: 'l' limit: 7", "key: 'k3'",
         "key: 'k' range_end: 'l' keys_only: true", "key: 'absent'", "key: 'k' range_end: 'l' count_only: true"}) {
@@ -45,7 +45,7 @@ TEST_F(RangePiecesTest, together_are_the_whole_answer) {
   }
 }
 
-TEST_F(RangePiecesTest, are_bounded_and_the_last_one_alone_has_the_header) {
+TEST_F(RangePiecesTest, are_bounded_and_only_the_last_has_the_header) {
   const std::vector<RangeResponse> pieces = pieces_of("key: 'k' range_end: 'l'");
   ASSERT_EQ(pieces.size(), 3U);
   for (const RangeResponse& piece : pieces) {
@@ -54,7 +54,7 @@ TEST_F(RangePiecesTest, are_bounded_and_the_last_one_alone_has_the_header) {
   }
 }
 
-TEST_F(RangePiecesTest, cannot_be_of_an_answer_in_another_order_or_with_filters) {
+TEST_F(RangePiecesTest, rejects_other_sort_orders_and_filters) {
   const auto check = [](const char* text) { return RangePieces::check(from_text<RangeRequest>(text)).has_value(); };
   EXPECT_TRUE(check("key: 'k' sort_order: ASCEND"));
   EXPECT_FALSE(check("key: 'k' sort_order: DESCEND"));

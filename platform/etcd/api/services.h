@@ -25,14 +25,14 @@
 
 namespace skerry::platform::etcd {
 
-/// What a member says of itself.
+/// The identity that a member advertises.
 struct MemberIdentity {
   std::string name;
-  /// Asked with every answer, on any worker: a server knows its port only when it listens.
+  /// Called for each response, on any worker, because the port is known only once the server listens.
   std::function<std::string()> client_url;
 };
 
-/// All services below. The engine outlives what they are added to.
+/// Creates all the services below. The engine must outlive the server they are added to.
 std::vector<grpc::ServiceDefinition> make_services(Engine& engine, MemberIdentity identity);
 
 std::shared_ptr<etcdserverpb::KV> make_kv_service(Engine& engine);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The services through generated clients, over the loopback. What is not gRPC is tested in server_test.cc.
+// Tests the services through generated clients over loopback. server_test.cc covers non-gRPC endpoints.
 #include "platform/etcd/api/services.h"
 
 #include <gtest/gtest.h>
@@ -43,7 +43,7 @@ class EtcdServices : public ::testing::Test {
   std::shared_ptr<grpc::Channel> channel_;
 };
 
-TEST_F(EtcdServices, are_found_under_the_names_of_the_field) {
+TEST_F(EtcdServices, use_the_standard_service_names) {
   run([&](Engine& engine) -> Task<> {
     std::vector<std::string> names;
     for (auto& service : make_services(engine, {})) names.push_back(service.full_name());
@@ -112,7 +112,7 @@ TEST_F(EtcdServices, keep_alives_are_answered_one_by_one_in_order) {
   });
 }
 
-TEST_F(EtcdServices, a_watch_stream_carries_many_watchers_and_outlives_the_clients_half) {
+TEST_F(EtcdServices, watch_stream_multiplexes_watchers_and_survives_half_close) {
   run([&](Engine& engine) -> Task<> {
     auto watch = client<etcdserverpb::Watch>();
     auto requests = grpc::make_pipe<WatchRequest>();
@@ -173,7 +173,7 @@ TEST_F(EtcdServices, maintenance_and_cluster_describe_one_member_that_leads) {
   });
 }
 
-TEST_F(EtcdServices, a_cluster_of_one_answers_what_would_change_it) {
+TEST_F(EtcdServices, single_member_cluster_responds_to_membership_changes) {
   run([&](Engine& engine) -> Task<> {
     using namespace etcdserverpb;
     auto cluster = client<Cluster>();

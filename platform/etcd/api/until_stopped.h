@@ -14,7 +14,7 @@
 
 namespace skerry::platform::etcd {
 
-/// Gives what the task gives; fails with Unavailable "server stopped" once Engine::end_streams was called.
+/// Returns the task's result, or Unavailable "server stopped" once Engine::end_streams has been called.
 template <class T>
 Task<T> until_stopped(Engine& engine, Task<T> task) {
   std::optional<Result<T>> outcome;

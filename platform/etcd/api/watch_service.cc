@@ -11,7 +11,7 @@ using WatchRequests = grpc::Receiver<etcdserverpb::WatchRequest>;
 using WatchResponses = grpc::Sender<etcdserverpb::WatchResponse>;
 
 Task<> send_outputs(Engine& engine, WatchSession& session, WatchResponses& responses) {
-  // The ids do not change, and the revision is each output's own.
+  // The IDs are constant; each output carries its own revision.
   const etcdserverpb::ResponseHeader ids = engine.header();
   while (true) {
     const WatchOutput output = co_await session.next();
@@ -56,7 +56,7 @@ class WatchService final : public etcdserverpb::Watch {
   Task<> serve(WatchRequests& requests, WatchResponses& responses) {
     auto session = engine_.watch();
     co_await with_scope([&](Scope& scope) -> Task<> {
-      // A client that has nothing more to ask goes on watching until it ends the call, as with etcd.
+      // As in etcd, a client that half-closes keeps watching until it ends the call.
       scope.go([&] { return take_requests(*session, requests); });
       co_await send_outputs(engine_, *session, responses);
     });

@@ -16,7 +16,7 @@ Result<> AccessCheck::check_range(Access access, const std::string& key, const s
   return auth_.check_keys(caller_, access, KeyRange::from_request(key, range_end));
 }
 
-// Nothing for a lease that is not there.
+// Succeeds if the lease does not exist.
 Result<> AccessCheck::check_keys_of(LeaseId lease, Access access) const {
   if (lease == kNoLease || auth_.check_root(caller_)) return {};
   for (const std::string& key : leases_.keys(lease))
@@ -47,7 +47,7 @@ Result<> AccessCheck::check(const RangeRequest& request) const {
 
 Result<> AccessCheck::check(const PutRequest& request) const {
   if (auto allowed = check_range(Access::kWrite, request.key(), ""); !allowed) return allowed;
-  // Whoever attaches a key to a lease may end it, and with it all its keys.
+  // A caller that attaches a key to a lease can revoke the lease, deleting all its keys.
   if (auto allowed = check_keys_of(request.lease(), Access::kWrite); !allowed) return allowed;
   if (request.prev_kv()) return check_range(Access::kRead, request.key(), "");
   return {};
@@ -67,7 +67,7 @@ Result<> AccessCheck::check(const TxnRequest& request) const {
 }
 
 Result<> AccessCheck::check(const WatchCreateRequest& request) const {
-  // To watch an empty key is to watch from the first one on.
+  // An empty key watches from the smallest key.
   const bool from_first = request.key().empty();
   return check_range(Access::kRead, from_first ? std::string(1, '\0') : request.key(), request.range_end());
 }

@@ -29,14 +29,14 @@ class AccessCheck {
   Result<> check(const etcdserverpb::DeleteRangeRequest& request) const;
   Result<> check(const etcdserverpb::TxnRequest& request) const;
   Result<> check(const etcdserverpb::WatchCreateRequest& request) const;
-  /// Whatever the entry's command is.
+  /// Checks an entry with any command type.
   Result<> check(const storage::Entry& entry) const;
 
   /// Renewing or revoking a lease, which keeps or deletes its keys.
   Result<> check_lease_change(LeaseId lease) const;
-  /// Looking at a lease, and at its keys where `with_keys` is set.
+  /// Reading a lease, and its keys if `with_keys` is set.
   Result<> check_lease_look(LeaseId lease, bool with_keys) const;
-  /// Looking at which leases there are.
+  /// Listing leases.
   Result<> check_lease_list(const std::vector<LeaseId>& leases) const;
 
  private:

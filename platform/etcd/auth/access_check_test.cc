@@ -13,8 +13,8 @@ using etcdserverpb::PutRequest;
 using etcdserverpb::TxnRequest;
 using etcdserverpb::WatchCreateRequest;
 
-// Alice may read what begins with r, write what begins with w, and both with b. Leases: 1 has the key "w", 2 the key
-// "r".
+// Alice has read access to prefix r, write access to prefix w, and both to prefix b. Lease 1 has the key "w", lease 2
+// the key "r".
 class EtcdAccessCheck : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -43,7 +43,7 @@ class EtcdAccessCheck : public ::testing::Test {
   LeaseTable leases_;
 };
 
-TEST_F(EtcdAccessCheck, what_comes_back_must_be_readable) {
+TEST_F(EtcdAccessCheck, returned_keys_require_read_access) {
   EXPECT_TRUE(may<PutRequest>("key: 'w'"));
   EXPECT_FALSE(may<PutRequest>("key: 'w' prev_kv: true"));
   EXPECT_TRUE(may<PutRequest>("key: 'b' prev_kv: true"));
@@ -51,7 +51,7 @@ TEST_F(EtcdAccessCheck, what_comes_back_must_be_readable) {
   EXPECT_FALSE(may<DeleteRangeRequest>("key: 'w' range_end: 'x' prev_kv: true"));
 }
 
-TEST_F(EtcdAccessCheck, a_lease_can_be_used_by_who_may_write_all_its_keys) {
+TEST_F(EtcdAccessCheck, lease_requires_write_access_to_all_its_keys) {
   EXPECT_TRUE(may<PutRequest>("key: 'w1' lease: 1"));
   EXPECT_FALSE(may<PutRequest>("key: 'w1' lease: 2"));
   EXPECT_TRUE(may<PutRequest>("key: 'w1' lease: 2", "root"));
@@ -60,7 +60,7 @@ TEST_F(EtcdAccessCheck, a_lease_can_be_used_by_who_may_write_all_its_keys) {
   EXPECT_TRUE(may<storage::Entry>("lease_revoke { ID: 3 }"));
 }
 
-TEST_F(EtcdAccessCheck, looks_at_both_branches_and_into_nested_transactions) {
+TEST_F(EtcdAccessCheck, checks_both_branches_and_nested_transactions) {
   EXPECT_TRUE(may<TxnRequest>("compare { key: 'r' } success { request_put { key: 'w' } }"));
   EXPECT_FALSE(may<TxnRequest>("compare { key: 'w' } success { request_put { key: 'w' } }"));
   EXPECT_FALSE(may<TxnRequest>("success { request_range { key: 'r' } } failure { request_range { key: 'x' } }"));
@@ -70,14 +70,14 @@ TEST_F(EtcdAccessCheck, looks_at_both_branches_and_into_nested_transactions) {
   EXPECT_TRUE(may<TxnRequest>("success { request_txn { compare { key: 'b' } } }"));
 }
 
-TEST_F(EtcdAccessCheck, an_empty_key_is_the_first_one_to_watch) {
+TEST_F(EtcdAccessCheck, empty_watch_key_means_smallest_key) {
   EXPECT_TRUE(may<WatchCreateRequest>("key: 'r' range_end: 's'"));
   EXPECT_FALSE(may<WatchCreateRequest>("key: 'w'"));
   EXPECT_FALSE(may<WatchCreateRequest>("range_end: '\\0'"));
   EXPECT_TRUE(may<WatchCreateRequest>("range_end: '\\0'", "root"));
 }
 
-TEST_F(EtcdAccessCheck, the_rest_is_for_root) {
+TEST_F(EtcdAccessCheck, other_commands_require_root) {
   for (const std::string entry :
        {"compaction { revision: 1 }", "alarm { action: DEACTIVATE }", "auth { disable {} }"}) {
     EXPECT_FALSE(may<storage::Entry>(entry)) << entry;

@@ -32,7 +32,7 @@ bool is_valid_range(const Permission& permission) {
   return !permission.key().empty() && !KeyRange::from_request(permission.key(), permission.range_end()).empty();
 }
 
-// The hash that a request brings along, which travels as base64.
+// Decodes the request's base64 password hash.
 Result<std::string> hash_of(const auto& request) {
   auto hash = base64_decode(request.hashedpassword());
   if (!hash) return fail(errors::user_without_password());
@@ -45,7 +45,7 @@ bool has_role(const AuthUser& user, const std::string& role) {
   return std::find(user.roles().begin(), user.roles().end(), role) != user.roles().end();
 }
 
-// ---- what a caller may do
+// ---- authorization
 
 Result<> AuthStore::check_named(const storage::Caller& caller) const {
   if (enabled_ && caller.user().empty()) return fail(errors::user_name_empty());
@@ -115,7 +115,7 @@ Result<> AuthStore::dispatch(const AuthCommand& command) {
   return fail(Error::unimplemented("unknown auth command in the log: it was written by a newer version"));
 }
 
-// Changes a record in its place; the count of bytes stays right.
+// Modifies a record in place and updates the byte count.
 template <class Record, class Change>
 void AuthStore::edit(Record& record, Change change) {
   bytes_ -= record.ByteSizeLong();
@@ -181,7 +181,7 @@ Result<> AuthStore::change_password(const etcdserverpb::AuthUserChangePasswordRe
 Result<> AuthStore::grant_role(const std::string& name, const std::string& role) {
   const auto user = users_.find(name);
   if (user == users_.end()) return fail(errors::user_not_found());
-  // The role root has its meaning before anybody adds it.
+  // The root role is valid even before it is created.
   if (role != kRootName && !roles_.contains(role)) return fail(errors::role_not_found());
   if (has_role(user->second.record, role)) return {};
   edit(user->second.record, [&](AuthUser& record) {
@@ -275,7 +275,7 @@ void AuthStore::merge_permissions(User& user) const {
   user.writable = {};
   for (const std::string& name : user.record.roles()) {
     const auto role = roles_.find(name);
-    if (role == roles_.end()) continue;  // root need not be there
+    if (role == roles_.end()) continue;  // the root role need not exist
     for (const Permission& permission : role->second.permissions()) {
       const KeyRange range = KeyRange::from_request(permission.key(), permission.range_end());
       if (permission.permtype() != Permission::WRITE) user.readable.add(range);
@@ -289,7 +289,7 @@ void AuthStore::merge_permissions_of(const std::string& role) {
     if (has_role(user.record, role)) merge_permissions(user);
 }
 
-// ---- looking and restoring
+// ---- lookup and restore
 
 const AuthUser* AuthStore::find_user(const std::string& name) const {
   const auto user = users_.find(name);

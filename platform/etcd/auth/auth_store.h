@@ -23,7 +23,7 @@ namespace skerry::platform::etcd {
 
 /// The user and the role that may do everything. Authentication cannot be enabled without them.
 inline constexpr const char* kRootName = "root";
-/// All users and roles together; what would make them more is refused. A snapshot has them in one chunk.
+/// Size limit for all users and roles; changes that exceed it are rejected. Snapshots store them in one chunk.
 inline constexpr std::size_t kMaxAuthBytes = std::size_t{8} << 20;
 
 bool has_role(const storage::AuthUser& user, const std::string& role);
@@ -41,30 +41,30 @@ class AuthStore {
 
   bool enabled() const { return enabled_; }
   std::uint64_t revision() const { return revision_; }
-  /// Null when there is none of that name. Valid until the next command.
+  /// Returns null if not found. Valid until the next command.
   const storage::AuthUser* find_user(const std::string& name) const;
   const storage::AuthRole* find_role(const std::string& name) const;
-  /// Everything, in order of the names.
+  /// The full state, sorted by name.
   storage::AuthState state() const;
-  /// What a snapshot held. Precondition: fresh.
+  /// Restores from a snapshot. Precondition: the store is fresh.
   void restore(const storage::AuthState& state);
 
-  // What a caller may do. Everything, while authentication is off.
+  // Authorization checks. All pass while authentication is disabled.
 
-  /// Anybody with a name. InvalidArgument without one.
+  /// Requires a named caller. Returns InvalidArgument for an anonymous one.
   Result<> check_named(const storage::Caller& caller) const;
-  /// Who has the role root. Else InvalidArgument without a name, FailedPrecondition for an unknown one, or
-  /// PermissionDenied.
+  /// Requires the root role. Errors: InvalidArgument for an anonymous caller, FailedPrecondition for an unknown user,
+  /// otherwise PermissionDenied.
   Result<> check_root(const storage::Caller& caller) const;
-  /// Who has a role that gives this access to every key of the range. Else InvalidArgument without a name and for one
-  /// from an older revision, or PermissionDenied.
+  /// Requires a role that grants this access to every key in the range. Errors: InvalidArgument for an anonymous caller
+  /// or a stale auth revision, otherwise PermissionDenied.
   Result<> check_keys(const storage::Caller& caller, Access access, const KeyRange& range) const;
 
  private:
   struct User {
     storage::AuthUser record;
     bool is_root = false;
-    // Of all roles together.
+    // The union over all of the user's roles.
     KeySet readable;
     KeySet writable;
   };

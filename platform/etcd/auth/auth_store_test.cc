@@ -47,12 +47,12 @@ class EtcdAuthStore : public ::testing::Test {
   AuthStore auth_;
 };
 
-TEST_F(EtcdAuthStore, lets_everybody_do_everything_while_it_is_off) {
+TEST_F(EtcdAuthStore, allows_everything_while_disabled) {
   EXPECT_TRUE(may("", Access::kWrite, "a"));
   EXPECT_TRUE(auth_.check_root({}));
 }
 
-TEST_F(EtcdAuthStore, is_enabled_only_with_a_root_who_has_the_role) {
+TEST_F(EtcdAuthStore, enabling_requires_root_user_with_root_role) {
   EXPECT_EQ(refusal("enable {}"), "etcdserver: root user does not exist");
   must("user_add { name: 'root' }");
   EXPECT_EQ(refusal("enable {}"), "etcdserver: root user does not have root role");
@@ -61,7 +61,7 @@ TEST_F(EtcdAuthStore, is_enabled_only_with_a_root_who_has_the_role) {
   EXPECT_TRUE(auth_.enabled());
 }
 
-TEST_F(EtcdAuthStore, gives_what_the_roles_give) {
+TEST_F(EtcdAuthStore, grants_role_permissions) {
   enable();
   EXPECT_TRUE(may("alice", Access::kRead, "a", "d"));
   EXPECT_FALSE(may("alice", Access::kRead, "a", "e"));
@@ -71,7 +71,7 @@ TEST_F(EtcdAuthStore, gives_what_the_roles_give) {
   EXPECT_TRUE(may("root", Access::kWrite, "anything"));
 }
 
-TEST_F(EtcdAuthStore, permissions_go_with_the_role_and_with_the_grant) {
+TEST_F(EtcdAuthStore, permissions_are_removed_with_role_or_grant) {
   enable();
   must("role_revoke_permission { role: 'reader' key: 'a' range_end: 'd' }");
   EXPECT_FALSE(may("alice", Access::kRead, "a"));
@@ -81,7 +81,7 @@ TEST_F(EtcdAuthStore, permissions_go_with_the_role_and_with_the_grant) {
   EXPECT_EQ(auth_.find_user("alice")->roles_size(), 0);
 }
 
-TEST_F(EtcdAuthStore, tells_who_has_no_name_from_who_may_not) {
+TEST_F(EtcdAuthStore, distinguishes_anonymous_from_unauthorized) {
   enable();
   const KeyRange range = KeyRange::from_request("x", "");
   EXPECT_EQ(auth_.check_keys({}, Access::kRead, range).error().message(), "etcdserver: user name is empty");
@@ -93,7 +93,7 @@ TEST_F(EtcdAuthStore, tells_who_has_no_name_from_who_may_not) {
   EXPECT_TRUE(auth_.check_named(caller("nobody")));
 }
 
-TEST_F(EtcdAuthStore, a_caller_from_before_a_change_is_refused) {
+TEST_F(EtcdAuthStore, rejects_stale_auth_revision) {
   enable();
   const storage::Caller before = caller("alice");
   must("role_add { name: 'another' }");
@@ -101,7 +101,7 @@ TEST_F(EtcdAuthStore, a_caller_from_before_a_change_is_refused) {
             "etcdserver: revision of auth store is old");
 }
 
-TEST_F(EtcdAuthStore, refuses_with_the_words_of_the_field) {
+TEST_F(EtcdAuthStore, uses_etcd_error_messages) {
   enable();
   EXPECT_EQ(refusal("user_add { name: '' }"), "etcdserver: user name is empty");
   EXPECT_EQ(refusal("user_add { name: 'alice' }"), "etcdserver: user name already exists");
@@ -126,7 +126,7 @@ TEST_F(EtcdAuthStore, refuses_with_the_words_of_the_field) {
             "etcdserver: permission is not granted to the role");
 }
 
-TEST_F(EtcdAuthStore, what_is_there_already_changes_nothing) {
+TEST_F(EtcdAuthStore, redundant_changes_are_no_ops) {
   enable();
   const std::uint64_t revision = auth_.revision();
   must("enable {}");
@@ -138,7 +138,7 @@ TEST_F(EtcdAuthStore, what_is_there_already_changes_nothing) {
   EXPECT_EQ(auth_.revision(), revision + 1);
 }
 
-TEST_F(EtcdAuthStore, comes_back_from_its_state) {
+TEST_F(EtcdAuthStore, restores_from_its_state) {
   enable();
   AuthStore copy;
   copy.restore(auth_.state());
@@ -147,7 +147,7 @@ TEST_F(EtcdAuthStore, comes_back_from_its_state) {
   EXPECT_TRUE(copy.check_root(caller("root")));
 }
 
-TEST_F(EtcdAuthStore, takes_no_more_than_a_snapshot_can_hold) {
+TEST_F(EtcdAuthStore, limits_size_to_fit_a_snapshot) {
   storage::AuthCommand command;
   Result<> applied;
   for (int i = 0; applied; ++i) {
@@ -156,7 +156,7 @@ TEST_F(EtcdAuthStore, takes_no_more_than_a_snapshot_can_hold) {
   }
   EXPECT_EQ(applied.error().code(), Code::kResourceExhausted);
   EXPECT_LE(auth_.state().ByteSizeLong(), kMaxAuthBytes + 1000);
-  // Room comes back with what is deleted.
+  // Deleting frees space.
   command.mutable_role_delete()->set_role(auth_.state().roles(0).name());
   EXPECT_TRUE(auth_.apply(command));
   must("role_add { name: 'small' }");

@@ -8,13 +8,13 @@
 
 namespace skerry::platform::etcd {
 
-/// Both empty for a client that shows nothing. Valid as long as the call.
+/// Both empty if the client presents no credentials. Valid for the duration of the call.
 struct Credentials {
   std::string_view token;
   std::string_view certificate_name;
 };
 
-/// Empty where the running task serves no call.
+/// Empty if the current task is not serving a call.
 Credentials credentials_of_call();
 
 }  // namespace skerry::platform::etcd

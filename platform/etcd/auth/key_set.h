@@ -22,11 +22,11 @@ class KeySet {
   void add(const KeyRange& range);
   /// True when every key of the range is in the set. O(log n).
   bool covers(const KeyRange& range) const;
-  /// The ranges that are left after merging.
+  /// The number of ranges after merging.
   std::size_t size() const { return ends_.size(); }
 
  private:
-  // The first key after an interval, or, above every key, that there is none.
+  // An interval's exclusive end. An unbounded end sorts after every key.
   struct End {
     bool unbounded = false;
     std::string key;
@@ -34,7 +34,7 @@ class KeySet {
   };
   static End end_of(const KeyRange& range);
 
-  // Intervals by their first key. Between one's end and the next one's begin there is always a key that is in neither.
+  // Intervals by first key. Consecutive intervals are always separated by at least one key.
   std::map<std::string, End, std::less<>> ends_;
 };
 

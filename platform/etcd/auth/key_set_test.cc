@@ -11,13 +11,13 @@ namespace {
 
 const std::string kNoEnd(1, '\0');
 
-TEST(KeySet, an_empty_one_covers_nothing) {
+TEST(KeySet, empty_set_covers_nothing) {
   const KeySet keys;
   EXPECT_FALSE(keys.covers(KeyRange::from_request("a", "")));
   EXPECT_FALSE(keys.covers(KeyRange::all()));
 }
 
-TEST(KeySet, a_single_key_covers_itself_alone) {
+TEST(KeySet, single_key_covers_only_itself) {
   KeySet keys;
   keys.add(KeyRange::from_request("a", ""));
   EXPECT_TRUE(keys.covers(KeyRange::from_request("a", "")));
@@ -26,7 +26,7 @@ TEST(KeySet, a_single_key_covers_itself_alone) {
   EXPECT_FALSE(keys.covers(KeyRange::from_request("a", "b")));
 }
 
-TEST(KeySet, ranges_that_touch_cover_what_spans_them) {
+TEST(KeySet, adjacent_ranges_cover_their_union) {
   KeySet keys;
   keys.add(KeyRange::from_request("a", "c"));
   keys.add(KeyRange::from_request("e", "g"));
@@ -37,7 +37,7 @@ TEST(KeySet, ranges_that_touch_cover_what_spans_them) {
   EXPECT_FALSE(keys.covers(KeyRange::from_request("a", "h")));
 }
 
-TEST(KeySet, an_open_end_needs_an_open_end) {
+TEST(KeySet, only_unbounded_range_covers_unbounded_range) {
   KeySet keys;
   keys.add(KeyRange::from_request("m", kNoEnd));
   EXPECT_TRUE(keys.covers(KeyRange::from_request("m", kNoEnd)));
@@ -50,7 +50,7 @@ TEST(KeySet, an_open_end_needs_an_open_end) {
   EXPECT_TRUE(keys.covers(KeyRange::all()));
 }
 
-// Every key of one or two letters out of "abcd": enough for all ways in which ranges can lie.
+// All one- and two-letter keys over "abcd": enough for every arrangement of ranges.
 std::vector<std::string> small_keys() {
   std::vector<std::string> keys;
   for (const char first : std::string("abcd")) {
@@ -60,7 +60,7 @@ std::vector<std::string> small_keys() {
   return keys;
 }
 
-TEST(KeySet, answers_like_looking_at_every_key) {
+TEST(KeySet, matches_brute_force) {
   const std::vector<std::string> keys = small_keys();
   for (std::uint32_t seed = 1; seed <= 300; ++seed) {
     SCOPED_TRACE(seed);

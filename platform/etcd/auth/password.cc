@@ -18,11 +18,11 @@ bool fits_bcrypt(const std::string& password) {
   return password.size() <= kMaxPasswordBytes && !password.contains('\0');
 }
 
-// Empty when the setting is none. `crypt_data` is too large for a stack of unknown size.
+// Returns empty if the setting is invalid. `crypt_data` is too large for a stack of unknown size.
 std::string crypt(const std::string& password, const std::string& setting) {
   auto data = std::make_unique<crypt_data>();
   const char* hash = crypt_r(password.c_str(), setting.c_str(), data.get());
-  // A hash that begins with '*' says that the setting was refused.
+  // A leading '*' means that the setting was rejected.
   std::string text = hash != nullptr && *hash != '*' ? hash : "";
   explicit_bzero(data.get(), sizeof(crypt_data));
   return text;
@@ -36,7 +36,7 @@ Result<std::string> hash_password(const std::string& password, int cost) {
         Error::invalid_argument("invalid password: it must have at most {} bytes and no NUL byte", kMaxPasswordBytes));
   }
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> setting{};
-  // Without given bytes the salt comes from the system.
+  // With no random bytes supplied, the salt comes from the OS.
   if (crypt_gensalt_rn("$2b$", static_cast<unsigned long>(std::clamp(cost, kMinBcryptCost, kMaxBcryptCost)), nullptr, 0,
                        setting.data(), setting.size()) == nullptr) {
     return fail(system_error(errno, "cannot generate a password salt"));

@@ -16,13 +16,13 @@ namespace skerry::platform::etcd {
 /// etcd's bounds for the cost. Each step doubles the work.
 inline constexpr int kMinBcryptCost = 4;
 inline constexpr int kMaxBcryptCost = 31;
-/// What bcrypt takes.
+/// bcrypt's input limit.
 inline constexpr std::size_t kMaxPasswordBytes = 72;
 
-/// A hash with a new salt. INVALID_ARGUMENT for a password that is longer than bcrypt takes or has a zero byte in it.
+/// Hashes with a new salt. Returns INVALID_ARGUMENT if the password is too long for bcrypt or contains a NUL.
 Result<std::string> hash_password(const std::string& password, int cost);
 
-/// True when the hash was made of this password. False for what is no hash.
+/// Returns true if the password matches the hash. False for an invalid hash.
 bool is_password_of(const std::string& hash, const std::string& password);
 
 }  // namespace skerry::platform::etcd

@@ -6,7 +6,7 @@
 namespace skerry::platform::etcd {
 namespace {
 
-TEST(EtcdPassword, fits_its_own_hash_alone) {
+TEST(EtcdPassword, matches_only_its_own_hash) {
   const auto hash = hash_password("secret", kMinBcryptCost);
   ASSERT_TRUE(hash) << hash.error().to_string();
   EXPECT_TRUE(hash->starts_with("$2b$04$")) << *hash;
@@ -15,7 +15,7 @@ TEST(EtcdPassword, fits_its_own_hash_alone) {
   EXPECT_FALSE(is_password_of(*hash, ""));
 }
 
-TEST(EtcdPassword, has_another_salt_each_time) {
+TEST(EtcdPassword, uses_a_fresh_salt_each_time) {
   EXPECT_NE(hash_password("secret", kMinBcryptCost).value(), hash_password("secret", kMinBcryptCost).value());
 }
 
@@ -24,13 +24,13 @@ TEST(EtcdPassword, hashes_of_other_implementations_are_understood) {
   EXPECT_TRUE(is_password_of("$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW", "U*U"));
 }
 
-TEST(EtcdPassword, nothing_fits_what_is_no_hash) {
+TEST(EtcdPassword, invalid_hash_never_matches) {
   EXPECT_FALSE(is_password_of("", ""));
   EXPECT_FALSE(is_password_of("secret", "secret"));
   EXPECT_FALSE(is_password_of("*0", "secret"));
 }
 
-TEST(EtcdPassword, what_bcrypt_would_cut_off_is_refused) {
+TEST(EtcdPassword, rejects_passwords_bcrypt_would_truncate) {
   const std::string longest(kMaxPasswordBytes, 'x');
   const std::string hash = hash_password(longest, kMinBcryptCost).value();
   EXPECT_TRUE(is_password_of(hash, longest));

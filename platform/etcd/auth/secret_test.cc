@@ -8,7 +8,7 @@
 namespace skerry::platform::etcd {
 namespace {
 
-TEST(Secret, is_the_same_when_every_byte_is) {
+TEST(Secret, equal_when_all_bytes_match) {
   const std::string_view secret("to\0ken", 6);
   EXPECT_TRUE(is_same_secret(secret, secret));
   EXPECT_TRUE(is_same_secret("", ""));

@@ -20,7 +20,7 @@
 
 namespace skerry::platform::etcd {
 
-/// One more, and the token that has not been used for longest is dropped.
+/// Beyond this limit, the least recently used token is evicted.
 inline constexpr std::size_t kMaxTokens = 100'000;
 
 class TokenTable {
@@ -33,7 +33,7 @@ class TokenTable {
 
   /// Precondition: the token is a new one.
   void add(std::string token, std::string user, Time now);
-  /// The token's user, or null for one that is not there or whose time is over. Valid until the table changes.
+  /// Returns the token's user, or null if the token is unknown or expired. Valid until the table changes.
   const std::string* find(std::string_view token, Time now);
   /// Drops all tokens of the user.
   void drop_user(std::string_view user);
@@ -51,8 +51,8 @@ class TokenTable {
 
   const std::chrono::seconds time_to_live_;
   const std::size_t max_tokens_;
-  Entries entries_;  // in order of their ends, since all live equally long
-  // By the text in the entry.
+  Entries entries_;  // in expiry order, since all have the same TTL
+  // Keys point into the entries.
   std::unordered_map<std::string_view, Entries::iterator, std::hash<std::string_view>, SameSecret> by_token_;
 };
 

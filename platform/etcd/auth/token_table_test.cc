@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 
 constexpr TokenTable::Time kStart{1h};
 
-TEST(TokenTable, a_token_stands_for_its_user_until_it_was_not_used_for_its_time) {
+TEST(TokenTable, token_identifies_user_until_idle_timeout) {
   TokenTable tokens(10s);
   tokens.add("t", "alice", kStart);
   ASSERT_NE(tokens.find("t", kStart + 9s), nullptr);
@@ -33,7 +33,7 @@ TEST(TokenTable, drops_the_tokens_of_one_user) {
   EXPECT_EQ(tokens.find("2", kStart), nullptr);
 }
 
-TEST(TokenTable, a_full_one_forgets_what_was_not_used_for_longest) {
+TEST(TokenTable, evicts_least_recently_used_when_full) {
   TokenTable tokens(10s, 2);
   tokens.add("1", "alice", kStart);
   tokens.add("2", "alice", kStart);
@@ -44,7 +44,7 @@ TEST(TokenTable, a_full_one_forgets_what_was_not_used_for_longest) {
   EXPECT_NE(tokens.find("3", kStart + 1s), nullptr);
 }
 
-TEST(TokenTable, old_tokens_make_room_when_others_come) {
+TEST(TokenTable, adding_tokens_purges_old_ones) {
   TokenTable tokens(10s);
   for (int i = 0; i < 5; ++i) tokens.add(std::to_string(i), "alice", kStart);
   tokens.add("new", "alice", kStart + 10s);

@@ -23,7 +23,7 @@
 
 namespace skerry::platform::etcd {
 
-/// Of the files that are written. Those read say theirs.
+/// Page size for writing. Files being read specify their own.
 inline constexpr std::size_t kBoltPageBytes = 4096;
 
 struct BoltBucket {
@@ -31,14 +31,14 @@ struct BoltBucket {
 
   std::string name;
   std::size_t size = 0;
-  /// The entry at an index below `size`, in the order of the keys. Gives the same every time.
+  /// Returns the entry at an index below `size`, in key order. Must be deterministic.
   std::function<Entry(std::size_t index)> entry;
 };
 
-/// The tree pages of buckets, one after the other.
+/// Generates the buckets' tree pages sequentially.
 class BoltPages {
  public:
-  /// What a tree's inner page knows of a page below.
+  /// A branch page's reference to a child page.
   struct Child {
     std::string first_key;
     std::uint64_t page;
@@ -61,15 +61,15 @@ class BoltPages {
   const std::vector<BoltBucket>& buckets_;
   std::uint64_t next_page_;
   std::vector<std::uint64_t> roots_;
-  std::size_t next_entry_ = 0;  // of the bucket at hand
-  std::vector<Child> level_;    // its pages that have no page above them yet
-  BoltBucket::Entry pending_;   // taken, but for the next page
+  std::size_t next_entry_ = 0;  // in the current bucket
+  std::vector<Child> level_;    // its pages that have no parent yet
+  BoltBucket::Entry pending_;   // already fetched; belongs to the next page
   bool has_pending_ = false;
 };
 
 class BoltWriter {
  public:
-  /// `buckets` in the order of their names. Goes through all entries once, to learn where each page will be.
+  /// `buckets` must be sorted by name. Makes one pass over all entries to compute the page layout.
   explicit BoltWriter(std::vector<BoltBucket> buckets);
   BoltWriter(const BoltWriter&) = delete;
   BoltWriter& operator=(const BoltWriter&) = delete;
@@ -89,11 +89,11 @@ class BoltReader {
  public:
   using Visit = std::function<Result<>(std::string_view key, std::string_view value)>;
 
-  /// The bytes outlive the reader. DataLoss when they are not a whole file of this format.
+  /// `file` must outlive the reader. Returns DataLoss if it is not a complete bbolt file.
   static Result<BoltReader> open(std::string_view file);
 
-  /// Calls `visit` with each entry of the bucket in the order of the keys; not at all when there is no such bucket.
-  /// Errors: DataLoss for damaged pages, and what `visit` fails with.
+  /// Calls `visit` for each entry of the bucket in key order; no-op if the bucket does not exist. Errors: DataLoss for
+  /// corrupt pages, and any error from `visit`.
   Result<> visit(std::string_view bucket, const Visit& visit) const;
 
  private:

@@ -45,7 +45,7 @@ Entries numbered(int count, std::size_t value_bytes) {
   return entries;
 }
 
-TEST(BoltFile, gives_back_the_entries_of_each_bucket) {
+TEST(BoltFile, bucket_entries_round_trip) {
   const Entries small = {{"a", "1"}, {"b", ""}};
   const Entries many = numbered(50'000, 30);  // three levels of pages
   const std::string file = write({bucket_of("empty", {}), bucket_of("many", many), bucket_of("small", small)});
@@ -56,20 +56,20 @@ TEST(BoltFile, gives_back_the_entries_of_each_bucket) {
   EXPECT_EQ(read(file, "absent"), Entries());
 }
 
-TEST(BoltFile, has_room_for_entries_larger_than_a_page) {
+TEST(BoltFile, supports_entries_larger_than_a_page) {
   Entries entries = numbered(3, 10);
   entries[1].second.assign(100'000, 'x');
   entries[2].first.assign(5'000, 'k');
   EXPECT_EQ(read(write({bucket_of("b", entries)}), "b"), entries);
 }
 
-TEST(BoltFile, ends_also_where_the_keys_are_as_long_as_pages) {
+TEST(BoltFile, terminates_with_page_sized_keys) {
   Entries entries;
   for (int i = 0; i < 20; ++i) entries.emplace_back(fmt::format("{:05000}", i), "");
   EXPECT_EQ(read(write({bucket_of("b", entries)}), "b"), entries);
 }
 
-TEST(BoltFile, is_read_by_its_second_meta_when_the_first_is_damaged) {
+TEST(BoltFile, falls_back_to_second_meta_when_first_is_corrupt) {
   std::string file = write({bucket_of("b", numbered(3, 3))});
   file[20] ^= 1;
   EXPECT_EQ(read(file, "b"), numbered(3, 3));
@@ -77,12 +77,12 @@ TEST(BoltFile, is_read_by_its_second_meta_when_the_first_is_damaged) {
   EXPECT_EQ(read(file, "b").error().code(), Code::kDataLoss);
 }
 
-TEST(BoltFile, what_is_no_database_is_refused) {
+TEST(BoltFile, rejects_non_database_files) {
   for (const std::string& file : {std::string(), std::string("text"), std::string(100'000, '\0')})
     EXPECT_EQ(BoltReader::open(file).error().code(), Code::kDataLoss);
 }
 
-TEST(BoltFile, damage_gives_an_error_or_other_entries_and_always_an_end) {
+TEST(BoltFile, reading_corrupt_file_always_terminates) {
   const std::string whole = write({bucket_of("a", numbered(600, 20)), bucket_of("b", numbered(9, 2000))});
   std::mt19937 random(1);
   int refused = 0;

@@ -70,7 +70,7 @@ Entries auth_entries(const storage::AuthState& auth) {
   return {{"authEnabled", std::string(1, auth.enabled() ? '\1' : '\0')}, {"authRevision", big_endian(auth.revision())}};
 }
 
-// Users or roles, which come in order of their names.
+// Users or roles, already sorted by name.
 Entries named_entries(const auto& records) {
   Entries entries;
   for (const auto& record : records) entries.emplace_back(record.name(), record.SerializeAsString());

@@ -24,7 +24,7 @@ class DatabaseExport {
  public:
   DatabaseExport();
   void add(SnapshotStep step);
-  /// The buckets of etcd's database, in order. Who the members are is not in them: a restore gives new ones.
+  /// The buckets of etcd's database, in order. Membership is omitted because a restore assigns new members.
   std::vector<BoltBucket> buckets() &&;
 
  private:
@@ -32,8 +32,8 @@ class DatabaseExport {
   std::shared_ptr<Contents> contents_;
 };
 
-/// Fills an empty machine from a database of etcd 3. Errors: DataLoss for one that is damaged or holds what no store
-/// can.
+/// Loads an etcd 3 database into an empty machine. Returns DataLoss if it is corrupt or its contents are
+/// inconsistent.
 Result<> import_database(const BoltReader& database, StateMachine& machine, StateMachine::Time now);
 
 }  // namespace skerry::platform::etcd

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// etcd's own programs take these files in tests/conformance/etcd; here the state comes back.
+// Round-trip tests. tests/conformance/etcd checks that etcd's own tools accept these files.
 #include "platform/etcd/backup/database_file.h"
 
 #include <gtest/gtest.h>
@@ -42,7 +42,7 @@ void fill(StateMachine& machine, std::uint32_t seed) {
   }
 }
 
-TEST(DatabaseFile, random_states_come_back_with_history_leases_and_alarms) {
+TEST(DatabaseFile, random_states_round_trip_with_history_leases_and_alarms) {
   for (std::uint32_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE(seed);
     StateMachine machine;
@@ -54,7 +54,7 @@ TEST(DatabaseFile, random_states_come_back_with_history_leases_and_alarms) {
   }
 }
 
-TEST(DatabaseFile, what_no_store_can_hold_is_refused) {
+TEST(DatabaseFile, rejects_inconsistent_contents) {
   const auto bucket = [](std::string name, const BoltBucket::Entry& entry) {
     BoltWriter writer({{.name = std::move(name), .size = 1, .entry = [entry](std::size_t) { return entry; }}});
     std::string file;
@@ -87,7 +87,7 @@ class RestoreDatabase : public ::testing::Test {
   std::string file_;
 };
 
-TEST_F(RestoreDatabase, a_server_goes_on_from_the_directory) {
+TEST_F(RestoreDatabase, server_resumes_from_restored_directory) {
   for (const std::string& file : {file_, with_checksum()}) {
     const std::string directory = fmt::format("data{}", file.size());
     const auto restored = restore_database(disk_, directory, file);
@@ -101,7 +101,7 @@ TEST_F(RestoreDatabase, a_server_goes_on_from_the_directory) {
   }
 }
 
-TEST_F(RestoreDatabase, refuses_a_damaged_file_and_a_directory_that_is_in_use) {
+TEST_F(RestoreDatabase, rejects_corrupt_file_and_directory_in_use) {
   std::string damaged = with_checksum();
   damaged[9000] ^= 1;
   EXPECT_EQ(restore_database(disk_, "data", damaged).error().code(), Code::kDataLoss);

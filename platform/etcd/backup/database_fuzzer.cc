@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Any bytes as a database file of etcd: refused with an error, or a state that can be read.
+// Fuzzes etcd database files: each input must be rejected with an error or yield a readable state.
 #include <cstdint>
 #include <string_view>
 

@@ -23,7 +23,7 @@ class Sha256 {
   Sha256& operator=(const Sha256&) = delete;
 
   void add(std::string_view bytes);
-  /// Once.
+  /// Call only once.
   std::string finish();
 
  private:

@@ -14,10 +14,10 @@
 namespace skerry::platform::etcd {
 namespace {
 
-// A batch that is being written is finished and answered also when the server stops; as long as a disk may take.
+// An in-flight batch is completed and acknowledged even during shutdown. This bounds the wait for the disk.
 constexpr std::chrono::seconds kLongestCommit{60};
 
-// What clients are told when the disk fails. A full disk is like a full store: what frees space helps.
+// Maps a disk error for clients. A full disk is reported like a full store, since freeing space helps.
 Error for_clients(const Error& error) {
   if (error.code() == Code::kResourceExhausted) return errors::no_space();
   return Error::unavailable("etcdserver: the log cannot be written: {}", error.message());
@@ -128,7 +128,7 @@ void Committer::snapshot_finished(bool good) {
   work_.set();
 }
 
-// The log is used by one thread at a time, so what a snapshot needs of it is done here, between batches.
+// Only one thread may use the log at a time, so a snapshot's log operations run here, between batches.
 Task<> Committer::tend_snapshot() {
   Snapshot state;
   {
@@ -145,7 +145,7 @@ Task<> Committer::tend_snapshot() {
   writer_.reset();
   if (log_->broken() || !log_->wants_snapshot()) co_return;
   auto writer = co_await blocking([this] { return log_->begin_snapshot(); }).result();
-  if (!writer) co_return;  // a full disk, perhaps: tried again after the next batch
+  if (!writer) co_return;  // possibly a full disk; retried after the next batch
   writer_ = *std::move(writer);
   {
     std::lock_guard lock(mutex_);

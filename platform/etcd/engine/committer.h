@@ -29,7 +29,7 @@
 
 namespace skerry::platform::etcd {
 
-/// Entries that wait for the disk, by number and by bytes; more are refused.
+/// Count and byte limits for entries waiting to be written. Further entries are rejected.
 inline constexpr std::size_t kMaxQueuedEntries = 20'000;
 inline constexpr std::size_t kMaxQueuedEntryBytes = std::size_t{256} << 20;
 /// Bytes of entries in one sync. More entries wait for the next.
@@ -37,19 +37,19 @@ inline constexpr std::size_t kMaxBatchBytes = std::size_t{8} << 20;
 
 class Committer {
  public:
-  /// One entry on its way. Shared by the task that waits for it, which may be cancelled, and by the batch it is in.
+  /// An in-flight entry. Shared by its batch and by the waiting task, which may be cancelled.
   struct Proposal {
     storage::Entry entry;
     std::string bytes;
     std::optional<Result<StateMachine::Response>> outcome;
     skerry::Event done;
 
-    /// The entry's answer, after commit() has succeeded.
+    /// The entry's response. Valid after commit() succeeds.
     StateMachine::Response& response() { return **outcome; }
   };
   using Batch = std::vector<std::shared_ptr<Proposal>>;
 
-  /// Called with entries that are durable, in the order of the log; sets the outcome of each. Called by run() alone.
+  /// Receives durable entries in log order and sets the outcome of each. Called only by run().
   using Apply = std::function<void(Batch& batch)>;
   /// Called by run() when the log wants a snapshot, between batches: begins one with this writer. The writer's work is
   /// done elsewhere; snapshot_finished is called in the end.
@@ -60,22 +60,22 @@ class Committer {
   Committer& operator=(const Committer&) = delete;
 
   static std::shared_ptr<Proposal> propose(storage::Entry entry);  // encodes it, on the caller's worker
-  /// Makes the entry durable and applies it: its answer is in the proposal then. Fails with the error it was applied
-  /// with. Other errors: ResourceExhausted when too much is queued or the disk is full, Unavailable when the log failed
-  /// or run() has ended. Cancelled, the entry may or may not be committed. Any worker.
+  /// Makes the entry durable, applies it and stores the response in the proposal. Errors: any from applying it,
+  /// ResourceExhausted if the queue or disk is full, Unavailable if the log failed or run() has ended. If cancelled,
+  /// the entry may or may not be committed. Callable from any worker.
   Task<> commit(std::shared_ptr<Proposal> proposal);
 
-  /// Queues the entry and does not wait: for what a task that is ending leaves to be done. Dropped when commit would
-  /// have failed. Any thread.
+  /// Queues the entry without waiting, for cleanup by an exiting task. Drops the entry if commit() would have failed.
+  /// Thread-safe.
   void submit(storage::Entry entry);
 
-  /// Runs until cancelled; then what is queued fails, and commit() fails from then on.
+  /// Runs until cancelled. Queued entries and later commit() calls then fail.
   Task<> run();
 
-  /// The snapshot begun last has been finished (true) or given up. Any worker.
+  /// Reports that the latest snapshot completed (true) or was aborted. Callable from any worker.
   void snapshot_finished(bool good);
 
-  /// For reports; any worker.
+  /// Statistics; callable from any worker.
   std::uint64_t last_index() const { return last_index_.load(std::memory_order_relaxed); }
   std::uint64_t log_bytes() const { return log_bytes_.load(std::memory_order_relaxed); }
   /// True while writes can be expected to work.
@@ -100,9 +100,9 @@ class Committer {
   std::unique_ptr<DurableLog> log_;
   const Apply apply_;
   const BeginSnapshot begin_snapshot_;
-  std::shared_ptr<SnapshotWriter> writer_;  // of the snapshot begun last
+  std::shared_ptr<SnapshotWriter> writer_;  // for the latest snapshot
 
-  std::mutex mutex_;  // of the following, never held over a suspension
+  std::mutex mutex_;  // guards the members below; never held across a suspension
   Batch queue_;
   std::size_t queued_bytes_ = 0;
   Snapshot snapshot_ = Snapshot::kNone;

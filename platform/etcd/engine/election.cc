@@ -15,7 +15,7 @@ using etcdserverpb::RangeResponse;
 using etcdserverpb::ResponseHeader;
 using etcdserverpb::TxnRequest;
 
-// Of a lock or a candidate without a lease.
+// TTL of the lease granted to a lock or candidate that has none.
 constexpr std::chrono::seconds kOwnLease{60};
 
 Error leader_missing() { return Error::unknown(R"("leader" field must be provided)"); }
@@ -45,7 +45,7 @@ void compare_create_revision(TxnRequest& txn, const std::string& key, Revision r
   compare.set_create_revision(revision);
 }
 
-// One watch from a revision on, as single events.
+// Watches from a revision and yields one event at a time.
 class EventReader {
  public:
   EventReader(Engine& engine, const std::string& key, const std::string& range_end, Revision from)
@@ -74,7 +74,7 @@ class EventReader {
   std::size_t next_ = 0;
 };
 
-// Waits until nobody stands in the queue who came at `newest` or before.
+// Waits until the queue has no key created at or before `newest`.
 Task<ResponseHeader> wait_for_turn(Engine& engine, std::string prefix, Revision newest) {
   while (true) {
     RangeRequest request = first_of_queue(prefix);
@@ -82,7 +82,7 @@ Task<ResponseHeader> wait_for_turn(Engine& engine, std::string prefix, Revision 
     request.set_max_create_revision(newest);
     RangeResponse before = co_await engine.range(request);
     if (before.kvs_size() == 0) co_return before.header();
-    // Only the one just before: when it goes, those further ahead are looked at again.
+    // Watch only the immediate predecessor. When it is deleted, recheck those further ahead.
     EventReader events(engine, before.kvs(0).key(), "", before.header().revision() + 1);
     while (true) {
       Event event = co_await events.next();
@@ -105,7 +105,7 @@ struct Place {
   Revision create_revision = 0;
 };
 
-// Takes a place in the queue, or finds the one that the lease already has. `value` is put either way.
+// Joins the queue, or finds the lease's existing entry. Writes `value` either way.
 Task<Place> enter_queue(Engine& engine, std::string name, LeaseId lease, std::string value) {
   Place place{.key = queue_key(name, lease)};
   TxnRequest txn;
@@ -132,7 +132,7 @@ Task<Place> enter_queue(Engine& engine, std::string name, LeaseId lease, std::st
   co_return std::move(place);
 }
 
-// Waits for the place's turn; whoever stops waiting leaves the queue.
+// Waits to reach the front of the queue. Leaves the queue if the wait is abandoned.
 Task<ResponseHeader> wait_in_queue(Engine& engine, std::string name, Place place) {
   // A task that is cancelled cannot wait for anything more.
   Defer leave([&] { engine.txn_later(leaving(place.key, place.create_revision)); });
@@ -150,8 +150,8 @@ Task<> keep_alive(Engine& engine, LeaseId lease) {
   }
 }
 
-// Runs f(lease) under the lease that was asked for; without one under a new one, which is renewed meanwhile and then
-// ends by itself.
+// Runs f(lease) with the requested lease. If none is given, grants one that is renewed while f runs and then left to
+// expire.
 template <class F>
 auto under_lease(Engine& engine, LeaseId lease, F f) -> std::invoke_result_t<F&, LeaseId> {
   if (lease != kNoLease) co_return co_await f(lease);
@@ -173,7 +173,7 @@ Task<v3lockpb::LockResponse> lock_under_lease(Engine& engine, std::string name, 
   v3lockpb::LockResponse response;
   response.set_key(place.key);
   *response.mutable_header() = co_await wait_in_queue(engine, std::move(name), place);
-  // The lease may have ended while its key waited, and with it the claim.
+  // The lease may have expired during the wait, taking the claim with it.
   RangeRequest own;
   own.set_key(place.key);
   auto still = co_await engine.range(own);
@@ -261,7 +261,7 @@ Task<> observe(Engine& engine, v3electionpb::LeaderRequest request,
     EventReader changes(engine, found.kvs(0).key(), "", found.header().revision() + 1);
     while (true) {
       Event event = co_await changes.next();
-      // The next in the queue leads now, or nobody does.
+      // The next candidate, if any, is now the leader.
       if (event.is_delete()) break;
       *response.mutable_header() = engine.header();
       response.mutable_header()->set_revision(event.kv->mod_revision);

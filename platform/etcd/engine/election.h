@@ -19,14 +19,14 @@
 
 namespace skerry::platform::etcd {
 
-// Without a lease in the request, one of 60 seconds is granted; it is kept alive while the call waits, and then ends by
-// itself.
+// If the request has no lease, a 60-second lease is granted. It is kept alive while the call waits and then left to
+// expire.
 
-/// Errors: NotFound for a lease that is not there, Unknown "mutex: session is expired" when it ended while waiting.
+/// Errors: NotFound for an unknown lease, Unknown "mutex: session is expired" if it expired while waiting.
 Task<v3lockpb::LockResponse> lock(Engine& engine, v3lockpb::LockRequest request);
 Task<v3lockpb::UnlockResponse> unlock(Engine& engine, v3lockpb::UnlockRequest request);
 
-/// Waits until elected. Who stands already and campaigns again changes its value.
+/// Waits until elected. Campaigning again updates an existing candidate's value.
 Task<v3electionpb::CampaignResponse> campaign(Engine& engine, v3electionpb::CampaignRequest request);
 /// Changes the leader's value. Fails with Unknown "election: not leader".
 Task<v3electionpb::ProclaimResponse> proclaim(Engine& engine, v3electionpb::ProclaimRequest request);

@@ -49,7 +49,7 @@ class ElectionTest : public ::testing::Test {
   disk::MemoryDisk disk_;
 };
 
-TEST_F(ElectionTest, a_lock_is_held_by_one_and_handed_on_in_order) {
+TEST_F(ElectionTest, lock_is_exclusive_and_fifo) {
   run([](Engine& engine) -> Task<> {
     constexpr int kHolders = 8;
     int holding = 0;
@@ -68,7 +68,7 @@ TEST_F(ElectionTest, a_lock_is_held_by_one_and_handed_on_in_order) {
           request.set_key(held.key());
           co_await unlock(engine, request);
         });
-        // In this order they stand in the queue.
+        // This fixes the queue order.
         co_await eventually([&] { return engine.counts().keys + order.size() >= static_cast<std::size_t>(i); });
       }
     });
@@ -77,7 +77,7 @@ TEST_F(ElectionTest, a_lock_is_held_by_one_and_handed_on_in_order) {
   });
 }
 
-TEST_F(ElectionTest, a_lock_goes_on_when_its_holders_lease_ends) {
+TEST_F(ElectionTest, lock_passes_on_when_holder_lease_ends) {
   run([](Engine& engine) -> Task<> {
     co_await grant(engine, 1);
     co_await grant(engine, 2);
@@ -92,7 +92,7 @@ TEST_F(ElectionTest, a_lock_goes_on_when_its_holders_lease_ends) {
   });
 }
 
-TEST_F(ElectionTest, who_stops_waiting_leaves_the_queue) {
+TEST_F(ElectionTest, cancelled_waiter_leaves_the_queue) {
   run([](Engine& engine) -> Task<> {
     co_await grant(engine, 1);
     co_await grant(engine, 2);
@@ -121,7 +121,7 @@ TEST_F(ElectionTest, a_candidate_without_a_lease_gets_one) {
   });
 }
 
-TEST_F(ElectionTest, who_says_nothing_of_the_leader_cannot_speak_for_it) {
+TEST_F(ElectionTest, rejects_requests_without_leader_key) {
   run([](Engine& engine) -> Task<> {
     const Error missing = Error::unknown(R"("leader" field must be provided)");
     EXPECT_EQ((co_await proclaim(engine, {}).result()).error(), missing);
@@ -129,7 +129,7 @@ TEST_F(ElectionTest, who_says_nothing_of_the_leader_cannot_speak_for_it) {
   });
 }
 
-TEST_F(ElectionTest, a_lock_under_a_lease_that_is_not_there_fails) {
+TEST_F(ElectionTest, lock_with_unknown_lease_fails) {
   run([](Engine& engine) -> Task<> {
     auto held = co_await lock(engine, lock_request(99)).result();
     EXPECT_EQ(held.error().code(), Code::kNotFound);

@@ -40,7 +40,7 @@ std::string new_token() {
   return hex_encode({bytes.data(), bytes.size()});
 }
 
-// Leases revoked at once; the rest wait for the next batch.
+// Maximum leases revoked per batch; the rest wait for the next one.
 constexpr std::size_t kMaxRevocations = 500;
 // Leases that are checkpointed in one entry.
 constexpr std::size_t kMaxCheckpoints = 1000;

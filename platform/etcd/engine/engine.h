@@ -211,7 +211,7 @@ class Engine {
   const EngineOptions options_;
   std::unique_ptr<Committer> committer_;
   Bulkhead passwords_{kPasswordLimits};
-  storage::Start start_;  // does not change any more
+  storage::Start start_;  // immutable once set
 
   std::mutex mutex_;  // guards the following members
   StateMachine machine_;

@@ -39,7 +39,7 @@ TEST_F(EngineLease, an_id_is_chosen_when_none_is_given) {
   });
 }
 
-TEST_F(EngineLease, a_lease_that_is_not_renewed_ends_and_takes_its_keys_along) {
+TEST_F(EngineLease, unrenewed_lease_expires_and_deletes_its_keys) {
   run([](Engine& engine) -> Task<> {
     auto lease = co_await engine.lease_grant(from_text<LeaseGrantRequest>("TTL: 2"));
     const auto granted_at = std::chrono::steady_clock::now();
@@ -76,7 +76,7 @@ TEST_F(EngineLease, a_lease_that_is_renewed_stays) {
   });
 }
 
-TEST_F(EngineLease, a_long_lease_goes_on_after_a_restart_where_it_was) {
+TEST_F(EngineLease, long_lease_keeps_remaining_ttl_across_restart) {
   sim::Simulation simulation;
   disk::Disk& disk = simulation.test_host().disk();
   const auto outcome = simulation.run([&]() -> Task<> {
@@ -101,7 +101,7 @@ TEST_F(EngineLease, a_long_lease_goes_on_after_a_restart_where_it_was) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST_F(EngineLease, a_renewal_at_the_moment_of_a_checkpoint_is_not_lost_with_the_process) {
+TEST_F(EngineLease, renewal_during_checkpoint_survives_restart) {
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     SCOPED_TRACE(seed);
     sim::Simulation simulation({.seed = seed});
@@ -123,7 +123,7 @@ TEST_F(EngineLease, a_renewal_at_the_moment_of_a_checkpoint_is_not_lost_with_the
   }
 }
 
-TEST_F(EngineLease, a_date_that_jumps_ends_no_lease_early_or_late) {
+TEST_F(EngineLease, wall_clock_jumps_do_not_affect_expiry) {
   sim::Simulation simulation;
   sim::Host& host = simulation.test_host();
   const auto outcome = simulation.run([&]() -> Task<> {
@@ -142,7 +142,7 @@ TEST_F(EngineLease, a_date_that_jumps_ends_no_lease_early_or_late) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST_F(EngineLease, many_leases_end_together) {
+TEST_F(EngineLease, many_leases_expire_together) {
   run([](Engine& engine) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       for (int i = 1; i <= 1200; ++i) {

@@ -12,7 +12,7 @@ namespace skerry::platform::etcd {
 
 class EngineMetrics {
  public:
-  /// Registers the metrics. Both outlive this object, whose end takes the metrics out again.
+  /// Registers the metrics; the destructor unregisters them. Both arguments must outlive this object.
   EngineMetrics(Engine& engine, telemetry::Metrics& metrics);
 
  private:

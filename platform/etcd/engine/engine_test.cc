@@ -27,7 +27,7 @@ class EngineTest : public ::testing::Test {
   disk::TemporaryDirectory directory_;
 };
 
-TEST_F(EngineTest, answers_carry_a_whole_header) {
+TEST_F(EngineTest, responses_have_a_complete_header) {
   run([](Engine& engine) -> Task<> {
     auto response = co_await engine.put(put_request("a", "1"));
     EXPECT_NE(response.header().cluster_id(), 0u);
@@ -40,7 +40,7 @@ TEST_F(EngineTest, answers_carry_a_whole_header) {
   });
 }
 
-TEST_F(EngineTest, everything_is_there_after_a_restart) {
+TEST_F(EngineTest, state_survives_restart) {
   run([](Engine& engine) -> Task<> {
     co_await engine.lease_grant(from_text<etcdserverpb::LeaseGrantRequest>("ID: 7 TTL: 100"));
     co_await engine.put(put_request("a", "1", 7));
@@ -60,7 +60,7 @@ TEST_F(EngineTest, everything_is_there_after_a_restart) {
   });
 }
 
-TEST_F(EngineTest, writes_at_the_same_time_share_syncs_and_get_their_own_revisions) {
+TEST_F(EngineTest, concurrent_writes_share_syncs_and_get_distinct_revisions) {
   run([](Engine& engine) -> Task<> {
     constexpr int kWrites = 500;
     std::set<Revision> revisions;
@@ -79,7 +79,7 @@ TEST_F(EngineTest, writes_at_the_same_time_share_syncs_and_get_their_own_revisio
   });
 }
 
-TEST_F(EngineTest, refuses_requests_that_are_too_large_or_not_valid_before_they_are_logged) {
+TEST_F(EngineTest, rejects_oversized_or_invalid_requests_before_logging) {
   run([](Engine& engine) -> Task<> {
     const auto before = engine.counts().entries;
     auto large = co_await engine.put(put_request("a", std::string(std::size_t{2} << 20, 'x'))).result();
@@ -127,7 +127,7 @@ TEST_F(EngineTest, a_full_store_raises_the_alarm_until_it_is_freed_and_disarmed)
       {.quota_bytes = 100'000});
 }
 
-TEST_F(EngineTest, history_is_compacted_without_being_asked_and_physically_when_asked) {
+TEST_F(EngineTest, compacts_automatically_and_physically_on_request) {
   run(
       [](Engine& engine) -> Task<> {
         for (int i = 0; i < 300; ++i) co_await engine.put(put_request("a", std::to_string(i)));
@@ -144,7 +144,7 @@ TEST_F(EngineTest, history_is_compacted_without_being_asked_and_physically_when_
 }
 
 // Both ends of a long range are always written together, and history is compacted all the time.
-TEST_F(EngineTest, a_long_range_is_one_state_while_writes_and_compactions_go_on) {
+TEST_F(EngineTest, long_range_is_consistent_during_writes_and_compactions) {
   run([](Engine& engine) -> Task<> {
     const int keys = 3 * static_cast<int>(kRangeStep);
     for (int i = 0; i < keys;) {
@@ -180,7 +180,7 @@ TEST_F(EngineTest, a_long_range_is_one_state_while_writes_and_compactions_go_on)
   });
 }
 
-TEST_F(EngineTest, the_hash_is_that_of_the_contents) {
+TEST_F(EngineTest, hash_reflects_contents) {
   std::uint32_t hash = 0;
   run([&](Engine& engine) -> Task<> {
     for (int i = 0; i < 5000; ++i) co_await engine.put(put_request("key" + std::to_string(i % 2500), "x"));
@@ -245,7 +245,7 @@ TEST(Engine, a_disk_that_fails_to_sync_stops_writes_and_not_reads) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(Engine, a_full_disk_refuses_writes_until_there_is_room) {
+TEST(Engine, rejects_writes_while_disk_is_full) {
   disk::MemoryDisk disk;
   auto outcome = run_engine(disk, "data", {}, [&](Engine& engine) -> Task<> {
     co_await engine.put(put_request("a", "1"));
@@ -259,7 +259,7 @@ TEST(Engine, a_full_disk_refuses_writes_until_there_is_room) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(Engine, a_damaged_log_is_refused_when_opened) {
+TEST(Engine, open_rejects_corrupt_log) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_engine(disk, "data", {}, [](Engine& engine) -> Task<> {
     co_await engine.put(put_request("a", "1"));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Watchers that do not read and clients that ask without end: what they cost, and whom they hold up.
+// Tests the cost of stalled watchers and flooding clients, and their effect on other clients.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -43,7 +43,7 @@ Task<> expect_all_events(WatchSession& session) {
   }
 }
 
-TEST(WatchFlood, ten_thousand_watchers_that_do_not_read_hold_up_no_writer_and_miss_nothing) {
+TEST(WatchFlood, ten_thousand_stalled_watchers_block_no_writer_and_miss_nothing) {
   EngineOptions options;
   options.watch.max_queued_bytes = 16 << 10;
   const Result<> ended = run_on_memory(options, [](Engine& engine) -> Task<> {
@@ -54,7 +54,7 @@ TEST(WatchFlood, ten_thousand_watchers_that_do_not_read_hold_up_no_writer_and_mi
         sessions.back()->create(from_text<etcdserverpb::WatchCreateRequest>("key: 'watched'"));
     }
     co_await put_all(engine);
-    // Most of them wait for room: what is queued is bounded for each stream.
+    // Most watchers are blocked, because each stream's queue is bounded.
     EXPECT_GT(engine.counts().unsynced_watchers, std::size_t{kSessions} * kWatchersEach / 2);
     co_await expect_all_events(*sessions.front());
     co_await expect_all_events(*sessions.back());
@@ -62,7 +62,7 @@ TEST(WatchFlood, ten_thousand_watchers_that_do_not_read_hold_up_no_writer_and_mi
   EXPECT_TRUE(ended) << ended.error().to_string();
 }
 
-TEST(WatchFlood, a_client_that_writes_without_waiting_is_told_to_slow_down) {
+TEST(WatchFlood, flooding_writer_is_throttled) {
   int done = 0;
   int refused = 0;
   const Result<> ended = run_on_memory({}, [&](Engine& engine) -> Task<> {
@@ -80,7 +80,7 @@ TEST(WatchFlood, a_client_that_writes_without_waiting_is_told_to_slow_down) {
       }
       co_return;
     });
-    // And it goes on after that.
+    // The engine still accepts writes afterwards.
     co_await engine.put(put_request("k", "v"));
   });
   EXPECT_TRUE(ended) << ended.error().to_string();

@@ -6,7 +6,7 @@
 namespace skerry::platform::etcd {
 namespace {
 
-// Clients look in the reason for an error as the Go library of gRPC prints it.
+// Clients expect the reason to contain an error formatted as by grpc-go.
 std::string reason_of(const Error& error) {
   std::string_view code = "InvalidArgument";
   if (error.code() == Code::kUnauthenticated) code = "Unauthenticated";

@@ -28,8 +28,8 @@ class WatchSession {
   void create(const etcdserverpb::WatchCreateRequest& request);
   void cancel(WatchId id);
   void request_progress();
-  /// Waits until less than kMaxQueuedWatchOutputs are queued: to be called before each request, so that a client that
-  /// asks and does not read waits instead of filling the memory.
+  /// Waits until fewer than kMaxQueuedWatchOutputs are queued. Call before each request, so that a client that sends
+  /// without reading gets backpressure instead of exhausting memory.
   Task<> room();
 
   /// Waits for the next output. Call from one task.

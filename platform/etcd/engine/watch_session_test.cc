@@ -74,7 +74,7 @@ TEST_F(WatchSessionTest, a_reader_that_pauses_loses_nothing) {
       {.watch = {.max_queued_bytes = 10'000, .max_response_bytes = 2'000}});
 }
 
-TEST_F(WatchSessionTest, a_session_that_ends_takes_its_watchers_along) {
+TEST_F(WatchSessionTest, ending_a_session_removes_its_watchers) {
   run([](Engine& engine) -> Task<> {
     {
       auto session = engine.watch();
@@ -87,7 +87,7 @@ TEST_F(WatchSessionTest, a_session_that_ends_takes_its_watchers_along) {
   });
 }
 
-TEST_F(WatchSessionTest, periodic_progress_comes_to_a_quiet_watcher) {
+TEST_F(WatchSessionTest, idle_watcher_gets_periodic_progress) {
   run(
       [](Engine& engine) -> Task<> {
         auto session = engine.watch();
@@ -102,7 +102,7 @@ TEST_F(WatchSessionTest, periodic_progress_comes_to_a_quiet_watcher) {
       {.watch = {.progress_interval = 50ms}});
 }
 
-TEST_F(WatchSessionTest, a_client_that_asks_and_does_not_read_waits_for_room) {
+TEST_F(WatchSessionTest, client_that_does_not_read_gets_backpressure) {
   run([](Engine& engine) -> Task<> {
     auto session = engine.watch();
     session->create(from_text<WatchCreateRequest>("key: 'a'"));

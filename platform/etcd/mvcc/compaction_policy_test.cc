@@ -23,7 +23,7 @@ TEST(CompactionPolicy, nothing_is_due_while_the_history_is_small) {
   EXPECT_EQ(compaction_due(store, {}), std::nullopt);
 }
 
-TEST(CompactionPolicy, the_older_half_goes_when_there_are_too_many_revisions) {
+TEST(CompactionPolicy, compacts_older_half_when_over_revision_limit) {
   MvccStore store;
   write_revisions(store, 100, 10);
   const CompactionPolicy policy{.max_revisions = 100, .max_history_bytes = 0};
@@ -39,7 +39,7 @@ TEST(CompactionPolicy, the_older_half_goes_when_there_are_too_many_revisions) {
   EXPECT_TRUE(compaction_due(store, policy));
 }
 
-TEST(CompactionPolicy, the_older_half_goes_when_the_history_is_too_large) {
+TEST(CompactionPolicy, compacts_older_half_when_over_size_limit) {
   MvccStore store;
   const CompactionPolicy policy{.max_revisions = 0, .max_history_bytes = 100'000};
   write_revisions(store, 50, 1000);
@@ -53,7 +53,7 @@ TEST(CompactionPolicy, the_older_half_goes_when_the_history_is_too_large) {
   EXPECT_LT(store.size_bytes(), 100'000u);
 }
 
-TEST(CompactionPolicy, live_data_is_no_reason_to_compact) {
+TEST(CompactionPolicy, live_data_does_not_trigger_compaction) {
   MvccStore store;
   for (int i = 0; i < 100; ++i) {
     MvccStore::Write write(store);

@@ -12,7 +12,7 @@ KeyRange KeyRange::from_request(std::string_view key, std::string_view range_end
 KeyRange KeyRange::prefix(std::string_view prefix) {
   std::string end(prefix);
   while (!end.empty() && static_cast<unsigned char>(end.back()) == 0xff) end.pop_back();
-  // No byte can be raised (the prefix is empty or all 0xff): the range has no end.
+  // No byte can be incremented (the prefix is empty or all 0xff), so the range is unbounded.
   if (end.empty()) return {std::string(prefix), {}, Kind::kUnbounded};
   end.back() = static_cast<char>(static_cast<unsigned char>(end.back()) + 1);
   return {std::string(prefix), std::move(end), Kind::kBounded};

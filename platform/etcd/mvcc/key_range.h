@@ -12,7 +12,7 @@
 
 namespace skerry::platform::etcd {
 
-/// A value. Ordered intervals are half open: `begin` belongs to the range, `end` does not.
+/// A value type. Intervals are half-open: `begin` is included, `end` is not.
 struct KeyRange {
   enum class Kind : unsigned char {
     kSingle,     // exactly `begin`
@@ -21,7 +21,7 @@ struct KeyRange {
   };
 
   std::string begin;
-  std::string end;  // meaningful for kBounded alone
+  std::string end;  // only used for kBounded
   Kind kind = Kind::kSingle;
 
   /// The range of a request: an empty `range_end` is the single key, "\0" is every key from `key` on

@@ -19,7 +19,7 @@ TEST(KeyRange, an_empty_range_end_is_one_key) {
   EXPECT_FALSE(range.contains("a"));
 }
 
-TEST(KeyRange, a_zero_byte_as_range_end_has_no_end) {
+TEST(KeyRange, zero_byte_range_end_is_unbounded) {
   KeyRange range = KeyRange::from_request("b", "\0"sv);
   EXPECT_TRUE(range.contains("b"));
   EXPECT_TRUE(range.contains("\xff\xff\xff"));
@@ -43,7 +43,7 @@ TEST(KeyRange, bytes_are_ordered_unsigned) {
   EXPECT_FALSE(range.contains("\xff"));
 }
 
-TEST(KeyRange, prefix_trims_bytes_that_cannot_be_raised) {
+TEST(KeyRange, prefix_trims_trailing_0xff_bytes) {
   KeyRange range = KeyRange::prefix("a\xff\xff");
   EXPECT_EQ(range.end, "b");
   EXPECT_TRUE(range.contains("a\xff\xff\xff"));

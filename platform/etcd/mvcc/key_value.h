@@ -28,7 +28,7 @@ struct KeyValue {
   std::int32_t sub_revision = 0;  // order among the changes of one revision
 
   bool is_tombstone() const { return version == 0; }
-  /// What the version costs in memory, roughly: the strings and the record itself.
+  /// Approximate memory usage: the strings and the record itself.
   std::size_t size_bytes() const { return sizeof(KeyValue) + key.size() + value.size(); }
 };
 

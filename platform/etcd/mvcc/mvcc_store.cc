@@ -56,7 +56,7 @@ const KeyValuePointer* MvccStore::find_at(const Versions& versions, Revision rev
 
 Result<MvccStore::RangeResult> MvccStore::range(const KeyRange& range, const RangeOptions& options) const {
   if (auto readable = check_revision(options.revision); !readable) return fail(std::move(readable));
-  // The newest state includes what a running Write has done, which is above revision_.
+  // The latest state includes the changes of an in-progress Write, which are above revision_.
   const Revision at = options.revision > 0 ? options.revision : std::numeric_limits<Revision>::max();
   RangeResult result;
   std::size_t looked_at = 0;
@@ -125,22 +125,22 @@ std::size_t MvccStore::first_kept(const Versions& versions, Revision compacted) 
                                 [](Revision at, const KeyValuePointer& kv) { return at < kv->mod_revision; });
   if (after == versions.begin()) return 0;
   const auto newest = static_cast<std::size_t>(after - versions.begin()) - 1;
-  // A tombstone below the compact revision has nothing left to say. One at it is an event that a watcher starting there
-  // still has to get.
+  // A tombstone below the compact revision is no longer needed. One at that revision is an event that a watcher
+  // starting there must still receive.
   const bool gone = versions[newest]->is_tombstone() && versions[newest]->mod_revision < compacted;
   return gone ? newest + 1 : newest;
 }
 
 void MvccStore::account_dropped(const KeyValue& kv) { size_bytes_ -= kv.size_bytes(); }
 
-// Nobody can ask for the versions before a change that is compacted, nor for a deletion once it lies below the compact
+// Versions older than a compacted change can no longer be read, nor can a deletion below the compact
 // revision.
 void MvccStore::drop_before(const Change& change) {
   Versions& versions = change.key->second;
-  // All that the compaction takes of this key, at the first change that it comes to: one after the other, each would
-  // move the many that are left of a key that is written all the time.
+  // Drop all of this key's compacted versions at its first change. Dropping them one by one would repeatedly shift the
+  // many remaining versions of a hot key.
   std::size_t dropped = first_kept(versions, compact_revision_);
-  // Later changes of the key refer to it: its last version goes with the last of them.
+  // Later changes still reference the key, so keep its last version until the last of them is dropped.
   const bool is_last = change.event.kv->mod_revision == versions.back()->mod_revision;
   if (dropped == versions.size() && !is_last) --dropped;
   const auto kept = versions.begin() + static_cast<std::ptrdiff_t>(dropped);
@@ -230,7 +230,7 @@ Result<> MvccStore::add_restored(std::vector<KeyValue> versions) {
 Result<> MvccStore::finish_restore(Revision revision, Revision compact_revision) {
   if (revision < 1 || compact_revision < 0 || compact_revision > revision)
     return fail(Error::data_loss("restored revisions are out of range"));
-  // There may be millions: what is sorted holds its numbers itself.
+  // There may be millions of elements, so store the sort keys inline.
   struct Place {
     Revision revision;
     std::int32_t sub_revision;

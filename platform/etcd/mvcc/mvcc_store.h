@@ -42,18 +42,18 @@ class MvccStore {
  public:
   struct RangeOptions {
     Revision revision = 0;  // 0 and below: the newest state
-    std::size_t limit = 0;  // most entries to return; 0: all
+    std::size_t limit = 0;  // maximum entries to return; 0: unlimited
     bool count_only = false;
-    std::size_t max_keys = 0;  // most keys to look at, deleted ones included; 0: all
+    std::size_t max_keys = 0;  // maximum keys to scan, including deleted ones; 0: unlimited
   };
   struct RangeResult {
     std::vector<KeyValuePointer> kvs;  // in key order
     std::int64_t count = 0;            // all matches, whatever the limit
-    std::optional<std::string> rest;   // the key to go on from when max_keys ended it
+    std::optional<std::string> rest;   // the key to resume from if max_keys was reached
   };
 
-  /// The changes of one revision. They are in the store (and in what `range` finds) at once, the revision counts up in
-  /// finish(). A Write that changed nothing leaves the revision as it is. One Write at a time, finished before it goes.
+  /// The changes of one revision. They are visible immediately, including to `range`; finish() increments the revision
+  /// unless nothing changed. Only one Write may exist at a time; finish it before destruction.
   class Write {
    public:
     explicit Write(MvccStore& store);
@@ -64,7 +64,7 @@ class MvccStore {
     /// Stores a new version, and returns the live version before it or null. Precondition: this Write has not changed
     /// the key.
     KeyValuePointer put(std::string_view key, std::string_view value, LeaseId lease);
-    /// Deletes what lives in the range, in key order, and returns the versions deleted.
+    /// Deletes the live keys in the range, in key order, and returns the deleted versions.
     std::vector<KeyValuePointer> delete_range(const KeyRange& range);
     /// The revision that readers inside this Write are at: one more than before as soon as something changed.
     Revision revision() const;
@@ -96,7 +96,7 @@ class MvccStore {
   /// The live version of the key now, or null.
   KeyValuePointer get(std::string_view key) const;
 
-  /// Whether a read at `revision` (as RangeOptions::revision) would be refused, and with what.
+  /// Returns the error, if any, that a read at `revision` (see RangeOptions::revision) would fail with.
   Result<> check_revision(Revision revision) const;
 
   /// The changes with a revision of at least `from`, at most `max_events` of them but never part of a revision: a first
@@ -113,9 +113,9 @@ class MvccStore {
 
   /// Changes held as history, compacted ones that are still in memory included.
   std::size_t history_size() const { return history_.size(); }
-  /// What all versions cost in memory, roughly.
+  /// Approximate memory usage of all versions.
   std::size_t size_bytes() const { return size_bytes_; }
-  /// What the live versions cost.
+  /// Memory usage of the live versions.
   std::size_t live_size_bytes() const { return live_size_bytes_; }
   std::size_t live_keys() const { return live_keys_; }
 
@@ -124,11 +124,11 @@ class MvccStore {
   /// Fails as `range` does.
   Result<std::uint32_t> hash(Revision revision) const;
 
-  /// What `hash` begins with. Not 0, which in a message would be no hash.
+  /// The initial hash value. Nonzero, because 0 in a message means no hash.
   static constexpr std::uint32_t kHashOfNothing = 1;
 
-  /// The same in steps: goes on with `hash` over at most `max_keys` keys from `from_key` on. Starting with "" and
-  /// kHashOfNothing, the last step's hash is that of the whole. The conditions and the return value are those of
+  /// Incremental hash(): updates `hash` with at most `max_keys` keys starting at `from_key`. Start with
+  /// "" and kHashOfNothing; the last step yields the full hash. Conditions and return value are as for
   /// visit_versions.
   std::optional<std::string> hash_step(std::string_view from_key, Revision at, Revision compacted, std::size_t max_keys,
                                        std::uint32_t& hash) const;
@@ -141,9 +141,9 @@ class MvccStore {
   std::optional<std::string> visit_versions(std::string_view from_key, Revision at, Revision compacted,
                                             std::size_t max_keys, const VisitVersions& visit) const;
 
-  /// Fills an empty store from what visit_versions showed: add_restored for each key in key order, then finish_restore.
-  /// Both fail with DataLoss for contents that no store can have had (invariants 1 and 2 broken); the store is then
-  /// of no use.
+  /// Restores an empty store from the output of visit_versions: call add_restored for each key in order, then
+  /// finish_restore. Both fail with DataLoss if the contents violate invariants 1 or 2, leaving the store
+  /// unusable.
   Result<> add_restored(std::vector<KeyValue> versions);
   Result<> finish_restore(Revision revision, Revision compact_revision);
 

@@ -28,7 +28,7 @@ struct ModelChange {
   bool has_previous = false;
 };
 
-// What a store is, written as plainly as can be.
+// A minimal reference model of the store.
 struct StoreModel {
   std::map<Revision, std::map<std::string, ModelValue>> states = {{1, {}}};
   std::vector<ModelChange> changes;
@@ -227,7 +227,7 @@ TEST(MvccStoreModel, agrees_with_a_map_per_revision_under_random_operations) {
   }
 }
 
-TEST(MvccStoreModel, a_restored_store_is_the_same_store) {
+TEST(MvccStoreModel, restored_store_equals_original) {
   for (std::uint32_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE(seed);
     StoreAndModel both(seed);
@@ -267,7 +267,7 @@ TEST(MvccStoreModel, a_snapshot_taken_in_steps_is_not_disturbed_by_later_writes_
   }
 }
 
-TEST(MvccStore, restore_refuses_contents_no_store_can_have_had) {
+TEST(MvccStore, restore_rejects_inconsistent_contents) {
   auto version = [](std::string key, Revision revision, std::int32_t sub) {
     return KeyValue{.key = std::move(key),
                     .create_revision = revision,

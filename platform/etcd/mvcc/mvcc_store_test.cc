@@ -84,7 +84,7 @@ TEST(MvccStore, putting_the_same_value_again_still_makes_a_revision) {
   EXPECT_EQ(events[0].previous->mod_revision, 2);
 }
 
-TEST(MvccStore, a_deleted_key_that_comes_back_starts_again_at_version_one) {
+TEST(MvccStore, recreated_key_restarts_at_version_one) {
   MvccStore store;
   store_put(store, "a", "1");
   auto deleted = store_delete(store, "a");
@@ -112,7 +112,7 @@ TEST(MvccStore, delete_range_deletes_in_key_order_in_one_revision) {
   EXPECT_EQ(state_at(store, 0), "c=3");
 }
 
-TEST(MvccStore, reads_inside_a_write_see_what_it_did_so_far) {
+TEST(MvccStore, write_reads_its_own_changes) {
   MvccStore store;
   store_put(store, "a", "1");
   MvccStore::Write write(store);
@@ -137,7 +137,7 @@ TEST(MvccStore, every_past_revision_can_be_read) {
   EXPECT_EQ(state_at(store, 5), "a=2");
 }
 
-TEST(MvccStore, a_limit_cuts_the_entries_and_not_the_count) {
+TEST(MvccStore, limit_truncates_entries_but_not_count) {
   MvccStore store;
   for (const char* key : {"a", "b", "c"}) store_put(store, key, "x");
   auto result = store.range(KeyRange::all(), {.limit = 2});
@@ -150,7 +150,7 @@ TEST(MvccStore, a_limit_cuts_the_entries_and_not_the_count) {
   EXPECT_EQ(counted->count, 3);
 }
 
-TEST(MvccStore, refuses_future_and_compacted_revisions_with_the_texts_clients_match) {
+TEST(MvccStore, rejects_future_and_compacted_revisions_with_etcd_messages) {
   MvccStore store;
   store_put(store, "a", "1");
   store_put(store, "a", "2");
@@ -173,7 +173,7 @@ TEST(MvccStore, the_compact_revision_itself_stays_readable) {
   EXPECT_EQ(state_at(store, 4), "a=3");
 }
 
-TEST(MvccStore, compaction_refuses_what_is_not_above_the_last_one_or_in_the_future) {
+TEST(MvccStore, compaction_rejects_compacted_and_future_revisions) {
   MvccStore store;
   store_put(store, "a", "1");
   EXPECT_EQ(store.compact(3).error().message(), "etcdserver: mvcc: required revision is a future revision");
@@ -196,7 +196,7 @@ TEST(MvccStore, reads_are_right_while_compaction_is_half_done) {
   EXPECT_EQ(state_at(store, 8), "a=6");
 }
 
-TEST(MvccStore, compaction_gives_memory_back) {
+TEST(MvccStore, compaction_frees_memory) {
   MvccStore store;
   for (int i = 0; i < 1000; ++i) store_put(store, "a", std::string(1000, 'x'));
   EXPECT_GT(store.size_bytes(), 1'000'000u);
@@ -214,7 +214,7 @@ TEST(MvccStore, compaction_forgets_keys_that_were_deleted_before_it) {
   compact_fully(store, 4);
   EXPECT_EQ(store.live_keys(), 1u);
   EXPECT_EQ(store.size_bytes(), store.live_size_bytes());
-  // The next one lets go of what the first had to keep at its own revision.
+  // The next compaction frees what the first had to keep at its own revision.
   store_delete(store, "b");
   compact_fully(store, 5);
   EXPECT_GT(store.size_bytes(), 0u);

@@ -48,7 +48,7 @@ Error only_learners_can_be_promoted();
 Error bad_leader_transferee();
 Error wrong_downgrade_version_format();
 Error invalid_downgrade_version();
-/// Not one of etcd's: this server is one member and takes no others.
+/// Not an etcd error: this server is a single member and cannot add others.
 Error single_member();
 Error corrupt();
 Error stopped();

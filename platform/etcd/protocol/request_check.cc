@@ -62,7 +62,7 @@ Result<Changes> changes_of(const RequestOp& operation) {
       if (!success) return success;
       auto failure = changes_of(operation.request_txn().failure());
       if (!failure) return failure;
-      // Only one of the branches runs, so they cannot be in each other's way.
+      // Only one branch runs, so the branches cannot conflict.
       add(changes, *std::move(success));
       add(changes, *std::move(failure));
       break;
@@ -128,7 +128,7 @@ bool any_operation(const TxnRequest& request, Predicate predicate) {
 
 Result<> check(const RangeRequest& request) {
   if (request.key().empty()) return fail(errors::empty_key());
-  // Enumerations are open in proto3: a number without a name arrives here as it is.
+  // proto3 enums are open, so unknown values arrive unchanged.
   if (!RangeRequest::SortOrder_IsValid(request.sort_order()) ||
       !RangeRequest::SortTarget_IsValid(request.sort_target()))
     return fail(errors::invalid_sort_option());

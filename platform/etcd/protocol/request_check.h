@@ -25,7 +25,7 @@ Result<> check(const etcdserverpb::DeleteRangeRequest& request);
 /// path through it. Deleting a key twice is allowed, and so is changing it in both branches of one transaction.
 Result<> check(const etcdserverpb::TxnRequest& request, int max_operations = kMaxTxnOperations);
 
-/// True when the transaction changes nothing whichever way it goes: it need not be logged.
+/// True if no branch of the transaction writes, so it need not be logged.
 bool is_read_only(const etcdserverpb::TxnRequest& request);
 /// True when the transaction can put a key: it is refused when the store is out of space.
 bool can_put(const etcdserverpb::TxnRequest& request);

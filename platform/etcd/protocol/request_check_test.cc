@@ -15,7 +15,7 @@ using etcdserverpb::PutRequest;
 using etcdserverpb::RangeRequest;
 using etcdserverpb::TxnRequest;
 
-// "ok", or the error's text without its beginning.
+// Returns "ok", or the error message without its prefix.
 template <class Request>
 std::string verdict(const std::string& text) {
   auto result = check(from_text<Request>(text));
@@ -37,7 +37,7 @@ std::string success(const std::string& operation) { return "success { " + operat
 std::string failure(const std::string& operation) { return "failure { " + operation + " } "; }
 std::string nested(const std::string& inner) { return "request_txn { " + inner + " } "; }
 
-TEST(RequestCheck, a_key_is_needed) {
+TEST(RequestCheck, key_is_required) {
   EXPECT_EQ(verdict<RangeRequest>(""), "key is not provided");
   EXPECT_EQ(verdict<RangeRequest>("range_end: 'a'"), "key is not provided");
   EXPECT_EQ(verdict<PutRequest>("value: 'x'"), "key is not provided");
@@ -48,14 +48,14 @@ TEST(RequestCheck, a_key_is_needed) {
   EXPECT_EQ(txn_verdict(success(nested(failure("request_delete_range { }")))), "key is not provided");
 }
 
-TEST(RequestCheck, what_is_ignored_must_not_be_given) {
+TEST(RequestCheck, ignored_fields_must_be_unset) {
   EXPECT_EQ(verdict<PutRequest>("key: 'a' ignore_value: true value: 'x'"), "value is provided");
   EXPECT_EQ(verdict<PutRequest>("key: 'a' ignore_lease: true lease: 1"), "lease is provided");
   EXPECT_EQ(verdict<PutRequest>("key: 'a' ignore_lease: true value: 'x'"), "ok");
   EXPECT_EQ(verdict<PutRequest>("key: 'a' ignore_value: true lease: 1"), "ok");
 }
 
-TEST(RequestCheck, an_unknown_sort_option_is_refused) {
+TEST(RequestCheck, rejects_unknown_sort_option) {
   RangeRequest request;
   request.set_key("a");
   request.set_sort_order(static_cast<RangeRequest::SortOrder>(3));
@@ -65,9 +65,7 @@ TEST(RequestCheck, an_unknown_sort_option_is_refused) {
   EXPECT_EQ(check(request).error().message(), "etcdserver: invalid sort option");
 }
 
-TEST(RequestCheck, an_operation_without_a_request_is_refused) {
-  EXPECT_EQ(txn_verdict("success { }"), "key not found");
-}
+TEST(RequestCheck, rejects_operation_without_request) { EXPECT_EQ(txn_verdict("success { }"), "key not found"); }
 
 TEST(RequestCheck, a_list_holds_at_most_128_operations) {
   TxnRequest request;
@@ -80,7 +78,7 @@ TEST(RequestCheck, a_list_holds_at_most_128_operations) {
   EXPECT_EQ(check(compares).error().message(), "etcdserver: too many operations in txn request");
 }
 
-TEST(RequestCheck, a_nested_transaction_has_what_its_parent_left_over) {
+TEST(RequestCheck, nested_transaction_gets_remaining_operation_budget) {
   auto with_nested = [](int outer, int inner) {
     TxnRequest request;
     auto* nested_txn = request.add_success()->mutable_request_txn();
@@ -117,7 +115,7 @@ TEST(RequestCheck, a_key_changes_at_most_once_on_a_path) {
   EXPECT_EQ(txn_verdict(success(nested(failure(kDeleteAToC))) + success(kPutB)), kDuplicate);
 }
 
-TEST(RequestCheck, changes_that_cannot_meet_are_allowed) {
+TEST(RequestCheck, allows_non_conflicting_changes) {
   EXPECT_EQ(txn_verdict(success(kPutA) + success(kPutB)), "ok");
   EXPECT_EQ(txn_verdict(success(kPutA) + failure(kPutA)), "ok");
   EXPECT_EQ(txn_verdict(success(kPutA) + failure(kDeleteA)), "ok");

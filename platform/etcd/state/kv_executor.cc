@@ -22,11 +22,11 @@ using etcdserverpb::ResponseOp;
 using etcdserverpb::TxnRequest;
 using etcdserverpb::TxnResponse;
 
-// A sort target other than the key sorts upwards when no order is given.
+// Sort targets other than the key default to ascending order.
 RangeRequest::SortOrder effective_order(const RangeRequest& request) {
   if (request.sort_target() != RangeRequest::KEY && request.sort_order() == RangeRequest::NONE)
     return RangeRequest::ASCEND;
-  // The store answers in this order already.
+  // The store already returns this order.
   if (request.sort_target() == RangeRequest::KEY && request.sort_order() == RangeRequest::ASCEND)
     return RangeRequest::NONE;
   return request.sort_order();
@@ -40,7 +40,7 @@ bool passes_filters(const RangeRequest& request, const KeyValue& kv) {
          within(kv.create_revision, request.min_create_revision(), request.max_create_revision());
 }
 
-// Equal fields come in key order either way.
+// Ties stay in key order in both directions.
 template <class Field>
 void sort_by(std::vector<KeyValuePointer>& kvs, bool descending, Field field) {
   std::sort(kvs.begin(), kvs.end(), [&](const KeyValuePointer& one, const KeyValuePointer& other) {
@@ -70,9 +70,9 @@ void sort(std::vector<KeyValuePointer>& kvs, const RangeRequest& request) {
 }
 
 MvccStore::RangeOptions options_of(const RangeRequest& request) {
-  // A limit may stop the walk early only when what comes first in key order is what is wanted.
+  // A limit can end the scan early only if the result is the first entries in key order.
   const bool in_key_order = effective_order(request) == RangeRequest::NONE && !has_revision_filter(request);
-  // One more than asked for tells whether there is more.
+  // Fetch one extra entry to detect whether there are more.
   const bool limited = in_key_order && request.limit() > 0;
   return {.revision = request.revision(),
           .limit = limited ? static_cast<std::size_t>(request.limit()) + 1 : 0,
@@ -168,7 +168,7 @@ Result<> KvExecutor::find_more(const RangeRequest& request, std::size_t max_keys
   if (found.result.rest) {
     range.begin = *std::move(found.result.rest);
     if (options.revision <= 0) options.revision = found.revision;
-    // What is over the limit is counted all the same.
+    // Entries beyond the limit are still counted.
     options.count_only |= options.limit > 0 && options.limit == kvs.size();
     if (options.limit > 0) options.limit -= kvs.size();
   } else {
@@ -190,7 +190,7 @@ bool KvExecutor::holds(const Compare& compare) const {
   auto found = store_.range(range_of(compare), {});
   SKERRY_CHECK(found.has_value(), "the current revision must be readable");
   if (found->kvs.empty()) {
-    // No value equals or differs from that of a key that is not there; its numbers are 0.
+    // For a missing key, value comparisons always fail and numeric fields are 0.
     return compare.target() != Compare::VALUE && compare_one(compare, KeyValue());
   }
   return std::ranges::all_of(found->kvs, [&](const KeyValuePointer& kv) { return compare_one(compare, *kv); });

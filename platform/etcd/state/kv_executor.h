@@ -21,19 +21,19 @@
 
 namespace skerry::platform::etcd {
 
-/// Copies a version into its message. A tombstone fills key and mod_revision alone.
+/// Copies a version into its message. A tombstone sets only key and mod_revision.
 void fill_message(const KeyValue& kv, mvccpb::KeyValue& message);
 
-/// What a range finds: shared versions, so that the answer can be built after the store's lock was let go.
+/// A range result. Versions are shared so that the response can be built after releasing the store's lock.
 struct FoundRange {
   MvccStore::RangeResult result;
   Revision revision = 0;  // of the store at that time
 };
 
-/// True when the request leaves out versions by their revisions.
+/// True if the request filters by revision.
 bool has_revision_filter(const etcdserverpb::RangeRequest& request);
 
-/// The answer to a range.
+/// Builds a range response.
 etcdserverpb::RangeResponse to_response(const etcdserverpb::RangeRequest& request, FoundRange found);
 
 /// Refers to a store and its leases, which outlive it. Preconditions of all calls: the request passed its check().
@@ -43,8 +43,8 @@ class KvExecutor {
 
   /// Errors: OutOfRange for a revision that is compacted or in the future.
   Result<FoundRange> find(const etcdserverpb::RangeRequest& request) const;
-  /// The same in steps that look at `max_keys` keys each: begins with an empty `found`, and is over when found.result
-  /// has no rest. What is found is the state of the first step. OutOfRange also when that was compacted meanwhile.
+  /// Incremental find(), scanning `max_keys` keys per step. Start with an empty `found`; done when found.result has no
+  /// rest. Reads the state as of the first step, and also fails with OutOfRange if that is compacted meanwhile.
   Result<> find_more(const etcdserverpb::RangeRequest& request, std::size_t max_keys, FoundRange& found) const;
 
   /// The changes made are added to `events`. Errors: NotFound for a lease that does not exist, InvalidArgument when
@@ -57,12 +57,12 @@ class KvExecutor {
   /// Errors: those of the operations of the branches that are taken.
   Result<etcdserverpb::TxnResponse> txn(const etcdserverpb::TxnRequest& request, std::vector<Event>& events);
 
-  /// Deletes these keys in one revision, in the order given: what hung on a revoked lease.
+  /// Deletes the keys of a revoked lease in one revision, in the given order.
   void delete_keys(const std::vector<std::string>& keys, std::vector<Event>& events);
 
  private:
   using Operations = google::protobuf::RepeatedPtrField<etcdserverpb::RequestOp>;
-  // Which branch each transaction takes, in the order in which a walk meets them.
+  // The branch each transaction takes, in traversal order.
   using Branches = std::vector<bool>;
 
   bool holds(const etcdserverpb::Compare& compare) const;

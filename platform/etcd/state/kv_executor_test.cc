@@ -43,7 +43,7 @@ class KvExecutorTest : public ::testing::Test {
     EXPECT_TRUE(found) << found.error().to_string();
     return found ? to_response(request, *found) : RangeResponse();
   }
-  // "a=1 b=2", the keys in the order of the answer.
+  // Returns "a=1 b=2", with the keys in response order.
   std::string range_text(const std::string& text) {
     std::string out;
     for (const auto& kv : range(text).kvs()) out += (out.empty() ? "" : " ") + kv.key() + "=" + kv.value();
@@ -58,7 +58,7 @@ class KvExecutorTest : public ::testing::Test {
 
 const char* const kAll = "key: '\\000' range_end: '\\000' ";
 
-TEST_F(KvExecutorTest, put_answers_with_the_new_revision_and_the_version_before_if_asked) {
+TEST_F(KvExecutorTest, put_returns_new_revision_and_optional_prev_kv) {
   EXPECT_EQ(put_text("key: 'a' value: '1' prev_kv: true"), "header { revision: 2 }");
   EXPECT_EQ(put_text("key: 'a' value: '2' prev_kv: true"),
             "header { revision: 3 } prev_kv { key: \"a\" create_revision: 2 mod_revision: 2 version: 1 value: \"1\" }");
@@ -77,7 +77,7 @@ TEST_F(KvExecutorTest, put_can_keep_the_value_or_the_lease) {
   EXPECT_TRUE(leases_.keys(7).empty());
 }
 
-TEST_F(KvExecutorTest, put_refuses_what_cannot_be_kept_and_leases_that_are_not_there) {
+TEST_F(KvExecutorTest, put_rejects_unknown_lease_and_ignore_flags_on_missing_key) {
   EXPECT_EQ(put_text("key: 'a' ignore_value: true"), "etcdserver: key not found");
   EXPECT_EQ(put_text("key: 'a' ignore_lease: true"), "etcdserver: key not found");
   EXPECT_EQ(put_text("key: 'a' lease: 9"), "etcdserver: requested lease not found");
@@ -126,7 +126,7 @@ TEST_F(KvExecutorTest, range_reports_the_current_revision_also_for_an_old_one) {
   EXPECT_EQ(response.kvs(0).value(), "1");
 }
 
-TEST_F(KvExecutorTest, limit_cuts_and_says_so_while_count_is_of_all) {
+TEST_F(KvExecutorTest, limit_truncates_and_sets_more_but_counts_all) {
   for (const char* key : {"a", "b", "c"}) put(key, "x");
   auto cut = range(std::string(kAll) + "limit: 2");
   EXPECT_EQ(cut.kvs_size(), 2);
@@ -146,7 +146,7 @@ TEST_F(KvExecutorTest, limit_applies_after_sorting) {
   EXPECT_EQ(range_text(std::string(kAll) + "limit: 1 sort_order: ASCEND"), "a=3");
 }
 
-TEST_F(KvExecutorTest, a_sort_target_without_an_order_sorts_upwards) {
+TEST_F(KvExecutorTest, sort_order_defaults_to_ascending) {
   put("a", "3");
   put("b", "1");
   put("c", "2");
@@ -175,7 +175,7 @@ TEST_F(KvExecutorTest, filters_prune_entries_and_not_the_count) {
   EXPECT_FALSE(range(std::string(kAll) + "min_mod_revision: 5 limit: 1").more());
 }
 
-TEST_F(KvExecutorTest, keys_only_and_count_only_leave_out_what_they_say) {
+TEST_F(KvExecutorTest, keys_only_omits_values_and_count_only_omits_entries) {
   ASSERT_TRUE(leases_.grant(7, std::chrono::seconds(10), {}));
   put("a", "1", 7);
   auto keys = range(std::string(kAll) + "keys_only: true");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Random requests, nested transactions among them, against a model that keeps a whole map for every revision and works
-// everything out in the plainest way: the answers must be the same, letter for letter.
+// Runs random requests, including nested transactions, against a naive model that keeps a full map per revision. The
+// responses must match exactly.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -28,7 +28,7 @@ using ModelState = std::map<std::string, mvccpb::KeyValue>;
 
 class KvModel {
  public:
-  // The answer, or the beginning of the error's text.
+  // Returns the response, or the start of the error message.
   std::string txn(const TxnRequest& request) {
     state_ = states_.rbegin()->second;
     changed_ = false;
@@ -202,7 +202,7 @@ class KvModel {
           return {0, kv.key()};
       }
     };
-    // One after the other to its place: slow, stable, and nothing to get wrong.
+    // Insertion sort: slow, but stable and obviously correct.
     for (std::size_t i = 1; i < found.size(); ++i) {
       for (std::size_t j = i; j > 0; --j) {
         const auto left = sort_key(found[j - 1]);
@@ -309,7 +309,7 @@ class RandomRequests {
   std::mt19937 random_;
 };
 
-TEST(KvModel, random_transactions_are_answered_as_the_plainest_evaluation_would) {
+TEST(KvModel, random_transactions_match_reference_model) {
   int checked = 0;
   int refused = 0;
   for (std::uint32_t seed = 1; seed <= 300; ++seed) {
@@ -344,7 +344,7 @@ TEST(KvModel, random_transactions_are_answered_as_the_plainest_evaluation_would)
   EXPECT_GT(refused, 100) << "keys that change twice";
 }
 
-TEST(KvModel, a_range_in_steps_is_the_range_at_once_whatever_is_written_meanwhile) {
+TEST(KvModel, incremental_range_matches_single_read_despite_writes) {
   int found_in_steps = 0;
   for (std::uint32_t seed = 1; seed <= 300; ++seed) {
     SCOPED_TRACE(seed);

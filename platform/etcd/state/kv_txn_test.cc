@@ -70,7 +70,7 @@ TEST_F(KvTxn, the_failure_branch_runs_when_a_comparison_fails) {
   EXPECT_NE(store_.get("no"), nullptr);
 }
 
-TEST_F(KvTxn, comparisons_look_at_every_target) {
+TEST_F(KvTxn, comparisons_support_every_target) {
   ASSERT_TRUE(leases_.grant(7, std::chrono::seconds(10), {}));
   put("a", "1");
   put("a", "m", 7);  // version 2, created at 2, modified at 3
@@ -98,7 +98,7 @@ TEST_F(KvTxn, a_comparison_without_an_operand_compares_with_zero) {
   EXPECT_TRUE(holds("compare { key: 'x' target: VALUE result: EQUAL }"));
 }
 
-TEST_F(KvTxn, a_comparison_with_a_range_is_about_every_key_in_it) {
+TEST_F(KvTxn, range_comparison_applies_to_every_key) {
   put("a", "1");
   put("b", "1");
   EXPECT_TRUE(holds("compare { key: 'a' range_end: 'c' target: VALUE result: EQUAL value: '1' }"));
@@ -148,7 +148,7 @@ TEST_F(KvTxn, nested_branches_are_taken_each_by_its_own_comparison) {
   EXPECT_EQ(keys, "one-else two-then three-else ");
 }
 
-TEST_F(KvTxn, nothing_happens_when_any_operation_that_would_run_is_not_valid) {
+TEST_F(KvTxn, invalid_operation_in_taken_branch_aborts_transaction) {
   put("a", "1");
   const std::string put_b = "success { request_put { key: 'b' } } ";
   auto message = [&](const std::string& operation) {

@@ -11,8 +11,8 @@ namespace {
 
 using std::chrono::seconds;
 
-// Times to live go up to 9e9 seconds, which a clock counting nanoseconds in 64 bits cannot add; 250 years can stand
-// for it.
+// TTLs go up to 9e9 seconds, which would overflow a 64-bit nanosecond clock, so they are clamped to 250
+// years.
 constexpr seconds kLongestAddable{250LL * 365 * 86400};
 
 LeaseTable::Time time_after(LeaseTable::Time now, seconds duration) {
@@ -139,7 +139,7 @@ void LeaseTable::restart(Time now) {
   for (auto& [id, lease] : leases_)
     ends.emplace_back(lease.checkpoint > seconds(0) ? lease.checkpoint : lease.granted, id);
   std::ranges::sort(ends);
-  seconds window{0};  // the second, counted from now, that the leases at hand end in
+  seconds window{0};  // the second, relative to now, in which the current leases expire
   std::size_t in_window = 0;
   for (const auto& [left, id] : ends) {
     if (left > window) {
@@ -160,7 +160,7 @@ void LeaseTable::set_end(LeaseId id, Lease& lease, Time end, Time now) {
   schedule_checkpoint(id, lease, now);
 }
 
-// None for a lease that ends before.
+// Schedules no checkpoint if the lease expires first.
 void LeaseTable::schedule_checkpoint(LeaseId id, Lease& lease, Time now) {
   if (lease.next_checkpoint) by_checkpoint_.erase({*lease.next_checkpoint, id});
   lease.next_checkpoint.reset();

@@ -32,13 +32,13 @@ namespace skerry::platform::etcd {
 
 /// A shorter time to live is raised to this one: 1.5 times etcd's default election timeout, in whole seconds.
 inline constexpr std::chrono::seconds kMinLeaseTimeToLive{2};
-/// A longer time to live is refused.
+/// Longer TTLs are rejected.
 inline constexpr std::chrono::seconds kMaxLeaseTimeToLive{9'000'000'000};
 /// A lease that was reported due and is still there after this time is reported again.
 inline constexpr std::chrono::seconds kDueAgainAfter{3};
-/// restart() spreads the ends of leases so that at most this many are due in one second.
+/// restart() spreads out lease expiries to at most this many per second.
 inline constexpr std::size_t kMaxExpiriesPerSecond = 750;
-/// How long a lease's time runs until it is checkpointed, and then again. etcd's.
+/// Interval between checkpoints of a lease, as in etcd.
 inline constexpr std::chrono::minutes kCheckpointInterval{5};
 
 class LeaseTable {
@@ -68,46 +68,46 @@ class LeaseTable {
   /// Removes the lease and returns its keys in key order, for the caller to delete. Fails with NotFound.
   Result<std::vector<std::string>> revoke(LeaseId id);
 
-  /// Starts the lease's time again and returns it; nullopt when there is no such lease or it is already due (its
-  /// revocation may be under way and is not taken back).
+  /// Resets the lease's TTL and returns it. Returns nullopt if the lease is unknown or already due (its revocation may
+  /// be in progress and is not undone).
   std::optional<std::chrono::seconds> renew(LeaseId id, Time now);
 
   bool contains(LeaseId id) const { return leases_.contains(id); }
-  /// True when the lease exists and its time is over.
+  /// True if the lease exists and has expired.
   bool is_due(LeaseId id, Time now) const;
   std::optional<Status> status(LeaseId id, Time now) const;
   /// The keys attached to the lease, in key order; empty when there is no such lease.
   std::vector<std::string> keys(LeaseId id) const;
-  /// Every lease, in order of the time it ends.
+  /// All leases, in expiry order.
   std::vector<LeaseId> ids() const;
   std::size_t size() const { return leases_.size(); }
 
-  /// Hangs the key on the lease. Precondition: the lease exists.
+  /// Attaches the key to the lease. Precondition: the lease exists.
   void attach(LeaseId id, std::string_view key);
-  /// Takes the key off the lease, if both are there.
+  /// Detaches the key from the lease, if both exist.
   void detach(LeaseId id, std::string_view key);
 
-  /// At most `max_leases` leases whose time is over, earliest first. Each is reported again only after kDueAgainAfter.
+  /// Returns up to `max_leases` expired leases, earliest first. Each is reported again only after kDueAgainAfter.
   std::vector<LeaseId> take_due(Time now, std::size_t max_leases);
   /// At most `max_leases` leases whose time has run for kCheckpointInterval, to be written to the log.
   std::vector<Checkpoint> take_checkpoints(Time now, std::size_t max_leases);
-  /// When one of these two has something to report next; nullopt while there are no leases.
+  /// When take_due or take_checkpoints next has work; nullopt if there are no leases.
   std::optional<Time> next_due() const;
 
-  /// What the log says is left of the lease; 0: its full time. Nothing for an unknown one.
+  /// Sets the remaining TTL recorded in the log; 0 means the full TTL. No-op for an unknown lease.
   void set_checkpoint(LeaseId id, std::chrono::seconds remaining);
   /// True when the log has a checkpoint of the lease, or is about to: a renewal sets it back to 0.
   bool has_checkpoint(LeaseId id) const;
 
-  /// Gives every lease its time again, as a new leader does, because nobody knows how long the old one was gone: what
-  /// was left at its last checkpoint, without one its full time. Where more than kMaxExpiriesPerSecond would end within
-  /// a second, the rest end in later seconds.
+  /// Resets each lease to its last checkpointed remaining TTL, or its full TTL if it has none, as a new leader does
+  /// because the downtime is unknown. Expiries beyond kMaxExpiriesPerSecond in one second are deferred to later
+  /// seconds.
   void restart(Time now);
 
  private:
   struct Lease {
     std::chrono::seconds granted;
-    Time end;     // when the time is over
+    Time end;     // expiry time
     Time report;  // when take_due reports it: `end`, and later again after a report
     std::optional<Time> next_checkpoint = std::nullopt;
     std::chrono::seconds checkpoint{0};

@@ -24,7 +24,7 @@ TEST(LeaseTable, a_grant_below_the_minimum_is_raised_to_it) {
   EXPECT_EQ(leases.grant(4, 60s, kLeaseStart).value(), 60s);
 }
 
-TEST(LeaseTable, refuses_a_taken_id_a_huge_time_and_id_zero_with_the_texts_clients_match) {
+TEST(LeaseTable, rejects_duplicate_id_huge_ttl_and_zero_id_with_etcd_messages) {
   LeaseTable leases;
   ASSERT_TRUE(leases.grant(1, 10s, kLeaseStart));
   EXPECT_EQ(leases.grant(1, 10s, kLeaseStart).error(), Error::failed_precondition("etcdserver: lease already exists"));
@@ -64,7 +64,7 @@ TEST(LeaseTable, a_due_lease_lives_until_revoked_and_is_reported_again_later) {
   EXPECT_EQ(leases.next_due(), std::nullopt);
 }
 
-TEST(LeaseTable, renew_starts_the_time_again) {
+TEST(LeaseTable, renew_resets_ttl) {
   LeaseTable leases;
   ASSERT_TRUE(leases.grant(1, 10s, kLeaseStart));
   EXPECT_EQ(leases.renew(1, kLeaseStart + 9s), 10s);
@@ -79,7 +79,7 @@ TEST(LeaseTable, a_lease_that_is_due_cannot_be_renewed) {
   EXPECT_EQ(leases.renew(2, kLeaseStart), std::nullopt);
 }
 
-TEST(LeaseTable, status_tells_the_granted_and_the_remaining_whole_seconds) {
+TEST(LeaseTable, status_reports_granted_and_remaining_whole_seconds) {
   LeaseTable leases;
   ASSERT_TRUE(leases.grant(1, 10s, kLeaseStart));
   auto status = leases.status(1, kLeaseStart + 500ms);
@@ -90,7 +90,7 @@ TEST(LeaseTable, status_tells_the_granted_and_the_remaining_whole_seconds) {
   EXPECT_EQ(leases.status(2, kLeaseStart), std::nullopt);
 }
 
-TEST(LeaseTable, revoke_hands_out_the_keys_in_key_order) {
+TEST(LeaseTable, revoke_returns_sorted_keys) {
   LeaseTable leases;
   ASSERT_TRUE(leases.grant(1, 10s, kLeaseStart));
   for (const char* key : {"c", "a", "b", "a"}) leases.attach(1, key);
@@ -102,7 +102,7 @@ TEST(LeaseTable, revoke_hands_out_the_keys_in_key_order) {
   EXPECT_EQ(leases.revoke(1).error(), Error::not_found("etcdserver: requested lease not found"));
 }
 
-TEST(LeaseTable, ids_come_in_the_order_the_leases_end) {
+TEST(LeaseTable, ids_are_in_expiry_order) {
   LeaseTable leases;
   ASSERT_TRUE(leases.grant(1, 30s, kLeaseStart));
   ASSERT_TRUE(leases.grant(2, 10s, kLeaseStart));
@@ -118,7 +118,7 @@ TEST(LeaseTable, take_due_is_bounded_and_reports_the_earliest_first) {
   EXPECT_EQ(leases.take_due(kLeaseStart + 60s, 2), (std::vector<LeaseId>{1}));
 }
 
-TEST(LeaseTable, restart_gives_every_lease_its_full_time_again) {
+TEST(LeaseTable, restart_restores_full_ttl) {
   LeaseTable leases;
   ASSERT_TRUE(leases.grant(1, 10s, kLeaseStart));
   ASSERT_TRUE(leases.grant(2, 5s, kLeaseStart));
@@ -140,7 +140,7 @@ TEST(LeaseTable, restart_spreads_leases_that_would_end_together) {
   EXPECT_EQ(leases.status(count + 1, kLeaseStart)->remaining, 60s) << "one that ends later is left alone";
 }
 
-TEST(LeaseTable, a_lease_whose_time_runs_for_long_is_checkpointed_again_and_again) {
+TEST(LeaseTable, long_lease_is_checkpointed_periodically) {
   using Checkpoints = std::vector<LeaseTable::Checkpoint>;
   LeaseTable leases;
   ASSERT_TRUE(leases.grant(1, 12min, kLeaseStart));
@@ -165,7 +165,7 @@ TEST(LeaseTable, a_renewed_lease_is_not_checkpointed) {
   EXPECT_FALSE(leases.has_checkpoint(1));
 }
 
-TEST(LeaseTable, restart_gives_a_lease_what_was_left_at_its_last_checkpoint) {
+TEST(LeaseTable, restart_restores_checkpointed_ttl) {
   LeaseTable leases;
   ASSERT_TRUE(leases.grant(1, 1h, kLeaseStart));
   leases.set_checkpoint(1, 10min);

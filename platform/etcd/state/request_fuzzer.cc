@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Any bytes as requests, one after the other, each after its length in a byte: those that pass their check are applied,
-// watchers are told of them, and the state goes through etcd's database file and comes back as it was.
+// Fuzzes a sequence of requests, each with a one-byte length prefix. Valid ones are applied and published to watchers,
+// and the state must round-trip through etcd's database file.
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -16,7 +16,7 @@ bool is_alarm(const StateMachine::Alarms& alarms, etcdserverpb::AlarmType kind) 
   return false;
 }
 
-// Keys, their history or their leases.
+// Whether the entry changes keys, their history or their leases.
 bool changes_keys(const Entry& entry) {
   switch (entry.command_case()) {
     case Entry::kPut:

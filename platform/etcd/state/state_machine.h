@@ -34,7 +34,7 @@ class StateMachine {
       std::variant<std::monostate, etcdserverpb::PutResponse, etcdserverpb::DeleteRangeResponse,
                    etcdserverpb::TxnResponse, etcdserverpb::CompactionResponse, etcdserverpb::LeaseGrantResponse,
                    etcdserverpb::LeaseRevokeResponse, etcdserverpb::AlarmResponse,
-                   etcdserverpb::ResponseHeader>;  // where the answer has nothing else
+                   etcdserverpb::ResponseHeader>;  // for header-only responses
   struct Applied {
     Result<Response> response;  // of the entry's kind, with header.revision
     std::vector<Event> events;
@@ -45,8 +45,8 @@ class StateMachine {
   StateMachine(const StateMachine&) = delete;
   StateMachine& operator=(const StateMachine&) = delete;
 
-  /// Applies the next entry. A failed one changes nothing. Precondition: its request passed its check
-  /// (request_check.h). What its caller may do is checked here.
+  /// Applies the next entry; a failed entry changes nothing. Checks the caller's permissions. Precondition: the request
+  /// passed validation (request_check.h).
   Applied apply(const storage::Entry& entry, Time now);
 
   /// See KvExecutor.
@@ -61,12 +61,12 @@ class StateMachine {
   const LeaseTable& leases() const { return leases_; }
   const Alarms& alarms() const { return alarms_; }
   const AuthStore& auth() const { return auth_; }
-  /// What the caller may do. The caller outlives the check.
+  /// Returns the access check for `caller`, which must outlive it.
   AccessCheck access_of(const storage::Caller& caller) const { return {auth_, leases_, caller}; }
   bool has_alarm(etcdserverpb::AlarmType kind) const;
   const storage::Start& start() const { return start_; }
 
-  // What is no part of the state: memory, and when leases end.
+  // Not part of the state: memory reclamation and lease expiry times.
 
   bool compact_step(std::size_t max_changes) { return store_.compact_step(max_changes); }
   std::optional<std::chrono::seconds> renew_lease(LeaseId id, Time now) { return leases_.renew(id, now); }
@@ -106,7 +106,7 @@ class StateMachine {
   storage::Start start_;
 };
 
-/// The kinds of alarm in an answer: all that are raised, as GET reports them.
+/// Adds all active alarms to a response, as GET reports them.
 void fill_alarms(const StateMachine::Alarms& alarms,
                  google::protobuf::RepeatedPtrField<etcdserverpb::AlarmMember>& out);
 

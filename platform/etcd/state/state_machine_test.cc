@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 class StateMachineTest : public ::testing::Test {
  protected:
-  // The answer to an entry as text, or the error's message.
+  // Returns the entry's response as text, or the error message.
   std::string apply(const std::string& entry) {
     auto applied = machine_.apply(from_text<storage::Entry>(entry), now_);
     events_ = std::move(applied.events);
@@ -40,7 +40,7 @@ class StateMachineTest : public ::testing::Test {
   std::vector<Event> events_;
 };
 
-TEST_F(StateMachineTest, every_answer_carries_the_revision_after_the_entry) {
+TEST_F(StateMachineTest, every_response_carries_the_revision_after_the_entry) {
   EXPECT_EQ(apply("put { key: 'a' value: '1' }"), "header { revision: 2 }");
   EXPECT_EQ(apply("delete_range { key: 'a' }"), "header { revision: 3 } deleted: 1");
   EXPECT_EQ(apply("txn { success { request_put { key: 'b' } } }"),
@@ -49,13 +49,13 @@ TEST_F(StateMachineTest, every_answer_carries_the_revision_after_the_entry) {
   EXPECT_EQ(apply("compaction { revision: 3 }"), "etcdserver: mvcc: required revision has been compacted");
 }
 
-TEST_F(StateMachineTest, a_start_gives_the_ids_and_the_term) {
+TEST_F(StateMachineTest, start_entry_sets_ids_and_term) {
   EXPECT_EQ(apply("start { cluster_id: 5 member_id: 6 term: 2 }"), "");
   EXPECT_EQ(machine_.start().cluster_id(), 5u);
   EXPECT_EQ(machine_.start().term(), 2u);
 }
 
-TEST_F(StateMachineTest, a_lease_that_is_revoked_takes_its_keys_along_sorted_in_one_revision) {
+TEST_F(StateMachineTest, revoke_deletes_keys_in_order_in_one_revision) {
   EXPECT_EQ(apply("lease_grant { ID: 7 TTL: 1 }"), "header { revision: 1 } ID: 7 TTL: 2");
   apply("put { key: 'b' lease: 7 }");
   apply("put { key: 'a' lease: 7 }");
@@ -74,7 +74,7 @@ TEST_F(StateMachineTest, a_lease_without_keys_is_revoked_without_a_revision) {
   EXPECT_EQ(apply("lease_revoke { ID: 7 }"), "header { revision: 1 }");
 }
 
-TEST_F(StateMachineTest, no_space_refuses_what_adds_and_allows_what_frees) {
+TEST_F(StateMachineTest, no_space_alarm_rejects_growth_and_allows_freeing) {
   apply("put { key: 'a' value: '1' }");
   EXPECT_EQ(apply("alarm { action: ACTIVATE memberID: 9 alarm: NOSPACE }"),
             "header { revision: 2 } alarms { memberID: 9 alarm: NOSPACE }");
@@ -92,7 +92,7 @@ TEST_F(StateMachineTest, no_space_refuses_what_adds_and_allows_what_frees) {
   EXPECT_EQ(apply("put { key: 'a' }"), "header { revision: 4 }");
 }
 
-TEST_F(StateMachineTest, corrupt_refuses_changes_of_keys_until_it_is_disarmed) {
+TEST_F(StateMachineTest, corrupt_alarm_rejects_key_changes_until_disarmed) {
   apply("alarm { action: ACTIVATE memberID: 9 alarm: CORRUPT }");
   EXPECT_EQ(apply("put { key: 'a' }"), "etcdserver: corrupt cluster");
   EXPECT_EQ(apply("compaction { revision: 1 }"), "etcdserver: corrupt cluster");

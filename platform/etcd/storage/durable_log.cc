@@ -73,7 +73,7 @@ Result<> DurableLog::write_start(StateMachine& machine, StateMachine::Time now) 
     start.set_cluster_id(random_member_id());
     start.set_member_id(random_member_id());
   }
-  // A term for each process, as if it had been elected: so that answers of different lives can be told apart.
+  // Each process starts a new term, as if elected, so that responses from different runs are distinguishable.
   start.set_term(start.term() + 1);
   const std::string bytes = entry.SerializeAsString();
   if (auto written = wal_->append({&bytes, 1}); !written) return written;

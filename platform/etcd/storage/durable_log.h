@@ -26,9 +26,9 @@ namespace skerry::platform::etcd {
 
 class DurableLog {
  public:
-  /// Makes the directory if it is not there, rebuilds the machine, which is empty, and writes a Start entry: with the
-  /// next term, and with new random ids the first time. Every lease has its full time from `now` on. Errors: DataLoss
-  /// for a damaged snapshot or log, and those of the disk.
+  /// Creates the directory if needed, rebuilds the empty machine and writes a Start entry with the next term (and new
+  /// random IDs on first use). Restarts lease timers from `now` (see LeaseTable::restart). Errors: DataLoss for a
+  /// corrupt snapshot or log, and disk errors.
   static Result<std::unique_ptr<DurableLog>> open(disk::Disk& disk, std::string directory, StateMachine& machine,
                                                   StateMachine::Time now, LogLimits limits = {});
   DurableLog(const DurableLog&) = delete;

@@ -60,7 +60,7 @@ std::string state_without_term(const StateMachine& machine) {
   return text.substr(0, text.rfind(' ', end)) + text.substr(end);
 }
 
-TEST(DurableLog, gives_ids_once_and_a_new_term_each_time) {
+TEST(DurableLog, assigns_ids_once_and_a_new_term_per_open) {
   disk::MemoryDisk disk;
   storage::Start first;
   {
@@ -77,7 +77,7 @@ TEST(DurableLog, gives_ids_once_and_a_new_term_each_time) {
   EXPECT_EQ(again.machine().start().term(), 2u);
 }
 
-TEST(DurableLog, a_state_comes_back_from_the_log_from_a_snapshot_and_from_both) {
+TEST(DurableLog, recovers_from_log_snapshot_or_both) {
   disk::MemoryDisk disk;
   std::string expected;
   {
@@ -102,7 +102,7 @@ TEST(DurableLog, a_state_comes_back_from_the_log_from_a_snapshot_and_from_both) 
   EXPECT_EQ(state_without_term(opened.machine()), expected);
 }
 
-TEST(DurableLog, leases_live_on_with_their_full_time) {
+TEST(DurableLog, leases_recover_with_full_ttl) {
   disk::MemoryDisk disk;
   const StateMachine::Time start = StateMachine::Time() + 5000s;
   {
@@ -118,7 +118,7 @@ TEST(DurableLog, leases_live_on_with_their_full_time) {
   EXPECT_EQ(opened.machine().take_due_leases(later + 60s, 10).size(), 1u);
 }
 
-TEST(DurableLog, wants_a_snapshot_when_the_log_has_grown_and_not_again_at_once) {
+TEST(DurableLog, requests_one_snapshot_when_log_has_grown) {
   disk::MemoryDisk disk;
   DurableMachine opened(disk, {.max_segment_bytes = 1000, .min_bytes_between_snapshots = 5000});
   EXPECT_FALSE(opened.log().wants_snapshot());
@@ -141,7 +141,7 @@ TEST(DurableLog, the_disk_stays_bounded_under_endless_writes) {
   }
 }
 
-TEST(DurableLog, an_entry_that_is_not_understood_is_refused) {
+TEST(DurableLog, rejects_unrecognized_entry) {
   disk::MemoryDisk disk;
   {
     DurableMachine opened(disk);
@@ -153,7 +153,7 @@ TEST(DurableLog, an_entry_that_is_not_understood_is_refused) {
   EXPECT_EQ(opened.error().code(), Code::kDataLoss);
 }
 
-TEST(DurableLog, a_damaged_snapshot_is_refused_and_never_served) {
+TEST(DurableLog, rejects_corrupt_snapshot) {
   disk::MemoryDisk disk;
   {
     DurableMachine opened(disk);

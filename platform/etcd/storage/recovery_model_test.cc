@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Crashes at random places of random runs: what comes back is the state after all acknowledged entries, or after those
-// and the one batch that was under way; never part of a batch, never something else.
+// Crashes random runs at random points. The recovered state must contain exactly the acknowledged entries, optionally
+// plus the one in-flight batch, and never a partial batch.
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -23,8 +23,8 @@ class CrashingWorld {
  public:
   explicit CrashingWorld(std::uint32_t seed) : random_(seed) {}
 
-  // One life of the process: opens, checks what it finds, works until the disk crashes. Returns false when it found
-  // something that cannot be.
+  // One process lifetime: opens the log, verifies the recovered state and runs until the disk crashes. Returns false if
+  // the state is invalid.
   bool live() {
     StateMachine machine;
     disk_.crash_after(static_cast<int>(random_() % 120));
@@ -51,7 +51,7 @@ class CrashingWorld {
     }
   }
 
-  // Terms count the starts, some of which crashed before they were acknowledged to anybody.
+  // Terms count startups, including those that crashed before being acknowledged.
   static std::string comparable(StateMachine& machine) {
     storage::Entry entry;
     *entry.mutable_start() = machine.start();
@@ -79,7 +79,7 @@ class CrashingWorld {
     while (!disk_.crashed()) {
       std::vector<storage::Entry> batch;
       std::vector<std::string> encoded;
-      // What the batch would make of the state, worked out on a copy.
+      // Compute the state after the batch on a copy.
       StateMachine ahead;
       copy(machine, ahead);
       for (std::uint32_t i = 0; i <= random_() % 4; ++i) {
@@ -121,7 +121,7 @@ class CrashingWorld {
   std::string attempted_;
 };
 
-TEST(RecoveryModel, every_acknowledged_entry_is_there_after_every_crash_and_none_is_half_there) {
+TEST(RecoveryModel, acknowledged_entries_survive_crashes_and_none_is_partial) {
   for (std::uint32_t seed = 1; seed <= 150; ++seed) {
     SCOPED_TRACE(seed);
     CrashingWorld world(seed);
@@ -130,7 +130,7 @@ TEST(RecoveryModel, every_acknowledged_entry_is_there_after_every_crash_and_none
   }
 }
 
-TEST(RecoveryModel, a_disk_that_fails_to_sync_gets_no_more_acknowledgements) {
+TEST(RecoveryModel, sync_failure_stops_acknowledgements) {
   for (std::uint32_t seed = 1; seed <= 50; ++seed) {
     SCOPED_TRACE(seed);
     std::mt19937 random(seed);

@@ -21,7 +21,7 @@ constexpr std::size_t kSnapshotNameDigits = 16;
 constexpr std::size_t kSnapshotHeaderBytes = 16;
 constexpr std::size_t kSnapshotChunkHeadBytes = 8;
 constexpr std::uint32_t kSnapshotEnd = 0xffffffff;
-// What a write of the log may have to wait for where both are on one disk.
+// Bounds the snapshot data that a log write may have to wait for when both share a disk.
 constexpr std::uint64_t kMaxUnsyncedBytes = std::uint64_t{4} << 20;
 
 std::string snapshot_header(std::uint64_t index) {

@@ -30,8 +30,8 @@ inline constexpr std::size_t kMaxSnapshotChunkBytes = std::size_t{16} << 20;
 
 class SnapshotWriter {
  public:
-  /// Begins the snapshot of the state after entry `index`. The disk outlives the writer. Dropped before finish(), a
-  /// writer leaves nothing that counts.
+  /// Begins a snapshot of the state after entry `index`. `disk` must outlive the writer. A writer destroyed before
+  /// finish() leaves no valid snapshot.
   static Result<std::unique_ptr<SnapshotWriter>> begin(disk::Disk& disk, std::string directory, std::uint64_t index);
   SnapshotWriter(const SnapshotWriter&) = delete;
   SnapshotWriter& operator=(const SnapshotWriter&) = delete;

@@ -40,7 +40,7 @@ TEST(SnapshotFile, without_a_snapshot_the_index_is_zero) {
   EXPECT_EQ(load(disk).index.value(), 0u);
 }
 
-TEST(SnapshotFile, gives_back_the_newest_snapshot_and_removes_the_others) {
+TEST(SnapshotFile, loads_newest_snapshot_and_removes_the_others) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(write_snapshot(disk, 10, {"old"}));
   ASSERT_TRUE(write_snapshot(disk, 300, {"a", std::string(100'000, 'b'), "c"}));
@@ -50,7 +50,7 @@ TEST(SnapshotFile, gives_back_the_newest_snapshot_and_removes_the_others) {
   EXPECT_EQ(disk.list("data")->size(), 1u);
 }
 
-TEST(SnapshotFile, an_unfinished_snapshot_does_not_count_and_is_removed) {
+TEST(SnapshotFile, ignores_and_removes_unfinished_snapshot) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(write_snapshot(disk, 10, {"good"}));
   {
@@ -64,7 +64,7 @@ TEST(SnapshotFile, an_unfinished_snapshot_does_not_count_and_is_removed) {
   EXPECT_EQ(load(disk).index.value(), 20u);
 }
 
-TEST(SnapshotFile, an_error_of_the_visitor_is_passed_on) {
+TEST(SnapshotFile, propagates_visitor_error) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(write_snapshot(disk, 10, {"x"}));
   auto result =
@@ -87,7 +87,7 @@ TEST(SnapshotFile, every_flipped_bit_is_found) {
   EXPECT_TRUE(load(disk).index);
 }
 
-TEST(SnapshotFile, every_shorter_or_longer_file_is_refused) {
+TEST(SnapshotFile, rejects_truncated_or_extended_file) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(write_snapshot(disk, 10, {"first chunk", "second chunk"}));
   const std::string path = "data/" + disk.list("data")->at(0);

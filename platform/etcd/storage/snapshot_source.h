@@ -22,10 +22,10 @@ inline constexpr std::size_t kMaxSnapshotKeysPerStep = 1000;
 inline constexpr std::size_t kFullSnapshotChunkBytes = std::size_t{4} << 20;
 inline constexpr int kMaxSnapshotLeasesPerChunk = 100'000;
 
-/// A piece of the state, which shares what it refers to with the store.
+/// A part of the state. Shares its data with the store.
 struct SnapshotStep {
-  std::optional<storage::SnapshotHead> head;  // of the first step
-  storage::AuthState auth;                    // of the first step
+  std::optional<storage::SnapshotHead> head;  // first step only
+  storage::AuthState auth;                    // first step only
   storage::SnapshotLeases leases;
   std::vector<std::vector<KeyValuePointer>> keys;  // the versions of each, oldest first
 
@@ -57,7 +57,7 @@ class SnapshotSink {
   /// The machine is empty and outlives the sink.
   SnapshotSink(StateMachine& machine, StateMachine::Time now) : machine_(machine), now_(now) {}
 
-  /// The next chunk. Errors: DataLoss for what no source has made.
+  /// Adds the next chunk. Returns DataLoss if it is not valid SnapshotSource output.
   Result<> add(std::string_view chunk);
   /// After the last chunk.
   Result<> finish();
@@ -74,7 +74,7 @@ class SnapshotSink {
   bool has_head_ = false;
   Revision revision_ = 0;
   Revision compact_revision_ = 0;
-  std::vector<KeyValue> versions_;  // of the key at hand
+  std::vector<KeyValue> versions_;  // of the current key
 };
 
 }  // namespace skerry::platform::etcd

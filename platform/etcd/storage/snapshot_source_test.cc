@@ -33,7 +33,7 @@ void apply_text(StateMachine& machine, const std::string& entry) {
   ASSERT_TRUE(machine.apply(from_text<storage::Entry>(entry), {}).response) << entry;
 }
 
-TEST(SnapshotSource, a_fresh_machine_comes_back) {
+TEST(SnapshotSource, fresh_machine_round_trips) {
   StateMachine machine;
   SnapshotSource source(machine, 1);
   StateMachine copy;
@@ -41,7 +41,7 @@ TEST(SnapshotSource, a_fresh_machine_comes_back) {
   EXPECT_EQ(describe_state(copy), describe_state(machine));
 }
 
-TEST(SnapshotSource, random_states_come_back_and_go_on_alike) {
+TEST(SnapshotSource, random_states_round_trip_and_evolve_identically) {
   for (std::uint32_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE(seed);
     std::mt19937 random(seed);
@@ -63,7 +63,7 @@ TEST(SnapshotSource, random_states_come_back_and_go_on_alike) {
   }
 }
 
-TEST(SnapshotSource, what_changes_while_it_is_read_is_not_in_it) {
+TEST(SnapshotSource, excludes_changes_made_while_reading) {
   StateMachine machine;
   apply_text(machine, "lease_grant { ID: 5 TTL: 60 }");
   for (int i = 0; i < 3000; ++i)
@@ -101,7 +101,7 @@ TEST(SnapshotSource, a_key_with_large_versions_is_spread_over_chunks) {
   EXPECT_EQ(describe_state(copy), describe_state(machine));
 }
 
-TEST(SnapshotSink, refuses_chunks_that_no_source_makes) {
+TEST(SnapshotSink, rejects_invalid_chunks) {
   const auto chunk = [](const std::string& text) {
     return from_text<storage::SnapshotChunk>(text).SerializeAsString();
   };

@@ -10,7 +10,7 @@
 
 namespace skerry::platform::etcd {
 
-/// The message that `text` describes; a text that is not of this message fails the test.
+/// Parses `text` as a Message. Fails the test on a parse error.
 template <class Message>
 Message from_text(const std::string& text) {
   Message message;

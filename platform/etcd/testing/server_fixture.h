@@ -17,7 +17,7 @@ inline ServerOptions options_in(const std::string& directory) {
   return {.data_directory = directory, .listen = *net::Address::from_ip("127.0.0.1", 0), .name = "here"};
 }
 
-/// Opens a server, runs it beside body(server), and stops it. Gives the body's failure, or the server's.
+/// Opens a server, runs it concurrently with body(server) and stops it. Returns the body's or the server's error.
 template <class Body>
 Result<> run_server(ServerOptions options, Body body) {
   Runtime runtime({.workers = 2});

@@ -86,7 +86,7 @@ inline storage::Entry random_entry(std::mt19937& random, const StateMachine& mac
     put.set_lease(pick(3) == 0 ? 1 + pick(4) : 0);
   };
   storage::Entry entry;
-  // Some come from somebody who may not be there, or may not do this.
+  // Some entries have a caller that may be unknown or unauthorized.
   if (pick(4) == 0) {
     entry.mutable_caller()->set_user(pick(2) == 0 ? "alice" : "root");
     entry.mutable_caller()->set_auth_revision(machine.auth().revision());

@@ -54,18 +54,18 @@ class WatchHub {
   WatchHub(const WatchHub&) = delete;
   WatchHub& operator=(const WatchHub&) = delete;
 
-  /// `notify` is called, from inside any other call, when the stream's queue was empty and is not any more.
+  /// `notify` is called, from within any other call, when the stream's queue becomes non-empty.
   StreamId open_stream(std::function<void()> notify);
   /// Drops the stream with its watchers and its queue. Precondition of this and of all calls with a stream: it is open.
   void close_stream(StreamId stream);
 
-  /// Queues `created`; or `created` with `canceled`, id -1 and a reason for a request that cannot be.
+  /// Queues `created`. For an invalid request, queues `created` with `canceled`, id -1 and a reason.
   void create(StreamId stream, const etcdserverpb::WatchCreateRequest& request, Time now);
   /// Queues `created` with `canceled`, id -1 and this reason: for a request that the client may not make.
   void refuse(StreamId stream, std::string reason);
-  /// Queues `canceled`; nothing for an id that is not there.
+  /// Queues `canceled`. No-op for an unknown id.
   void cancel(StreamId stream, WatchId id);
-  /// Queues one response with id -1 that says how far the stream is, if all its watchers are synced; else nothing.
+  /// Queues one progress response with id -1 if all the stream's watchers are synced; otherwise a no-op.
   void request_progress(StreamId stream);
 
   /// Distributes the events of the revisions that the store has just finished, one or several: a watcher gets those
@@ -73,7 +73,7 @@ class WatchHub {
   /// order, before anything else is asked of the hub.
   void publish(std::span<const Event> events);
 
-  /// True while there are unsynced watchers that can be brought further.
+  /// True while any unsynced watcher can make progress.
   bool catch_up_pending() const { return !unsynced_.empty(); }
   /// One bounded step.
   void catch_up();
@@ -81,10 +81,10 @@ class WatchHub {
   /// The next thing to send on the stream; nullopt when its queue is empty.
   std::optional<WatchOutput> take(StreamId stream);
 
-  /// Outputs that wait on the stream.
+  /// The number of outputs queued on the stream.
   std::size_t queued(StreamId stream) const;
 
-  /// Queues progress for the watchers that want it and whose time has come.
+  /// Queues the progress notifications that are due, for watchers that requested them.
   void tick(Time now);
   /// When tick has something to do next, if ever.
   std::optional<Time> next_tick() const;
@@ -111,7 +111,7 @@ class WatchHub {
     Stream* stream = nullptr;
     KeyRange range;
     Revision next_revision = 0;   // the first revision that was not delivered; of a synced one: or the current one + 1
-    Revision first_progress = 0;  // no progress is told before the store has reached this revision
+    Revision first_progress = 0;  // no progress is reported until the store reaches this revision
     bool wants_puts = true;
     bool wants_deletes = true;
     bool wants_previous = false;
@@ -133,7 +133,7 @@ class WatchHub {
     std::optional<Time> next_progress;
   };
 
-  /// Events for one watcher or for several with the same range, and what they count for.
+  /// Events for one or more watchers with the same range, and their accounted size.
   struct Batch {
     std::shared_ptr<const std::vector<Event>> events;
     std::shared_ptr<EncodedEvents> encoded;

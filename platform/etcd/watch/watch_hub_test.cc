@@ -37,7 +37,7 @@ class WatchHubTest : public ::testing::Test {
   void settle() {
     while (hub_.catch_up_pending()) hub_.catch_up();
   }
-  // All that waits on the stream, one line each: "0@3 PUT a=1", with the watch id and the header's revision.
+  // Drains the stream, one line per output: "0@3 PUT a=1", with the watch id and the header's revision.
   std::vector<std::string> drain(WatchHub::StreamId stream) {
     std::vector<std::string> lines;
     settle();
@@ -68,7 +68,7 @@ class WatchHubTest : public ::testing::Test {
   int notified_ = 0;
 };
 
-TEST_F(WatchHubTest, a_watcher_from_now_gets_what_comes_after_its_created_revision) {
+TEST_F(WatchHubTest, default_watcher_gets_events_after_its_created_revision) {
   put("a", "0");
   auto stream = open();
   create(stream, "key: 'a'");
@@ -77,7 +77,7 @@ TEST_F(WatchHubTest, a_watcher_from_now_gets_what_comes_after_its_created_revisi
   EXPECT_EQ(drain(stream), (Lines{"0@2 created", "0@3 PUT a=1"}));
 }
 
-TEST_F(WatchHubTest, a_watcher_from_the_past_gets_history_and_then_what_is_new) {
+TEST_F(WatchHubTest, past_start_revision_gets_history_then_live_events) {
   put("a", "1");
   put("a", "2");
   auto stream = open();
@@ -91,7 +91,7 @@ TEST_F(WatchHubTest, a_watcher_from_the_past_gets_history_and_then_what_is_new) 
   EXPECT_EQ(drain(stream), Lines{"0@5 PUT a=4"});
 }
 
-TEST_F(WatchHubTest, a_watcher_from_the_future_gets_nothing_older) {
+TEST_F(WatchHubTest, future_start_revision_skips_earlier_events) {
   auto stream = open();
   create(stream, "key: 'a' start_revision: 3");
   put("a", "1");
@@ -117,7 +117,7 @@ TEST_F(WatchHubTest, a_compacted_start_is_canceled_with_the_compact_revision_and
   EXPECT_EQ(hub_.watchers(), 0u);
 }
 
-TEST_F(WatchHubTest, a_start_at_the_compact_revision_delivers_it_without_what_was_before) {
+TEST_F(WatchHubTest, start_at_compact_revision_delivers_it_without_prev_kv) {
   for (const char* value : {"1", "2", "3"}) put("a", value);
   ASSERT_TRUE(store_.compact(3));
   auto stream = open();
@@ -125,7 +125,7 @@ TEST_F(WatchHubTest, a_start_at_the_compact_revision_delivers_it_without_what_wa
   EXPECT_EQ(drain(stream), (Lines{"0@4 created", "0@4 PUT a=2 PUT a=3 was 2"}));
 }
 
-TEST_F(WatchHubTest, requests_that_cannot_be_are_created_and_canceled_with_a_reason) {
+TEST_F(WatchHubTest, invalid_requests_are_created_and_canceled_with_a_reason) {
   auto stream = open();
   create(stream, "key: 'b' range_end: 'a'");
   create(stream, "key: 'a' start_revision: -1");
@@ -139,7 +139,7 @@ TEST_F(WatchHubTest, requests_that_cannot_be_are_created_and_canceled_with_a_rea
                            }));
 }
 
-TEST_F(WatchHubTest, ids_are_given_in_order_and_skip_those_that_were_chosen) {
+TEST_F(WatchHubTest, assigns_sequential_ids_skipping_client_chosen_ones) {
   auto stream = open();
   create(stream, "key: 'a'");
   create(stream, "key: 'a' watch_id: 1");
@@ -169,7 +169,7 @@ TEST_F(WatchHubTest, filters_leave_events_out_and_send_nothing_when_nothing_is_l
   EXPECT_EQ(Lines(lines.begin() + 3, lines.end()), (Lines{"0@3 DELETE a", "1@2 PUT a=1"}));
 }
 
-TEST_F(WatchHubTest, the_version_before_comes_only_when_asked_for) {
+TEST_F(WatchHubTest, sends_prev_kv_only_on_request) {
   put("a", "1");
   auto stream = open();
   create(stream, "key: 'a' prev_kv: true");
@@ -179,7 +179,7 @@ TEST_F(WatchHubTest, the_version_before_comes_only_when_asked_for) {
   EXPECT_EQ(drain(stream), (Lines{"0@2 created", "0@3 PUT a=2 was 1", "0@4 DELETE a was 2", "0@5 PUT a=3"}));
 }
 
-TEST_F(WatchHubTest, after_canceled_nothing_comes_any_more) {
+TEST_F(WatchHubTest, sends_nothing_after_cancel) {
   auto stream = open();
   create(stream, "key: 'a'");
   put("a", "1");
@@ -190,7 +190,7 @@ TEST_F(WatchHubTest, after_canceled_nothing_comes_any_more) {
   EXPECT_EQ(drain(stream), (Lines{"0@1 created", "0@2 PUT a=1", "0@2 canceled"}));
 }
 
-TEST_F(WatchHubTest, progress_is_told_when_every_watcher_is_synced) {
+TEST_F(WatchHubTest, reports_progress_when_all_watchers_are_synced) {
   put("a", "1");
   auto stream = open();
   hub_.request_progress(stream);
@@ -235,7 +235,7 @@ TEST_F(WatchHubTest, periodic_progress_goes_to_quiet_watchers_that_asked) {
   EXPECT_EQ(hub_.next_tick(), std::nullopt);
 }
 
-TEST_F(WatchHubTest, a_stream_is_notified_once_until_it_was_emptied) {
+TEST_F(WatchHubTest, notifies_stream_once_until_drained) {
   auto stream = open();
   create(stream, "key: 'a'");
   put("a", "1");
@@ -245,7 +245,7 @@ TEST_F(WatchHubTest, a_stream_is_notified_once_until_it_was_emptied) {
   EXPECT_EQ(notified_, 2);
 }
 
-TEST_F(WatchHubTest, closing_a_stream_takes_its_watchers_along) {
+TEST_F(WatchHubTest, closing_a_stream_removes_its_watchers) {
   put("a", "1");
   auto stream = open();
   auto other = open();
@@ -315,7 +315,7 @@ TEST_F(SlowWatchHubTest, a_slow_watcher_that_compaction_overtakes_is_canceled) {
   EXPECT_EQ(lines[1], "0@2 PUT a=0");
 }
 
-// As a client reads them.
+// Decodes the output as a client would.
 std::vector<etcdserverpb::WatchResponse> received(WatchOutput output, std::size_t max_bytes) {
   output.encoded = std::make_shared<EncodedEvents>();
   std::vector<etcdserverpb::WatchResponse> responses;

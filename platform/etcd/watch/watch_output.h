@@ -23,15 +23,15 @@ namespace skerry::platform::etcd {
 
 using WatchId = std::int64_t;
 
-/// The id in responses that are about no single watcher.
+/// The id in responses that are not specific to one watcher.
 inline constexpr WatchId kNoWatchId = -1;
 
-/// A response that is larger is split for a watcher that allows it: etcd's limit of a request, 1.5 MiB, and 512 KiB for
-/// what is around it.
+/// Larger responses are fragmented if the watcher allows it. Equals etcd's 1.5 MiB request limit plus 512 KiB of
+/// overhead.
 inline constexpr std::size_t kMaxWatchResponseBytes = (std::size_t{1536} + 512) << 10;
 
-/// Some events as bytes of a response: made when they are first asked for, by any thread, for all watchers that get
-/// them.
+/// Events serialized for a response. Encoded lazily on first use, by any thread, and shared by all watchers that
+/// receive them.
 class EncodedEvents {
  public:
   struct Encoding {
@@ -55,23 +55,23 @@ struct WatchOutput {
   Revision compact_revision = 0;
   std::string cancel_reason;
   std::shared_ptr<const std::vector<Event>> events;  // null when there are none
-  std::shared_ptr<EncodedEvents> encoded;            // theirs; there when they are
-  std::size_t events_bytes = 0;                      // what they count for in the stream's queue
+  std::shared_ptr<EncodedEvents> encoded;            // encoding of `events`; set whenever they are
+  std::size_t events_bytes = 0;                      // size charged to the stream's queue
   bool with_previous = false;
   bool may_fragment = false;
 };
 
-/// What an event costs in a response, roughly.
+/// Approximate size of an event in a response.
 std::size_t event_bytes(const Event& event, bool with_previous);
 
-/// A response without its events, and they, encoded; a view into the output. Together they are the message.
+/// A message in two parts: the response without events, and the encoded events (a view into the output).
 struct WatchMessage {
   etcdserverpb::WatchResponse response;
   std::string_view events;
 };
 
-/// The messages for an output: one, or, when it may be fragmented and is larger than `max_bytes`, several of which all
-/// but the last say `fragment`. Fills header.revision alone.
+/// Converts an output to one message, or several if it allows fragmentation and exceeds `max_bytes`; all but the last
+/// set `fragment`. Of the header, fills only the revision.
 std::vector<WatchMessage> to_messages(const WatchOutput& output, std::size_t max_bytes);
 
 }  // namespace skerry::platform::etcd
