@@ -17,7 +17,7 @@ namespace {
 
 using namespace skerry::cmd;
 
-/// The exit code for a wrong command line.
+/// Exit code for usage errors.
 constexpr int kWrongUse = 2;
 constexpr const char* kRestore = "restore";
 

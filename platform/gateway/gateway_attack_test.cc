@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Requests that are made to mean something else to the service than to the gateway.
+// Requests crafted so that the gateway and the service interpret them differently.
 #include <vector>
 
 #include "platform/gateway/gateway.h"
@@ -13,7 +13,7 @@ using namespace http::testing;
 
 struct Disguise {
   std::string request;
-  /// The one line that says where the body ends, as the service gets it.
+  /// The single framing header that the service receives.
   std::string framing;
   std::string body;
 };
@@ -24,7 +24,7 @@ std::size_t count(std::string_view text, std::string_view part) {
   return found;
 }
 
-TEST(GatewayAttack, a_service_is_told_once_where_a_body_ends_whatever_the_client_says) {
+TEST(GatewayAttack, upstream_always_gets_one_framing_header) {
   const std::string start = "POST / HTTP/1.1\r\nHost: h\r\n";
   const std::string chunked = "Transfer-Encoding: chunked\r\n";
   const std::vector<Disguise> disguises{
@@ -57,7 +57,7 @@ TEST(GatewayAttack, a_service_is_told_once_where_a_body_ends_whatever_the_client
   });
 }
 
-TEST(GatewayAttack, nothing_of_http2_becomes_a_second_request_of_http1) {
+TEST(GatewayAttack, prevents_http2_to_http1_request_smuggling) {
   const std::string injected =
       "x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\nGET /hidden HTTP/1.1\r\nHost: h\r\n\r\n";
   const std::string method_and_scheme = "\x83\x86";
@@ -89,7 +89,7 @@ TEST(GatewayAttack, nothing_of_http2_becomes_a_second_request_of_http1) {
       co_await raw->send(std::string(kClientPreface) + frame(FrameType::kSettings, 0, 0) +
                          frame(FrameType::kHeaders, kEndHeadersFlag, 1, block) +
                          frame(FrameType::kData, kEndStreamFlag, 1, "hello") +
-                         // The answer to this comes when the request was looked at.
+                         // The PING is acknowledged after the request has been processed.
                          frame(FrameType::kPing, 0, 0, "12345678"));
       char type = 0;
       while (type != static_cast<char>(FrameType::kPing)) type = co_await raw->receive_frame();
@@ -100,8 +100,8 @@ TEST(GatewayAttack, nothing_of_http2_becomes_a_second_request_of_http1) {
   });
 }
 
-// All of them are streams of one connection between gateway and service.
-TEST(GatewayAttack, who_takes_no_answers_does_not_hold_up_those_of_others) {
+// All requests share one upstream connection.
+TEST(GatewayAttack, stalled_reader_does_not_block_other_clients) {
   with_gateway([&](Fixture* fixture) -> Task<> {
     std::size_t given = 0;
     co_await fixture->serve("order", [&](http::Request request) -> Task<http::Response> {
@@ -116,7 +116,7 @@ TEST(GatewayAttack, who_takes_no_answers_does_not_hold_up_those_of_others) {
       slow.push_back(co_await RawConnection::open(fixture->address));
       co_await slow.back()->send("GET /large HTTP/1.1\r\nHost: h\r\n\r\n");
     }
-    // Until all that is between the service and them is full.
+    // Wait until all buffers between the service and the stalled clients are full.
     std::size_t before = 1;
     while (std::exchange(before, given) != given || given == 0) co_await sleep(50ms);
     for (int i = 0; i < 5; ++i) {

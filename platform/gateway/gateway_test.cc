@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which requests reach which service, and what the gateway answers by itself.
+// Request routing and the responses that the gateway generates itself.
 #include "platform/gateway/gateway.h"
 
 #include <boost/json/parse.hpp>
@@ -19,7 +19,7 @@ class GatewayTest : public ::testing::TestWithParam<Protocols> {};
 
 INSTANTIATE_TEST_SUITE_P(Protocols, GatewayTest, ::testing::ValuesIn(all_protocols()), protocols_name);
 
-TEST_P(GatewayTest, passes_requests_on_unchanged_to_the_service_of_the_longest_prefix) {
+TEST_P(GatewayTest, forwards_requests_unchanged_by_longest_prefix) {
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
     co_await fixture->serve("order", echo_request_line);
     co_await fixture->serve("archive", echo_request_line);
@@ -37,7 +37,7 @@ TEST_P(GatewayTest, passes_requests_on_unchanged_to_the_service_of_the_longest_p
   });
 }
 
-TEST_P(GatewayTest, passes_status_and_fields_of_the_response_on) {
+TEST_P(GatewayTest, forwards_response_status_and_headers) {
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
     co_await fixture->serve("order", [](http::Request) -> Task<http::Response> {
       http::Response response = http::json("{}", 409);
@@ -56,7 +56,7 @@ TEST_P(GatewayTest, passes_status_and_fields_of_the_response_on) {
   });
 }
 
-/// Checks the one form of errors, and that it names the trace.
+/// Checks the standard error format, including the trace id.
 void expect_error(const Answer& answer, int status, std::string_view code) {
   EXPECT_EQ(answer.status, status) << answer.body;
   EXPECT_EQ(answer.header("content-type"), "application/json");
@@ -70,13 +70,13 @@ void expect_error(const Answer& answer, int status, std::string_view code) {
   EXPECT_EQ(answer.header("x-trace-id").size(), 32U);
 }
 
-/// The same of an answer to a request that was read, and so has an id.
+/// Like expect_error, for a request that was parsed and therefore has an id.
 void expect_answered_error(const Answer& answer, int status, std::string_view code) {
   expect_error(answer, status, code);
   EXPECT_FALSE(answer.header("x-request-id").empty());
 }
 
-TEST(Gateway, passes_a_preflight_request_to_the_service_that_its_request_is_for) {
+TEST(Gateway, routes_preflight_like_the_actual_request) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("reader", [](http::Request) -> Task<http::Response> { co_return http::text("reader"); });
     co_await fixture->serve("writer", [](http::Request) -> Task<http::Response> { co_return http::text("writer"); });
@@ -93,7 +93,7 @@ TEST(Gateway, passes_a_preflight_request_to_the_service_that_its_request_is_for)
   });
 }
 
-TEST(Gateway, answers_404_for_an_unknown_route_and_405_with_allow_for_a_wrong_method) {
+TEST(Gateway, returns_404_for_unknown_route_and_405_with_allow_for_wrong_method) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("order", echo_request_line);
     co_await fixture->start(
@@ -106,7 +106,7 @@ TEST(Gateway, answers_404_for_an_unknown_route_and_405_with_allow_for_a_wrong_me
   });
 }
 
-TEST(Gateway, never_routes_what_is_for_operators_in_any_spelling) {
+TEST(Gateway, never_routes_admin_paths_in_any_encoding) {
   static int calls = 0;
   calls = 0;
   with_gateway([](Fixture* fixture) -> Task<> {
@@ -131,7 +131,7 @@ TEST(Gateway, never_routes_what_is_for_operators_in_any_spelling) {
   });
 }
 
-TEST(Gateway, starts_before_its_services_and_answers_503_until_they_are_there) {
+TEST(Gateway, returns_503_until_services_start) {
   with_gateway([](Fixture* fixture) -> Task<> {
     fixture->announce("order");
     co_await fixture->start({.routes = {{.path_prefix = "/", .service = "order"}}});
@@ -147,7 +147,7 @@ TEST(Gateway, starts_before_its_services_and_answers_503_until_they_are_there) {
   });
 }
 
-TEST(Gateway, answers_503_when_no_instance_can_be_connected_to) {
+TEST(Gateway, returns_503_when_no_instance_is_reachable) {
   with_gateway([](Fixture* fixture) -> Task<> {
     http::Server gone(echo_request_line);
     const net::Address address = co_await gone.listen(http::testing::any_port());
@@ -159,7 +159,7 @@ TEST(Gateway, answers_503_when_no_instance_can_be_connected_to) {
   });
 }
 
-TEST_P(GatewayTest, answers_413_for_a_body_over_the_limit) {
+TEST_P(GatewayTest, returns_413_for_oversized_body) {
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
     co_await fixture->serve("order", echo_request_line);
     GatewayOptions options{.routes = {{.path_prefix = "/", .service = "order", .protocol = protocols.out}}};
@@ -212,7 +212,7 @@ TEST(Gateway, replaces_its_routes_without_dropping_a_connection_or_a_request) {
   });
 }
 
-/// Counts how often it is asked.
+/// Counts lookups.
 class CountingResolver final : public http::Resolver {
  public:
   explicit CountingResolver(std::shared_ptr<http::Resolver> others) : others_(std::move(others)) {}
@@ -243,7 +243,7 @@ TEST_P(GatewayTest, keeps_its_connections_and_does_not_resolve_for_each_request)
   });
 }
 
-TEST(Gateway, stops_when_the_requests_in_flight_are_finished) {
+TEST(Gateway, drains_in_flight_requests_on_shutdown) {
   static Event answer_now;
   static int entered = 0;
   answer_now.reset();
@@ -267,7 +267,7 @@ TEST(Gateway, stops_when_the_requests_in_flight_are_finished) {
         co_await fixture->gateway->stop(20s);
         stopped = true;
       });
-      // Stopped, it takes no more.
+      // A stopped gateway accepts no new connections.
       while (true) {
         Result<std::unique_ptr<RawConnection>> refused = co_await RawConnection::open(fixture->address).result();
         if (!refused) break;
@@ -279,7 +279,7 @@ TEST(Gateway, stops_when_the_requests_in_flight_are_finished) {
   });
 }
 
-TEST(Gateway, says_what_it_cannot_be_made_of_and_that_a_port_is_taken) {
+TEST(Gateway, reports_invalid_options_and_port_in_use) {
   with_gateway([](Fixture* fixture) -> Task<> {
     const auto without_resolver = Gateway::make({.routes = {}, .resolver = nullptr});
     EXPECT_FALSE(without_resolver);
@@ -294,7 +294,7 @@ TEST(Gateway, says_what_it_cannot_be_made_of_and_that_a_port_is_taken) {
   });
 }
 
-TEST(Gateway, serves_on_every_worker_at_once) {
+TEST(Gateway, serves_on_all_workers_concurrently) {
   with_gateway(
       [](Fixture* fixture) -> Task<> {
         co_await fixture->serve("order", echo_request_line);

@@ -12,7 +12,7 @@
 namespace skerry::platform::gateway {
 namespace {
 
-/// Methods that are not passed on: a tunnel, and an echo of fields that the client must not see (RFC 9110 section 9.3).
+/// CONNECT opens a tunnel, and TRACE echoes headers that the client must not see (RFC 9110 section 9.3).
 bool is_never_routed(std::string_view method) { return method == "CONNECT" || method == "TRACE"; }
 
 bool allows(const Route& route, std::string_view method) {
@@ -181,7 +181,7 @@ Result<RouteTable::Match> RouteTable::match_request(std::string_view method, std
 
 RouteTable::Match RouteTable::match_method(const std::vector<Route>& routes, std::string_view method) {
   if (!is_never_routed(method)) {
-    // A route that names the method comes before one that has HEAD only with its GET.
+    // An explicit method match takes precedence over HEAD implied by GET.
     for (const Route& route : routes) {
       if (std::ranges::find(route.methods, method) != route.methods.end()) return {Outcome::kFound, &route};
     }

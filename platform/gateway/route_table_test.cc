@@ -38,7 +38,7 @@ TEST(RouteTable, matches_a_prefix_on_whole_segments) {
   EXPECT_EQ(service_of(table, "GET", "/"), "404");
 }
 
-TEST(RouteTable, takes_the_longest_prefix_whatever_the_order) {
+TEST(RouteTable, matches_longest_prefix_regardless_of_order) {
   const RouteTable table = table_of({{.path_prefix = "/", .service = "page"},
                                      {.path_prefix = "/api/orders/archive/", .service = "archive"},
                                      {.path_prefix = "/api/orders", .service = "order"}});
@@ -48,7 +48,7 @@ TEST(RouteTable, takes_the_longest_prefix_whatever_the_order) {
   EXPECT_EQ(service_of(table, "GET", "/"), "page");
 }
 
-TEST(RouteTable, divides_a_prefix_by_method) {
+TEST(RouteTable, routes_same_prefix_by_method) {
   const RouteTable table = table_of({{.path_prefix = "/x", .methods = {"GET"}, .service = "reader"},
                                      {.path_prefix = "/x", .methods = {"POST", "PUT"}, .service = "writer"}});
   EXPECT_EQ(service_of(table, "GET", "/x/1"), "reader");
@@ -57,13 +57,13 @@ TEST(RouteTable, divides_a_prefix_by_method) {
   EXPECT_EQ(service_of(table, "DELETE", "/x/1"), "405");
 }
 
-TEST(RouteTable, prefers_a_route_that_names_head) {
+TEST(RouteTable, prefers_explicit_head_route) {
   const RouteTable table = table_of({{.path_prefix = "/x", .methods = {"GET"}, .service = "reader"},
                                      {.path_prefix = "/x", .methods = {"HEAD"}, .service = "prober"}});
   EXPECT_EQ(service_of(table, "HEAD", "/x"), "prober");
 }
 
-TEST(RouteTable, says_which_methods_a_path_has) {
+TEST(RouteTable, reports_allowed_methods) {
   const RouteTable table = table_of({{.path_prefix = "/x", .methods = {"POST"}, .service = "a"},
                                      {.path_prefix = "/x", .methods = {"GET"}, .service = "b"}});
   const RouteTable::Match match = table.find("DELETE", "/x");
@@ -71,7 +71,7 @@ TEST(RouteTable, says_which_methods_a_path_has) {
   EXPECT_EQ(match.allow, (std::vector<std::string>{"GET", "HEAD", "POST"}));
 }
 
-TEST(RouteTable, does_not_fall_back_to_a_shorter_prefix_for_the_sake_of_a_method) {
+TEST(RouteTable, method_mismatch_does_not_fall_back_to_shorter_prefix) {
   const RouteTable table = table_of(
       {{.path_prefix = "/x", .service = "all"}, {.path_prefix = "/x/y", .methods = {"GET"}, .service = "some"}});
   EXPECT_EQ(service_of(table, "POST", "/x/y/z"), "405");
@@ -85,7 +85,7 @@ TEST(RouteTable, never_routes_connect_and_trace) {
   EXPECT_EQ(service_of(table, "PROPFIND", "/"), "page");
 }
 
-TEST(RouteTable, never_routes_what_is_for_operators) {
+TEST(RouteTable, never_routes_admin_paths) {
   const RouteTable table = table_of({{.path_prefix = "/", .service = "page"}});
   for (const char* path : {"/metrics", "/health", "/ready", "/debug", "/debug/tasks"}) {
     EXPECT_EQ(service_of(table, "GET", path), "404") << path;
@@ -98,7 +98,7 @@ TEST(RouteTable, compares_prefixes_in_their_canonical_form) {
   EXPECT_EQ(service_of(table, "GET", "/caf%C3%A9/a/1"), "cafe");
 }
 
-TEST(RouteTable, refuses_routes_that_are_not_valid_and_names_them) {
+TEST(RouteTable, rejects_and_names_invalid_routes) {
   EXPECT_NE(refusal_of({{.path_prefix = "api", .service = "a"}}).find("route api"), std::string::npos);
   EXPECT_NE(refusal_of({{.path_prefix = "/a/../b", .service = "a"}}).find("dot segment"), std::string::npos);
   EXPECT_NE(refusal_of({{.path_prefix = "/a", .service = ""}}).find("name"), std::string::npos);
@@ -109,7 +109,7 @@ TEST(RouteTable, refuses_routes_that_are_not_valid_and_names_them) {
       std::string::npos);
 }
 
-TEST(RouteTable, refuses_two_routes_for_one_prefix_and_method) {
+TEST(RouteTable, rejects_duplicate_prefix_and_method) {
   EXPECT_NE(
       refusal_of({{.path_prefix = "/a", .service = "a"}, {.path_prefix = "/a/", .methods = {"GET"}, .service = "b"}}),
       "none");
@@ -118,7 +118,7 @@ TEST(RouteTable, refuses_two_routes_for_one_prefix_and_method) {
             "none");
 }
 
-TEST(RouteTable, refuses_more_routes_than_its_limit) {
+TEST(RouteTable, rejects_too_many_routes) {
   std::vector<Route> routes;
   for (std::size_t i = 0; i <= kMaxRoutes; ++i) {
     routes.push_back({.path_prefix = "/" + std::to_string(i), .service = "a"});
@@ -130,7 +130,7 @@ TEST(RouteTable, refuses_more_routes_than_its_limit) {
   EXPECT_EQ(service_of(table, "GET", "/777/x"), "a");
 }
 
-TEST(RouteTable, has_no_route_while_it_is_empty) { EXPECT_EQ(service_of(RouteTable(), "GET", "/"), "404"); }
+TEST(RouteTable, empty_table_matches_nothing) { EXPECT_EQ(service_of(RouteTable(), "GET", "/"), "404"); }
 
 TEST(RouteTable, refuses_a_request_only_if_another_reading_changes_its_route) {
   const RouteTable table = table_of({{.path_prefix = "/", .service = "page"},

@@ -45,7 +45,7 @@ void add_etcd_tls_options(CLI::App& command, CtlOptions& options) {
   command.add_option("--etcd-key", options.etcd_key, "Client key (PEM) (default: SKERRY_ETCD_KEY)");
 }
 
-// Everything that changes something says to what: by ids or by --all.
+// Every mutating command must select its targets, by id or with --all.
 void add_selection(CLI::App& command, std::vector<std::string>& ids, bool& all, const std::string& what) {
   CLI::Option_group* selection = command.add_option_group("selection", "Specify ids or --all");
   selection->add_option("ID", ids, what);

@@ -24,7 +24,7 @@
 
 namespace skerry::cmd {
 
-/// What `list` shows unless --limit says otherwise, and at most.
+/// Default and maximum --limit for `list`.
 inline constexpr std::size_t kDefaultListed = 100;
 inline constexpr std::size_t kMaxListed = 1'000;
 
@@ -48,7 +48,7 @@ struct SagaArguments : CtlOptions {
   SagaAction action = SagaAction::kList;
   /// Empty: all services that have sagas.
   std::string service;
-  /// Of those that are listed, or that --all means.
+  /// Filters for `list` and --all.
   std::string saga;
   std::string state;
   std::vector<std::string> ids;
@@ -57,8 +57,8 @@ struct SagaArguments : CtlOptions {
   std::size_t limit = kDefaultListed;
 };
 
-/// The subcommands of `skerry ctl`, and what was asked for with them. Neither copyable nor movable: the parser keeps
-/// references to it.
+/// The `skerry ctl` subcommands and their parsed arguments. Neither copyable nor movable: the parser keeps references
+/// to this object.
 class CtlArguments {
  public:
   CtlArguments() = default;
@@ -68,8 +68,8 @@ class CtlArguments {
   /// Adds `ctl` to the program's parser, which this object outlives.
   void add_to(CLI::App& app);
 
-  /// Which one was asked for, with the environment where an option is missing; both empty where `ctl` was not. (The
-  /// parser's own way would take the variable for every subcommand that shares the option, and after it.)
+  /// The selected subcommand, with missing options taken from the environment; both empty without `ctl`. (The parser's
+  /// own fallback would apply the variable for every subcommand sharing the option, overriding it.)
   std::optional<DeadLetterArguments> dead_letters() const;
   std::optional<SagaArguments> sagas() const;
 
@@ -87,8 +87,8 @@ class CtlArguments {
 Result<events::DeadLetterSelection::One> parse_letter_id(std::string_view text);
 std::string letter_id(std::int32_t partition, std::int64_t offset);
 
-/// What to say of a word that stands where a subcommand is expected and is none; nullopt if there is no such word.
-/// `argv` begins with the program's name, and `app` is its parser.
+/// Returns the error message for an unknown subcommand, or nullopt if there is none. `argv` begins with the program
+/// name, and `app` is its parser.
 std::optional<std::string> misspelt_command(const CLI::App& app, int argc, const char* const* argv);
 
 }  // namespace skerry::cmd

@@ -50,7 +50,7 @@ std::string refusal_of(Words words) {
   return ParsedLine(std::move(words)).failure;
 }
 
-TEST(CtlArguments, of_dead_letters_name_a_topic_a_group_and_letters) {
+TEST(CtlArguments, parses_dead_letter_topic_group_and_ids) {
   const auto list = dead_letter_line({"list"});
   EXPECT_EQ(list->action, DeadLetterAction::kList);
   EXPECT_EQ(list->data, ".skerry");
@@ -74,7 +74,7 @@ TEST(CtlArguments, of_dead_letters_name_a_topic_a_group_and_letters) {
   EXPECT_FALSE(discard->all);
 }
 
-TEST(CtlArguments, of_sagas_name_services_states_and_ids) {
+TEST(CtlArguments, parses_saga_services_states_and_ids) {
   const auto list = saga_line({"list", "--service", "order", "--state", "stuck", "--saga", "purchase"});
   EXPECT_EQ(list->action, SagaAction::kList);
   EXPECT_EQ(list->service, "order");
@@ -93,7 +93,7 @@ TEST(CtlArguments, of_sagas_name_services_states_and_ids) {
   EXPECT_EQ(compensate->reason, "recalled");
 }
 
-TEST(CtlArguments, take_the_environment_where_an_option_is_missing) {
+TEST(CtlArguments, missing_options_fall_back_to_environment) {
   // NOLINTBEGIN(concurrency-mt-unsafe): there is one thread
   ::setenv("SKERRY_KAFKA", "broker:9092", 1);
   ::setenv("SKERRY_ETCD", "http://registry:2379", 1);
@@ -105,7 +105,7 @@ TEST(CtlArguments, take_the_environment_where_an_option_is_missing) {
   // NOLINTEND(concurrency-mt-unsafe)
 }
 
-TEST(CtlArguments, that_change_something_say_to_what) {
+TEST(CtlArguments, mutating_commands_require_a_selection) {
   for (const Words& words : std::vector<Words>{{"dlq", "redrive", "orders", "payment"},
                                                {"dlq", "discard", "orders", "payment"},
                                                {"saga", "retry"},
@@ -118,7 +118,7 @@ TEST(CtlArguments, that_change_something_say_to_what) {
   }
 }
 
-TEST(CtlArguments, that_make_no_sense_are_refused) {
+TEST(CtlArguments, rejects_invalid_arguments) {
   const std::vector<Words> wrong{{"dlq"},
                                  {"saga"},
                                  {"dlq", "show", "orders", "payment"},
@@ -148,7 +148,7 @@ TEST(LetterId, is_a_partition_and_an_offset) {
   }
 }
 
-TEST(MisspeltCommand, is_named_with_the_help_that_lists_the_right_ones) {
+TEST(MisspeltCommand, error_names_command_and_points_to_help) {
   const ParsedLine line({"ctl", "dlq", "list"});
   const auto misspelt = [&](std::vector<const char*> words) {
     words.insert(words.begin(), "skerry");

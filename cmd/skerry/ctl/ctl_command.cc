@@ -27,7 +27,7 @@ int finish(std::string_view command, const Result<>& outcome, const std::string&
 }  // namespace
 
 int run_ctl(const CtlArguments& arguments) {
-  // Whoever reads the output may go before its end.
+  // The reader of the output may close the pipe early.
   std::signal(SIGPIPE, SIG_IGN);
   Runtime runtime({.workers = 1});
   std::string output;

@@ -27,7 +27,7 @@ using events::DeadLetters;
 using One = events::DeadLetterSelection::One;
 namespace json = boost::json;
 
-// How long a broker that does not answer is waited for: a person sits before it.
+// Broker timeout. Short, because the command is interactive.
 constexpr std::chrono::seconds kBrokerLimit{5};
 
 template <class T>
@@ -128,7 +128,7 @@ class DeadLetterCommand {
     return letters_.discard(arguments_.topic, arguments_.group, selection);
   }
 
-  // In the order in which they died, whatever the order of the words, and each once.
+  // Deduplicated and in dead-lettering order, regardless of argument order.
   Result<std::vector<One>> ids() const {
     std::vector<One> ones;
     for (const std::string& text : arguments_.ids) {
@@ -149,8 +149,8 @@ class DeadLetterCommand {
   std::size_t settled_ = 0;
 };
 
-// A misspelt name would look like an empty queue, so a topic that does not exist is an error. One without dead letters
-// is none, unless one of them is asked for.
+// An unknown topic is an error, because a typo would otherwise look like an empty queue. A topic without dead letters
+// is an error only if a specific letter is requested.
 Task<> check_topic(kafka::Admin& admin, DeadLetterArguments arguments) {
   const std::string queue = events::dead_letter_topic(arguments.topic, arguments.group);
   for (const std::string& topic : {queue, arguments.topic}) {

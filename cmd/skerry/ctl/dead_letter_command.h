@@ -11,9 +11,9 @@
 
 namespace skerry::cmd {
 
-/// Does it, and adds what is to be printed to `output` as soon as it is known, so that it tells also what was done
-/// before a failure. Errors: those of broker_of, of kafka::Admin and of events::DeadLetters; NOT_FOUND for a topic and
-/// group without a queue where an id is given. `output` outlives the task.
+/// Runs the command and appends to `output` incrementally, so work done before a failure is still reported. Errors:
+/// those of broker_of, kafka::Admin and events::DeadLetters; NOT_FOUND if an id is given but the topic and group have
+/// no queue. `output` must outlive the task.
 Task<> run_dead_letter_command(DeadLetterArguments arguments, std::string& output);
 
 }  // namespace skerry::cmd

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Against the broker of the platform, by the Kafka protocol.
+// Runs against the platform's broker over the Kafka protocol.
 #include "cmd/skerry/ctl/dead_letter_command.h"
 
 #include <boost/json/object.hpp>
@@ -22,7 +22,7 @@ using platform::kafka::Server;
 
 class DeadLetterCommandTest : public ::testing::Test {
  protected:
-  /// Runs body(), a Task<>, beside a broker where three events of `orders` are dead for the group `payment`.
+  /// Runs body(), a Task<>, against a broker with three dead letters from `orders` for the group `payment`.
   template <class Body>
   void run(Body body) {
     Runtime runtime({.workers = 2});
@@ -52,7 +52,7 @@ class DeadLetterCommandTest : public ::testing::Test {
     outcome.ended = co_await run_dead_letter_command(std::move(arguments), outcome.output).result();
     co_return outcome;
   }
-  /// The records of the topic that are not the three that died.
+  /// Counts the topic's records, excluding the three original ones.
   Task<std::size_t> sent_back() {
     const auto records = co_await admin_->read_range({.topic = "orders", .partition = 0}, 3, 1'000);
     co_return records.size();
@@ -115,7 +115,7 @@ TEST_F(DeadLetterCommandTest, finds_all_queues_and_lists_the_letters_of_one) {
   });
 }
 
-TEST_F(DeadLetterCommandTest, answers_in_json) {
+TEST_F(DeadLetterCommandTest, prints_json) {
   run([this]() -> Task<> {
     DeadLetterArguments arguments;
     arguments.json = true;
@@ -131,7 +131,7 @@ TEST_F(DeadLetterCommandTest, answers_in_json) {
   });
 }
 
-TEST_F(DeadLetterCommandTest, redrives_what_is_named_in_the_order_of_the_deaths_and_the_rest_with_all) {
+TEST_F(DeadLetterCommandTest, redrives_ids_in_queue_order_and_the_rest_with_all) {
   run([this]() -> Task<> {
     Outcome two = co_await command(of_payment(DeadLetterAction::kRedrive, {"0:2", "0:0", "0:2"}));
     EXPECT_EQ(two.output, "redriven 2 dead letters of orders for payment\n");
@@ -149,7 +149,7 @@ TEST_F(DeadLetterCommandTest, redrives_what_is_named_in_the_order_of_the_deaths_
   });
 }
 
-TEST_F(DeadLetterCommandTest, tells_what_was_done_before_an_id_that_is_not_there) {
+TEST_F(DeadLetterCommandTest, reports_progress_before_unknown_id) {
   run([this]() -> Task<> {
     Outcome unknown = co_await command(of_payment(DeadLetterAction::kDiscard, {"0:99", "0:0"}));
     EXPECT_EQ(unknown.output, "discarded 1 dead letter of orders for payment\n");
@@ -162,7 +162,7 @@ TEST_F(DeadLetterCommandTest, tells_what_was_done_before_an_id_that_is_not_there
   });
 }
 
-TEST_F(DeadLetterCommandTest, tells_a_misspelt_topic_from_one_without_dead_letters) {
+TEST_F(DeadLetterCommandTest, distinguishes_unknown_topic_from_empty_queue) {
   run([this]() -> Task<> {
     DeadLetterArguments arguments = of_payment(DeadLetterAction::kList);
     arguments.group = "points";
@@ -180,7 +180,7 @@ TEST_F(DeadLetterCommandTest, tells_a_misspelt_topic_from_one_without_dead_lette
   });
 }
 
-TEST(DeadLetterCommand, says_that_the_broker_does_not_answer) {
+TEST(DeadLetterCommand, reports_unresponsive_broker) {
   Runtime runtime({.workers = 1});
   DeadLetterArguments arguments;
   arguments.kafka = "127.0.0.1:1";

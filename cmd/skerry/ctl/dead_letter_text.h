@@ -14,14 +14,14 @@ namespace skerry::cmd {
 
 /// {"topic":"shop.orders","group":"payment","letters":3}
 boost::json::value queue_json(const events::DeadLetterQueue& queue);
-/// Everything of the letter. What is text stands in "key" and "value"; "key_base64" and "value_base64" are the bytes,
-/// null where the record has none.
+/// All fields of the dead letter. "key" and "value" hold textual data; "key_base64" and "value_base64" hold the raw
+/// bytes, or null if the record has none.
 boost::json::value letter_json(const events::DeadLetter& letter);
 
-/// A table; a sentence where there is none.
+/// Formats a table, or a message if the list is empty.
 std::string queues_text(const std::vector<events::DeadLetterQueue>& queues);
 std::string letters_text(const std::vector<events::DeadLetter>& letters);
-/// Everything of the letter, on as many lines as it takes.
+/// Formats all fields of the dead letter on multiple lines.
 std::string letter_text(const events::DeadLetter& letter);
 
 }  // namespace skerry::cmd

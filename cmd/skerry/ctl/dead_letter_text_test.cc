@@ -27,7 +27,7 @@ events::DeadLetter letter_to_show() {
                      .headers = {{"ce_id", "e-1"}, {"ce_type", "shop.OrderAccepted"}}}};
 }
 
-TEST(DeadLetterText, lists_letters_with_what_one_decides_by) {
+TEST(DeadLetterText, lists_letters_with_summary_columns) {
   EXPECT_EQ(letters_text({letter_to_show()}),
             "ID    DIED                      REASON  ATTEMPTS  ORIGINAL      TYPE                KEY  ERROR\n"
             "0:17  2026-01-02T03:04:05.500Z  failed  8         orders[3]@42  shop.OrderAccepted  o17  "
@@ -44,7 +44,7 @@ TEST(DeadLetterText, lists_queues) {
             R"({"topic":"orders","group":"payment","letters":3})");
 }
 
-TEST(DeadLetterText, shows_all_of_a_letter) {
+TEST(DeadLetterText, shows_all_fields) {
   EXPECT_EQ(letter_text(letter_to_show()),
             "id        0:17\n"
             "group     payment\n"
@@ -62,7 +62,7 @@ TEST(DeadLetterText, shows_all_of_a_letter) {
             "  \\n\\x03o17\n");
 }
 
-TEST(DeadLetterText, tells_an_empty_key_and_value_from_none) {
+TEST(DeadLetterText, distinguishes_empty_from_null_key_and_value) {
   events::DeadLetter letter = letter_to_show();
   letter.record.key.reset();
   letter.record.value.reset();
@@ -76,7 +76,7 @@ TEST(DeadLetterText, tells_an_empty_key_and_value_from_none) {
   EXPECT_EQ(letter_json(letter).at("value_base64").as_string(), "");
 }
 
-TEST(DeadLetterJson, has_the_bytes_and_where_they_are_text_the_text) {
+TEST(DeadLetterJson, includes_bytes_and_text_when_printable) {
   const boost::json::value shown = letter_json(letter_to_show());
   EXPECT_EQ(shown.at("id").as_string(), "0:17");
   EXPECT_EQ(shown.at("reason").as_string(), "failed");

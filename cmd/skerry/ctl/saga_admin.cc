@@ -42,7 +42,7 @@ struct ErrorAnswer {
 BOOST_DESCRIBE_STRUCT(ErrorAnswer::Inner, (), (message))
 BOOST_DESCRIBE_STRUCT(ErrorAnswer, (), (error))
 
-// The failure that an answer tells of, in the service's own words.
+// Converts an error response to an Error, keeping the service's message.
 Error error_of(int status, const std::string& body) {
   const auto told = parse_json<ErrorAnswer>(body);
   if (told && !told->error.message.empty()) return Error(http::code_of_status(status), told->error.message);
@@ -136,7 +136,7 @@ Task<std::vector<ListedSaga>> SagaAdmin::list(SagaFilter filter) {
   }
   std::vector<ListedSaga> sagas;
   for (auto& [key, saga] : merged) sagas.push_back(std::move(saga));
-  // Those of one moment in the order of their ids.
+  // Ties are broken by service, then id.
   std::ranges::sort(sagas, [](const ListedSaga& a, const ListedSaga& b) {
     return std::tie(b.created_ms, a.service, a.id) < std::tie(a.created_ms, b.service, b.id);
   });
@@ -167,7 +167,7 @@ Task<ShownSaga> SagaAdmin::show(std::string id) {
   co_return std::move(found.begin()->second);
 }
 
-// An instance that lacks the definition refuses with 503, and another may do it.
+// An instance without the saga definition returns 503; another instance may succeed.
 Task<std::string> SagaAdmin::change(std::string service, std::string target) {
   std::optional<Error> refusal;
   for (const std::string& address : hosts_[service]) {

@@ -27,9 +27,9 @@
 
 namespace skerry::cmd {
 
-/// How long an instance may take to answer.
+/// Response timeout per instance.
 inline constexpr std::chrono::seconds kAdminLimit{5};
-/// The largest answer that is read.
+/// Maximum response size.
 inline constexpr std::size_t kMaxAdminAnswerBytes = std::size_t{64} << 20;
 
 struct ListedSaga : saga::SagaSummary {
@@ -46,14 +46,14 @@ struct SagaFilter {
   /// Empty: any.
   std::string state;
   std::string saga;
-  /// Absent: all that there are.
+  /// Unlimited if unset.
   std::optional<std::size_t> limit = {};
 };
 
-/// The instances that the registry has. Entries that are no instances are passed over.
+/// Returns the registered instances, skipping entries that are not instances.
 Task<std::vector<discovery::Instance>> read_instances(std::shared_ptr<etcd::Client> registry);
 
-/// For one task. The client outlives it.
+/// For use by a single task. The client must outlive this object.
 class SagaAdmin {
  public:
   SagaAdmin(http::Client& client, std::vector<discovery::Instance> instances)
@@ -61,17 +61,17 @@ class SagaAdmin {
   SagaAdmin(const SagaAdmin&) = delete;
   SagaAdmin& operator=(const SagaAdmin&) = delete;
 
-  /// Finds out who has sagas: of all services, or of the named one. To be called first. Errors: NOT_FOUND, saying what
-  /// there is instead; UNAVAILABLE where no instance answers that could have them.
+  /// Finds the services with sagas, or checks only the named one. Call this first. Errors: NOT_FOUND, listing the
+  /// alternatives; UNAVAILABLE if no candidate instance responds.
   Task<> find_services(std::string service);
-  /// Why an instance was passed over, one line each.
+  /// One line per skipped instance, with the reason.
   const std::vector<std::string>& warnings() const { return warnings_; }
 
   /// The newest first.
   Task<std::vector<ListedSaga>> list(SagaFilter filter);
   /// NOT_FOUND; FAILED_PRECONDITION when several services have a saga of this id.
   Task<ShownSaga> show(std::string id);
-  /// They give the saga's state after it. Errors: those of show and of the routes.
+  /// Both return the saga's new state. Errors: those of show and of the admin routes.
   Task<std::string> retry(std::string service, const std::string& id);
   Task<std::string> compensate(std::string service, const std::string& id, const std::string& reason);
 
@@ -89,7 +89,7 @@ class SagaAdmin {
 
   http::Client& client_;
   const std::vector<discovery::Instance> instances_;
-  std::map<std::string, std::vector<std::string>> hosts_;  // of each service, the admin addresses
+  std::map<std::string, std::vector<std::string>> hosts_;  // admin addresses by service
   std::vector<std::string> warnings_;
 };
 

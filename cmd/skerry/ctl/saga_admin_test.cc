@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Against real admin listeners on the loopback that answer as saga::add_admin_routes does.
+// Runs against real loopback admin listeners that mimic saga::add_admin_routes.
 #include "cmd/skerry/ctl/saga_admin.h"
 
 #include <gtest/gtest.h>
@@ -47,7 +47,7 @@ TEST_F(SagaAdminTest, reads_all_pages_of_a_long_list) {
   });
 }
 
-TEST_F(SagaAdminTest, asks_for_a_state_and_a_definition) {
+TEST_F(SagaAdminTest, filters_by_state_and_definition) {
   serve("order", {{.id = "o1", .state = "stuck"}, {.id = "o2"}, {.id = "o3", .saga = "refund", .state = "stuck"}});
   run([](SagaAdmin& admin) -> Task<> {
     co_await admin.find_services("");
@@ -56,7 +56,7 @@ TEST_F(SagaAdminTest, asks_for_a_state_and_a_definition) {
   });
 }
 
-TEST_F(SagaAdminTest, prefers_what_an_instance_with_the_definition_tells) {
+TEST_F(SagaAdminTest, prefers_instance_with_the_definition) {
   serve("order", {{.id = "o1", .known = false}});
   serve("order", {{.id = "o1", .known = true}});
   run([](SagaAdmin& admin) -> Task<> {
@@ -66,13 +66,13 @@ TEST_F(SagaAdminTest, prefers_what_an_instance_with_the_definition_tells) {
     EXPECT_TRUE(listed.front().known);
     const ShownSaga shown = co_await admin.show("o1");
     EXPECT_TRUE(shown.known);
-    // The first refuses for want of the definition.
+    // The first instance rejects the request because it lacks the definition.
     const std::string state = co_await admin.retry("order", "o1");
     EXPECT_EQ(state, "running");
   });
 }
 
-TEST_F(SagaAdminTest, says_what_there_is_instead_of_what_is_not_found) {
+TEST_F(SagaAdminTest, not_found_error_lists_alternatives) {
   serve("order", {{.id = "o1"}});
   serve_without_sagas("user");
   run([](SagaAdmin& admin) -> Task<> {
@@ -88,14 +88,14 @@ TEST_F(SagaAdminTest, says_what_there_is_instead_of_what_is_not_found) {
   });
 }
 
-TEST_F(SagaAdminTest, says_that_nothing_is_registered) {
+TEST_F(SagaAdminTest, reports_empty_registry) {
   run([](SagaAdmin& admin) -> Task<> {
     const auto nobody = co_await admin.find_services("").result();
     EXPECT_EQ(nobody.error().message(), "no service is registered");
   });
 }
 
-TEST_F(SagaAdminTest, passes_over_an_instance_that_does_not_answer_with_a_warning) {
+TEST_F(SagaAdminTest, skips_unresponsive_instance_with_warning) {
   register_dead("order");
   serve("order", {{.id = "o1"}});
   run([](SagaAdmin& admin) -> Task<> {
@@ -106,7 +106,7 @@ TEST_F(SagaAdminTest, passes_over_an_instance_that_does_not_answer_with_a_warnin
   });
 }
 
-TEST_F(SagaAdminTest, fails_when_nobody_answers) {
+TEST_F(SagaAdminTest, fails_when_no_instance_responds) {
   register_dead("order");
   run([](SagaAdmin& admin) -> Task<> {
     const auto nobody = co_await admin.find_services("").result();
@@ -115,7 +115,7 @@ TEST_F(SagaAdminTest, fails_when_nobody_answers) {
   });
 }
 
-TEST_F(SagaAdminTest, asks_which_service_is_meant_when_two_have_the_id) {
+TEST_F(SagaAdminTest, requires_service_for_ambiguous_id) {
   serve("order", {{.id = "same"}});
   serve("billing", {{.id = "same"}});
   run([](SagaAdmin& admin) -> Task<> {
@@ -126,7 +126,7 @@ TEST_F(SagaAdminTest, asks_which_service_is_meant_when_two_have_the_id) {
   });
 }
 
-TEST_F(SagaAdminTest, passes_ids_and_reasons_of_any_text) {
+TEST_F(SagaAdminTest, accepts_arbitrary_text_in_ids_and_reasons) {
   serve("order", {{.id = "o/1 ü?"}});
   run([](SagaAdmin& admin) -> Task<> {
     co_await admin.find_services("");

@@ -20,7 +20,7 @@ namespace {
 
 namespace json = boost::json;
 
-// How long a registry that does not answer is waited for: a person sits before it.
+// Registry timeout. Short, because the command is interactive.
 constexpr std::chrono::seconds kRegistryLimit{5};
 
 /// A saga that is to be changed.

@@ -13,8 +13,8 @@
 
 namespace skerry::cmd {
 
-/// Does it with these services, and adds what is to be printed to `output` as soon as it is known. A saga that cannot
-/// be changed does not keep the others from it; the first such failure is given at the end. Both outlive the task.
+/// Runs the command and appends to `output` incrementally. If a saga cannot be changed, continues with the others and
+/// returns the first failure at the end. `admin` and `output` must outlive the task.
 Task<> run_saga_command(SagaAdmin& admin, SagaArguments arguments, std::string& output);
 
 /// The same with the services that the registry knows. Warnings go to standard error. Errors: those of registry_of,

@@ -27,7 +27,7 @@ class SagaCommandTest : public SagaAdminTest {
 
 using Changes = std::vector<std::string>;
 
-TEST_F(SagaCommandTest, lists_as_a_table_and_says_when_there_are_more) {
+TEST_F(SagaCommandTest, prints_table_and_reports_truncation) {
   serve("order", {{.id = "o1", .created_ms = 2}, {.id = "o2", .created_ms = 1}});
   const Outcome all = command({});
   EXPECT_TRUE(all.ended);
@@ -40,7 +40,7 @@ TEST_F(SagaCommandTest, lists_as_a_table_and_says_when_there_are_more) {
   EXPECT_NE(cut.output.find("showing the newest 1"), std::string::npos);
 }
 
-TEST_F(SagaCommandTest, answers_in_json) {
+TEST_F(SagaCommandTest, prints_json) {
   serve("order", {{.id = "o1", .state = "stuck"}});
   SagaArguments arguments;
   arguments.json = true;
@@ -56,7 +56,7 @@ TEST_F(SagaCommandTest, answers_in_json) {
   EXPECT_EQ(retried->at("sagas").at(0).at("state").as_string(), "running");
 }
 
-TEST_F(SagaCommandTest, all_are_the_stuck_ones_unless_a_state_is_given) {
+TEST_F(SagaCommandTest, all_selects_stuck_sagas_by_default) {
   serve("order", {{.id = "o1", .state = "stuck"}, {.id = "o2"}, {.id = "o3", .saga = "refund", .state = "stuck"}});
   SagaArguments arguments;
   arguments.action = SagaAction::kRetry;
@@ -73,7 +73,7 @@ TEST_F(SagaCommandTest, all_are_the_stuck_ones_unless_a_state_is_given) {
   EXPECT_EQ(command(arguments).output, "no sagas\n");
 }
 
-TEST_F(SagaCommandTest, goes_on_after_one_that_cannot_be_changed_and_fails_at_the_end) {
+TEST_F(SagaCommandTest, continues_after_error_and_fails_at_the_end) {
   serve("order", {{.id = "o1", .state = "completed"}, {.id = "o2", .state = "stuck"}});
   SagaArguments arguments;
   arguments.action = SagaAction::kRetry;
@@ -96,7 +96,7 @@ TEST_F(SagaCommandTest, an_unknown_id_shows_nothing) {
   EXPECT_EQ(shown.ended.error().code(), Code::kNotFound);
 }
 
-TEST(SagaCommand, says_that_the_registry_does_not_answer) {
+TEST(SagaCommand, reports_unresponsive_registry) {
   Runtime runtime({.workers = 1});
   SagaArguments arguments;
   arguments.etcd = "http://127.0.0.1:1";

@@ -10,9 +10,9 @@
 
 namespace skerry::cmd {
 
-/// A table; a sentence where there is none.
+/// Formats a table, or a message if the list is empty.
 std::string sagas_text(const std::vector<ListedSaga>& sagas);
-/// Everything of the saga, on as many lines as it takes.
+/// Formats all fields of the saga on multiple lines.
 std::string saga_text(const ShownSaga& saga);
 
 }  // namespace skerry::cmd

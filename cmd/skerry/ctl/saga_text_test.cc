@@ -33,7 +33,7 @@ TEST(SagaText, lists_sagas_with_their_service_and_reason) {
   EXPECT_EQ(sagas_text({}), "no sagas\n");
 }
 
-TEST(SagaText, shows_all_of_a_saga) {
+TEST(SagaText, shows_all_fields) {
   saga::SagaDetails details{summary_to_show()};
   details.due_ms = 1'700'000'002'000;
   details.trace_id = "4bf92f3577b34da6a3ce929d0e0e4736";

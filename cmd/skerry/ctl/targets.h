@@ -14,15 +14,15 @@
 
 namespace skerry::cmd {
 
-/// What every `skerry ctl` command takes.
+/// Options common to all `skerry ctl` commands.
 struct CtlOptions {
-  /// The directory that `skerry dev --data` has.
+  /// The directory passed to `skerry dev --data`.
   std::filesystem::path data = ".skerry";
-  /// host:port, several with commas. Empty: that of endpoints.json.
+  /// Comma-separated host:port list. If empty, read from endpoints.json.
   std::string kafka;
-  /// The registry's URL. Empty: that of endpoints.json.
+  /// The registry URL. If empty, read from endpoints.json.
   std::string etcd;
-  /// Answers in JSON.
+  /// Print JSON output.
   bool json = false;
   /// PEM files for the registry: its CA, and the client certificate and key. Empty: not used.
   std::string etcd_ca = {};
@@ -34,11 +34,11 @@ struct CtlOptions {
   std::vector<std::string> kafka_properties = {};
 };
 
-/// The broker's address. NOT_FOUND, saying what to do, without an option and without a platform that runs;
-/// INVALID_ARGUMENT for "none", which says that there is none.
+/// Returns the broker address. Errors: NOT_FOUND, with a hint, if the option is unset and no platform is running;
+/// INVALID_ARGUMENT for "none", which means no broker.
 Result<std::string> broker_of(const CtlOptions& options);
 
-/// A client of the registry. Errors: as broker_of, and INVALID_ARGUMENT for what is no address.
+/// Returns a registry client. Errors: as for broker_of, and INVALID_ARGUMENT for an invalid address.
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options);
 
 }  // namespace skerry::cmd

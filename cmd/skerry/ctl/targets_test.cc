@@ -12,7 +12,7 @@
 namespace skerry::cmd {
 namespace {
 
-TEST(CtlTargets, are_what_the_platform_wrote_unless_they_are_given) {
+TEST(CtlTargets, default_to_endpoints_file) {
   disk::TemporaryDirectory directory;
   Endpoints endpoints;
   endpoints.kafka = "127.0.0.1:40001";
@@ -25,7 +25,7 @@ TEST(CtlTargets, are_what_the_platform_wrote_unless_they_are_given) {
   EXPECT_EQ(broker_of(options), "other:9092");
 }
 
-TEST(CtlTargets, without_a_platform_the_error_says_what_to_do) {
+TEST(CtlTargets, missing_platform_error_includes_hint) {
   disk::TemporaryDirectory directory;
   const auto broker = broker_of({.data = directory.path()});
   ASSERT_FALSE(broker);
@@ -38,7 +38,7 @@ TEST(CtlTargets, without_a_platform_the_error_says_what_to_do) {
   EXPECT_NE(registry.error().message().find("--etcd"), std::string::npos);
 }
 
-TEST(CtlTargets, what_is_no_address_is_refused_and_names_its_option) {
+TEST(CtlTargets, invalid_address_error_names_option) {
   for (const char* url : {"none", "ftp://127.0.0.1:2379", "nowhere"}) {
     const auto registry = registry_of({.etcd = url});
     ASSERT_FALSE(registry) << url;
@@ -49,7 +49,7 @@ TEST(CtlTargets, what_is_no_address_is_refused_and_names_its_option) {
   EXPECT_EQ(broker.error().code(), Code::kInvalidArgument);
 }
 
-TEST(CtlTargets, a_platform_without_a_broker_is_told) {
+TEST(CtlTargets, reports_platform_without_broker) {
   disk::TemporaryDirectory directory;
   ASSERT_TRUE(write_endpoints(directory.path(), {}));
   const auto broker = broker_of({.data = directory.path()});

@@ -16,7 +16,7 @@ constexpr std::size_t kColumnGap = 2;
 
 bool is_control(unsigned char byte) { return byte < 0x20 || byte == 0x7f; }
 
-// Of valid UTF-8: all bytes but those that continue a character.
+// Counts the non-continuation bytes of valid UTF-8.
 std::size_t character_count(std::string_view text) {
   return static_cast<std::size_t>(
       std::ranges::count_if(text, [](unsigned char byte) { return (byte & 0xc0) != 0x80; }));

@@ -18,13 +18,13 @@ TEST(TextTable, gives_each_column_the_width_of_its_widest_cell) {
             "über         12\n");
 }
 
-TEST(TextTable, shows_nothing_that_could_change_the_terminal) {
+TEST(TextTable, sanitizes_control_characters) {
   TextTable table({"ERROR"});
   table.add({"a\x1b[31mred\nline\xff"});
   EXPECT_EQ(table.text(), "ERROR\na?[31mred?line\xef\xbf\xbd\n");
 }
 
-TEST(TextTable, cuts_long_cells_between_characters) {
+TEST(TextTable, truncates_cells_at_character_boundary) {
   TextTable table({"ERROR"});
   std::string long_text;
   for (std::size_t i = 0; i <= kMaxCellCharacters; ++i) long_text += "ü";
@@ -42,7 +42,7 @@ TEST(TimeText, is_rfc_3339_with_milliseconds) {
   EXPECT_EQ(time_text({}), "1970-01-01T00:00:00.000Z");
 }
 
-TEST(EscapedBytes, are_printable_ascii_and_tell_how_many_are_left_out) {
+TEST(EscapedBytes, outputs_printable_ascii_and_omitted_count) {
   EXPECT_EQ(escaped_bytes(std::string_view("\n\x03o17\\\t\xc3\xbc\0", 10)), "\\n\\x03o17\\\\\\t\\xc3\\xbc\\x00");
   EXPECT_EQ(escaped_bytes(std::string(kMaxEscapedBytes + 5, 'a')),
             std::string(kMaxEscapedBytes, 'a') + "... and 5 more bytes");

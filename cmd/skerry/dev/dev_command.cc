@@ -39,7 +39,7 @@ int run_dev(const DevOptions& options) {
     terminal->say("stopped");
     return 0;
   }
-  terminal.reset();  // writes what is queued
+  terminal.reset();  // flushes queued output
   print_to(stderr, "skerry dev: {}\n", outcome.error().message());
   return 1;
 }

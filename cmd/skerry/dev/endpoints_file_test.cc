@@ -8,7 +8,7 @@
 namespace skerry::cmd {
 namespace {
 
-TEST(EndpointsFile, is_an_object_with_a_member_for_each_part_and_goes_again) {
+TEST(EndpointsFile, writes_one_key_per_component_and_is_removed) {
   const std::filesystem::path folder = std::filesystem::path(::testing::TempDir()) / "endpoints_file_test";
   std::filesystem::create_directories(folder);
   Endpoints endpoints;
@@ -26,7 +26,7 @@ TEST(EndpointsFile, is_an_object_with_a_member_for_each_part_and_goes_again) {
   remove_endpoints(folder);
 }
 
-TEST(EndpointsFile, one_that_cannot_be_read_is_named) {
+TEST(EndpointsFile, error_names_unreadable_file) {
   const std::filesystem::path folder = std::filesystem::path(::testing::TempDir()) / "endpoints_file_test_damaged";
   std::filesystem::create_directories(folder);
   std::filesystem::remove(folder / kEndpointsFile);
@@ -38,7 +38,7 @@ TEST(EndpointsFile, one_that_cannot_be_read_is_named) {
   EXPECT_NE(damaged.error().message().find("endpoints.json: kafka"), std::string::npos) << damaged.error().message();
 }
 
-TEST(EndpointsFile, a_directory_that_is_not_there_is_named) {
+TEST(EndpointsFile, error_names_missing_directory) {
   const Result<> written = write_endpoints("/no/such/directory", {});
   ASSERT_FALSE(written);
   EXPECT_NE(written.error().message().find("/no/such/directory"), std::string::npos);

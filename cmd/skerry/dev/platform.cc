@@ -90,7 +90,7 @@ Task<> Platform::open_broker() {
   }
   platform::kafka::ServerOptions options{.data_directory = options_.data / "kafka",
                                          .listen = loopback(options_.ports.kafka)};
-  // Who develops a service need not wait for further members of its group.
+  // In development, do not wait for more consumer group members.
   options.groups.initial_rebalance_delay = 0ms;
   options.groups.max_pending_member_wait = 250ms;
   options.metrics = &gateway_telemetry_->metrics();

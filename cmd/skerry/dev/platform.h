@@ -37,7 +37,7 @@
 
 namespace skerry::cmd {
 
-/// The ports that the platform listens on, on 127.0.0.1; 0 is a free one.
+/// The platform's listening ports on 127.0.0.1; 0 picks a free port.
 struct PlatformPorts {
   std::uint16_t gateway = 8080;
   std::uint16_t dashboard = 8000;
@@ -51,12 +51,12 @@ struct PlatformPorts {
 };
 
 struct PlatformOptions {
-  /// Each server has a directory of its own in it.
+  /// Each server gets its own subdirectory.
   std::filesystem::path data;
   PlatformPorts ports = {};
-  /// The URL of a registry elsewhere; without one there is one here.
+  /// URL of an external registry. If unset, an embedded one is started.
   std::optional<std::string> etcd;
-  /// host:port of an event broker elsewhere; without one there is one here.
+  /// host:port of an external event broker. If unset, an embedded one is started.
   std::optional<std::string> kafka;
   GatewayEntry gateway = {};
   /// The dashboard's page; need not exist.
@@ -69,7 +69,7 @@ struct PlatformOptions {
 /// Belongs to the worker that started it.
 class Platform {
  public:
-  /// Starts all servers. What fails says which server, and what to do; what listens by then is stopped again.
+  /// Starts all servers. On failure, stops those already started; the error names the server and suggests a fix.
   static Task<std::unique_ptr<Platform>> start(PlatformOptions options);
   ~Platform();
   Platform(const Platform&) = delete;
@@ -80,9 +80,9 @@ class Platform {
   /// The URL of the registry.
   const std::string& etcd() const { return endpoints_.etcd; }
 
-  /// The registry's work, following it, and the gateway's registration, until stop(). Fails when one of them fails.
+  /// Runs the registry, the registry watch and the gateway's registration until stop(). Fails if any of them fails.
   Task<> run();
-  /// Takes no more requests from outside and finishes those in flight, for at most `limit`.
+  /// Stops accepting external requests and drains those in flight for at most `limit`.
   Task<> stop_gateway(std::chrono::nanoseconds limit);
   /// Stops everything else, the registry last.
   Task<> stop();
@@ -101,7 +101,7 @@ class Platform {
   const PlatformOptions options_;
   Endpoints endpoints_;
   discovery::Instance gateway_instance_;
-  // The gateway is what requests see of the platform, so its telemetry is its own.
+  // The gateway is the only part of the platform on the request path, so it has separate telemetry.
   std::unique_ptr<telemetry::Telemetry> gateway_telemetry_;
   Readiness readiness_;
   http::Routes admin_routes_;

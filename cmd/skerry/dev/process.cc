@@ -43,11 +43,11 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   return pointers;
 }
 
-// Between fork and exec only what is safe in a signal handler: the parent has other threads. Never returns.
+// The parent is multithreaded, so only async-signal-safe calls are allowed between fork and exec. Never returns.
 [[noreturn]] void run_child(const char* program, char* const* arguments, char* const* environment, int output,
                             int failure, std::array<int, 2> lifeline, pid_t parent) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  // The parent may have died before the line above; then nobody would end this process.
+  // If the parent died before the call above, nothing would terminate this process.
   if (::getppid() != parent) ::_exit(127);
   // Ignored signals stay ignored across exec, which would break shell pipelines and graceful shutdown.
   std::signal(SIGPIPE, SIG_DFL);
@@ -55,7 +55,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   sigset_t none;
   ::sigemptyset(&none);
   ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
-  // Its own process group: a Ctrl-C in the terminal reaches the supervisor alone, which stops everything in order.
+  // Use a new process group so that Ctrl-C reaches only the supervisor, which shuts everything down in order.
   ::setpgid(0, 0);
   // PR_SET_PDEATHSIG does not reach grandchildren. After exec only the parent holds the two ends of the lifeline. When
   // the parent dies, the end that closes first triggers the I/O signal of the other end: SIGKILL to this group.

@@ -35,9 +35,9 @@ void reap_orphans(const std::function<bool(pid_t)>& is_owned);
 struct ProcessOptions {
   /// A path; it is not looked up in PATH.
   std::string program;
-  /// Without the program itself.
+  /// Excludes argv[0].
   std::vector<std::string> arguments;
-  /// Added to, or replacing what is in, this process's environment.
+  /// Extends or overrides this process's environment.
   Environment environment;
   /// Variables of this process that the child does not inherit.
   std::vector<std::string> withheld = {};
@@ -55,7 +55,7 @@ struct ProcessExit {
 
 class Process {
  public:
-  /// A line of output that is longer than this is given in pieces.
+  /// Longer output lines are split.
   static constexpr std::size_t kMaxLineBytes = 64 * 1024;
   /// How long read_line waits for the end of a line before it returns the part that has arrived.
   static constexpr std::chrono::seconds kPartialLineDelay{1};
@@ -70,9 +70,9 @@ class Process {
   Process& operator=(const Process&) = delete;
 
   pid_t pid() const { return pid_; }
-  /// Waits for the end of the process. Any number of times, by one task at a time.
+  /// Waits for the process to exit. May be called repeatedly, by one task at a time.
   Task<ProcessExit> wait();
-  /// The next line of output without its end of line; nullopt when all writers have closed the pipe.
+  /// Returns the next output line without its terminator, or nullopt once all writers have closed the pipe.
   Task<std::optional<std::string>> read_line();
   /// Makes read_line end after the output written so far, even if a writer is left. Not during a read_line.
   void close_output();

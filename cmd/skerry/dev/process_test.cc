@@ -30,7 +30,7 @@ Task<std::vector<std::string>> all_lines(Process& process) {
   }
 }
 
-TEST(Process, gives_the_lines_of_both_outputs_and_the_exit_code) {
+TEST(Process, returns_stdout_stderr_and_exit_code) {
   Result<std::vector<std::string>> lines = run_process_test([]() -> Task<std::vector<std::string>> {
     std::unique_ptr<Process> process = co_await Process::start(shell("echo one; echo two >&2; printf last; exit 3"));
     std::vector<std::string> output = co_await all_lines(*process);
@@ -52,7 +52,7 @@ TEST(Process, adds_to_the_environment) {
   EXPECT_EQ(*lines, std::vector<std::string>{"from the parent"});
 }
 
-TEST(Process, tells_which_signal_ended_it) {
+TEST(Process, reports_terminating_signal) {
   Result<ProcessExit> exit = run_process_test([]() -> Task<ProcessExit> {
     std::unique_ptr<Process> process = co_await Process::start(shell("exec cat /dev/zero > /dev/null"));
     process->signal(SIGTERM);
@@ -62,14 +62,14 @@ TEST(Process, tells_which_signal_ended_it) {
   EXPECT_FALSE(exit->clean());
 }
 
-TEST(Process, a_program_that_is_not_there_is_an_error_that_names_it) {
+TEST(Process, error_names_missing_program) {
   Result<> result = run_process_test(
       []() -> Task<> { std::unique_ptr<Process> process = co_await Process::start({.program = "/no/such/program"}); });
   EXPECT_EQ(result.error().code(), Code::kNotFound);
   EXPECT_NE(result.error().message().find("/no/such/program"), std::string::npos);
 }
 
-TEST(Process, a_wait_can_time_out_and_be_begun_again) {
+TEST(Process, wait_can_be_retried_after_timeout) {
   Result<bool> clean = run_process_test([]() -> Task<bool> {
     std::unique_ptr<Process> process =
         co_await Process::start(shell("trap 'exit 0' TERM; echo ready; while :; do :; done"));
@@ -83,7 +83,7 @@ TEST(Process, a_wait_can_time_out_and_be_begun_again) {
   EXPECT_TRUE(*clean);
 }
 
-TEST(Process, an_endless_line_comes_in_pieces) {
+TEST(Process, splits_overlong_lines) {
   Result<std::size_t> longest = run_process_test([]() -> Task<std::size_t> {
     std::unique_ptr<Process> process = co_await Process::start(shell("head -c 1000000 /dev/zero | tr '\\0' x"));
     std::size_t total = 0;

@@ -60,7 +60,7 @@ class SupervisedInstance {
   /// Sends SIGTERM to the process group, SIGKILL after `limit`, and waits until the group has ended.
   Task<> stop(std::chrono::nanoseconds limit);
 
-  /// The id of the process that runs now, as it registers; empty before the first.
+  /// The id that the current process registers under; empty before the first start.
   const Live<std::string>& id() const { return id_; }
   /// Records that the instance has reported ready.
   void mark_ready();

@@ -21,7 +21,7 @@ InstanceOptions supervised_shell(std::string script) {
   return options;
 }
 
-/// Runs body(instance) beside the instance, and gives how the instance ended.
+/// Runs body(instance) concurrently with the instance and returns the instance's result.
 template <class F>
 Result<> supervise_during(InstanceOptions options, F body) {
   Runtime runtime({.workers = 1});
@@ -49,7 +49,7 @@ Task<> reported_failure(SupervisedInstance& instance) {
   co_await std::move(failure);
 }
 
-TEST(SupervisedInstance, is_started_again_with_another_id_when_it_crashes) {
+TEST(SupervisedInstance, restarts_with_new_id_after_crash) {
   const Result<> ended = supervise_during(supervised_shell("exit 1"), [](SupervisedInstance& instance) -> Task<> {
     instance.mark_ready();
     const std::string first = co_await next_id(instance, "");
@@ -79,7 +79,7 @@ TEST(SupervisedInstance, a_program_that_cannot_be_run_is_reported) {
   EXPECT_EQ(ended.error().code(), Code::kNotFound);
 }
 
-TEST(SupervisedInstance, is_killed_when_it_does_not_end_in_time) {
+TEST(SupervisedInstance, is_killed_after_shutdown_timeout) {
   const Result<> ended = supervise_during(supervised_shell("trap '' TERM; echo deaf; while :; do :; done"),
                                           [](SupervisedInstance& instance) -> Task<> {
                                             (void)co_await next_id(instance, "");
@@ -88,7 +88,7 @@ TEST(SupervisedInstance, is_killed_when_it_does_not_end_in_time) {
   EXPECT_TRUE(ended);
 }
 
-TEST(SupervisedInstance, is_not_started_again_after_a_stop) {
+TEST(SupervisedInstance, does_not_restart_after_stop) {
   const Result<> ended =
       supervise_during(supervised_shell("exec cat /dev/zero >/dev/null"), [](SupervisedInstance& instance) -> Task<> {
         const std::string id = co_await next_id(instance, "");

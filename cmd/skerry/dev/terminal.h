@@ -27,12 +27,12 @@ inline constexpr std::size_t kMaxShownLineBytes = std::size_t{16} * 1024;
 /// sequences are removed, a progress bar is reduced to its last state, and other control characters become '?'.
 std::string readable_line(std::string_view line);
 
-/// Any thread. Lines are written by a thread of their own, so that a stalled terminal stalls nothing.
+/// Thread-safe. A dedicated thread writes the lines, so a stalled terminal does not block callers.
 class Terminal {
  public:
   Terminal() : sink_(telemetry::make_stream_sink(telemetry::LogTarget::kStdout)) {}
 
-  /// What `skerry dev` says itself.
+  /// Prints a message from `skerry dev` itself.
   void say(std::string_view line) { sink_->write(line); }
   /// A line of a service's output.
   void show(std::string_view label, std::string_view line);
@@ -43,7 +43,7 @@ class Terminal {
   std::unique_ptr<telemetry::LogSink> sink_;
 };
 
-/// The log of a part of this process, shown as that of a service.
+/// Returns a sink that prints an in-process component's log like a service's.
 std::unique_ptr<telemetry::LogSink> terminal_sink(std::shared_ptr<Terminal> terminal, std::string label);
 
 }  // namespace skerry::cmd

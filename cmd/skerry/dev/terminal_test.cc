@@ -6,18 +6,18 @@
 namespace skerry::cmd {
 namespace {
 
-TEST(Terminal, a_log_line_is_written_for_people) {
+TEST(Terminal, pretty_prints_log_lines) {
   EXPECT_EQ(readable_line(R"({"time":"2026-01-02T03:04:05.678901Z","level":"info","service":"order","trace_id":"4bf9",)"
                           R"("span_id":"00f0","message":"order stored","fields":{"order_id":"o1","total_cents":990}})"),
             "03:04:05.678 INFO    order stored  order_id=o1  total_cents=990  trace=4bf9");
 }
 
-TEST(Terminal, what_is_missing_in_a_log_line_is_left_out) {
+TEST(Terminal, omits_missing_log_fields) {
   EXPECT_EQ(readable_line(R"({"time":"2026-01-02T03:04:05.678901Z","level":"warning","message":"slow"})"),
             "03:04:05.678 WARNING slow");
 }
 
-TEST(Terminal, every_other_line_stays) {
+TEST(Terminal, leaves_other_lines_unchanged) {
   for (const char* line : {"plain text", "", "{not json", "[1,2]", R"({"no":"message"})", "42"}) {
     EXPECT_EQ(readable_line(line), line);
   }

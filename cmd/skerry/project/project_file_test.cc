@@ -48,7 +48,7 @@ TEST(ProjectFile, an_empty_file_is_a_platform_without_services) {
   EXPECT_TRUE(parse_project_file("# nothing yet\n"));
 }
 
-TEST(ProjectFile, names_the_field_that_is_wrong) {
+TEST(ProjectFile, error_names_invalid_field) {
   EXPECT_NE(problem_with("services: [{program: x}]").find("services[0].name"), std::string::npos);
   EXPECT_NE(problem_with("services: [{name: A, program: x}]").find("services[0].name"), std::string::npos);
   EXPECT_NE(problem_with("services: [{name: a, program: x, instances: 0}]").find("instances"), std::string::npos);
@@ -61,7 +61,7 @@ TEST(ProjectFile, names_the_field_that_is_wrong) {
             std::string::npos);
 }
 
-TEST(ProjectFile, a_missing_file_is_named) {
+TEST(ProjectFile, error_names_missing_file) {
   Result<ProjectFile> project = read_project_file("/no/such/skerry.yaml");
   EXPECT_EQ(project.error().code(), Code::kNotFound);
   EXPECT_NE(project.error().message().find("/no/such/skerry.yaml"), std::string::npos);

@@ -24,7 +24,7 @@ Route route_of(const RouteEntry& entry) {
   return route;
 }
 
-/// The route to "GET /api/users/{user_id}": all that begins with "/api/users".
+/// Maps "GET /api/users/{user_id}" to a route with the prefix "/api/users".
 Route rest_route_of(const RouteEntry& entry, std::string_view rest_path) {
   Route route = route_of(entry);
   const std::string_view method = rest_path.substr(0, rest_path.find(' '));

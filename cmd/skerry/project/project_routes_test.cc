@@ -21,7 +21,7 @@ std::string service_for(const RouteTable& table, std::string_view method, std::s
   return match.outcome == RouteTable::Outcome::kNotFound ? "(404)" : "(405)";
 }
 
-TEST(ProjectRoutes, a_service_without_a_path_is_reached_by_its_rest_paths_once_it_tells_them) {
+TEST(ProjectRoutes, routes_service_without_path_by_advertised_rest_paths) {
   const GatewayEntry gateway = gateway_of("{path_prefix: /api, service: rest}, {service: user, deadline_ms: 7}");
   const RouteTable before = *RouteTable::make(routes_of(gateway));
   EXPECT_EQ(service_for(before, "GET", "/api/users/u1"), "rest");
@@ -36,7 +36,7 @@ TEST(ProjectRoutes, a_service_without_a_path_is_reached_by_its_rest_paths_once_i
   EXPECT_EQ(table.find("GET", "/api/users/u1").route->deadline, std::chrono::milliseconds(7));
 }
 
-TEST(ProjectRoutes, what_a_service_tells_takes_nothing_from_the_file_and_breaks_nothing) {
+TEST(ProjectRoutes, advertised_paths_cannot_override_or_break_configured_routes) {
   const GatewayEntry gateway =
       gateway_of("{path_prefix: /api/users/, methods: [GET], service: first}, {service: late}");
   const RestPaths told{{"late", {"GET /api/users/{id}", "PUT /api/users/{id}", "GET /metrics", "nonsense", ""}}};

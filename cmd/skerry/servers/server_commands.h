@@ -13,10 +13,10 @@
 
 namespace skerry::cmd {
 
-/// What every server takes.
+/// Options common to all servers.
 struct ServerCommand {
   std::filesystem::path data;
-  /// "host:port"; port 0 is a free one.
+  /// "host:port"; port 0 picks a free port.
   std::string listen;
   /// For /metrics, /health, /ready and /debug.
   std::string admin = "127.0.0.1:0";
@@ -27,28 +27,28 @@ struct ServerCommand {
 };
 
 struct EtcdCommand : ServerCommand {
-  /// How long a client's token is good after it was last used.
+  /// Lifetime of a client token after its last use.
   std::int64_t auth_token_ttl_seconds = 300;
-  /// How much work it is to try a password.
+  /// Work factor for password hashing.
   int bcrypt_cost = 10;
-  /// Size of the store from which on writes are refused.
+  /// Writes are rejected once the store reaches this size.
   std::uint64_t quota_bytes = std::uint64_t{2} << 30;
 };
 
 int run_etcd(const EtcdCommand& command);
 
-/// Makes command.data from a file that `etcdctl snapshot save` wrote.
+/// Restores command.data from a file written by `etcdctl snapshot save`.
 int restore_etcd(const ServerCommand& command, const std::string& file);
 
 struct KafkaCommand : ServerCommand {
-  /// Where clients are told to connect, "host:port"; empty: the address that they have connected to.
+  /// Advertised "host:port". If empty, the address that the client connected to.
   std::string advertise;
   bool auto_create_topics = true;
   std::int32_t default_partitions = 1;
-  /// Of topics that say nothing else; negative: for ever, and any size.
+  /// Topic defaults; negative means unlimited.
   std::int64_t retention_ms = std::chrono::milliseconds(std::chrono::days(7)).count();
   std::int64_t retention_bytes = -1;
-  /// Acknowledge what is on the disk; else what is in the page cache, which a power failure loses.
+  /// Sync before acknowledging. Otherwise a power failure loses acknowledged data that is only in the page cache.
   bool flush = true;
   /// How long a new group waits for more members.
   std::int64_t group_initial_delay_ms = 3000;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How long the gateway waits, for what, and what becomes of the request at the service.
+// Gateway timeouts and their effect on the upstream request.
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/testing/eventually.h"
 
@@ -36,7 +36,7 @@ GatewayOptions deadline_options(Protocols protocols, std::chrono::milliseconds d
   return options;
 }
 
-TEST_P(GatewayDeadline, answers_504_and_cancels_the_request_at_the_service) {
+TEST_P(GatewayDeadline, returns_504_and_cancels_upstream_request) {
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
     co_await fixture->serve("slow", never_answer);
     co_await fixture->start(deadline_options(protocols, 50ms));
@@ -51,14 +51,14 @@ TEST_P(GatewayDeadline, answers_504_and_cancels_the_request_at_the_service) {
   });
 }
 
-TEST_P(GatewayDeadline, counts_from_the_end_of_a_body_that_streams) {
+TEST_P(GatewayDeadline, starts_after_streaming_body_ends) {
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
     co_await fixture->serve("slow", never_answer);
     co_await fixture->start(deadline_options(protocols, 100ms));
     http::Client client({.protocol = protocols.in});
     http::Exchange exchange = co_await client.open(fixture->head("POST", "/x"));
     co_await exchange.write("begin");
-    // The upload takes longer than the service may.
+    // The upload takes longer than the upstream timeout.
     const auto begin = std::chrono::steady_clock::now();
     co_await eventually([&] { return std::chrono::steady_clock::now() - begin > 300ms; });
     EXPECT_EQ(unanswered, 1);
@@ -69,7 +69,7 @@ TEST_P(GatewayDeadline, counts_from_the_end_of_a_body_that_streams) {
   });
 }
 
-TEST(GatewayTimes, of_a_route_goes_before_the_general_one) {
+TEST(GatewayTimes, route_timeout_overrides_default) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("slow", never_answer);
     GatewayOptions options{.routes = {{.path_prefix = "/", .service = "slow", .deadline = 50ms}}};
@@ -80,7 +80,7 @@ TEST(GatewayTimes, of_a_route_goes_before_the_general_one) {
   });
 }
 
-TEST(GatewayTimes, does_not_end_a_response_that_has_begun) {
+TEST(GatewayTimes, deadline_does_not_abort_started_response) {
   static Event may_finish;
   may_finish.reset();
   with_gateway([](Fixture* fixture) -> Task<> {
@@ -101,7 +101,7 @@ TEST(GatewayTimes, does_not_end_a_response_that_has_begun) {
   });
 }
 
-TEST(GatewayTimes, cuts_a_response_off_that_is_silent_for_too_long) {
+TEST(GatewayTimes, aborts_idle_response) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("slow", [](http::Request) -> Task<http::Response> {
       co_return http::Response::stream(200, {}, [](http::BodyWriter out) -> Task<> {

@@ -39,7 +39,7 @@ std::string_view protocol_of(http::Version version) {
   return "1.1";
 }
 
-/// Appends to a list that may stand in several fields, and leaves it in one.
+/// Appends to a list header, merging repeated headers into one.
 void append_to_list(http::Headers& headers, std::string_view name, std::string_view item, std::string_view separator) {
   std::string list;
   for (const std::string_view value : headers.get_all(name)) list.append(value).append(separator);
@@ -65,7 +65,7 @@ bool imitates_forwarding_header(std::string_view name) {
   return is_forwarding_header(dashed);
 }
 
-/// What a client may not say of itself.
+/// Removes forwarding headers that a client must not set.
 void remove_forwarded(http::Headers& headers, bool trusted) {
   std::vector<std::string> names;
   for (const auto [name, value] : headers) {
@@ -75,7 +75,7 @@ void remove_forwarded(http::Headers& headers, bool trusted) {
 }
 
 void join_cookies(http::Headers& headers) {
-  // HTTP/2 may divide the field, which HTTP/1.1 does not allow (RFC 9113 section 8.2.3).
+  // HTTP/2 may split the Cookie header, which HTTP/1.1 does not allow (RFC 9113 section 8.2.3).
   const std::vector<std::string_view> crumbs = headers.get_all("cookie");
   if (crumbs.size() < 2) return;
   std::string whole;
@@ -88,7 +88,7 @@ void join_cookies(http::Headers& headers) {
 
 void add_forwarded(http::Headers& headers, const http::Request& request) {
   if (request.connection) append_to_list(headers, "x-forwarded-for", host_of(request.connection->peer), ", ");
-  // The gateway listens without TLS; only a trusted proxy before it knows better.
+  // Use this connection's scheme unless a trusted proxy has already set the header.
   if (!headers.contains("x-forwarded-proto"))
     headers.add_validated("x-forwarded-proto", request.connection && request.connection->tls ? "https" : "http");
   if (!request.authority.empty() && !headers.contains("x-forwarded-host")) {
@@ -117,7 +117,7 @@ http::RequestHead forwarded_request(const http::Request& request, const Route& r
   http::Headers& headers = head.headers;
   http::remove_hop_by_hop(headers);
   if (route.protocol == http::Protocol::kHttp1) headers.remove("te");
-  // Meant for the gateway: it reads the body, and it is the proxy.
+  // These headers address the gateway, which reads the body and is the proxy.
   for (const std::string_view name : {"expect", "proxy-authorization", "http2-settings"}) headers.remove(name);
   const TrustedProxies* proxies = request.connection ? rules.trusted_proxies : nullptr;
   remove_forwarded(headers,
@@ -139,7 +139,7 @@ http::ResponseHead returned_response(http::ResponseHead received, std::string_vi
   http::Headers& headers = received.headers;
   http::remove_hop_by_hop(headers);
   if (received.status == kSwitchingProtocols) headers.add_validated("upgrade", kWebSocket);
-  // Ids are the gateway's to state, whatever the service says.
+  // The gateway sets the id headers, overriding the upstream's.
   for (const std::string_view name : {"proxy-authenticate", "proxy-authentication-info", "x-trace-id"}) {
     headers.remove(name);
   }

@@ -17,22 +17,22 @@
 
 namespace skerry::platform::gateway {
 
-/// The field with the request's id, both ways.
+/// The request id header, in both requests and responses.
 inline constexpr std::string_view kRequestIdField = "x-request-id";
-/// A longer id is not taken over from a client, in bytes.
+/// Maximum length of a client-supplied id, in bytes.
 inline constexpr std::size_t kMaxRequestIdBytes = 128;
 /// The gateway's name in Via.
 inline constexpr std::string_view kViaName = "skerry";
-/// A request that has been through this many gateways of this name goes in a circle.
+/// This many Via entries with the gateway's name indicate a forwarding loop.
 inline constexpr std::size_t kMaxViaHops = 8;
 
-/// The id that the client gave, where it is 1 to kMaxRequestIdBytes letters, digits and characters of "-._~:/+=@", else
-/// a new one.
+/// Returns the client-supplied id if it consists of 1 to kMaxRequestIdBytes letters, digits and characters from
+/// "-._~:/+=@". Otherwise generates a new one.
 std::string request_id(const http::Headers& headers);
 
 struct ForwardedRules {
   std::string_view request_id;
-  /// Keep and continue X-Forwarded-* and Forwarded of the request.
+  /// Keep and extend the request's X-Forwarded-* and Forwarded headers.
   bool trust_forwarded = false;
   /// Keeps these headers only for peers in the list, and names the client in X-Real-IP. May be null.
   const TrustedProxies* trusted_proxies = nullptr;
@@ -42,7 +42,7 @@ struct ForwardedRules {
 /// asks for a WebSocket where the request does.
 http::RequestHead forwarded_request(const http::Request& request, const Route& route, ForwardedRules rules);
 
-/// The head that the client is sent.
+/// Builds the response head to send to the client.
 http::ResponseHead returned_response(http::ResponseHead received, std::string_view request_id);
 
 /// Makes a Location header that points at the route's URL relative, so that the client stays on the gateway.

@@ -35,7 +35,7 @@ TEST(ForwardedHead, keeps_method_and_target_and_addresses_the_service) {
   EXPECT_EQ(head.authority, "order");
 }
 
-TEST(ForwardedHead, drops_the_fields_of_one_connection_and_those_that_connection_names) {
+TEST(ForwardedHead, strips_hop_by_hop_headers) {
   const http::Headers headers = forwarded({{"connection", "close, X-Secret"},
                                            {"x-secret", "1"},
                                            {"keep-alive", "5"},
@@ -53,13 +53,13 @@ TEST(ForwardedHead, drops_the_fields_of_one_connection_and_those_that_connection
   EXPECT_EQ(all(headers, "accept"), "[text/html]");
 }
 
-TEST(ForwardedHead, keeps_te_trailers_over_http2_alone) {
+TEST(ForwardedHead, keeps_te_trailers_only_over_http2) {
   EXPECT_EQ(all(forwarded({{"te", "trailers"}}), "te"), "[trailers]");
   EXPECT_EQ(all(forwarded({{"te", "gzip, trailers"}}), "te"), "");
   EXPECT_EQ(all(forwarded({{"te", "trailers"}}, kHttp1Route), "te"), "");
 }
 
-TEST(ForwardedHead, says_who_asked_and_does_not_believe_what_the_client_says) {
+TEST(ForwardedHead, replaces_untrusted_forwarding_headers) {
   const http::Headers headers = forwarded({{"x-forwarded-for", "10.0.0.1"},
                                            {"x-forwarded-proto", "https"},
                                            {"x-forwarded-host", "bank.example"},
@@ -72,7 +72,7 @@ TEST(ForwardedHead, says_who_asked_and_does_not_believe_what_the_client_says) {
   for (const char* name : {"x-forwarded-port", "forwarded", "x-real-ip"}) EXPECT_FALSE(headers.contains(name)) << name;
 }
 
-TEST(ForwardedHead, continues_what_a_trusted_proxy_says) {
+TEST(ForwardedHead, extends_forwarding_headers_from_trusted_proxy) {
   const http::Headers headers = forwarded({{"x-forwarded-for", "10.0.0.1"},
                                            {"x-forwarded-for", "10.0.0.2"},
                                            {"x-forwarded-proto", "https"},
@@ -99,7 +99,7 @@ TEST(ForwardedHead, adds_itself_to_via_with_the_version_it_received) {
   EXPECT_EQ(all(back.headers, "via"), "[2.0 skerry]");
 }
 
-TEST(ForwardedHead, notices_a_request_that_goes_in_a_circle) {
+TEST(ForwardedHead, detects_forwarding_loop) {
   http::Headers headers;
   for (std::size_t i = 0; i + 1 < kMaxViaHops; ++i) EXPECT_TRUE(headers.add("via", "1.1 skerry"));
   EXPECT_FALSE(is_forwarding_loop(headers));
@@ -107,11 +107,11 @@ TEST(ForwardedHead, notices_a_request_that_goes_in_a_circle) {
   EXPECT_TRUE(is_forwarding_loop(headers));
 }
 
-TEST(ForwardedHead, joins_the_crumbs_of_a_cookie) {
+TEST(ForwardedHead, joins_split_cookie_headers) {
   EXPECT_EQ(all(forwarded({{"cookie", "a=1"}, {"cookie", "b=2"}}), "cookie"), "[a=1; b=2]");
 }
 
-TEST(ForwardedHead, takes_over_a_request_id_that_is_one_and_makes_one_otherwise) {
+TEST(ForwardedHead, keeps_valid_request_id_or_generates_one) {
   const auto id_of = [](const std::vector<http::Headers::Field>& fields) {
     return request_id(received(fields).headers);
   };
@@ -128,7 +128,7 @@ TEST(ForwardedHead, takes_over_a_request_id_that_is_one_and_makes_one_otherwise)
   EXPECT_EQ(all(forwarded({{"x-request-id", "bad id"}}), "x-request-id"), "[id-1]");
 }
 
-TEST(ForwardedHead, returns_a_response_without_the_fields_of_the_other_connection) {
+TEST(ForwardedHead, strips_hop_by_hop_response_headers) {
   http::ResponseHead head{.status = 201};
   for (const auto& [name, value] : std::vector<http::Headers::Field>{{"connection", "x-hop"},
                                                                      {"x-hop", "1"},
@@ -148,7 +148,7 @@ TEST(ForwardedHead, returns_a_response_without_the_fields_of_the_other_connectio
   EXPECT_EQ(all(back.headers, "location"), "[/x]");
 }
 
-TEST(ForwardedHead, tells_grpc_by_its_content_type) {
+TEST(ForwardedHead, detects_grpc_by_content_type) {
   const auto grpc = [](std::string_view type) { return is_grpc(received({{"content-type", type}}).headers); };
   EXPECT_TRUE(grpc("application/grpc"));
   EXPECT_TRUE(grpc("application/grpc+proto"));

@@ -28,7 +28,7 @@ EchoRequest echo_message(std::string text) {
   return request;
 }
 
-/// The service behind the gateway, and a client before it.
+/// An upstream service and a client, connected through the gateway.
 struct GrpcBed {
   std::shared_ptr<EchoImplementation> implementation = std::make_shared<EchoImplementation>();
   grpc::Server server;
@@ -82,7 +82,7 @@ TEST(GatewayGrpc, passes_streams_both_ways_message_by_message) {
   });
 }
 
-TEST(GatewayGrpc, passes_the_calls_of_browsers_through) {
+TEST(GatewayGrpc, forwards_browser_calls) {
   with_grpc([](Fixture* fixture, GrpcBed*) -> Task<> {
     EchoRequest request = echo_message("part");
     request.set_count(2);
@@ -101,7 +101,7 @@ TEST(GatewayGrpc, passes_the_calls_of_browsers_through) {
   });
 }
 
-TEST(GatewayGrpc, sends_the_head_of_a_stream_before_its_first_message) {
+TEST(GatewayGrpc, sends_headers_before_first_message) {
   with_grpc([](Fixture*, GrpcBed* bed) -> Task<> {
     EchoRequest request = echo_message("part");
     request.set_count(1000);
@@ -118,7 +118,7 @@ TEST(GatewayGrpc, sends_the_head_of_a_stream_before_its_first_message) {
   });
 }
 
-TEST(GatewayGrpc, is_not_bound_to_the_deadline_and_the_body_limit_of_plain_requests) {
+TEST(GatewayGrpc, is_exempt_from_http_deadline_and_body_limit) {
   GatewayOptions options;
   options.limits.deadline = 20ms;
   options.limits.max_response_silence = 20ms;
@@ -142,7 +142,7 @@ TEST(GatewayGrpc, is_not_bound_to_the_deadline_and_the_body_limit_of_plain_reque
       std::move(options));
 }
 
-TEST(GatewayGrpc, keeps_the_deadline_of_the_client_and_cancels_with_it) {
+TEST(GatewayGrpc, honors_client_deadline) {
   with_grpc([](Fixture*, GrpcBed* bed) -> Task<> {
     EchoRequest slow = echo_message("slow");
     slow.set_delay_ms(60'000);
@@ -154,7 +154,7 @@ TEST(GatewayGrpc, keeps_the_deadline_of_the_client_and_cancels_with_it) {
   });
 }
 
-TEST(GatewayGrpc, ends_a_call_with_deadline_exceeded_when_its_routes_time_is_over) {
+TEST(GatewayGrpc, returns_deadline_exceeded_on_route_timeout) {
   GatewayOptions options;
   options.routes = {{.path_prefix = std::string(kEchoPrefix), .service = "echo", .deadline = 50ms}};
   with_grpc(
@@ -169,7 +169,7 @@ TEST(GatewayGrpc, ends_a_call_with_deadline_exceeded_when_its_routes_time_is_ove
       std::move(options));
 }
 
-TEST(GatewayGrpc, answers_in_grpcs_own_form_where_there_is_no_route_or_no_service) {
+TEST(GatewayGrpc, returns_grpc_status_for_missing_route_or_service) {
   GatewayOptions options;
   options.routes = {{.path_prefix = "/other", .service = "echo"}};
   with_grpc(
@@ -186,7 +186,7 @@ TEST(GatewayGrpc, answers_in_grpcs_own_form_where_there_is_no_route_or_no_servic
       std::move(options));
 }
 
-TEST(GatewayGrpc, cancels_at_the_service_what_the_client_gives_up) {
+TEST(GatewayGrpc, propagates_client_cancellation) {
   with_grpc([](Fixture*, GrpcBed* bed) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       EchoRequest endless = echo_message(std::string(10'000, 'x'));

@@ -61,7 +61,7 @@ Task<> RequestPump::await_answer() {
 
 void RequestPump::fail(Error error) {
   failure_ = std::move(error);
-  // Whoever waits for the response finds the failure here.
+  // Wake the task awaiting the response so that it sees the failure.
   if (const std::shared_ptr<http::Exchange> exchange = exchange_) exchange->cancel();
 }
 

@@ -25,7 +25,7 @@ namespace skerry::platform::gateway {
 
 class RequestPump final : public std::enable_shared_from_this<RequestPump> {
  public:
-  /// `answer_limit`: how long the response's head may take once the body is sent; nullopt: as long as it likes.
+  /// `answer_limit`: timeout for the response headers after the body is sent; nullopt means no timeout.
   RequestPump(http::Body body, std::optional<std::chrono::nanoseconds> answer_limit)
       : body_(std::move(body)), answer_limit_(answer_limit) {}
   RequestPump(const RequestPump&) = delete;
@@ -35,14 +35,14 @@ class RequestPump final : public std::enable_shared_from_this<RequestPump> {
   void send_to(std::shared_ptr<http::Exchange> exchange);
   /// The exchange failed: the next chunk waits for another one.
   void forget_exchange() { exchange_ = nullptr; }
-  /// Something of the body was handed on, or that it is empty.
+  /// True once body data, or the end of an empty body, has been forwarded.
   bool begun() const { return begun_; }
-  /// Why the exchange was given up from this side: the client's body failed (with the status that answers it), or the
-  /// time for the answer is over.
+  /// Why the gateway aborted the exchange: reading the client's body failed (the error carries the response status), or
+  /// the response timed out.
   const std::optional<Error>& failure() const { return failure_; }
-  /// The response's head is here.
+  /// Signals that the response headers have arrived.
   void answered();
-  /// Nothing more is wanted. What the client still sends is not read.
+  /// Stops forwarding. The rest of the client's body is not read.
   void stop();
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What is sent to a service again, and what is not.
+// Which requests the gateway retries.
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/testing/eventually.h"
 
@@ -21,7 +21,7 @@ struct RawService {
   std::vector<std::string> bodies = {};
 };
 
-/// Takes requests over HTTP/1.1, drops the connection under the first `drops` of them and answers the others.
+/// Serves HTTP/1.1. Drops the connection for the first `drops` requests and responds to the rest.
 Task<> drop_then_answer(RawService* service, int drops) {
   while (true) {
     std::unique_ptr<RawConnection> connection = co_await service->listener->accept();
@@ -33,7 +33,7 @@ Task<> drop_then_answer(RawService* service, int drops) {
   }
 }
 
-/// Asks once while the service drops that many connections.
+/// Sends one request while the service drops `drops` connections.
 Task<Answer> ask_a_dropping_service(Fixture* fixture, RawService* service, int drops, http::Request request) {
   Answer answer;
   (void)co_await with_scope([&](Scope& scope) -> Task<> {
@@ -50,7 +50,7 @@ Task<> start_before(Fixture* fixture, RawService* service) {
   co_await fixture->start({.routes = {{.path_prefix = "/", .service = "raw", .protocol = http::Protocol::kHttp1}}});
 }
 
-TEST(GatewayRetry, repeats_a_safe_request_whose_connection_broke_before_the_answer) {
+TEST(GatewayRetry, retries_safe_request_after_connection_loss) {
   with_gateway([](Fixture* fixture) -> Task<> {
     for (const char* method : {"GET", "HEAD", "OPTIONS"}) {
       Fixture other(fixture->telemetry);
@@ -64,7 +64,7 @@ TEST(GatewayRetry, repeats_a_safe_request_whose_connection_broke_before_the_answ
   });
 }
 
-TEST(GatewayRetry, does_not_repeat_a_request_that_the_service_may_have_acted_on) {
+TEST(GatewayRetry, does_not_retry_possibly_processed_request) {
   with_gateway([](Fixture* fixture) -> Task<> {
     RawService service;
     co_await start_before(fixture, &service);
@@ -77,7 +77,7 @@ TEST(GatewayRetry, does_not_repeat_a_request_that_the_service_may_have_acted_on)
   });
 }
 
-TEST(GatewayRetry, gives_up_after_its_number_of_attempts) {
+TEST(GatewayRetry, gives_up_after_max_attempts) {
   with_gateway([](Fixture* fixture) -> Task<> {
     RawService service;
     co_await start_before(fixture, &service);
@@ -88,7 +88,7 @@ TEST(GatewayRetry, gives_up_after_its_number_of_attempts) {
   });
 }
 
-TEST(GatewayRetry, goes_to_another_instance_when_one_cannot_be_connected_to) {
+TEST(GatewayRetry, fails_over_on_connect_error) {
   with_gateway([](Fixture* fixture) -> Task<> {
     http::Server gone(echo_request_line);
     const net::Address address = co_await gone.listen(http::testing::any_port());
@@ -119,7 +119,7 @@ Task<> refuse_then_answer(RawListener* listener, int* refused) {
   co_await peer.until_closed();
 }
 
-TEST(GatewayRetry, repeats_any_request_that_the_service_refused_unprocessed) {
+TEST(GatewayRetry, retries_any_request_after_refused_stream) {
   with_gateway([](Fixture* fixture) -> Task<> {
     for (const bool streams : {false, true}) {
       Fixture other(fixture->telemetry);
@@ -129,7 +129,7 @@ TEST(GatewayRetry, repeats_any_request_that_the_service_refused_unprocessed) {
       int refused = 0;
       (void)co_await with_scope([&](Scope& scope) -> Task<> {
         scope.go([&]() -> Task<> { co_await refuse_then_answer(listener.get(), &refused); });
-        // The body of the one that streams has not begun when it is refused.
+        // The streaming request is refused before its body starts.
         http::Exchange exchange = co_await other.client.open(other.head("POST", "/x"), !streams);
         const Result<http::ResponseHead> head = co_await exchange.head().result();
         EXPECT_TRUE(head && head->status == 200) << streams;
@@ -141,7 +141,7 @@ TEST(GatewayRetry, repeats_any_request_that_the_service_refused_unprocessed) {
   });
 }
 
-TEST(GatewayRetry, loses_no_request_when_an_instance_goes_in_good_order) {
+TEST(GatewayRetry, loses_no_requests_during_graceful_instance_shutdown) {
   static std::atomic<int> served = 0;
   served = 0;
   with_gateway([](Fixture* fixture) -> Task<> {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Bodies that stream: both ways at once, no faster than they are read, to their end or cut off.
+// Streaming bodies: full duplex, backpressure, completion and truncation.
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/testing/eventually.h"
 
@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 constexpr std::size_t kStreamMegabyte = 1 << 20;
 constexpr std::size_t kLongResponseBytes = 60 * kStreamMegabyte;
-/// What the windows, buffers and sockets between a client and a service may hold together.
+/// Upper bound on the data in flow-control windows, buffers and sockets between client and service.
 constexpr std::size_t kMaxBytesOnTheWay = 12 * kStreamMegabyte;
 
 class GatewayStream : public ::testing::TestWithParam<Protocols> {};
@@ -83,7 +83,7 @@ TEST_P(GatewayStream, passes_large_bodies_whole) {
   });
 }
 
-TEST_P(GatewayStream, holds_a_fast_client_back_while_the_service_does_not_read) {
+TEST_P(GatewayStream, applies_backpressure_to_fast_client) {
   static Event may_read;
   may_read.reset();
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
@@ -101,7 +101,7 @@ TEST_P(GatewayStream, holds_a_fast_client_back_while_the_service_does_not_read) 
         const Answer answer = co_await fixture->ask(&client, fixture->request("POST", "/x", std::move(body)));
         EXPECT_EQ(answer.body, std::to_string(kSize));
       });
-      // It is held back when nothing more is taken for a while.
+      // Backpressure has taken effect once writes stall.
       std::size_t before = 0;
       do {
         before = given;
@@ -114,7 +114,7 @@ TEST_P(GatewayStream, holds_a_fast_client_back_while_the_service_does_not_read) 
   });
 }
 
-TEST_P(GatewayStream, holds_a_fast_service_back_while_the_client_does_not_read) {
+TEST_P(GatewayStream, applies_backpressure_to_fast_service) {
   static std::size_t produced = 0;
   produced = 0;
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
@@ -136,13 +136,13 @@ TEST_P(GatewayStream, holds_a_fast_service_back_while_the_client_does_not_read) 
   });
 }
 
-/// Says when it is destroyed.
+/// Records its own destruction.
 struct EndMark {
   int* ended;
   ~EndMark() { ++*ended; }
 };
 
-TEST_P(GatewayStream, gives_the_request_up_at_the_service_when_the_client_goes) {
+TEST_P(GatewayStream, cancels_upstream_request_on_client_disconnect) {
   static int began = 0;
   static int ended = 0;
   began = ended = 0;
@@ -179,7 +179,7 @@ TEST_P(GatewayStream, gives_the_request_up_at_the_service_when_the_client_goes) 
   });
 }
 
-TEST_P(GatewayStream, cuts_the_response_off_when_the_service_does) {
+TEST_P(GatewayStream, aborts_response_when_upstream_aborts) {
   static Event may_break;
   may_break.reset();
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
@@ -202,7 +202,7 @@ TEST_P(GatewayStream, cuts_the_response_off_when_the_service_does) {
   });
 }
 
-TEST_P(GatewayStream, passes_an_answer_on_that_comes_before_the_request_is_complete) {
+TEST_P(GatewayStream, forwards_response_before_request_completes) {
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
     co_await fixture->serve("stream", [](http::Request) -> Task<http::Response> { co_return http::text("no", 403); });
     co_await fixture->start(stream_options(protocols));
@@ -245,7 +245,7 @@ TEST_P(GatewayStream, keeps_the_length_of_a_response_and_sends_no_body_to_head) 
   });
 }
 
-TEST(GatewayTrailers, are_passed_on_both_ways_over_http2) {
+TEST(GatewayTrailers, are_forwarded_both_ways_over_http2) {
   static std::string received;
   received.clear();
   with_gateway([](Fixture* fixture) -> Task<> {
@@ -277,7 +277,7 @@ TEST(GatewayTrailers, are_passed_on_both_ways_over_http2) {
   });
 }
 
-TEST(GatewayTrailers, are_passed_on_over_http1_where_they_are_announced) {
+TEST(GatewayTrailers, are_forwarded_over_http1_when_declared) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("stream", [](http::Request) -> Task<http::Response> {
       http::Response response(200, http::Body(std::make_unique<PatternReader>(1000, 100)));

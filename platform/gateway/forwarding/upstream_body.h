@@ -20,14 +20,14 @@ namespace skerry::platform::gateway {
 class UpstreamBody final : public http::BodyReader {
  public:
   struct Parts {
-    /// Where the response comes from: the exchange while the request may still be sent, else what is left of it.
+    /// Response source: `exchange` while the request may still be sending, otherwise `rest`.
     std::shared_ptr<http::Exchange> exchange;
     std::optional<http::Body> rest;
     /// Null when the request was complete.
     std::shared_ptr<RequestPump> pump;
-    /// The longest silence, after which `read` fails.
+    /// Idle timeout for `read`.
     std::optional<std::chrono::nanoseconds> max_silence;
-    /// Goes last.
+    /// Released last.
     std::shared_ptr<const void> keep;
   };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What lasts: WebSockets and server-sent events on their way through the gateway.
+// Long-lived connections through the gateway: WebSockets and server-sent events.
 #include "skerry/http/websocket.h"
 
 #include <gtest/gtest.h>
@@ -39,7 +39,7 @@ TEST(GatewayWebSocket, messages_go_through_both_ways) {
   with_gateway([&](Fixture* fixture) -> Task<> {
     const std::string url = co_await start_chat(fixture, &chat);
     http::WebSocketClientOptions options;
-    // The service sees that the page is of the site that the gateway stands for.
+    // The service must see the gateway's origin as same-origin.
     co_await options.headers.add("origin", "http://" + fixture->address.to_string());
     http::WebSocket socket = co_await http::WebSocket::connect(url + "/chat", options);
     for (const std::size_t size : {5, 100'000, 1'000'000}) {
@@ -57,7 +57,7 @@ TEST(GatewayWebSocket, messages_go_through_both_ways) {
   });
 }
 
-TEST(GatewayWebSocket, a_refusal_is_the_services) {
+TEST(GatewayWebSocket, forwards_upstream_rejection) {
   Chat chat;
   with_gateway([&](Fixture* fixture) -> Task<> {
     const std::string url = co_await start_chat(fixture, &chat);
@@ -70,7 +70,7 @@ TEST(GatewayWebSocket, a_refusal_is_the_services) {
   });
 }
 
-TEST(GatewayWebSocket, a_service_that_is_gone_is_unavailable) {
+TEST(GatewayWebSocket, returns_unavailable_when_service_is_down) {
   with_gateway([](Fixture* fixture) -> Task<> {
     fixture->announce("chat");
     co_await fixture->start({.routes = {{.path_prefix = "/", .service = "chat"}}});
@@ -80,14 +80,14 @@ TEST(GatewayWebSocket, a_service_that_is_gone_is_unavailable) {
   });
 }
 
-TEST(GatewayWebSocket, one_side_that_goes_takes_the_other_along) {
+TEST(GatewayWebSocket, closing_one_side_closes_the_other) {
   Chat chat;
   with_gateway([&](Fixture* fixture) -> Task<> {
     const std::string url = co_await start_chat(fixture, &chat);
     http::WebSocket socket = co_await http::WebSocket::connect(url + "/chat");
     co_await socket.send("hello");
     co_await socket.receive();
-    // A tunnel does not hold the gateway up.
+    // An open tunnel does not delay shutdown.
     co_await fixture->gateway->stop(20s);
     EXPECT_FALSE(co_await socket.receive());
     co_await skerry::testing::eventually([&] { return chat.end != 0; });
@@ -95,7 +95,7 @@ TEST(GatewayWebSocket, one_side_that_goes_takes_the_other_along) {
   });
 }
 
-TEST(GatewayEvents, come_through_one_by_one) {
+TEST(GatewayEvents, are_forwarded_without_buffering) {
   Event received;
   with_gateway([&](Fixture* fixture) -> Task<> {
     co_await fixture->serve("prices", [&](http::Request request) -> Task<http::Response> {

@@ -23,10 +23,10 @@ class ApiDocument {
   /// The table must outlive this.
   explicit ApiDocument(const RouteTable& table) : table_(table) {}
 
-  /// Adds the operations that the routes pass on to this service, with the components that they refer to.
-  /// INVALID_ARGUMENT, and nothing added, for a text that is no such document.
+  /// Adds the operations routed to this service and the components they reference. Returns INVALID_ARGUMENT and adds
+  /// nothing if `text` is not an OpenAPI document.
   Result<> add(std::string_view service, std::string_view text);
-  /// Says in the document that a service is not in it.
+  /// Notes in the document that a service is missing.
   void miss(std::string_view service);
 
   std::string text() &&;

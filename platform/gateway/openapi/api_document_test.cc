@@ -9,7 +9,7 @@
 namespace skerry::platform::gateway {
 namespace {
 
-// What a service tells of itself: /a and /in are its paths, and the types of each are named after them.
+// A service's OpenAPI document. Its paths are /a and /in, and each path's types are named after it.
 std::string description(std::string_view path) {
   return fmt::format(
       R"({{"openapi":"3.0.3","paths":{{
@@ -32,7 +32,7 @@ std::vector<std::string> keys(const boost::json::value& object) {
 
 using Names = std::vector<std::string>;
 
-TEST(GatewayApiDocument, has_what_the_routes_let_through_and_the_types_of_that) {
+TEST(GatewayApiDocument, contains_routed_operations_and_their_types) {
   const RouteTable table = *RouteTable::make({{.path_prefix = "/a", .methods = {"GET"}, .service = "first"},
                                               {.path_prefix = "/b", .service = "second"},
                                               {.path_prefix = "/in", .methods = {"POST"}, .service = "first"}});
@@ -46,7 +46,7 @@ TEST(GatewayApiDocument, has_what_the_routes_let_through_and_the_types_of_that) 
   EXPECT_EQ(keys(made.at("components").at("schemas")), (Names{"a", "b", "part"}));
 }
 
-TEST(GatewayApiDocument, takes_nothing_from_a_service_that_another_one_answers_for) {
+TEST(GatewayApiDocument, omits_operations_routed_to_another_service) {
   const RouteTable table = *RouteTable::make({{.path_prefix = "/a", .service = "first"}});
   ApiDocument document(table);
   EXPECT_TRUE(document.add("second", description("/a")));
@@ -55,7 +55,7 @@ TEST(GatewayApiDocument, takes_nothing_from_a_service_that_another_one_answers_f
             R"({"openapi":"3.0.3","info":{"title":"gateway","version":"1"},"paths":{},"components":{}})");
 }
 
-TEST(GatewayApiDocument, is_asked_of_the_services_where_the_gateway_is_to_have_one) {
+TEST(GatewayApiDocument, is_fetched_from_services_when_enabled) {
   with_gateway([](Fixture* fixture) -> Task<> {
     const auto describe = [](http::Request request) -> Task<http::Response> {
       EXPECT_EQ(request.target, "/openapi.json");
@@ -75,7 +75,7 @@ TEST(GatewayApiDocument, is_asked_of_the_services_where_the_gateway_is_to_have_o
   });
 }
 
-TEST(GatewayApiDocument, is_not_there_unless_it_is_wanted) {
+TEST(GatewayApiDocument, is_disabled_by_default) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("first", echo_request_line);
     co_await fixture->start({.routes = {{.path_prefix = "/a", .service = "first"}}});

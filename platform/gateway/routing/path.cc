@@ -26,7 +26,7 @@ bool is_unreserved(unsigned char character) {
 
 bool is_control(unsigned char character) { return character < 0x20 || character == 0x7f; }
 
-/// The octet that the escape at the beginning of `text` stands for.
+/// Decodes the percent-escape at the start of `text`.
 std::optional<unsigned char> escaped_octet(std::string_view text) {
   if (text.size() < 3) return std::nullopt;
   const int high = digit_value(text[1]);
@@ -63,7 +63,7 @@ Result<std::string> canonical_segment(std::string_view raw) {
     if (Result<> appended = append_escape(segment, raw.substr(i)); !appended) return fail(std::move(appended));
     i += 2;
   }
-  // Some servers drop what follows a ';' before they look at the dots.
+  // Some servers strip everything after ';' before resolving dot segments.
   const std::string_view name = std::string_view(segment).substr(0, segment.find(';'));
   if (name == "." || name == "..") return fail(ambiguous("a dot segment"));
   return segment;

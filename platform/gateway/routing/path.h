@@ -29,15 +29,15 @@ std::string routing_key(std::string_view path);
 /// anywhere: one with a dot segment in any reading, a leading "//", a backslash, a NUL or a malformed escape.
 Result<std::vector<std::string>> other_readings(std::string_view path);
 
-/// The normal form of a route's prefix: escapes of characters that need none are resolved, those
-/// that stay have upper-case digits (RFC 3986 section 6.2.2). INVALID_ARGUMENT for what has more than one reading: dot
-/// segments in any spelling ("..", "%2e.", "..;x"), an empty segment but the last, an encoded or plain backslash, an
-/// encoded slash, an encoded control character, a malformed escape, and what does not begin with '/'.
+/// Normalizes a route prefix: decodes unnecessary escapes and upper-cases the rest (RFC 3986 section 6.2.2). Returns
+/// INVALID_ARGUMENT for ambiguous paths: dot segments in any encoding ("..", "%2e.", "..;x"), an empty segment other
+/// than the last, an encoded or plain backslash, an encoded slash, an encoded control character, a malformed escape, or
+/// a missing leading '/'.
 Result<std::string> canonical_path(std::string_view path);
 
-/// Whether the path belongs to what a service tells its operators and nobody outside: /metrics, /health, /ready, /debug
-/// and everything below them, in any case of letters and with or without path parameters (";x"). Precondition: the path
-/// is canonical or a routing key.
+/// Whether the path is an admin endpoint that must not be exposed: /metrics, /health, /ready, /debug and
+/// everything below them, ignoring case and path parameters (";x"). Precondition: the path is canonical or a
+/// routing key.
 bool is_internal_path(std::string_view canonical);
 
 }  // namespace skerry::platform::gateway

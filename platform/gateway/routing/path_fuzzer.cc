@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The paths that the gateway decides by: whatever it lets through has one form, and no reading of that form is a path
-// for operators.
+// Fuzzes path normalization: every path that the gateway forwards has one canonical form, which cannot be interpreted
+// as an admin path.
 #include <cstddef>
 #include <cstdint>
 #include <string>

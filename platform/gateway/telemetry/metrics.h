@@ -12,7 +12,7 @@
 
 namespace skerry::platform::gateway {
 
-/// The label of requests that no route has.
+/// Label for requests that match no route.
 inline constexpr std::string_view kNoRoute = "none";
 
 class GatewayMetrics {

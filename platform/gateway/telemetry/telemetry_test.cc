@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What operators see of a request: one trace from the client through the gateway to the service, and counters.
+// Request telemetry: a single trace from client through gateway to service, and counters.
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/telemetry/span_data.h"
 #include "skerry/testing/eventually.h"
@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 constexpr std::string_view kParentTrace = "4bf92f3577b34da6a3ce929d0e0e4736";
 constexpr std::string_view kParentHeader = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
-/// Answers with the fields that it was sent.
+/// Echoes the request headers.
 Task<http::Response> echo_fields(http::Request request) {
   http::Response response = http::text("");
   for (const char* name : {"traceparent", "tracestate", "baggage", "x-request-id"}) {
@@ -37,7 +37,7 @@ std::string attribute_of(const SpanData& span, std::string_view key) {
 
 using SpanCondition = std::function<bool(const SpanData&)>;
 
-/// Takes spans out of the queue until there is one that fits.
+/// Dequeues spans until one matches.
 Task<std::unique_ptr<SpanData>> finished_span(Fixture* fixture, SpanCondition fits) {
   while (true) {
     for (std::unique_ptr<SpanData>& span : fixture->telemetry.spans().drain(1000)) {
@@ -51,9 +51,9 @@ class GatewayTelemetry : public ::testing::TestWithParam<Protocols> {};
 
 INSTANTIATE_TEST_SUITE_P(Protocols, GatewayTelemetry, ::testing::ValuesIn(all_protocols()), protocols_name);
 
-TEST_P(GatewayTelemetry, continues_the_trace_of_the_client_to_the_service) {
+TEST_P(GatewayTelemetry, propagates_client_trace_to_service) {
   with_gateway([protocols = GetParam()](Fixture* fixture) -> Task<> {
-    // The service has a telemetry of its own, as in another process.
+    // The service has separate telemetry, as if it ran in another process.
     telemetry::Telemetry elsewhere({.service = "order", .tracing = false});
     {
       const telemetry::AttachTelemetry attached(elsewhere);
@@ -64,7 +64,7 @@ TEST_P(GatewayTelemetry, continues_the_trace_of_the_client_to_the_service) {
     http::Request request = fixture->request("GET", "/api/orders/1");
     co_await request.headers.add("x-request-id", "given-1");
     co_await request.headers.add("baggage", "tenant=blue");
-    // Sent as it stands: the client of the test has no span of its own.
+    // Sent unchanged, because the test client has no span.
     co_await request.headers.add("traceparent", kParentHeader);
     co_await request.headers.add("tracestate", "vendor=1");
     Answer answer;
@@ -101,7 +101,7 @@ TEST_P(GatewayTelemetry, continues_the_trace_of_the_client_to_the_service) {
   });
 }
 
-TEST(GatewayRecords, gives_every_answer_a_trace_id_also_to_what_is_no_request) {
+TEST(GatewayRecords, returns_trace_id_even_for_malformed_requests) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("order", echo_fields);
     GatewayOptions options{.routes = {{.path_prefix = "/api", .methods = {"GET"}, .service = "order"}}};

@@ -65,7 +65,7 @@ class Fixture {
     endpoints.push_back({.address = {at.ip(), at.port()}});
     resolver->set(std::move(name), endpoints);
   }
-  /// Makes a service's name known that has no instance.
+  /// Registers a service with no instances.
   void announce(const std::string& name) { resolver->set(name, {}); }
 
   Task<> start(GatewayOptions options) {
@@ -121,7 +121,7 @@ inline Task<> run_in_fixture(telemetry::Telemetry* telemetry, FixtureBody body) 
   co_await std::move(outcome);
 }
 
-/// Runs a test; its failing, or taking too long, is a failure of the test.
+/// Runs `body` and fails the test on error or timeout.
 inline void with_gateway(FixtureBody body, unsigned workers = 1) {
   telemetry::Telemetry telemetry({.service = "gateway"});
   telemetry.spans().open();
@@ -130,7 +130,7 @@ inline void with_gateway(FixtureBody body, unsigned workers = 1) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-/// Answers with what it was asked.
+/// Echoes the request line.
 inline Task<http::Response> echo_request_line(http::Request request) {
   std::string line = request.method + " " + request.target + " " + request.authority + " ";
   line += co_await request.body.read_all(kMaxFixtureBodyBytes);

@@ -21,13 +21,13 @@
 
 namespace skerry::platform::kafka {
 
-/// Connections at once, over all workers; one more is closed as soon as it is accepted.
+/// Maximum concurrent connections across all workers. Excess connections are closed right after accept.
 inline constexpr std::size_t kMaxConnections = 10'000;
 
 class Acceptor {
  public:
-  /// Serves one connection until its end. Called on every worker. The event is set when the connection should end as
-  /// soon as what is under way is answered; it outlives the task. What the task fails with concerns nobody else.
+  /// Serves one connection; called on every worker. The event, which outlives the task, is set when the connection
+  /// should close after its in-flight requests. A failure affects only this connection.
   using Serve = std::function<Task<>(std::unique_ptr<net::Stream>, Event& draining)>;
 
   /// `tls` null: no encryption.
@@ -37,12 +37,12 @@ class Acceptor {
   Acceptor(const Acceptor&) = delete;
   Acceptor& operator=(const Acceptor&) = delete;
 
-  /// Listens on every worker and gives the address, with the port that the system chose for port 0.
-  /// FAILED_PRECONDITION when the port is taken. Once.
+  /// Listens on every worker and returns the bound address, with the assigned port for port 0. FAILED_PRECONDITION if
+  /// the port is in use. Call only once.
   Task<net::Address> listen(net::Address address);
 
-  /// Accepts no more, sets the event, and after `limit` cancels the connections that are left. Ends when there are
-  /// none.
+  /// Stops accepting, sets the draining event, and cancels the remaining connections after `limit`. Returns once all
+  /// connections are closed.
   Task<> stop(std::chrono::nanoseconds limit);
 
  private:

@@ -21,20 +21,20 @@
 namespace skerry::platform::kafka {
 
 inline constexpr std::int32_t kNodeId = 1;
-/// What one answer to Fetch carries at most, whatever is asked for, beyond its first batch (Kafka's fetch.max.bytes of
-/// a broker).
+/// Hard limit on the size of a Fetch response beyond its first batch, regardless of the request (Kafka's broker-side
+/// fetch.max.bytes).
 inline constexpr std::int64_t kMaxFetchBytes = 55 * 1024 * 1024;
-/// The longest wait of a Fetch, whatever is asked for: its connection is looked at again then.
+/// Hard limit on a Fetch's wait time, after which its connection is checked again.
 inline constexpr std::chrono::minutes kMaxFetchWait{5};
-/// Partitions that one CreateTopics or CreatePartitions may ask for in a topic.
+/// Maximum partitions per topic in a CreateTopics or CreatePartitions request.
 inline constexpr std::int32_t kMaxPartitionsPerTopic = 10'000;
 
 struct BrokerOptions {
-  /// Of topics made on demand, or by CreateTopics without a number.
+  /// For auto-created topics and CreateTopics requests without a partition count.
   std::int32_t default_partitions = 1;
-  /// A topic that is asked for by name or written to comes into being.
+  /// Create a topic when it is requested by name or produced to.
   bool auto_create_topics = true;
-  /// Where clients are told to connect. None: the address that the asking client has connected to.
+  /// Advertised address. If unset, the address that the client connected to.
   std::optional<net::HostPort> advertise = std::nullopt;
   log::TopicDefaults topic_defaults = {};
 };
@@ -48,7 +48,7 @@ struct Broker {
   BrokerMetrics& metrics;
 };
 
-/// Who asks, and in which version.
+/// The requesting client and the API version.
 struct Caller {
   std::int16_t version = 0;
   std::string client_id;
@@ -58,13 +58,13 @@ struct Caller {
   net::HostPort local;
 };
 
-/// Where the caller finds this broker.
+/// The broker address to advertise to the caller.
 inline net::HostPort advertised(const Broker& broker, const Caller& caller) {
   return broker.options.advertise.value_or(caller.local);
 }
 
-/// The topic; made when it is not there and may be made on demand. Errors: those of LogStore::create_topic,
-/// UNKNOWN_TOPIC_OR_PARTITION.
+/// Returns the topic, creating it if it is missing and auto-creation is enabled. Errors: those of
+/// LogStore::create_topic, UNKNOWN_TOPIC_OR_PARTITION.
 Task<log::Topic> find_or_create_topic(Broker& broker, std::string name);
 
 }  // namespace skerry::platform::kafka

@@ -15,16 +15,16 @@
 
 namespace skerry::platform::kafka {
 
-/// Any worker.
+/// Safe to use from any worker.
 class BrokerMetrics {
  public:
-  /// All outlive this object, whose end takes the metrics out again.
+  /// The arguments must outlive this object. The destructor unregisters the metrics.
   BrokerMetrics(telemetry::Metrics& metrics, const log::LogStore& store, GroupCoordinator& groups);
 
   void request_answered(const protocol::Api& api, std::chrono::nanoseconds time);
   void produced(const std::string& topic, std::int64_t records, std::size_t bytes);
   void fetched(const std::string& topic, std::size_t bytes);
-  /// An error that was answered for a partition or a topic.
+  /// Counts an error returned for a partition or topic.
   void refused(protocol::ErrorCode code);
   void connection_opened() { connections_.add(1); }
   void connection_closed() { connections_.subtract(1); }

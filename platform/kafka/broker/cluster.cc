@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the protocol asks of a cluster, answered by one node.
+// Cluster-level requests, served by a single node.
 #include <algorithm>
 #include <string_view>
 #include <utility>
@@ -15,10 +15,10 @@ using protocol::ErrorCode;
 
 constexpr std::int8_t kGroupKey = 0;
 constexpr std::int8_t kBrokerEndpoint = 1;
-/// From here on a client says what it is.
+/// First version in which the client identifies its software.
 constexpr std::int16_t kFirstVersionWithNames = 3;
 
-// KIP-511: such names become labels and words in logs, so they are letters, digits, and '-' and '.' in between.
+// KIP-511: these names appear in labels and logs, so only letters, digits and interior '-' and '.' are allowed.
 bool is_software_name(std::string_view name) {
   const auto is_alphanumeric = [](char c) {
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
@@ -91,7 +91,7 @@ Task<protocol::InitProducerIdResponse> handle(Broker& broker, Caller, protocol::
     broker.metrics.refused(response.error_code);
     co_return response;
   }
-  // A producer that gives its old id wants a new beginning (KIP-360): without transactions a new id is one.
+  // A producer that sends its old id wants a reset (KIP-360). Without transactions, a new id achieves that.
   const Result<log::ProducerId> id = co_await broker.store.allocate_producer_id().result();
   if (!id) {
     response.error_code = protocol::error_code_of(id.error());

@@ -36,7 +36,7 @@ Config topic_config(const log::ConfigEntry& entry, bool with_synonyms) {
   return config;
 }
 
-// What the broker was started with; it cannot be changed while it runs.
+// The broker's startup configuration, read-only at run time.
 std::vector<Config> broker_configs(const BrokerOptions& options) {
   const auto config = [](std::string name, std::string value, ConfigType type) {
     return Config{.name = std::move(name),
@@ -67,7 +67,7 @@ Result<std::vector<Config>> describe(const Broker& broker, const DescribeConfigs
       break;
     }
     case ResourceType::kBroker:
-      // An empty name asks for what was set for all brokers while they run: nothing can be.
+      // An empty name requests the dynamic cluster-wide configs, which cannot be set here.
       if (resource.name.empty()) return configs;
       if (resource.name != std::to_string(kNodeId))
         return fail(kafka_error(ErrorCode::kInvalidRequest, "unknown broker: the only broker id is {}", kNodeId));
@@ -124,7 +124,7 @@ Task<> change_some(Broker& broker, IncrementalAlterConfigsRequest::Resource reso
   co_await set(broker, resource.name, std::move(configs), validate_only);
 }
 
-// The answer for one resource of a request that changes.
+// Fills in the response for one resource of an alter request.
 template <class Answer, class Resource>
 void answer_for(Broker& broker, Answer& answer, const Resource& resource, const Result<>& changed) {
   answer.type = resource.type;

@@ -13,7 +13,7 @@ namespace {
 
 using protocol::ApiKey;
 
-/// Small answers are sent together up to about this size.
+/// Small responses are coalesced up to about this size.
 constexpr std::size_t kGatherBytes = 64 * 1024;
 
 // "::ffff:1.2.3.4" is an IPv4 client of a listener on all addresses.
@@ -65,7 +65,7 @@ Task<> Connection::read_requests(Scope& scope) {
     const auto guard = co_await beginning_.lock();
     co_await begin_one(scope, std::move(*frame));
   }
-  // The client has gone: nobody waits for what is under way.
+  // The client disconnected, so cancel its in-flight requests.
   scope.cancel();
 }
 

@@ -24,13 +24,13 @@
 
 namespace skerry::platform::kafka {
 
-/// Requests of one connection that are begun and not answered; further ones are not read.
+/// Maximum in-flight requests per connection. Reading pauses at this limit.
 inline constexpr std::size_t kMaxOutstandingRequests = 256;
-/// The same in bytes of their frames, over one request of any size.
+/// The same limit in frame bytes. One request of any size may exceed it.
 inline constexpr std::size_t kMaxOutstandingBytes = std::size_t{32} << 20;
 /// A connection without a request for this long is closed (Kafka's connections.max.idle.ms).
 inline constexpr std::chrono::minutes kIdleLimit{10};
-/// A client that has not taken so much of an answer in this long is gone.
+/// A client that does not read kWritePieceBytes within kWriteLimit is considered dead.
 inline constexpr std::size_t kWritePieceBytes = std::size_t{1} << 20;
 inline constexpr std::chrono::seconds kWriteLimit{60};
 
@@ -41,21 +41,21 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  /// Serves until the client closes, does not behave, is idle for too long, or `draining` is set: then no more requests
-  /// are read, and those that do not wait for something that may never come are answered first. Cancelled, it ends at
-  /// once. Once. The event outlives the task.
+  /// Serves until the client disconnects, misbehaves or idles out, or `draining` is set. Draining stops reading and
+  /// first completes the requests that cannot block indefinitely. Returns immediately on cancellation. Call only once.
+  /// The event must outlive the task.
   Task<> run(Event& draining);
 
  private:
-  /// The place of a response in the order.
+  /// A slot in the ordered response queue.
   struct Reply {
     std::string frame;
     bool is_complete = false;
     std::size_t request_bytes = 0;
-    /// Of a Fetch: another one is not begun before this is answered, as Kafka does, so that a client cannot make the
-    /// broker hold many answers of the largest size.
+    /// As in Kafka, the next Fetch does not start until this one completes, so a client cannot make the broker buffer
+    /// many maximum-size responses.
     bool is_fetch = false;
-    /// May wait for something that may never come.
+    /// May block indefinitely.
     bool is_parked = false;
     const protocol::Api* api = nullptr;
     std::chrono::steady_clock::time_point since;
@@ -68,7 +68,7 @@ class Connection {
   Task<> complete_later(std::shared_ptr<Reply> reply, Task<std::string> rest);
   void complete(Reply& reply, std::string frame);
   Task<> write_replies();
-  /// Takes the replies that can be sent from the front, and their bytes.
+  /// Pops the ready replies from the front of the queue and returns their bytes.
   std::string take_ready();
   Caller caller_of(const protocol::RequestHead& head) const;
   Task<> wait_for_room(std::size_t bytes);
@@ -86,7 +86,7 @@ class Connection {
   /// Set when a reply is complete, and when some were sent.
   Event complete_;
   Event sent_;
-  /// Held while a request is begun, so that draining does not cut it off.
+  /// Held while starting a request, so that draining does not interrupt it.
   Mutex beginning_;
 };
 

@@ -24,7 +24,7 @@ std::string raw_request(std::int16_t key, std::int16_t version, std::int32_t cor
   return frame;
 }
 
-TEST(KafkaConnection, says_which_versions_it_speaks) {
+TEST(KafkaConnection, reports_supported_versions) {
   run_with_client([](TestClient& client) -> Task<> {
     for (std::int16_t version = 0; version <= 3; ++version) {
       ApiVersionsRequest request{.client_software_name = "librdkafka", .client_software_version = "2.0.2"};
@@ -37,7 +37,7 @@ TEST(KafkaConnection, says_which_versions_it_speaks) {
   });
 }
 
-TEST(KafkaConnection, answers_an_unknown_version_of_api_versions_in_the_oldest_one) {
+TEST(KafkaConnection, falls_back_to_v0_for_unknown_api_versions_version) {
   run_with_client([](TestClient& client) -> Task<> {
     co_await client.send_bytes(raw_request(18, 120, 1));
     const auto response = co_await client.receive<ApiVersionsResponse>(0);
@@ -46,7 +46,7 @@ TEST(KafkaConnection, answers_an_unknown_version_of_api_versions_in_the_oldest_o
   });
 }
 
-TEST(KafkaConnection, refuses_a_client_software_name_that_cannot_be_a_label) {
+TEST(KafkaConnection, rejects_invalid_client_software_name) {
   run_with_client([](TestClient& client) -> Task<> {
     for (const std::string name : {"", "-x", "x y", "x\"", "x."}) {
       ApiVersionsRequest request{.client_software_name = name, .client_software_version = "1"};
@@ -56,35 +56,35 @@ TEST(KafkaConnection, refuses_a_client_software_name_that_cannot_be_a_label) {
   });
 }
 
-TEST(KafkaConnection, is_closed_on_what_is_no_request) {
+TEST(KafkaConnection, closes_on_invalid_request) {
   const disk::TemporaryDirectory directory;
   run_server(options_in(directory.path()), [](Server& server) -> Task<> {
     const std::vector<std::string> nonsense = {
         raw_request(1000, 0, 1),                              // no such key
-        raw_request(static_cast<int>(ApiKey::kFetch), 3, 1),  // a version that is not served
-        raw_request(12, 0, 1),                                // a body that is cut off
-        "GET / HTTP/1.1\r\n\r\n",                             // a length of more than is taken
+        raw_request(static_cast<int>(ApiKey::kFetch), 3, 1),  // unsupported version
+        raw_request(12, 0, 1),                                // truncated body
+        "GET / HTTP/1.1\r\n\r\n",                             // length over the limit
         *hex_decode("ffffffff"),                              // a negative length
-        *hex_decode("00000003000000"),                        // no room for a head
+        *hex_decode("00000003000000"),                        // too short for a header
     };
     for (const std::string& bytes : nonsense) {
       auto client = co_await TestClient::connect(server.address());
       co_await client->send_bytes(bytes);
       co_await client->receive_end();
     }
-    // Others are not concerned.
+    // Other clients are unaffected.
     auto client = co_await TestClient::connect(server.address());
     (void)co_await client->call<MetadataResponse>(MetadataRequest(), 9);
   });
 }
 
-TEST(KafkaConnection, answers_in_order_what_it_does_at_once_behind_a_fetch_that_waits) {
+TEST(KafkaConnection, processes_requests_behind_waiting_fetch_and_responds_in_order) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1);
     co_await client.send(fetch_request("t", 0, 60s), 11);
     co_await client.send(MetadataRequest(), 9);
     co_await client.send(produce_request("t", write_batch(std::vector<NewRecord>{{.key = "k", .value = "v"}})), 9);
-    // The Produce was not held up by the Fetch before it, whose answer comes first.
+    // The earlier Fetch did not block the Produce, but its response comes first.
     const auto fetched = co_await client.receive<FetchResponse>(11);
     EXPECT_EQ(values_of(only(fetched)), std::vector<std::string>{"v"});
     const auto metadata = co_await client.receive<MetadataResponse>(9);
@@ -94,7 +94,7 @@ TEST(KafkaConnection, answers_in_order_what_it_does_at_once_behind_a_fetch_that_
   });
 }
 
-TEST(KafkaConnection, keeps_the_order_of_many_produce_requests_that_are_under_way_together) {
+TEST(KafkaConnection, preserves_order_of_pipelined_produce_requests) {
   run_with_client([](TestClient& client) -> Task<> {
     constexpr int kRequests = 600;  // more than may be outstanding
     co_await with_scope([&](Scope& scope) -> Task<> {
@@ -117,7 +117,7 @@ TEST(KafkaConnection, keeps_the_order_of_many_produce_requests_that_are_under_wa
   });
 }
 
-TEST(KafkaConnection, a_client_that_goes_away_leaves_nothing_behind) {
+TEST(KafkaConnection, cleans_up_after_client_disconnect) {
   const disk::TemporaryDirectory directory;
   run_server(options_in(directory.path()), [](Server& server) -> Task<> {
     auto client = co_await TestClient::connect(server.address());
@@ -139,11 +139,11 @@ TEST(KafkaConnection, the_server_stops_while_clients_wait_for_records) {
     co_await waiting->send(fetch_request("t", 0, 200s), 11);
     auto idle = co_await TestClient::connect(server.address());
     (void)co_await idle->call<MetadataResponse>(MetadataRequest(), 9);
-    // run_server stops it now, with a limit of less than the wait.
+    // run_server now stops the server, with a timeout shorter than the fetch wait.
   });
 }
 
-TEST(KafkaConnection, finishes_what_is_under_way_when_the_server_stops) {
+TEST(KafkaConnection, completes_in_flight_requests_on_shutdown) {
   const disk::TemporaryDirectory directory;
   run_server(options_in(directory.path()), [](Server& server) -> Task<> {
     auto client = co_await TestClient::connect(server.address());
@@ -154,7 +154,7 @@ TEST(KafkaConnection, finishes_what_is_under_way_when_the_server_stops) {
     (void)co_await client->receive<ProduceResponse>(9);
     co_await server.stop(5s);
     const auto last = co_await client->receive<ProduceResponse>(9).result();
-    // It had been read or not; if it was begun, it is answered.
+    // The request may not have been read, but if it was started it gets a response.
     if (last) EXPECT_EQ(only(*last).error_code, ErrorCode::kNone);
     co_await client->receive_end();
   });

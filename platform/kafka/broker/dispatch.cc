@@ -25,7 +25,7 @@ Result<Request> decode(const Incoming& incoming) {
   return fail(std::move(request).error().annotate(protocol::api_of(Request::kKey).name));
 }
 
-// ---- the three ways in which requests are answered
+// ---- the three request handling modes
 
 template <class Request>
 Task<std::string> answer(Broker& broker, Caller caller, Request request, std::int32_t correlation_id) {
@@ -34,7 +34,7 @@ Task<std::string> answer(Broker& broker, Caller caller, Request request, std::in
   co_return protocol::response_frame(response, version, correlation_id);
 }
 
-// In its turn, and before the next request is looked at.
+// Handles the request to completion before the next one starts.
 template <class Request>
 Task<Begun> in_turn(Broker& broker, Caller caller, std::unique_ptr<Incoming> incoming) {
   Request request = co_await decode<Request>(*incoming);
@@ -43,7 +43,7 @@ Task<Begun> in_turn(Broker& broker, Caller caller, std::unique_ptr<Incoming> inc
   co_return begun;
 }
 
-// While later requests are worked on: it waits for what may come after them.
+// Handles the request concurrently with later ones, because it may depend on them.
 template <class Request>
 Task<Begun> aside(Broker& broker, Caller caller, std::unique_ptr<Incoming> incoming) {
   Request request = co_await decode<Request>(*incoming);
@@ -73,7 +73,7 @@ Task<std::string> answer_produce(Broker& broker, ProduceUnderWay under_way, std:
                                  std::int32_t correlation_id) {
   ProduceResponse response = co_await finish(broker, std::move(under_way));
   if (acks != 0) co_return protocol::response_frame(response, version, correlation_id);
-  // A client that asked for no answer notices a lost connection, and looks at the metadata again.
+  // An acks=0 client notices the closed connection and refreshes its metadata.
   if (has_error(response)) co_await refused_silently(response);
   co_return std::string();
 }
@@ -115,7 +115,7 @@ constexpr auto kRoutes = []<class... Exchange>(std::tuple<Exchange...>*) {
   return std::array{route_of<typename Exchange::Request>()...};
 }(static_cast<protocol::Exchanges*>(nullptr));
 
-// KIP-511: whoever asks in a version that is not known is answered in the first one, with the versions that are.
+// KIP-511: a request with an unknown version gets a version 0 response listing the supported versions.
 std::string unknown_api_versions(std::int32_t correlation_id) {
   return protocol::response_frame(
       protocol::ApiVersionsResponse{.error_code = ErrorCode::kUnsupportedVersion, .ranges = version_ranges()}, 0,

@@ -18,12 +18,12 @@
 
 namespace skerry::platform::kafka {
 
-/// A request's frame, and its head, which refers to it.
+/// A request frame and its parsed header, which points into the frame.
 struct Incoming {
   std::string frame;
   protocol::RequestHead head;
 
-  /// INVALID_ARGUMENT when the head is malformed.
+  /// Returns INVALID_ARGUMENT if the header is malformed.
   static Result<std::unique_ptr<Incoming>> read(std::string frame);
   Incoming() = default;
   Incoming(const Incoming&) = delete;
@@ -31,15 +31,15 @@ struct Incoming {
 };
 
 struct Begun {
-  /// The frame of the response, when it is complete; empty: there is none to this request.
+  /// The response frame, if already complete. Empty if the request has no response.
   std::string response;
-  /// What gives the response otherwise, at any time later.
+  /// Otherwise, a task that produces the response later.
   std::optional<Task<std::string>> rest;
 };
 
-/// Fails when the connection should be closed: a malformed request (INVALID_ARGUMENT), a key or version that is not
-/// answered (UNIMPLEMENTED). So does the rest: for a Produce without acknowledgement that was refused, which has no
-/// other way to say so. The broker outlives both.
+/// Fails if the connection should be closed: a malformed request (INVALID_ARGUMENT) or an unsupported key or version
+/// (UNIMPLEMENTED). `rest` fails likewise for a rejected acks=0 Produce, which has no other way to report an error. The
+/// broker must outlive both tasks.
 Task<Begun> begin_request(Broker& broker, Caller caller, std::unique_ptr<Incoming> incoming);
 
 }  // namespace skerry::platform::kafka

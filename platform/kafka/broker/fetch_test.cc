@@ -17,7 +17,7 @@ std::vector<NewRecord> records_of(std::vector<std::string> values) {
   return records;
 }
 
-TEST(KafkaFetch, an_offset_inside_a_batch_gives_the_whole_batch) {
+TEST(KafkaFetch, returns_whole_batch_for_offset_inside_it) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await produce(client, "t", records_of({"a", "b", "c"}));
     (void)co_await produce(client, "t", records_of({"d"}));
@@ -30,7 +30,7 @@ TEST(KafkaFetch, an_offset_inside_a_batch_gives_the_whole_batch) {
   });
 }
 
-TEST(KafkaFetch, batches_come_back_byte_for_byte_with_their_place_in_the_log) {
+TEST(KafkaFetch, returns_batches_verbatim_with_assigned_offsets) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await produce(client, "t", records_of({"a"}));
     std::string batch = write_batch(records_of({"b", "c"}));
@@ -41,7 +41,7 @@ TEST(KafkaFetch, batches_come_back_byte_for_byte_with_their_place_in_the_log) {
   });
 }
 
-TEST(KafkaFetch, the_first_batch_comes_even_when_it_is_larger_than_what_is_asked_for) {
+TEST(KafkaFetch, returns_first_batch_even_if_over_max_bytes) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 2);
     const std::string large(2000, 'x');
@@ -65,7 +65,7 @@ TEST(KafkaFetch, waits_for_records_and_wakes_when_they_come) {
     auto producer = co_await TestClient::connect(server.address());
     (void)co_await create_topic(*producer, "t", 2);
     co_await consumer->send(fetch_request("t", 0, 60s, 1), 11);
-    // Another partition's records do not end the wait, nor does its own answer come before them.
+    // Records in another partition do not end the wait; the response waits for the requested partition.
     (void)co_await produce(*producer, "t", write_batch(records_of({"other"})), 0);
     (void)co_await produce(*producer, "t", write_batch(records_of({"awaited"})), 1);
     const auto response = co_await consumer->receive<FetchResponse>(11);
@@ -73,7 +73,7 @@ TEST(KafkaFetch, waits_for_records_and_wakes_when_they_come) {
   });
 }
 
-TEST(KafkaFetch, waits_for_as_many_bytes_as_it_is_told) {
+TEST(KafkaFetch, waits_for_min_bytes) {
   const disk::TemporaryDirectory directory;
   run_server(options_in(directory.path()), [](Server& server) -> Task<> {
     auto consumer = co_await TestClient::connect(server.address());
@@ -88,7 +88,7 @@ TEST(KafkaFetch, waits_for_as_many_bytes_as_it_is_told) {
   });
 }
 
-TEST(KafkaFetch, answers_with_nothing_when_the_time_is_over) {
+TEST(KafkaFetch, returns_empty_on_timeout) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1);
     const auto fetched = co_await fetch(client, fetch_request("t", 0, 20ms));
@@ -98,7 +98,7 @@ TEST(KafkaFetch, answers_with_nothing_when_the_time_is_over) {
   });
 }
 
-TEST(KafkaFetch, does_not_wait_where_no_partition_is_asked_for) {
+TEST(KafkaFetch, returns_immediately_without_partitions) {
   const disk::TemporaryDirectory directory;
   run_server(options_in(directory.path()), [](Server& server) -> Task<> {
     auto client = co_await TestClient::connect(server.address());
@@ -122,7 +122,7 @@ TEST(KafkaFetch, an_error_of_one_partition_ends_the_wait_for_all) {
   });
 }
 
-TEST(KafkaFetch, tells_offsets_that_are_not_there) {
+TEST(KafkaFetch, reports_offset_out_of_range) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await produce(client, "t", records_of({"a", "b"}));
     for (const std::int64_t offset : {-1, 3}) {
@@ -135,7 +135,7 @@ TEST(KafkaFetch, tells_offsets_that_are_not_there) {
   });
 }
 
-TEST(KafkaFetch, tells_a_leader_epoch_that_is_not_there) {
+TEST(KafkaFetch, reports_unknown_leader_epoch) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await produce(client, "t", records_of({"a"}));
     FetchRequest request = fetch_request("t", 0, 60s);
@@ -159,7 +159,7 @@ TEST(KafkaFetch, declines_a_fetch_session) {
   });
 }
 
-TEST(KafkaFetch, what_was_produced_is_there_after_a_restart) {
+TEST(KafkaFetch, records_survive_restart) {
   const disk::TemporaryDirectory directory;
   run_with_client(options_in(directory.path()),
                   [](TestClient& client) -> Task<> { (void)co_await produce(client, "t", records_of({"a", "b"})); });

@@ -62,9 +62,9 @@ net::IoResult FrameReader::read_some() {
   net::IoResult result;
   if (missing >= buffer_.size()) {
     const std::size_t old = frame_.size();
-    // Doubles, so that the promise of a long frame takes memory only as it is kept.
+    // Grow by doubling, so that a large declared length uses memory only as data arrives.
     const std::size_t room = std::min(missing, std::max(old, buffer_.size()));
-    // The size that the library hands in may be more than the one asked for.
+    // The library may pass the callback a larger size than requested.
     frame_.resize_and_overwrite(old + room, [&](char* data, std::size_t) {
       result = stream_.try_read({data + old, room});
       return old + (result.state == net::IoResult::State::kDone ? result.size : 0);

@@ -22,8 +22,8 @@ class FrameReader {
   /// The stream outlives the reader. A frame longer than `max_frame_bytes` is refused.
   explicit FrameReader(net::Stream& stream, std::int32_t max_frame_bytes = protocol::kMaxRequestBytes);
 
-  /// The next frame without its length; nullopt when the peer has closed. INVALID_ARGUMENT for a length that cannot be,
-  /// UNAVAILABLE when the connection broke. Cancelled, it loses nothing: the next call goes on where it was.
+  /// Returns the next frame without its length prefix, or nullopt if the peer closed. INVALID_ARGUMENT for an invalid
+  /// length, UNAVAILABLE for a broken connection. Cancellation-safe: the next call resumes without loss.
   Task<std::optional<std::string>> next();
 
   /// True between the first byte of a frame and its last.
@@ -39,9 +39,9 @@ class FrameReader {
   net::Stream& stream_;
   const std::int32_t max_frame_bytes_;
   std::vector<char> buffer_;
-  std::size_t begin_ = 0;  // of what is not taken yet
+  std::size_t begin_ = 0;  // start of the unconsumed bytes
   std::size_t end_ = 0;
-  std::optional<std::size_t> length_;  // of the frame that is being read
+  std::optional<std::size_t> length_;  // length of the current frame
   std::string frame_;
 };
 

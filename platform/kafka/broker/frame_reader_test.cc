@@ -10,7 +10,7 @@
 namespace skerry::platform::kafka {
 namespace {
 
-// What a peer has sent, in pieces as they arrive.
+// A fake stream that delivers its data in chunks.
 class ArrivingStream final : public net::Stream {
  public:
   ArrivingStream(std::string bytes, std::mt19937_64& random)
@@ -32,7 +32,7 @@ class ArrivingStream final : public net::Stream {
  private:
   std::string bytes_;
   std::mt19937_64& random_;
-  // Nobody waits here: there is always something to read.
+  // Never awaited, because the stream is always readable.
   skerry::internal::IoWatch unused_watch_;
 };
 
@@ -49,7 +49,7 @@ void run_on_a_worker(Body body) {
   EXPECT_TRUE(ended) << ended.error().to_string();
 }
 
-TEST(FrameReader, gives_frames_of_all_sizes_however_they_arrive) {
+TEST(FrameReader, reads_frames_of_any_size_and_chunking) {
   run_on_a_worker([]() -> Task<> {
     std::mt19937_64 random(static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed()));
     for (int round = 0; round < 30; ++round) {
@@ -73,7 +73,7 @@ TEST(FrameReader, gives_frames_of_all_sizes_however_they_arrive) {
   });
 }
 
-TEST(FrameReader, refuses_lengths_that_cannot_be) {
+TEST(FrameReader, rejects_invalid_lengths) {
   run_on_a_worker([]() -> Task<> {
     std::mt19937_64 random(1);
     for (const std::int32_t length : {-1, 1001, 0x7fffffff}) {
@@ -87,7 +87,7 @@ TEST(FrameReader, refuses_lengths_that_cannot_be) {
   });
 }
 
-TEST(FrameReader, a_frame_that_is_cut_off_is_none) {
+TEST(FrameReader, does_not_return_truncated_frame) {
   run_on_a_worker([]() -> Task<> {
     std::mt19937_64 random(1);
     ArrivingStream stream(with_length("frame").substr(0, 7), random);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What tools ask about groups. A group lives in two places: its members with the coordinator, in memory, and its
-// offsets in the log; one that has only offsets is empty.
+// Group admin requests. A group's members are held in memory by the coordinator, and its offsets are in the log. A
+// group with only offsets is empty.
 #include <algorithm>
 #include <cctype>
 #include <optional>
@@ -19,7 +19,7 @@ using protocol::ErrorCode;
 using protocol::ListGroupsRequest;
 using protocol::ListGroupsResponse;
 
-/// Of groups with the rebalance protocol of JoinGroup and SyncGroup (KIP-848).
+/// The type of groups that rebalance with JoinGroup and SyncGroup (KIP-848).
 constexpr std::string_view kClassicType = "classic";
 
 DescribeGroupsResponse::Group describe(Broker& broker, const std::string& name) {
@@ -34,7 +34,7 @@ DescribeGroupsResponse::Group describe(Broker& broker, const std::string& name) 
     answer.members.push_back({.member_id = std::move(member.member_id),
                               .group_instance_id = std::move(member.instance_id),
                               .client_id = std::move(member.client_id),
-                              // As Java writes an address, and so tools expect it.
+                              // Tools expect Java's address format.
                               .client_host = "/" + member.client_host,
                               .metadata = {std::move(member.metadata)},
                               .assignment = {std::move(member.assignment)}});
@@ -55,7 +55,7 @@ Task<> forget(Broker& broker, std::string group) {
   const ErrorCode code = broker.groups.delete_group(group, [&] { pending = broker.store.begin_delete_group(group); });
   if (!pending) co_await protocol::kafka_error(code, "group {} cannot be deleted now", group);
   Result<> deleted = co_await pending->wait().result();
-  // One of the two places is enough to have been there.
+  // The group existed if either the coordinator or the log knew it.
   const bool had_no_offsets = !deleted && protocol::is_kafka_error(deleted.error(), ErrorCode::kGroupIdNotFound);
   if (had_no_offsets && code == ErrorCode::kNone) co_return;
   co_await std::move(deleted);

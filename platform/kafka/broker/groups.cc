@@ -10,13 +10,13 @@ namespace {
 
 using protocol::ErrorCode;
 
-/// From here on a client understands that it must come back with the id that it is given (KIP-394).
+/// First version in which the client can rejoin with an assigned member id (KIP-394).
 constexpr std::int16_t kFirstJoinVersionWithKnownId = 4;
-/// From here on LeaveGroup has a list of members.
+/// First LeaveGroup version with a member list.
 constexpr std::int16_t kFirstLeaveVersionWithMembers = 3;
 
-// A refusal by the rules of groups is part of their life (a heartbeat is told to join again); it is counted like
-// others.
+// Group protocol errors are part of normal operation (e.g. a heartbeat response requesting a rejoin), but are counted
+// like any other error.
 ErrorCode counted(Broker& broker, ErrorCode code) {
   if (code != ErrorCode::kNone) broker.metrics.refused(code);
   return code;

@@ -21,7 +21,7 @@ JoinGroupRequest join_request(std::string member_id = "") {
   return request;
 }
 
-// Joins as a new client does from version 4 on: with the id that it is given first.
+// Performs the two-step join of version 4 and later: obtains a member id, then joins with it.
 Task<JoinGroupResponse> join(TestClient& client, std::int16_t version = 7) {
   const auto first = co_await client.call<JoinGroupResponse>(join_request(), version);
   if (version < 4) co_return first;
@@ -93,7 +93,7 @@ TEST(KafkaGroups, a_second_member_makes_the_first_one_join_again) {
     co_await second->send(join_request(given.member_id), 5);
     while (co_await heartbeat(*first, alone) == ErrorCode::kNone) {
     }
-    // The requests behind the one that waits are worked on, and answered after it.
+    // Requests behind the blocked one are processed, but their responses follow it.
     co_await second->send(MetadataRequest(), 9);
     const auto again = co_await first->call<JoinGroupResponse>(join_request(alone.member_id), 7);
     EXPECT_EQ(again.members.size(), 2U);
@@ -138,7 +138,7 @@ Task<OffsetFetchResponse> fetch_offsets(TestClient& client, std::int16_t version
   co_return co_await client.call<OffsetFetchResponse>(request, version);
 }
 
-TEST(KafkaOffsets, come_back_with_their_metadata_in_every_version) {
+TEST(KafkaOffsets, round_trip_with_metadata_in_every_version) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1);
     (void)co_await client.call<OffsetCommitResponse>(commit_request(42, "note"), 8);
@@ -157,7 +157,7 @@ TEST(KafkaOffsets, come_back_with_their_metadata_in_every_version) {
   });
 }
 
-TEST(KafkaOffsets, are_there_after_a_restart) {
+TEST(KafkaOffsets, survive_restart) {
   const disk::TemporaryDirectory directory;
   run_with_client(options_in(directory.path()), [](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1);
@@ -169,7 +169,7 @@ TEST(KafkaOffsets, are_there_after_a_restart) {
   });
 }
 
-TEST(KafkaOffsets, of_partitions_that_are_not_there_or_with_long_metadata_are_refused) {
+TEST(KafkaOffsets, rejects_unknown_partitions_and_oversized_metadata) {
   run_with_client([](TestClient& client) -> Task<> {
     const auto missing = co_await client.call<OffsetCommitResponse>(commit_request(1), 8);
     EXPECT_EQ(only(missing).error_code, ErrorCode::kUnknownTopicOrPartition);
@@ -182,7 +182,7 @@ TEST(KafkaOffsets, of_partitions_that_are_not_there_or_with_long_metadata_are_re
   });
 }
 
-TEST(KafkaGroupTools, list_and_describe_groups_with_members_and_with_offsets_alone) {
+TEST(KafkaGroupTools, lists_and_describes_active_and_offset_only_groups) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1);
     OffsetCommitRequest outside = commit_request(1);

@@ -17,7 +17,7 @@
 
 namespace skerry::platform::kafka {
 
-/// A Produce whose batches are in the log's queue: answered by finish().
+/// A Produce whose batches are queued in the log. finish() builds the response.
 struct ProduceUnderWay {
   protocol::ProduceResponse response;
   log::PendingAppends appends;
@@ -31,13 +31,13 @@ struct ProduceUnderWay {
   std::vector<Append> places;
 };
 
-/// Checks the batches and puts them into the log's queue. Begun one after another, the requests of a connection keep
-/// their order in every partition, although they are made durable together.
+/// Validates and enqueues the batches. Requests started sequentially on a connection keep their per-partition order,
+/// even when committed together.
 Task<ProduceUnderWay> begin(Broker& broker, Caller caller, protocol::ProduceRequest request);
 /// Waits until the batches are durable or refused.
 Task<protocol::ProduceResponse> finish(Broker& broker, ProduceUnderWay under_way);
 
-/// Waits until there is enough to fetch, or the time is over, or a partition has an error.
+/// Waits until enough data is available, the timeout expires, or a partition has an error.
 Task<protocol::FetchResponse> handle(Broker&, Caller, protocol::FetchRequest);
 Task<protocol::ListOffsetsResponse> handle(Broker&, Caller, protocol::ListOffsetsRequest);
 Task<protocol::MetadataResponse> handle(Broker&, Caller, protocol::MetadataRequest);
@@ -68,10 +68,10 @@ Task<protocol::DescribeConfigsResponse> handle(Broker&, Caller, protocol::Descri
 Task<protocol::AlterConfigsResponse> handle(Broker&, Caller, protocol::AlterConfigsRequest);
 Task<protocol::IncrementalAlterConfigsResponse> handle(Broker&, Caller, protocol::IncrementalAlterConfigsRequest);
 
-/// What ApiVersions lists, also in the answer to a version of it that is not known.
+/// The ranges that ApiVersions returns, including for an unsupported request version.
 std::vector<protocol::ApiVersionsResponse::Range> version_ranges();
 
-/// The error for a client that believes in another leader epoch than there is (KIP-320); kNone for -1.
+/// Returns the error for a leader epoch mismatch (KIP-320); kNone for -1.
 protocol::ErrorCode check_leader_epoch(std::int32_t epoch);
 
 }  // namespace skerry::platform::kafka

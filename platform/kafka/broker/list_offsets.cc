@@ -15,17 +15,17 @@ using protocol::ListOffsetsRequest;
 using protocol::ListOffsetsResponse;
 using protocol::RecordBatch;
 
-// Batches that one question may open. More than two are needed only where producers wrote a newest time into them that
-// none of their records has.
+// Maximum batches inspected per lookup. More than two are needed only if a producer wrote a max timestamp that matches
+// none of the batch's records.
 constexpr int kMaxLookedInto = 8;
 
 log::OffsetAndTimestamp nothing_found() {
   return {.offset = -1, .timestamp = log::Timestamp(std::chrono::milliseconds(protocol::kNoTimestamp))};
 }
 
-// What a batch that was found by its newest time has to say.
+// Result of scanning a batch that was found by its max timestamp.
 struct Inside {
-  // The first of its records that is wanted.
+  // The first matching record.
   std::optional<log::OffsetAndTimestamp> record;
   log::Offset last_offset = 0;
 };
@@ -46,8 +46,8 @@ Result<Inside> look_inside(std::string_view bytes, log::Offset first, std::int64
   return inside;
 }
 
-// The first record at or after the time, from the batch on that was found for it. Its newest record may lie before the
-// log start, or not be there at all; then a later batch is looked for.
+// Finds the first record at or after the timestamp, starting at batch `found`. If that batch's newest record precedes
+// the log start or does not exist, searches later batches.
 Task<log::OffsetAndTimestamp> find_record(Broker& broker, log::TopicPartition partition,
                                           std::optional<log::OffsetAndTimestamp> found, std::int64_t wanted_time) {
   for (int looked_into = 1; found; ++looked_into) {
@@ -55,7 +55,7 @@ Task<log::OffsetAndTimestamp> find_record(Broker& broker, log::TopicPartition pa
         co_await broker.store.read({.partition = partition, .offset = found->offset, .max_bytes = 1});
     const Result<Inside> inside =
         co_await blocking([&] { return look_inside(slice.records, found->offset, wanted_time); }).result();
-    // Records that cannot be read: nothing before this place is wanted.
+    // If the records are unreadable, return this position: nothing earlier can match.
     if (!inside || (!inside->record && looked_into == kMaxLookedInto)) co_return *found;
     if (inside->record) co_return *inside->record;
     found = co_await broker.store.find_by_time(partition, log::Timestamp(std::chrono::milliseconds(wanted_time)),
@@ -85,7 +85,7 @@ Task<log::OffsetAndTimestamp> find_offset(Broker& broker, log::TopicPartition pa
       const auto newest = co_await broker.store.find_newest(partition);
       const std::int64_t time = newest ? newest->timestamp.time_since_epoch().count() : 0;
       const log::OffsetAndTimestamp found = co_await find_record(broker, partition, newest, time);
-      // It lies before the log start, in the batch that holds that: its place there is the nearest that can be read.
+      // The record precedes the log start within the same batch, so return the nearest readable offset.
       if (newest && found.offset < 0) co_return *newest;
       co_return found;
     }
@@ -142,7 +142,7 @@ Task<protocol::OffsetForLeaderEpochResponse> handle(Broker& broker, Caller,
       const auto state = broker.store.state({topic.name, partition.index});
       place.error_code =
           state ? check_leader_epoch(partition.current_leader_epoch) : ErrorCode::kUnknownTopicOrPartition;
-      // All records are of the one epoch that there is; of another nothing is known.
+      // All records have the same leader epoch; any other epoch is unknown.
       if (place.error_code != ErrorCode::kNone || partition.leader_epoch != log::kLeaderEpoch) continue;
       place.leader_epoch = log::kLeaderEpoch;
       place.end_offset = state->high_watermark;

@@ -29,7 +29,7 @@ Task<> fill(TestClient& client) {
   (void)co_await produce(client, "t", {{.key = "k", .value = "d", .timestamp = 2000}});
 }
 
-TEST(KafkaListOffsets, gives_the_ends_of_a_partition_in_every_version) {
+TEST(KafkaListOffsets, returns_earliest_and_latest_in_every_version) {
   run_with_client([](TestClient& client) -> Task<> {
     co_await fill(client);
     for (std::int16_t version = 1; version <= 7; ++version) {
@@ -85,7 +85,7 @@ TEST(KafkaListOffsets, finds_a_record_by_time_inside_a_compressed_batch) {
   });
 }
 
-TEST(KafkaListOffsets, gives_the_first_record_of_a_batch_whose_compression_is_damaged) {
+TEST(KafkaListOffsets, returns_first_record_of_corrupt_compressed_batch) {
   run_with_client([](TestClient& client) -> Task<> {
     const std::vector<NewRecord> records = {{.value = "a", .timestamp = 1000}, {.value = "b", .timestamp = 1005}};
     (void)co_await produce(client, "t", batch_around(records, Compression::kZstd, "these are no zstd frames"));
@@ -95,7 +95,7 @@ TEST(KafkaListOffsets, gives_the_first_record_of_a_batch_whose_compression_is_da
   });
 }
 
-TEST(KafkaListOffsets, gives_no_record_from_before_the_log_start) {
+TEST(KafkaListOffsets, skips_records_before_log_start) {
   run_with_client([](TestClient& client) -> Task<> {
     // Offsets 0 to 2 in one batch, whose newest record is the second; offset 3 has its time as well.
     (void)co_await produce(
@@ -125,7 +125,7 @@ TEST(KafkaListOffsets, finds_the_newest_record_by_its_time) {
   });
 }
 
-TEST(KafkaListOffsets, tells_partitions_and_times_that_are_not_there) {
+TEST(KafkaListOffsets, reports_unknown_partitions_and_timestamps) {
   run_with_client([](TestClient& client) -> Task<> {
     co_await fill(client);
     const auto missing = co_await offset_at(client, kLatestOffset, 7, 1);
@@ -150,7 +150,7 @@ TEST(KafkaListOffsets, records_before_an_offset_can_be_deleted) {
   });
 }
 
-TEST(KafkaListOffsets, the_one_leader_epoch_ends_where_the_records_do) {
+TEST(KafkaListOffsets, leader_epoch_ends_at_log_end) {
   run_with_client([](TestClient& client) -> Task<> {
     co_await fill(client);
     OffsetForLeaderEpochRequest request;

@@ -41,7 +41,7 @@ Task<log::Topic> find_or_create_topic(Broker& broker, std::string name) {
   Result<log::Topic> made =
       co_await broker.store.create_topic({.name = name, .partitions = broker.options.default_partitions, .configs = {}})
           .result();
-  // Somebody else may have made it meanwhile.
+  // Another request may have created the topic concurrently.
   if (!made && protocol::error_code_of(made.error()) == ErrorCode::kTopicAlreadyExists)
     if (auto topic = broker.store.topic(name)) co_return *std::move(topic);
   co_return co_await std::move(made);
@@ -56,7 +56,7 @@ Task<MetadataResponse> handle(Broker& broker, Caller caller, MetadataRequest req
     for (const log::Topic& topic : broker.store.topics()) response.topics.push_back(describe(topic));
     co_return response;
   }
-  // Before version 4 every client means that it wants the topic made.
+  // Before version 4, every request implies auto-creation.
   const bool may_create =
       broker.options.auto_create_topics && (caller.version < 4 || request.allow_auto_topic_creation);
   for (const MetadataRequest::Topic& topic : *request.topics) {

@@ -14,7 +14,7 @@ MetadataRequest metadata_of(std::string topic, bool may_create = true) {
   return {.topics = std::vector{MetadataRequest::Topic{std::move(topic)}}, .allow_auto_topic_creation = may_create};
 }
 
-TEST(KafkaMetadata, names_the_numeric_address_that_the_client_has_connected_to) {
+TEST(KafkaMetadata, returns_ip_address_the_client_connected_to) {
   const disk::TemporaryDirectory directory;
   run_server(options_in(directory.path()), [](Server& server) -> Task<> {
     auto client = co_await TestClient::connect(server.address());
@@ -28,7 +28,7 @@ TEST(KafkaMetadata, names_the_numeric_address_that_the_client_has_connected_to) 
   });
 }
 
-TEST(KafkaMetadata, names_the_advertised_address_where_there_is_one) {
+TEST(KafkaMetadata, returns_advertised_address_if_set) {
   const disk::TemporaryDirectory directory;
   ServerOptions options = options_in(directory.path());
   options.advertise = net::HostPort{.host = "kafka.example", .port = 19092};
@@ -44,7 +44,7 @@ TEST(KafkaMetadata, names_the_advertised_address_where_there_is_one) {
   });
 }
 
-TEST(KafkaMetadata, a_topic_that_is_asked_for_comes_into_being) {
+TEST(KafkaMetadata, auto_creates_requested_topic) {
   const disk::TemporaryDirectory directory;
   ServerOptions options = options_in(directory.path());
   options.default_partitions = 3;
@@ -67,7 +67,7 @@ TEST(KafkaMetadata, a_topic_that_is_asked_for_comes_into_being) {
   });
 }
 
-TEST(KafkaMetadata, a_name_that_no_topic_may_have_is_told) {
+TEST(KafkaMetadata, reports_invalid_topic_name) {
   run_with_client([](TestClient& client) -> Task<> {
     for (const std::string name : {"", ".", "a b", "a/b", "ü"}) {
       const auto response = co_await client.call<MetadataResponse>(metadata_of(name), 9);
@@ -76,7 +76,7 @@ TEST(KafkaMetadata, a_name_that_no_topic_may_have_is_told) {
   });
 }
 
-TEST(KafkaMetadata, without_automatic_creation_nothing_comes_into_being) {
+TEST(KafkaMetadata, creates_nothing_when_auto_creation_is_disabled) {
   const disk::TemporaryDirectory directory;
   ServerOptions options = options_in(directory.path());
   options.auto_create_topics = false;
@@ -99,7 +99,7 @@ TEST(KafkaMetadata, the_cluster_keeps_its_id) {
   }
 }
 
-TEST(KafkaCluster, is_no_coordinator_of_transactions) {
+TEST(KafkaCluster, has_no_transaction_coordinator) {
   run_with_client([](TestClient& client) -> Task<> {
     const auto old =
         co_await client.call<FindCoordinatorResponse>(FindCoordinatorRequest{.key = "tx", .key_type = 1}, 2);

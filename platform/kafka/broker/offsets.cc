@@ -14,7 +14,7 @@ using protocol::OffsetCommitResponse;
 using protocol::OffsetFetchRequest;
 using protocol::OffsetFetchResponse;
 
-/// From here on OffsetFetch asks for several groups.
+/// First OffsetFetch version with multiple groups.
 constexpr std::int16_t kFirstVersionWithGroups = 8;
 
 ErrorCode check_offset(const Broker& broker, const std::string& topic, const OffsetCommitRequest::Partition& offset) {
@@ -92,7 +92,7 @@ Task<OffsetCommitResponse> handle(Broker& broker, Caller, OffsetCommitRequest re
   broker.metrics.refused(code);
   for (OffsetCommitResponse::Topic& topic : response.topics) {
     for (OffsetCommitResponse::Partition& partition : topic.partitions) {
-      // A sender that is refused is told nothing of the partitions.
+      // A rejected sender gets no partition-specific errors.
       if (sender != ErrorCode::kNone || partition.error_code == ErrorCode::kNone) partition.error_code = code;
     }
   }

@@ -14,7 +14,7 @@ using protocol::ProduceRequest;
 using protocol::ProduceResponse;
 using protocol::RecordBatch;
 
-// The request as a whole.
+// Request-level validation.
 Result<> check_request(const ProduceRequest& request, std::int16_t version) {
   if (version < protocol::kFirstServedProduceVersion)
     return fail(kafka_error(ErrorCode::kUnsupportedVersion,

@@ -34,7 +34,7 @@ Task<> expect_outcome(TestClient& client, std::string topic, std::string batch, 
   EXPECT_EQ(partition.error_code, expected) << partition.error_message.value_or("");
 }
 
-TEST(KafkaProduce, gives_the_offset_of_the_first_record_in_every_version) {
+TEST(KafkaProduce, returns_base_offset_in_every_version) {
   run_with_client([](TestClient& client) -> Task<> {
     std::int64_t expected = 0;
     for (std::int16_t version = kFirstServedProduceVersion; version <= 9; ++version) {
@@ -49,7 +49,7 @@ TEST(KafkaProduce, gives_the_offset_of_the_first_record_in_every_version) {
   });
 }
 
-TEST(KafkaProduce, refuses_the_versions_before_record_batches_although_they_are_advertised) {
+TEST(KafkaProduce, rejects_advertised_versions_that_predate_record_batches) {
   run_with_client([](TestClient& client) -> Task<> {
     for (std::int16_t version = 0; version <= 2; ++version) {
       const auto response = co_await client.call<ProduceResponse>(produce_request("t", batch_of(1)), version);
@@ -58,23 +58,23 @@ TEST(KafkaProduce, refuses_the_versions_before_record_batches_although_they_are_
   });
 }
 
-TEST(KafkaProduce, without_acknowledgement_there_is_no_response) {
+TEST(KafkaProduce, sends_no_response_for_acks_0) {
   run_with_client([](TestClient& client) -> Task<> {
     co_await client.send_bytes(request_frame(produce_request("t", batch_of(1), 0, 0), 9, 77, "test"));
-    // The next response is that of the next request, and the record is there or comes.
+    // The next response belongs to the next request, and the record arrives eventually.
     const auto fetched = co_await fetch(client, fetch_request("t", 0, std::chrono::seconds(60)));
     EXPECT_EQ(values_of(fetched), std::vector<std::string>{"v0"});
   });
 }
 
-TEST(KafkaProduce, a_refusal_without_acknowledgement_closes_the_connection) {
+TEST(KafkaProduce, closes_connection_on_error_with_acks_0) {
   run_with_client([](TestClient& client) -> Task<> {
     co_await client.send_bytes(request_frame(produce_request("t", "no batch", 0, 0), 9, 77, "test"));
     co_await client.receive_end();
   });
 }
 
-TEST(KafkaProduce, refuses_what_is_no_good_batch_and_keeps_the_good_ones_beside_it) {
+TEST(KafkaProduce, rejects_invalid_batches_and_keeps_valid_ones) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 3);
     std::string corrupt = batch_of(2);
@@ -96,7 +96,7 @@ TEST(KafkaProduce, refuses_what_is_no_good_batch_and_keeps_the_good_ones_beside_
   });
 }
 
-TEST(KafkaProduce, refuses_acks_that_nobody_can_give_and_transactions) {
+TEST(KafkaProduce, rejects_invalid_acks_and_transactions) {
   run_with_client([](TestClient& client) -> Task<> {
     const auto wrong = co_await client.call<ProduceResponse>(produce_request("t", batch_of(1), 0, 2), 9);
     EXPECT_EQ(only(wrong).error_code, ErrorCode::kInvalidRequiredAcks);
@@ -109,7 +109,7 @@ TEST(KafkaProduce, refuses_acks_that_nobody_can_give_and_transactions) {
   });
 }
 
-TEST(KafkaProduce, refuses_a_batch_that_is_larger_than_the_topic_takes) {
+TEST(KafkaProduce, rejects_batch_over_topic_size_limit) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "small", 1, {{"max.message.bytes", "200"}});
     const std::vector<NewRecord> large = {{.key = "k", .value = std::string(300, 'x')}};
@@ -125,7 +125,7 @@ TEST(KafkaProduce, stores_a_batch_of_an_idempotent_producer_once) {
       const auto first = co_await produce(client, "t", idempotent(producer, 2 * batch));
       EXPECT_EQ(first.base_offset, 2 * batch);
     }
-    // All of the last five can be sent again, and get the offset that they had.
+    // Resending any of the last five batches returns its original offset.
     for (std::int32_t batch = 0; batch < 5; ++batch) {
       const auto again = co_await produce(client, "t", idempotent(producer, 2 * batch));
       EXPECT_EQ(again.error_code, ErrorCode::kNone);
@@ -136,7 +136,7 @@ TEST(KafkaProduce, stores_a_batch_of_an_idempotent_producer_once) {
   });
 }
 
-TEST(KafkaProduce, refuses_a_sequence_with_a_gap_and_an_old_epoch) {
+TEST(KafkaProduce, rejects_sequence_gap_and_stale_epoch) {
   run_with_client([](TestClient& client) -> Task<> {
     const std::int64_t producer = co_await new_producer(client);
     co_await expect_outcome(client, "t", idempotent(producer, 0, 1), ErrorCode::kNone);
@@ -159,7 +159,7 @@ TEST(KafkaProduce, pipelined_idempotent_batches_are_checked_in_their_order) {
   });
 }
 
-TEST(KafkaProduce, many_large_batches_may_be_under_way_together) {
+TEST(KafkaProduce, handles_many_large_batches_in_flight) {
   run_with_client([](TestClient& client) -> Task<> {
     constexpr int kBatches = 60;  // more than may be outstanding
     const std::vector<NewRecord> large = {{.key = "k", .value = std::string(1'000'000, 'x')}};
@@ -177,7 +177,7 @@ TEST(KafkaProduce, many_large_batches_may_be_under_way_together) {
   });
 }
 
-TEST(KafkaProduce, every_producer_gets_an_id_of_its_own) {
+TEST(KafkaProduce, assigns_unique_producer_ids) {
   run_with_client([](TestClient& client) -> Task<> {
     const std::int64_t first = co_await new_producer(client);
     const std::int64_t second = co_await new_producer(client);
@@ -185,7 +185,7 @@ TEST(KafkaProduce, every_producer_gets_an_id_of_its_own) {
   });
 }
 
-TEST(KafkaProduce, without_automatic_creation_a_topic_must_be_there) {
+TEST(KafkaProduce, requires_existing_topic_without_auto_creation) {
   const disk::TemporaryDirectory directory;
   ServerOptions options = options_in(directory.path());
   options.auto_create_topics = false;

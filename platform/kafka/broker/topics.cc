@@ -16,10 +16,10 @@ using protocol::ErrorCode;
 using protocol::kafka_error;
 
 constexpr std::int32_t kBrokerDefault = -1;
-/// The one of a cluster of one node.
+/// The cluster has a single node.
 constexpr std::int16_t kReplicationFactor = 1;
 
-// The number of partitions that an assignment by hand comes to: each is on this node, and none is left out.
+// Returns the partition count of a manual assignment. All partitions must be on this node, with no gaps.
 Result<std::int32_t> count_assigned(const std::vector<CreateTopicsRequest::Assignment>& assignments) {
   std::set<std::int32_t> indexes;
   for (const CreateTopicsRequest::Assignment& assignment : assignments) {
@@ -90,7 +90,7 @@ void describe(const Broker& broker, const log::Topic& topic, CreateTopicsRespons
   }
 }
 
-// Writes a failure into an answer that has a place for its text.
+// Stores an error in a response that has an error message field.
 template <class Answer>
 void refuse(Broker& broker, Answer& answer, const Error& error) {
   answer.error_code = protocol::error_code_of(error);
@@ -98,7 +98,7 @@ void refuse(Broker& broker, Answer& answer, const Error& error) {
   broker.metrics.refused(answer.error_code);
 }
 
-// Only of how many partitions there are to be is a broker of one node asked; where they are is not a question.
+// On a single-node broker only the partition count matters, not the placement.
 Task<> add_partitions(Broker& broker, protocol::CreatePartitionsRequest::Topic wanted, bool validate_only) {
   const std::optional<log::Topic> topic = broker.store.topic(wanted.name);
   if (!topic) co_await kafka_error(ErrorCode::kUnknownTopicOrPartition, "topic {} does not exist", wanted.name);

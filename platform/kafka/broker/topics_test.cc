@@ -27,7 +27,7 @@ Task<> expect_partitions(TestClient& client, std::string topic, std::size_t expe
   EXPECT_EQ(response.topics.at(0).partitions.size(), expected);
 }
 
-TEST(KafkaTopics, are_made_with_partitions_and_configurations) {
+TEST(KafkaTopics, creates_with_partitions_and_configs) {
   run_with_client([](TestClient& client) -> Task<> {
     const auto made = co_await create_topic(client, "t", 4, {{"retention.ms", "60000"}});
     EXPECT_EQ(made.error_code, ErrorCode::kNone) << made.error_message.value_or("");
@@ -41,7 +41,7 @@ TEST(KafkaTopics, are_made_with_partitions_and_configurations) {
   });
 }
 
-TEST(KafkaTopics, are_refused_with_what_one_broker_cannot_have) {
+TEST(KafkaTopics, rejects_settings_unsupported_by_single_broker) {
   run_with_client([](TestClient& client) -> Task<> {
     co_await expect_outcome(client, {.name = "t", .partitions = 0}, ErrorCode::kInvalidPartitions);
     co_await expect_outcome(client, {.name = "t", .partitions = kMaxPartitionsPerTopic + 1},
@@ -60,7 +60,7 @@ TEST(KafkaTopics, are_refused_with_what_one_broker_cannot_have) {
   });
 }
 
-TEST(KafkaTopics, a_topic_that_is_named_twice_is_not_made) {
+TEST(KafkaTopics, rejects_duplicate_topic_in_request) {
   run_with_client([](TestClient& client) -> Task<> {
     CreateTopicsRequest request{.topics = {{.name = "t"}, {.name = "u"}, {.name = "t"}}};
     const auto response = co_await client.call<CreateTopicsResponse>(request, 5);
@@ -70,7 +70,7 @@ TEST(KafkaTopics, a_topic_that_is_named_twice_is_not_made) {
   });
 }
 
-TEST(KafkaTopics, can_be_tried_without_being_made) {
+TEST(KafkaTopics, validate_only_creates_nothing) {
   run_with_client([](TestClient& client) -> Task<> {
     co_await expect_outcome(client, {.name = "t"}, ErrorCode::kNone, true);
     co_await expect_partitions(client, "t", 0);
@@ -91,7 +91,7 @@ TEST(KafkaTopics, are_deleted_with_their_records) {
   });
 }
 
-TEST(KafkaTopics, get_more_partitions_and_never_fewer) {
+TEST(KafkaTopics, partition_count_can_only_grow) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 2);
     CreatePartitionsRequest request{
@@ -126,7 +126,7 @@ Task<> expect_value(TestClient& client, std::string topic, std::string name, std
   if (is_there) EXPECT_EQ(at->value, expected);
 }
 
-TEST(KafkaConfigs, all_are_listed_with_where_they_come_from) {
+TEST(KafkaConfigs, lists_all_configs_with_source) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1, {{"retention.ms", "60000"}});
     const auto topic = co_await describe(client, ResourceType::kTopic, "t");
@@ -145,7 +145,7 @@ TEST(KafkaConfigs, all_are_listed_with_where_they_come_from) {
   });
 }
 
-TEST(KafkaConfigs, only_those_that_are_asked_for_are_listed) {
+TEST(KafkaConfigs, lists_only_requested_configs) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1);
     DescribeConfigsRequest request{
@@ -155,7 +155,7 @@ TEST(KafkaConfigs, only_those_that_are_asked_for_are_listed) {
   });
 }
 
-TEST(KafkaConfigs, what_was_read_can_be_written_back_with_a_change) {
+TEST(KafkaConfigs, supports_read_modify_write) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1);
     AlterConfigsRequest request{.resources = {{.type = ResourceType::kTopic, .name = "t"}}};
@@ -171,7 +171,7 @@ TEST(KafkaConfigs, what_was_read_can_be_written_back_with_a_change) {
   });
 }
 
-TEST(KafkaConfigs, some_can_be_changed_and_the_others_stay) {
+TEST(KafkaConfigs, incremental_alter_keeps_other_configs) {
   run_with_client([](TestClient& client) -> Task<> {
     (void)co_await create_topic(client, "t", 1, {{"retention.ms", "60000"}, {"retention.bytes", "5000"}});
     IncrementalAlterConfigsRequest request{.resources = {{.type = ResourceType::kTopic, .name = "t"}}};

@@ -39,26 +39,26 @@ class Group {
   Group(const Group&) = delete;
   Group& operator=(const Group&) = delete;
 
-  /// JoinGroup. The call is answered now or later, once. `fresh_id` is any string that was never passed before: a new
-  /// member's id is made of it. Precondition: the session timeout is within the bounds.
+  /// Handles JoinGroup; responds exactly once, now or later. `fresh_id` is a unique string from which a new member's id
+  /// is derived. Precondition: the session timeout is within bounds.
   void join(const JoinCall& call, CallToken token, std::string_view fresh_id, GroupTime now, GroupEffects& effects);
   /// SyncGroup. Likewise.
   void sync(const SyncCall& call, CallToken token, GroupTime now, GroupEffects& effects);
-  /// Whoever made the call will not see its answer. The member's session begins again; the rest goes on as if it
-  /// waited.
+  /// The caller will not receive the response. Restarts the member's session timer; otherwise the group proceeds as if
+  /// the call were still pending.
   void abandon(CallToken token, GroupTime now);
 
   ErrorCode heartbeat(const MemberCall& call, GroupTime now);
   LeaveAnswer leave(const LeaveCall& call, GroupTime now, GroupEffects& effects);
-  /// Whether offsets of this sender may be committed now; begins its session again if so.
+  /// Checks whether the sender may commit offsets now, and if so restarts its session timer.
   ErrorCode check_commit(const MemberCall& sender, GroupTime now);
 
-  /// Ends what is over: sessions, rebalances, pending ids.
+  /// Expires sessions, rebalances and pending ids.
   void tick(GroupTime now, GroupEffects& effects);
-  /// When tick() is to be called next, or earlier; kNever if there is nothing to wait for.
+  /// When to call tick() next (may be early); kNever if no timeout is pending.
   GroupTime wake_at() const { return wake_at_; }
 
-  /// The group is no longer served here: answers all waiting calls with the error; every later call gets
+  /// Stops serving the group: fails all pending calls with `error`, and all later calls with
   /// COORDINATOR_NOT_AVAILABLE.
   void close(ErrorCode error, GroupEffects& effects);
 
@@ -66,15 +66,15 @@ class Group {
   GroupState state() const { return state_; }
   std::int32_t generation() const { return generation_; }
   std::size_t size() const { return members_.size(); }
-  /// True if nobody would miss it: no members, and none announced.
+  /// True if the group has no members and no pending members.
   bool is_idle() const { return state_ == GroupState::kEmpty && pending_.empty(); }
-  /// Since when the group has had no members.
+  /// When the group became empty.
   GroupTime empty_since() const { return empty_since_; }
   DescribedGroup describe() const;
   ListedGroup list() const { return {id_, protocol_type_.value_or(""), state_}; }
 
  private:
-  // What a call of JoinGroup comes with besides itself.
+  // A JoinGroup call and its context.
   struct Joining {
     const JoinCall& call;
     CallToken token;
@@ -123,12 +123,12 @@ class Group {
   GroupMembers members_;
   PendingMembers pending_;
 
-  GroupTime join_ends_ = kNever;  // in PreparingRebalance: when it ends at the latest
-  GroupTime sync_ends_ = kNever;  // of this generation: when who has not asked for its assignment is out
-  // In PreparingRebalance: it is the first one of an empty group and waits on purpose.
+  GroupTime join_ends_ = kNever;  // deadline of PreparingRebalance
+  GroupTime sync_ends_ = kNever;  // members that have not synced this generation by then are evicted
+  // In PreparingRebalance: this is an empty group's first rebalance, which is deliberately delayed.
   bool initial_ = false;
   bool joined_during_delay_ = false;
-  GroupTime initial_ends_ = kNever;  // however many join
+  GroupTime initial_ends_ = kNever;  // hard deadline, regardless of further joins
 
   GroupTime empty_since_{};
   GroupTime wake_at_ = kNever;

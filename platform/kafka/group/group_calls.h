@@ -21,7 +21,7 @@ namespace skerry::platform::kafka {
 
 using protocol::ErrorCode;
 
-/// The generation of a call that does not take part in a group.
+/// The generation sent by a caller that is not a group member.
 inline constexpr std::int32_t kNoGeneration = -1;
 
 enum class GroupState : std::uint8_t { kEmpty, kPreparingRebalance, kCompletingRebalance, kStable, kDead };
@@ -29,7 +29,7 @@ enum class GroupState : std::uint8_t { kEmpty, kPreparingRebalance, kCompletingR
 /// As Kafka writes it: "PreparingRebalance".
 std::string_view state_name(GroupState state);
 
-/// One way to divide the partitions that a member offers, with its subscription in that way's own form.
+/// An assignment protocol that a member supports, with its protocol-specific subscription.
 struct MemberProtocol {
   std::string name;      // of a consumer: its assignor, such as "range"
   std::string metadata;  // opaque to the broker
@@ -44,7 +44,7 @@ struct JoinCall {
   std::string client_id;
   std::string client_host;
   std::chrono::milliseconds session_timeout{};
-  /// Negative, as in JoinGroup v0, which does not have it: the session timeout.
+  /// If negative (JoinGroup v0 lacks this field), the session timeout is used.
   std::chrono::milliseconds rebalance_timeout{-1};
   std::string protocol_type;
   std::vector<MemberProtocol> protocols;  // in order of preference
@@ -68,11 +68,11 @@ struct JoinAnswer {
   ErrorCode error = ErrorCode::kNone;
   std::int32_t generation = kNoGeneration;
   std::optional<std::string> protocol_type;
-  std::optional<std::string> protocol;  // JoinGroup before v7 has no null here: it is the empty string there
+  std::optional<std::string> protocol;  // null is sent as an empty string before JoinGroup v7
   std::string leader;
   bool skip_assignment = false;
   std::string member_id;
-  std::vector<JoinedMember> members;  // for the leader alone
+  std::vector<JoinedMember> members;  // sent only to the leader
 
   friend bool operator==(const JoinAnswer&, const JoinAnswer&) = default;
 };
@@ -106,7 +106,7 @@ struct SyncAnswer {
   friend bool operator==(const SyncAnswer&, const SyncAnswer&) = default;
 };
 
-/// A heartbeat, and what an OffsetCommit says about its sender.
+/// Identifies the sender of a Heartbeat or OffsetCommit.
 struct MemberCall {
   std::string group;
   std::int32_t generation = kNoGeneration;
@@ -115,7 +115,7 @@ struct MemberCall {
 };
 
 struct LeavingMember {
-  std::string member_id;  // empty: the static member with the instance id, whoever it is
+  std::string member_id;  // if empty, the static member is identified by instance id only
   std::optional<std::string> instance_id;
 
   friend bool operator==(const LeavingMember&, const LeavingMember&) = default;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Who may commit offsets when.
+// Rules for accepting offset commits.
 #include "platform/kafka/testing/group_fixture.h"
 
 namespace skerry::platform::kafka {
 namespace {
 
-TEST(GroupCommit, a_member_of_the_current_generation_may_commit_and_that_keeps_it_alive) {
+TEST(GroupCommit, current_member_can_commit_and_refreshes_session) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 1);
   groups.pass(9s);
@@ -15,7 +15,7 @@ TEST(GroupCommit, a_member_of_the_current_generation_may_commit_and_that_keeps_i
   EXPECT_TRUE(groups.has(group.ids[0]));
 }
 
-TEST(GroupCommit, unknown_members_and_other_generations_are_refused) {
+TEST(GroupCommit, rejects_unknown_members_and_wrong_generations) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 1);
   EXPECT_EQ(groups.commit("who", group.generation), ErrorCode::kUnknownMemberId);
@@ -24,7 +24,7 @@ TEST(GroupCommit, unknown_members_and_other_generations_are_refused) {
   EXPECT_EQ(groups.commit(group.ids[0], kNoGeneration), ErrorCode::kIllegalGeneration);
 }
 
-TEST(GroupCommit, while_a_rebalance_is_prepared_members_still_commit_what_they_did) {
+TEST(GroupCommit, members_can_commit_while_preparing_rebalance) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 1);
   groups.join({.client = "b"});
@@ -41,7 +41,7 @@ TEST(GroupCommit, once_the_next_generation_has_begun_the_previous_one_cannot_com
   EXPECT_EQ(groups.commit(group.ids[0], group.generation + 1), ErrorCode::kRebalanceInProgress);
 }
 
-TEST(GroupCommit, senders_outside_of_the_group_may_commit_only_while_it_has_no_members) {
+TEST(GroupCommit, non_members_can_commit_only_to_empty_group) {
   Groups groups(kNoDelay);
   EXPECT_EQ(groups.commit("", kNoGeneration), ErrorCode::kNone) << "no group at all";
   EXPECT_EQ(groups.table.check_commit({"", kNoGeneration, "", {}}, groups.now), ErrorCode::kNone);
@@ -51,7 +51,7 @@ TEST(GroupCommit, senders_outside_of_the_group_may_commit_only_while_it_has_no_m
   EXPECT_EQ(groups.commit("", kNoGeneration), ErrorCode::kNone);
 }
 
-TEST(GroupCommit, a_member_of_a_group_that_is_gone_is_refused) {
+TEST(GroupCommit, rejects_member_of_nonexistent_group) {
   Groups groups(kNoDelay);
   EXPECT_EQ(groups.commit("who", 3), ErrorCode::kIllegalGeneration);
   const StableGroup group = make_stable(groups, 1);

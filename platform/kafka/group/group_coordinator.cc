@@ -15,7 +15,7 @@ namespace {
 template <class Answer>
 void hand_over(std::unordered_map<CallToken, Channel<Answer>>& waiting, CallToken token, Answer answer) {
   const auto found = waiting.find(token);
-  // Its caller was cancelled at the same time.
+  // The caller was cancelled concurrently.
   if (found == waiting.end()) return;
   found->second.try_send(std::move(answer));
   waiting.erase(found);
@@ -23,7 +23,7 @@ void hand_over(std::unordered_map<CallToken, Channel<Answer>>& waiting, CallToke
 
 }  // namespace
 
-// A call that waits, in the frame of its task. If the task ends without the answer, the group is told.
+// A pending call, stored in its coroutine frame. Notifies the group if the task ends without a response.
 template <class Answer>
 class GroupCoordinator::Waiting {
  public:
@@ -191,7 +191,7 @@ void GroupCoordinator::deliver(GroupEffects& effects) {
 void GroupCoordinator::wake_timer() {
   const GroupTime next = table_.next_tick().value_or(kNever);
   if (next >= timer_) return;
-  // Until run() has looked, nobody else needs to tell it.
+  // Avoids further notifications until run() wakes up.
   timer_ = next;
   timer_changed_.try_send(true);
 }

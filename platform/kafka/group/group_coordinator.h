@@ -33,53 +33,53 @@ namespace skerry::platform::kafka {
 class GroupCoordinator {
  public:
   explicit GroupCoordinator(GroupOptions options);
-  /// Precondition: no call waits; stop() and wait for the callers before.
+  /// Precondition: no calls are pending. Call stop() and wait for the callers first.
   ~GroupCoordinator();
   GroupCoordinator(const GroupCoordinator&) = delete;
   GroupCoordinator& operator=(const GroupCoordinator&) = delete;
 
-  /// Ends sessions and rebalances whose time is over, until cancelled or stopped. It sleeps until the next such time
-  /// and is woken when an earlier one comes up. Without it nothing times out. The coordinator outlives the task; run it
-  /// once.
+  /// Expires sessions and rebalances until cancelled or stopped. Sleeps until the next deadline and wakes if an
+  /// earlier one is set. Nothing times out unless this task runs. The coordinator must outlive the task. Call
+  /// only once.
   Task<> run();
 
-  /// Answers every waiting call with NOT_COORDINATOR and every later one with COORDINATOR_NOT_AVAILABLE, upon which
-  /// clients look for their coordinator again. Any thread; idempotent.
+  /// Fails pending calls with NOT_COORDINATOR and later ones with COORDINATOR_NOT_AVAILABLE, so that clients rediscover
+  /// their coordinator. Thread-safe and idempotent.
   void stop();
 
-  // Calls of members. Any worker. A group is made by the first member that joins it.
+  // Member requests, callable from any worker. The first join creates the group.
 
-  /// JoinGroup. Waits until the group's next generation begins, at most for the rebalance timeout of the group's
-  /// members. Cancelled (its connection is gone), the call counts as not made: the member is not waited with any longer
-  /// but stays until its session ends, so that it may come back.
+  /// JoinGroup. Waits for the next generation, up to the members' rebalance timeout. On cancellation (connection lost)
+  /// the call is abandoned: the member no longer counts as waiting, but stays until its session expires so that it can
+  /// reconnect.
   Task<JoinAnswer> join(JoinCall call);
   /// SyncGroup. Waits until the leader has given the assignments of this generation. Cancelled: as above.
   Task<SyncAnswer> sync(SyncCall call);
   ErrorCode heartbeat(const MemberCall& call);
   LeaveAnswer leave(const LeaveCall& call);
 
-  /// What is done at the moment of an answer, before any other call can change a group: brief, without a suspension and
-  /// without calls of the coordinator. May be empty.
+  /// Callback that runs atomically with the decision, before another call can change a group. Must be short and must
+  /// not suspend or call the coordinator. May be empty.
   using AtOnce = std::function<void()>;
 
-  /// Whether an OffsetCommit of this sender may be stored now; if so, starts the sender's session again and calls
-  /// `store`. What it puts into the log's queue stands there in the order of the generations: no commit of a former one
-  /// comes behind those of the next. For a group without members, senders outside of it (kNoGeneration) may commit, and
-  /// any group id is valid.
+  /// Checks whether the sender's OffsetCommit may be stored now; if so, restarts its session timer and calls
+  /// `store`. Commits that `store` enqueues are therefore in generation order: an older generation's commit
+  /// never follows a newer one's. Non-members (kNoGeneration) may commit to a group without members, and any
+  /// group id is valid.
   ErrorCode check_commit(const MemberCall& sender, const AtOnce& store = nullptr);
 
-  // Calls of tools. Any worker. Groups of which only offsets are left are not known here: the broker adds them from its
-  // log, with state Empty.
+  // Admin requests, callable from any worker. Groups that have only offsets are not tracked here: the broker adds them
+  // from its log, with state Empty.
 
   /// Dead for a group that is not known, and after stop().
   GroupState state(std::string_view group);
-  /// The same with everything that is known of it.
+  /// Like state(), with full details.
   DescribedGroup describe(std::string_view group);
   /// In order of the group id.
   std::vector<ListedGroup> list();
-  /// Forgets a group, and calls `forget_offsets` where nobody is in it: what is committed by members that join later is
-  /// behind that in the log's queue. NON_EMPTY_GROUP while it has members, GROUP_ID_NOT_FOUND if it is not known (its
-  /// offsets may be).
+  /// Deletes a group and calls `forget_offsets` if it has no members, so commits from later members are enqueued after
+  /// the deletion. Returns NON_EMPTY_GROUP if it has members, or GROUP_ID_NOT_FOUND if it is unknown (it may still have
+  /// offsets).
   ErrorCode delete_group(std::string_view group, const AtOnce& forget_offsets = nullptr);
 
   /// Counts, for metrics.
@@ -88,7 +88,7 @@ class GroupCoordinator {
     std::size_t members = 0;
     std::size_t waiting_calls = 0;
     std::uint64_t rebalances = 0;  // generations begun
-    std::uint64_t looks = 0;       // of run() at what is due; few while nothing happens
+    std::uint64_t looks = 0;       // deadline checks by run(); few when idle
   };
   Counts counts();
 
@@ -105,10 +105,10 @@ class GroupCoordinator {
   GroupTable table_;
   bool stopped_ = false;
   CallToken last_token_ = 0;
-  // Where the answers of the waiting calls go. The channels hold one answer each, so that giving it never waits.
+  // Response channels of pending calls. Each has capacity one, so sending never blocks.
   std::unordered_map<CallToken, Channel<JoinAnswer>> joins_;
   std::unordered_map<CallToken, Channel<SyncAnswer>> syncs_;
-  // When run() wakes by itself; it is told when that has become too late.
+  // The next scheduled wake-up of run(), which is notified if an earlier one is needed.
   GroupTime timer_ = kNever;
   std::uint64_t looks_ = 0;
   Channel<bool> timer_changed_{1};

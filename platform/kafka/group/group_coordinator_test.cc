@@ -20,10 +20,10 @@ namespace {
 
 using skerry::testing::eventually;
 
-// Short sessions are allowed here: these tests wait for real time.
+// Allow short sessions, because these tests use the real clock.
 constexpr GroupOptions kQuick{.initial_rebalance_delay = 0ms, .min_session_timeout = 1ms};
 
-/// Runs a coordinator beside body(coordinator), and stops it.
+/// Runs body(coordinator) against a running coordinator, then stops it.
 template <class Body>
 Result<> run_groups(unsigned workers, GroupOptions options, Body body) {
   Runtime runtime({.workers = workers});
@@ -100,7 +100,7 @@ TEST(GroupCoordinator, the_timer_is_woken_by_an_earlier_deadline) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(GroupCoordinator, a_cancelled_call_waits_no_longer_and_its_member_stays_until_its_session_ends) {
+TEST(GroupCoordinator, cancelled_call_returns_and_member_stays_until_session_expires) {
   const Result<> outcome = run_groups(2, kQuick, [](GroupCoordinator& groups) -> Task<> {
     const JoinAnswer first = co_await groups.join(join_call({.client = "a"}));
     co_await groups.sync(assign_to(first));
@@ -116,7 +116,7 @@ TEST(GroupCoordinator, a_cancelled_call_waits_no_longer_and_its_member_stays_unt
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
-TEST(GroupCoordinator, stopping_answers_waiting_calls_and_refuses_later_ones) {
+TEST(GroupCoordinator, stop_fails_pending_and_later_calls) {
   JoinAnswer joining;
   SyncAnswer syncing;
   const Result<> outcome = run_groups(2, kQuick, [&](GroupCoordinator& groups) -> Task<> {
@@ -247,7 +247,7 @@ TEST(GroupCoordinator, deletes_offsets_atomically_with_a_group_and_only_if_it_is
 constexpr int kConsumers = 12;
 constexpr int kRounds = 40;
 
-/// Takes part in the group for some rounds, losing its connection and leaving now and then, and then until `done`.
+/// Runs several rounds with occasional disconnects and leaves, then stays in the group until `done`.
 class Consumer {
  public:
   Consumer(GroupCoordinator& groups, std::atomic<bool>& done, std::string name)

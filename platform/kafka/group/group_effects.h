@@ -21,7 +21,7 @@ namespace skerry::platform::kafka {
 using GroupTime = std::chrono::steady_clock::time_point;
 inline constexpr GroupTime kNever = GroupTime::max();
 
-/// Names a call of JoinGroup or SyncGroup until it is answered. Unique among those that wait.
+/// Identifies a pending JoinGroup or SyncGroup call. Unique among pending calls.
 using CallToken = std::uint64_t;
 inline constexpr CallToken kNoCall = 0;
 

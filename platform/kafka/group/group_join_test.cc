@@ -36,7 +36,7 @@ TEST(GroupJoin, before_version_4_an_id_is_never_required) {
   EXPECT_EQ(groups.joined(groups.join({})).error, ErrorCode::kNone);
 }
 
-TEST(GroupJoin, an_id_that_was_given_out_is_valid_for_the_session_timeout_and_no_longer) {
+TEST(GroupJoin, pending_id_expires_after_session_timeout) {
   Groups groups(kNoDelay);
   const std::string early = groups.joined(groups.join({.session = 10s, .known_id = true})).member_id;
   groups.pass(1ms);
@@ -46,7 +46,7 @@ TEST(GroupJoin, an_id_that_was_given_out_is_valid_for_the_session_timeout_and_no
   EXPECT_EQ(groups.joined(groups.join({.member_id = late})).error, ErrorCode::kNone);
 }
 
-TEST(GroupJoin, a_client_that_asks_for_an_id_again_and_again_can_use_each_of_them) {
+TEST(GroupJoin, repeated_id_requests_all_return_usable_ids) {
   // A client with a blind retry below its two-step join, and a slow network.
   Groups groups(kNoDelay);
   std::vector<std::string> ids;
@@ -61,7 +61,7 @@ TEST(GroupJoin, a_client_that_asks_for_an_id_again_and_again_can_use_each_of_the
   EXPECT_EQ(groups.joined(join).member_id, ids[0]);
 }
 
-TEST(GroupJoin, a_rebalance_waits_a_moment_for_who_was_just_given_an_id) {
+TEST(GroupJoin, rebalance_waits_briefly_for_pending_member) {
   Groups groups(kNoDelay);
   const std::string second = groups.joined(groups.join({.known_id = true})).member_id;
   const CallToken first = groups.join({});
@@ -72,7 +72,7 @@ TEST(GroupJoin, a_rebalance_waits_a_moment_for_who_was_just_given_an_id) {
   EXPECT_EQ(groups.joined(joined).generation, 1) << "both are in the same generation, without a second rebalance";
 }
 
-TEST(GroupJoin, a_rebalance_does_not_wait_longer_than_the_limit_for_an_id_that_nobody_uses) {
+TEST(GroupJoin, rebalance_wait_for_unused_id_is_bounded) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_pending_member_wait = 2s});
   groups.join({.session = 30min, .known_id = true});
   const CallToken call = groups.join({});
@@ -82,7 +82,7 @@ TEST(GroupJoin, a_rebalance_does_not_wait_longer_than_the_limit_for_an_id_that_n
   EXPECT_EQ(groups.joined(call).error, ErrorCode::kNone);
 }
 
-TEST(GroupJoin, the_oldest_unused_id_gives_way_when_there_are_too_many) {
+TEST(GroupJoin, evicts_oldest_pending_id_at_limit) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_pending_members = 2});
   std::vector<std::string> ids;
   for (int i = 0; i < 3; ++i) ids.push_back(groups.joined(groups.join({.known_id = true})).member_id);
@@ -92,13 +92,13 @@ TEST(GroupJoin, the_oldest_unused_id_gives_way_when_there_are_too_many) {
   EXPECT_EQ(groups.joined(last).error, ErrorCode::kNone);
 }
 
-TEST(GroupJoin, an_id_that_was_given_out_cannot_be_used_by_a_static_member) {
+TEST(GroupJoin, static_member_cannot_use_pending_id) {
   Groups groups(kNoDelay);
   const std::string id = groups.joined(groups.join({.known_id = true})).member_id;
   EXPECT_EQ(groups.joined(groups.join({.member_id = id, .instance_id = "i"})).error, ErrorCode::kUnknownMemberId);
 }
 
-TEST(GroupJoin, an_unknown_member_id_is_refused_with_or_without_a_group) {
+TEST(GroupJoin, rejects_unknown_member_id_with_or_without_group) {
   Groups groups(kNoDelay);
   EXPECT_EQ(groups.joined(groups.join({.member_id = "who"})).error, ErrorCode::kUnknownMemberId);
   EXPECT_EQ(groups.table.size(), 0U);
@@ -108,7 +108,7 @@ TEST(GroupJoin, an_unknown_member_id_is_refused_with_or_without_a_group) {
   EXPECT_EQ(answer.member_id, "who");
 }
 
-TEST(GroupJoin, session_timeouts_outside_the_bounds_are_refused) {
+TEST(GroupJoin, rejects_out_of_range_session_timeout) {
   Groups groups({.min_session_timeout = 6s, .max_session_timeout = 30min});
   for (const auto bad : {6s - 1ms, 30min + 1ms, 0ms, -1ms})
     EXPECT_EQ(groups.joined(groups.join({.session = bad})).error, ErrorCode::kInvalidSessionTimeout);
@@ -116,12 +116,12 @@ TEST(GroupJoin, session_timeouts_outside_the_bounds_are_refused) {
     EXPECT_EQ(groups.joined(groups.join({.session = good, .known_id = true})).error, ErrorCode::kMemberIdRequired);
 }
 
-TEST(GroupJoin, an_empty_group_id_is_refused) {
+TEST(GroupJoin, rejects_empty_group_id) {
   Groups groups(kNoDelay);
   EXPECT_EQ(groups.joined(groups.join({.group = ""})).error, ErrorCode::kInvalidGroupId);
 }
 
-TEST(GroupJoin, a_member_without_a_protocol_type_or_protocols_is_refused_and_leaves_no_group) {
+TEST(GroupJoin, rejects_missing_protocol_type_or_protocols_without_creating_group) {
   Groups groups(kNoDelay);
   EXPECT_EQ(groups.joined(groups.join({.protocols = {}})).error, ErrorCode::kInconsistentGroupProtocol);
   EXPECT_EQ(groups.joined(groups.join({.protocol_type = ""})).error, ErrorCode::kInconsistentGroupProtocol);
@@ -149,7 +149,7 @@ TEST(GroupJoin, a_new_set_of_members_may_use_another_protocol_type) {
   EXPECT_GT(answer.generation, old.generation);
 }
 
-TEST(GroupJoin, the_protocol_that_most_prefer_among_those_all_know_is_chosen) {
+TEST(GroupJoin, selects_most_preferred_common_protocol) {
   Groups groups(kNoDelay);
   const std::vector<JoinSpec> specs = {
       {.protocols = {{"only-a", ""}, {"range", "1r"}, {"sticky", "1s"}}},
@@ -162,7 +162,7 @@ TEST(GroupJoin, the_protocol_that_most_prefer_among_those_all_know_is_chosen) {
   for (const DescribedMember& member : described.members) EXPECT_TRUE(member.metadata.ends_with("s"));
 }
 
-TEST(GroupJoin, among_protocols_with_equal_votes_the_leaders_first_choice_is_taken) {
+TEST(GroupJoin, leader_preference_breaks_protocol_tie) {
   Groups groups(kNoDelay);
   make_stable(groups,
               std::vector<JoinSpec>{{.protocols = {{"z", ""}, {"a", ""}}}, {.protocols = {{"a", ""}, {"z", ""}}}});
@@ -187,7 +187,7 @@ TEST(GroupJoin, a_new_member_makes_the_others_join_again) {
   EXPECT_TRUE(follower.members.empty()) << "only the leader is told who is there";
 }
 
-TEST(GroupJoin, who_does_not_join_again_within_the_rebalance_timeout_is_out) {
+TEST(GroupJoin, evicts_member_that_misses_rebalance_timeout) {
   Groups groups(kNoDelay);
   const StableGroup old = make_stable(groups, std::vector<JoinSpec>{{.session = 5min, .rebalance = 30s}});
   const CallToken fresh = groups.join({.session = 5min, .rebalance = 20s});
@@ -201,7 +201,7 @@ TEST(GroupJoin, who_does_not_join_again_within_the_rebalance_timeout_is_out) {
   EXPECT_EQ(groups.heartbeat(old.ids[0], old.generation), ErrorCode::kUnknownMemberId);
 }
 
-TEST(GroupJoin, without_a_rebalance_timeout_the_session_timeout_counts) {
+TEST(GroupJoin, rebalance_timeout_defaults_to_session_timeout) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_session_timeout = 10min});
   make_stable(groups, std::vector<JoinSpec>{{.session = 6s, .rebalance = -1ms}});
   const CallToken fresh = groups.join({.session = 8s, .rebalance = -1ms});
@@ -239,14 +239,14 @@ TEST(GroupJoin, a_leader_that_joins_again_begins_a_rebalance) {
   EXPECT_EQ(groups.state(), GroupState::kPreparingRebalance);
 }
 
-TEST(GroupJoin, while_a_rebalance_completes_a_member_that_missed_its_answer_gets_it_again) {
+TEST(GroupJoin, resends_missed_response_while_completing_rebalance) {
   Groups groups(kNoDelay);
   const JoinAnswer first = groups.joined(groups.join({}));
   EXPECT_EQ(groups.joined(groups.join({.member_id = first.member_id})), first) << "the leader with all members";
   EXPECT_EQ(groups.state(), GroupState::kCompletingRebalance);
 }
 
-TEST(GroupJoin, a_call_that_is_made_again_replaces_the_first_one) {
+TEST(GroupJoin, repeated_call_replaces_pending_call) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   const CallToken lost = groups.join({.member_id = group.ids[0]});
@@ -256,7 +256,7 @@ TEST(GroupJoin, a_call_that_is_made_again_replaces_the_first_one) {
   EXPECT_EQ(groups.joined(again).error, ErrorCode::kNone);
 }
 
-TEST(GroupJoin, a_full_group_takes_nobody_in_until_one_leaves) {
+TEST(GroupJoin, full_group_rejects_joins_until_a_member_leaves) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_members = 2});
   const StableGroup group = make_stable(groups, 2);
   EXPECT_EQ(groups.joined(groups.join({})).error, ErrorCode::kGroupMaxSizeReached);
@@ -269,7 +269,7 @@ TEST(GroupJoin, a_full_group_takes_nobody_in_until_one_leaves) {
   EXPECT_EQ(groups.joined(fresh).error, ErrorCode::kNone);
 }
 
-TEST(GroupJoin, metadata_beyond_the_limit_of_a_group_is_refused) {
+TEST(GroupJoin, rejects_metadata_over_group_limit) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_metadata_bytes = 1'000});
   const std::string big(600, 'x');
   const StableGroup group = make_stable(groups, std::vector<JoinSpec>{{.protocols = {{"range", big}}}});
@@ -279,7 +279,7 @@ TEST(GroupJoin, metadata_beyond_the_limit_of_a_group_is_refused) {
       << "what a member had before does not count";
 }
 
-TEST(GroupJoin, more_protocols_than_the_limit_are_refused) {
+TEST(GroupJoin, rejects_too_many_protocols) {
   Groups groups(kNoDelay);
   const std::vector<MemberProtocol> many(kMaxMemberProtocols + 1, {"range", ""});
   EXPECT_EQ(groups.joined(groups.join({.protocols = many})).error, ErrorCode::kInvalidRequest);

@@ -4,7 +4,7 @@
 namespace skerry::platform::kafka {
 namespace {
 
-TEST(GroupLeave, a_member_that_leaves_makes_the_others_rebalance_at_once) {
+TEST(GroupLeave, triggers_immediate_rebalance) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 3);
   EXPECT_EQ(groups.leave_one(group.ids[0]), ErrorCode::kNone);
@@ -24,7 +24,7 @@ TEST(GroupLeave, the_last_member_that_leaves_makes_the_group_empty) {
   EXPECT_EQ(groups.table.list(), (std::vector<ListedGroup>{{"g", "consumer", GroupState::kEmpty}}));
 }
 
-TEST(GroupLeave, the_last_member_is_gone_at_once_although_another_one_was_announced) {
+TEST(GroupLeave, removes_last_member_immediately_despite_pending_member) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 1);
   const std::string announced = groups.joined(groups.join({.known_id = true})).member_id;
@@ -33,7 +33,7 @@ TEST(GroupLeave, the_last_member_is_gone_at_once_although_another_one_was_announ
   EXPECT_EQ(groups.joined(groups.join({.member_id = announced})).error, ErrorCode::kNone);
 }
 
-TEST(GroupLeave, several_leave_in_one_call_with_an_answer_each) {
+TEST(GroupLeave, batch_leave_returns_result_per_member) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 3);
   const std::string pending = groups.joined(groups.join({.known_id = true})).member_id;
@@ -54,7 +54,7 @@ TEST(GroupLeave, a_group_that_is_not_known_has_no_members) {
   EXPECT_EQ(groups.leave({"", {{"who", {}}}}).error, ErrorCode::kInvalidGroupId);
 }
 
-TEST(GroupLeave, a_member_that_leaves_on_a_second_connection_ends_its_own_waiting_calls) {
+TEST(GroupLeave, leave_on_second_connection_ends_pending_calls) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   const CallToken join = groups.join({.member_id = group.ids[0]});
@@ -70,7 +70,7 @@ TEST(GroupLeave, a_member_that_leaves_on_a_second_connection_ends_its_own_waitin
   EXPECT_EQ(groups.synced(sync).error, ErrorCode::kUnknownMemberId);
 }
 
-TEST(GroupLeave, the_last_one_that_was_waited_for_leaves_and_the_rebalance_goes_on) {
+TEST(GroupLeave, rebalance_proceeds_when_last_awaited_member_leaves) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   const CallToken waiting = groups.join({.member_id = group.ids[0]});
@@ -78,7 +78,7 @@ TEST(GroupLeave, the_last_one_that_was_waited_for_leaves_and_the_rebalance_goes_
   EXPECT_EQ(groups.joined(waiting).error, ErrorCode::kNone);
 }
 
-TEST(GroupLeave, an_id_that_was_given_out_and_is_given_back_does_not_disturb_the_group) {
+TEST(GroupLeave, pending_member_leaves_without_affecting_group) {
   Groups groups(kNoDelay);
   make_stable(groups, 1);
   const std::string pending = groups.joined(groups.join({.known_id = true})).member_id;

@@ -62,7 +62,7 @@ GroupMember& GroupMembers::rename(const std::string& old_id, std::string new_id)
 }
 
 bool GroupMembers::elect_leader() {
-  // One whose client hung up while it waited will hardly assign anything: it leads only if there is no other.
+  // A member that disconnected while waiting is unlikely to send assignments, so elect it only as a last resort.
   const GroupMember* best = nullptr;
   for (const auto& [id, member] : members_) {
     if (!member.joined) continue;

@@ -36,11 +36,11 @@ struct GroupMember {
   CallToken join_call = kNoCall;  // the call that waits for the next generation
   CallToken sync_call = kNoCall;  // the call that waits for the assignments
   bool joined = false;            // has joined the rebalance that is being prepared
-  bool must_sync = false;         // was told the current generation and has not asked for its assignment
-  bool is_new = true;             // was never told a generation
+  bool must_sync = false;         // received the current generation but has not sent SyncGroup
+  bool is_new = true;             // has never received a generation
   GroupTime session_ends = kNever;
 
-  /// Its metadata for the protocol; empty if it does not know it.
+  /// Returns the member's metadata for the protocol; empty if unsupported.
   std::string_view metadata(std::string_view protocol) const;
   std::size_t metadata_bytes() const;
 };
@@ -56,31 +56,31 @@ class GroupMembers {
   Map::const_iterator begin() const { return members_.begin(); }
   Map::const_iterator end() const { return members_.end(); }
 
-  /// Null if there is none. Pointers and references to members stay valid until the member goes or is renamed.
+  /// Null if not found. Pointers and references stay valid until the member is removed or renamed.
   GroupMember* find(std::string_view id);
   GroupMember* find_static(std::string_view instance_id);
 
   /// The first member leads. Precondition: neither its id nor its instance id is taken.
   GroupMember& add(GroupMember member);
-  /// Takes the member out; another one leads if it did. Precondition: it is there.
+  /// Removes the member, choosing a new leader if necessary. Precondition: the member exists.
   void remove(const std::string& id);
-  /// The static member comes back as a client that does not know its member id: it stays what it is under a new one.
+  /// Gives a new id to a static member that rejoins without its member id, preserving its state.
   GroupMember& rename(const std::string& old_id, std::string new_id);
 
   /// Empty without members.
   const std::string& leader() const { return leader_; }
   bool is_leader(std::string_view id) const { return !leader_.empty() && leader_ == id; }
-  /// Makes a member that has joined the leader if the present one has not, or if its client is gone. False if no member
-  /// has joined.
+  /// Elects a joined member if the current leader has not joined or has disconnected. Returns false if no member has
+  /// joined.
   bool elect_leader();
 
   bool all_joined() const;
   /// True if every member knows one of the protocols.
   bool all_support_one_of(const std::vector<MemberProtocol>& protocols) const;
-  /// Of the protocols that all know, the one that most members would take first; among equals, the leader's first.
+  /// Returns the most preferred protocol among those all members support; the leader's preference breaks ties.
   /// Precondition: there are members.
   std::string choose_protocol() const;
-  /// The longest of the members'; zero without members.
+  /// The maximum over all members; zero if there are none.
   std::chrono::milliseconds rebalance_timeout() const;
   std::size_t metadata_bytes() const;
 

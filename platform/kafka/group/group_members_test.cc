@@ -13,7 +13,7 @@ GroupMember member(std::string id, std::vector<MemberProtocol> protocols = {{"ra
   return made;
 }
 
-TEST(GroupMembers, one_of_the_members_always_leads) {
+TEST(GroupMembers, always_has_a_leader) {
   GroupMembers members;
   EXPECT_EQ(members.leader(), "");
   EXPECT_FALSE(members.is_leader("")) << "an empty group has no leader";
@@ -26,7 +26,7 @@ TEST(GroupMembers, one_of_the_members_always_leads) {
   EXPECT_EQ(members.leader(), "");
 }
 
-TEST(GroupMembers, a_leader_that_has_joined_stays_and_one_that_has_not_makes_room) {
+TEST(GroupMembers, replaces_leader_that_has_not_joined) {
   GroupMembers members;
   GroupMember& first = members.add(member("a"));
   GroupMember& second = members.add(member("b"));
@@ -43,7 +43,7 @@ TEST(GroupMembers, a_leader_that_has_joined_stays_and_one_that_has_not_makes_roo
   EXPECT_EQ(members.leader(), "a");
 }
 
-TEST(GroupMembers, a_renamed_member_keeps_its_instance_and_its_lead) {
+TEST(GroupMembers, rename_keeps_instance_id_and_leadership) {
   GroupMembers members;
   GroupMember made = member("old");
   made.instance_id = "i";
@@ -57,7 +57,7 @@ TEST(GroupMembers, a_renamed_member_keeps_its_instance_and_its_lead) {
   EXPECT_EQ(members.find_static("i"), nullptr);
 }
 
-TEST(GroupMembers, protocols_count_when_all_know_them) {
+TEST(GroupMembers, considers_only_common_protocols) {
   GroupMembers members;
   members.add(member("a", {{"x", ""}, {"y", "ay"}, {"z", ""}}));
   members.add(member("b", {{"z", ""}, {"y", "by"}}));

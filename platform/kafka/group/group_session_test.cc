@@ -15,7 +15,7 @@ TEST(GroupSession, heartbeats_keep_a_member_in_the_group) {
   }
 }
 
-TEST(GroupSession, a_member_without_heartbeats_is_out_when_its_session_ends) {
+TEST(GroupSession, evicts_member_on_session_timeout) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   groups.pass(4s);
@@ -31,7 +31,7 @@ TEST(GroupSession, a_member_without_heartbeats_is_out_when_its_session_ends) {
   EXPECT_EQ(answer.generation, group.generation + 1);
 }
 
-TEST(GroupSession, heartbeats_of_unknown_members_and_other_generations_are_refused_and_keep_nobody_alive) {
+TEST(GroupSession, rejects_heartbeats_with_wrong_member_or_generation_without_refresh) {
   Groups groups(kNoDelay);
   EXPECT_EQ(groups.heartbeat("who", 1), ErrorCode::kUnknownMemberId) << "no such group";
   EXPECT_EQ(groups.table.heartbeat({"", 1, "who", {}}, groups.now), ErrorCode::kInvalidGroupId);
@@ -44,7 +44,7 @@ TEST(GroupSession, heartbeats_of_unknown_members_and_other_generations_are_refus
   EXPECT_EQ(groups.size(), 0U);
 }
 
-TEST(GroupSession, heartbeats_are_taken_while_a_rebalance_completes) {
+TEST(GroupSession, accepts_heartbeats_while_completing_rebalance) {
   Groups groups(kNoDelay);
   const JoinAnswer joined = groups.joined(groups.join({}));
   groups.pass(9s);
@@ -67,7 +67,7 @@ TEST(GroupSession, a_member_that_waits_for_a_rebalance_needs_no_heartbeats) {
   EXPECT_FALSE(groups.has(group.ids[0]));
 }
 
-TEST(GroupSession, a_new_member_is_not_waited_with_for_ever) {
+TEST(GroupSession, new_member_join_times_out) {
   Groups groups(kNoDelay);
   make_stable(groups, std::vector<JoinSpec>{{.session = 30min, .rebalance = 20min}});
   const CallToken fresh = groups.join({.session = 30min, .rebalance = 20min});
@@ -78,7 +78,7 @@ TEST(GroupSession, a_new_member_is_not_waited_with_for_ever) {
   EXPECT_EQ(groups.size(), 1U);
 }
 
-TEST(GroupSession, a_member_that_was_told_a_generation_before_is_waited_with_longer) {
+TEST(GroupSession, existing_member_may_wait_longer_in_join) {
   Groups groups(kNoDelay);
   const JoinSpec slow{.session = 30min, .rebalance = 20min};
   const StableGroup group = make_stable(groups, {slow, slow});
@@ -92,7 +92,7 @@ TEST(GroupSession, a_member_that_was_told_a_generation_before_is_waited_with_lon
   EXPECT_EQ(groups.joined(waiting).error, ErrorCode::kNone);
 }
 
-TEST(GroupSession, a_member_whose_connection_went_away_while_it_waited_stays_until_its_session_ends) {
+TEST(GroupSession, disconnected_member_stays_until_session_expires) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, std::vector<JoinSpec>{{.session = 20s}, {.session = 20s}});
   const CallToken lost = groups.join({.member_id = group.ids[0], .session = 20s});
@@ -108,7 +108,7 @@ TEST(GroupSession, a_member_whose_connection_went_away_while_it_waited_stays_unt
   EXPECT_FALSE(groups.answered(lost));
 }
 
-TEST(GroupSession, a_member_whose_connection_went_away_does_not_hold_up_the_others_nor_lead_them) {
+TEST(GroupSession, disconnected_member_neither_blocks_nor_leads_group) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   groups.abandon(groups.join({.member_id = group.ids[0]}));
@@ -122,7 +122,7 @@ TEST(GroupSession, a_member_whose_connection_went_away_does_not_hold_up_the_othe
   EXPECT_FALSE(groups.has(group.ids[0])) << "its session began when the connection went";
 }
 
-TEST(GroupSession, a_member_whose_connection_went_away_in_sync_may_ask_again) {
+TEST(GroupSession, member_can_retry_sync_after_disconnect) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   groups.join({.member_id = group.ids[0]});
@@ -135,7 +135,7 @@ TEST(GroupSession, a_member_whose_connection_went_away_in_sync_may_ask_again) {
   EXPECT_EQ(groups.synced(groups.sync(sync_call(group.ids[1], generation))).assignment, "1");
 }
 
-TEST(GroupSession, a_member_whose_connection_went_away_in_sync_must_ask_again_in_time) {
+TEST(GroupSession, member_must_retry_sync_in_time_after_disconnect) {
   Groups groups(kNoDelay);
   const std::vector<JoinSpec> specs(2, {.session = 5min, .rebalance = 20s});
   const StableGroup group = make_stable(groups, specs);
@@ -166,7 +166,7 @@ TEST(GroupSession, a_call_that_was_answered_cannot_be_abandoned) {
 
 // ---- the first rebalance of an empty group
 
-TEST(GroupInitialDelay, the_first_rebalance_waits_so_that_members_that_start_together_begin_together) {
+TEST(GroupInitialDelay, first_rebalance_waits_for_more_members) {
   Groups groups({.initial_rebalance_delay = 3s});
   const CallToken first = groups.join({.client = "a"});
   groups.pass(3s - 1ms);

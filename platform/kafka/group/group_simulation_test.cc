@@ -4,7 +4,7 @@
 namespace skerry::platform::kafka {
 namespace {
 
-TEST(GroupSimulation, a_group_keeps_its_promises_whatever_its_members_do) {
+TEST(GroupSimulation, invariants_hold_under_random_member_behavior) {
   std::int32_t generations = 0;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));

@@ -32,7 +32,7 @@ TEST(GroupStatic, a_restart_within_the_session_timeout_keeps_the_assignment_with
   EXPECT_EQ(groups.heartbeat(back.member_id, group.generation, "i1"), ErrorCode::kNone) << "its session began again";
 }
 
-TEST(GroupStatic, a_member_that_is_away_longer_than_its_session_is_out) {
+TEST(GroupStatic, evicts_absent_member_on_session_timeout) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, kTwoStatic);
   groups.pass(5s);
@@ -42,7 +42,7 @@ TEST(GroupStatic, a_member_that_is_away_longer_than_its_session_is_out) {
   EXPECT_FALSE(groups.has(group.ids[1]));
 }
 
-TEST(GroupStatic, whoever_still_uses_the_old_member_id_is_fenced) {
+TEST(GroupStatic, fences_old_member_id) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, kTwoStatic);
   groups.join({.instance_id = "i1"});
@@ -64,7 +64,7 @@ TEST(GroupStatic, an_instance_id_that_is_not_in_the_group_is_unknown) {
   EXPECT_EQ(groups.commit(group.ids[0], group.generation, "i9"), ErrorCode::kUnknownMemberId);
 }
 
-TEST(GroupStatic, a_second_client_with_the_same_instance_fences_the_one_that_waits_in_a_join) {
+TEST(GroupStatic, duplicate_instance_id_fences_pending_join) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, kTwoStatic);
   const CallToken waiting = groups.join({.member_id = group.ids[0], .instance_id = "i0"});
@@ -89,7 +89,7 @@ TEST(GroupStatic, a_restart_while_a_rebalance_completes_begins_another_one) {
   EXPECT_EQ(groups.joined(back).generation, generation + 1);
 }
 
-TEST(GroupStatic, a_leader_that_restarts_is_not_made_to_assign_for_a_stable_group) {
+TEST(GroupStatic, restarted_leader_skips_assignment_in_stable_group) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, kTwoStatic);
   const JoinAnswer old_client = groups.joined(groups.join({.instance_id = "i0"}));
@@ -116,7 +116,7 @@ TEST(GroupStatic, a_restart_that_changes_the_chosen_protocol_begins_a_rebalance)
   EXPECT_EQ(groups.joined(back).protocol, "sticky");
 }
 
-TEST(GroupStatic, a_member_that_is_away_stays_through_a_rebalance_until_its_session_ends) {
+TEST(GroupStatic, absent_member_survives_rebalance_until_session_expires) {
   Groups groups(kNoDelay);
   const std::vector<JoinSpec> specs = {{.client = "a", .session = 30s, .rebalance = 10s},
                                        {.client = "b", .instance_id = "i1", .session = 30s, .rebalance = 10s}};
@@ -133,7 +133,7 @@ TEST(GroupStatic, a_member_that_is_away_stays_through_a_rebalance_until_its_sess
   EXPECT_EQ(groups.synced(groups.sync(sync_call(back.member_id, back.generation))).assignment, "1");
 }
 
-TEST(GroupStatic, a_member_that_dies_after_its_wait_was_interrupted_is_out_when_its_session_ends) {
+TEST(GroupStatic, evicts_dead_member_on_session_timeout_after_interrupted_wait) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, kTwoStatic);
   groups.join({.member_id = group.ids[0], .instance_id = "i0"});
@@ -163,7 +163,7 @@ TEST(GroupStatic, a_rebalance_in_which_only_absent_static_members_are_left_waits
   EXPECT_EQ(groups.state(), GroupState::kEmpty);
 }
 
-TEST(GroupStatic, a_full_group_lets_a_static_member_come_back) {
+TEST(GroupStatic, can_rejoin_full_group) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_members = 2});
   make_stable(groups, kTwoStatic);
   EXPECT_EQ(groups.joined(groups.join({.instance_id = "i1"})).error, ErrorCode::kNone);

@@ -4,7 +4,7 @@
 namespace skerry::platform::kafka {
 namespace {
 
-// Two members that have just been told generation 2; the first one leads.
+// Two members that have just joined generation 2; the first is the leader.
 struct Completing {
   Groups groups{kNoDelay};
   std::string leader;
@@ -34,13 +34,13 @@ TEST(GroupSync, followers_wait_until_the_leader_has_assigned) {
   EXPECT_EQ(group.groups.state(), GroupState::kStable);
 }
 
-TEST(GroupSync, a_follower_that_asks_later_gets_its_assignment_at_once) {
+TEST(GroupSync, late_follower_gets_assignment_immediately) {
   Completing group;
   group.assign();
   EXPECT_EQ(group.groups.synced(group.groups.sync(sync_call(group.follower, 2))).assignment, "1");
 }
 
-TEST(GroupSync, what_a_follower_assigns_is_ignored) {
+TEST(GroupSync, ignores_assignments_from_followers) {
   Completing group;
   group.groups.sync(sync_call(group.follower, 2, {{group.follower, "all of it"}}));
   EXPECT_EQ(group.groups.state(), GroupState::kCompletingRebalance);
@@ -55,7 +55,7 @@ TEST(GroupSync, a_leader_assigns_once_in_a_generation) {
   EXPECT_EQ(group.groups.synced(again).assignment, "0");
 }
 
-TEST(GroupSync, a_member_the_leader_forgot_gets_nothing_and_a_stranger_is_ignored) {
+TEST(GroupSync, omitted_member_gets_empty_assignment_and_unknown_member_is_ignored) {
   Completing group;
   group.groups.sync(sync_call(group.leader, 2, {{group.leader, "0"}, {"stranger", "1"}}));
   const SyncAnswer answer = group.groups.synced(group.groups.sync(sync_call(group.follower, 2)));
@@ -64,7 +64,7 @@ TEST(GroupSync, a_member_the_leader_forgot_gets_nothing_and_a_stranger_is_ignore
   EXPECT_EQ(group.groups.size(), 2U);
 }
 
-TEST(GroupSync, a_member_the_leader_forgot_does_not_keep_its_share_of_the_previous_generation) {
+TEST(GroupSync, omitted_member_loses_previous_assignment) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   const CallToken first = groups.join({.member_id = group.ids[0]});
@@ -74,7 +74,7 @@ TEST(GroupSync, a_member_the_leader_forgot_does_not_keep_its_share_of_the_previo
   EXPECT_EQ(groups.synced(groups.sync(sync_call(group.ids[1], generation))).assignment, "");
 }
 
-TEST(GroupSync, unknown_members_and_other_generations_are_refused) {
+TEST(GroupSync, rejects_unknown_members_and_wrong_generations) {
   Completing group;
   Groups& groups = group.groups;
   EXPECT_EQ(groups.synced(groups.sync(sync_call("who", 2))).error, ErrorCode::kUnknownMemberId);
@@ -87,7 +87,7 @@ TEST(GroupSync, unknown_members_and_other_generations_are_refused) {
   EXPECT_EQ(groups.synced(groups.sync(elsewhere)).error, ErrorCode::kInvalidGroupId);
 }
 
-TEST(GroupSync, from_version_5_the_protocol_must_be_the_groups) {
+TEST(GroupSync, protocol_must_match_group_from_version_5) {
   Completing group;
   SyncCall call = sync_call(group.follower, 2);
   call.protocol_type = "connect";
@@ -101,7 +101,7 @@ TEST(GroupSync, from_version_5_the_protocol_must_be_the_groups) {
   EXPECT_EQ(group.groups.synced(waiting).error, ErrorCode::kNone);
 }
 
-TEST(GroupSync, assignments_beyond_the_limit_are_refused_and_the_leader_may_try_again) {
+TEST(GroupSync, rejects_oversized_assignments_and_allows_retry) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_metadata_bytes = 1'000});
   const std::string id = groups.joined(groups.join({})).member_id;
   EXPECT_EQ(groups.synced(groups.sync(sync_call(id, 1, {{id, std::string(1'001, 'x')}}))).error,
@@ -109,7 +109,7 @@ TEST(GroupSync, assignments_beyond_the_limit_are_refused_and_the_leader_may_try_
   EXPECT_EQ(groups.synced(groups.sync(sync_call(id, 1, {{id, std::string(1'000, 'x')}}))).error, ErrorCode::kNone);
 }
 
-TEST(GroupSync, while_a_rebalance_is_prepared_members_are_told_to_join) {
+TEST(GroupSync, requests_rejoin_while_preparing_rebalance) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   groups.join({});
@@ -126,11 +126,11 @@ TEST(GroupSync, a_new_rebalance_ends_the_wait_for_the_assignment_of_the_old_one)
       << "and the assignment of the old one comes too late";
 }
 
-TEST(GroupSync, who_does_not_ask_for_its_assignment_within_the_rebalance_timeout_is_out) {
+TEST(GroupSync, evicts_member_that_does_not_sync_within_rebalance_timeout) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(
       groups, std::vector<JoinSpec>{{.session = 5min, .rebalance = 20s}, {.session = 5min, .rebalance = 20s}});
-  // A third generation, in which the leader does not sync although it lives.
+  // A third generation, in which the leader is alive but does not sync.
   const CallToken first = groups.join({.member_id = group.ids[0], .session = 5min, .rebalance = 20s});
   groups.join({.member_id = group.ids[1], .session = 5min, .rebalance = 20s});
   const std::int32_t generation = groups.joined(first).generation;
@@ -144,7 +144,7 @@ TEST(GroupSync, who_does_not_ask_for_its_assignment_within_the_rebalance_timeout
   EXPECT_EQ(groups.joined(groups.join({.member_id = group.ids[1]})).leader, group.ids[1]);
 }
 
-TEST(GroupSync, the_time_to_ask_for_an_assignment_is_that_of_the_members_that_are_left) {
+TEST(GroupSync, sync_timeout_is_based_on_remaining_members) {
   Groups groups(kNoDelay);
   const JoinSpec patient{.session = 5min, .rebalance = 60s};
   const JoinSpec quick{.client = "quick", .session = 5min, .rebalance = 10s};
@@ -159,7 +159,7 @@ TEST(GroupSync, the_time_to_ask_for_an_assignment_is_that_of_the_members_that_ar
   EXPECT_EQ(groups.size(), 0U) << "the member that left had more time";
 }
 
-TEST(GroupSync, a_call_that_is_made_again_replaces_the_first_one) {
+TEST(GroupSync, repeated_call_replaces_pending_call) {
   Completing group;
   const CallToken lost = group.groups.sync(sync_call(group.follower, 2));
   const CallToken again = group.groups.sync(sync_call(group.follower, 2));
@@ -168,7 +168,7 @@ TEST(GroupSync, a_call_that_is_made_again_replaces_the_first_one) {
   EXPECT_EQ(group.groups.synced(again).assignment, "1");
 }
 
-TEST(GroupSync, a_second_consumer_gets_its_share_while_the_first_one_goes_on) {
+TEST(GroupSync, second_consumer_gets_assignment_while_first_continues) {
   // Heartbeats and calls of both members in the order in which real clients make them, with a third joining meanwhile.
   Groups groups(kNoDelay);
   const StableGroup one = make_stable(groups, 1);

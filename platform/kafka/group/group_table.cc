@@ -10,7 +10,7 @@ class GroupTable::Step {
   Step& operator=(const Step&) = delete;
   ~Step() {
     table_.generations_ += static_cast<std::uint64_t>(entry_.group.generation() - generation_);
-    // A group in which nothing has ever happened is one that a refused call has made.
+    // An idle group at generation 0 was created by a rejected call.
     if (entry_.group.is_idle() && entry_.group.generation() == 0) {
       table_.erase(entry_);
     } else {

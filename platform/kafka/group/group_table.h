@@ -30,11 +30,11 @@ class GroupTable {
 
   // See Group. A call for a group that is not known gets UNKNOWN_MEMBER_ID, for an empty group id INVALID_GROUP_ID.
 
-  /// Makes the group if the caller is not a member yet. COORDINATOR_NOT_AVAILABLE when there are too many groups with
-  /// members, so that clients try again later.
+  /// Creates the group if the caller is not a member yet. Returns COORDINATOR_NOT_AVAILABLE if there are too many
+  /// non-empty groups, so that clients retry later.
   void join(const JoinCall& call, CallToken token, std::string_view fresh_id, GroupTime now, GroupEffects& effects);
   void sync(const SyncCall& call, CallToken token, GroupTime now, GroupEffects& effects);
-  /// Nothing if the call was answered already.
+  /// No-op if the call has already completed.
   void abandon(std::string_view group, CallToken token, GroupTime now);
   ErrorCode heartbeat(const MemberCall& call, GroupTime now);
   LeaveAnswer leave(const LeaveCall& call, GroupTime now, GroupEffects& effects);
@@ -47,12 +47,12 @@ class GroupTable {
   std::vector<ListedGroup> list() const;
   ErrorCode delete_group(std::string_view group);
 
-  /// Ends what is over in all groups.
+  /// Processes expired timeouts in all groups.
   void tick(GroupTime now, GroupEffects& effects);
-  /// When tick() is to be called next, or earlier; nullopt if there is nothing to wait for.
+  /// When to call tick() next (may be early); nullopt if no timeout is pending.
   std::optional<GroupTime> next_tick() const;
 
-  /// Answers all waiting calls with the error and forgets all groups.
+  /// Fails all pending calls with `error` and removes all groups.
   void close(ErrorCode error, GroupEffects& effects);
 
   std::size_t size() const { return groups_.size(); }
@@ -64,9 +64,9 @@ class GroupTable {
   struct Entry {
     Entry(std::string id, const GroupOptions& options) : group(std::move(id), options) {}
     Group group;
-    GroupTime indexed = kNever;  // its place in by_wake_
+    GroupTime indexed = kNever;  // key in by_wake_
   };
-  // Keeps the index right around a step of a group.
+  // Keeps the index consistent across an operation on a group.
   class Step;
 
   Entry* find(std::string_view group);
@@ -77,7 +77,7 @@ class GroupTable {
 
   const GroupOptions options_;
   std::map<std::string, std::unique_ptr<Entry>, std::less<>> groups_;
-  std::set<std::pair<GroupTime, Entry*>> by_wake_;  // the groups that have something to wait for
+  std::set<std::pair<GroupTime, Entry*>> by_wake_;  // groups with a pending timeout
   std::uint64_t generations_ = 0;
 };
 

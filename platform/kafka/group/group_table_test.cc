@@ -6,7 +6,7 @@
 namespace skerry::platform::kafka {
 namespace {
 
-TEST(GroupTable, groups_do_not_know_each_other) {
+TEST(GroupTable, groups_are_independent) {
   Groups groups(kNoDelay);
   const JoinAnswer one = groups.joined(groups.join({.group = "one"}));
   const JoinAnswer two = groups.joined(groups.join({.protocol_type = "connect", .group = "two"}));
@@ -19,7 +19,7 @@ TEST(GroupTable, groups_do_not_know_each_other) {
   EXPECT_EQ(groups.table.generations(), 2U);
 }
 
-TEST(GroupTable, each_group_keeps_its_own_time) {
+TEST(GroupTable, groups_have_independent_timers) {
   Groups groups(kNoDelay);
   groups.join({.session = 6s, .group = "one"});
   groups.pass(1s);
@@ -99,7 +99,7 @@ TEST(GroupTable, an_id_that_is_never_used_leaves_no_group_behind) {
   EXPECT_EQ(groups.table.size(), 0U);
 }
 
-TEST(GroupTable, when_there_are_too_many_groups_the_one_that_was_empty_longest_gives_way) {
+TEST(GroupTable, evicts_longest_empty_group_at_limit) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_groups = 2});
   groups.join({.session = 6s, .group = "one"});
   groups.pass(1s);
@@ -111,14 +111,14 @@ TEST(GroupTable, when_there_are_too_many_groups_the_one_that_was_empty_longest_g
   EXPECT_EQ(groups.table.describe("two").state, GroupState::kEmpty);
 }
 
-TEST(GroupTable, a_group_with_an_id_that_was_given_out_does_not_give_way) {
+TEST(GroupTable, does_not_evict_group_with_pending_member) {
   Groups groups({.initial_rebalance_delay = 0ms, .max_groups = 1});
   const std::string id = groups.joined(groups.join({.known_id = true})).member_id;
   EXPECT_EQ(groups.joined(groups.join({.group = "other"})).error, ErrorCode::kCoordinatorNotAvailable);
   EXPECT_EQ(groups.joined(groups.join({.member_id = id})).error, ErrorCode::kNone);
 }
 
-TEST(GroupTable, closing_answers_every_waiting_call) {
+TEST(GroupTable, close_fails_all_pending_calls) {
   Groups groups(kNoDelay);
   const StableGroup group = make_stable(groups, 2);
   const CallToken join = groups.join({.member_id = group.ids[0]});

@@ -19,13 +19,13 @@ class PendingMembers {
   bool empty() const { return pending_.empty(); }
   std::size_t size() const { return pending_.size(); }
 
-  /// Remembers the id; forgets the oldest one first if there are `max` already.
+  /// Adds the id, first evicting the oldest if there are already `max`.
   void add(std::string id, GroupTime valid_until, GroupTime wait_until, std::size_t max) {
     if (pending_.size() >= max && !pending_.empty()) pending_.erase(pending_.begin());
     pending_.push_back({std::move(id), valid_until, wait_until});
   }
   bool contains(std::string_view id) const { return std::ranges::find(pending_, id, &Pending::id) != pending_.end(); }
-  /// True if it was there.
+  /// Returns true if the id was present.
   bool remove(std::string_view id) {
     return std::erase_if(pending_, [&](const Pending& pending) { return pending.id == id; }) > 0;
   }
@@ -37,7 +37,7 @@ class PendingMembers {
   bool worth_waiting_for(GroupTime now) const {
     return std::ranges::any_of(pending_, [&](const Pending& pending) { return pending.wait_until > now; });
   }
-  /// The next time at which one becomes invalid or is not waited for any longer.
+  /// The next time an id expires or stops delaying a rebalance.
   GroupTime next_change(GroupTime now) const {
     GroupTime next = kNever;
     for (const Pending& pending : pending_)

@@ -6,7 +6,7 @@
 namespace skerry::platform::kafka::log {
 namespace {
 
-// A frame's memory is given back when it was larger than usual.
+// A frame buffer larger than this is freed after use.
 constexpr std::size_t kKeptFrameBytes = 2 * kMaxCommitBytes;
 
 }  // namespace
@@ -25,7 +25,7 @@ Result<std::unique_ptr<ActiveSegment>> ActiveSegment::create(disk::Disk& disk, c
   active->file_ = *std::move(file);
   const auto begun = active->begin(directory, checkpoint, broken);
   if (!begun) {
-    // What is there of it is not whole, so it will not be taken for a segment. It only takes space.
+    // The incomplete file cannot be mistaken for a segment; it only wastes space.
     if (!broken) std::ignore = disk.remove(path);
     return fail(Error(begun.error()));
   }
@@ -36,12 +36,12 @@ Result<> ActiveSegment::begin(const std::string& directory, const std::string& c
   const std::string header = disk::encode_segment_header(first_entry_of(number()));
   disk::append_frame(frame_, first_entry_of(number()), {&checkpoint, 1});
   if (auto written = file_->append(header); !written) return written;
-  // The header first, so that what a crash leaves of the rest can be judged.
+  // Sync the header first, so that recovery can validate the rest after a crash.
   broken = true;
   if (auto synced = file_->sync(); !synced) return synced;
   broken = false;
   if (auto written = file_->append(frame_); !written) return written;
-  // From here on it may be there after a crash, and would be gone on with, and not the one before.
+  // From here on the segment may survive a crash, and recovery would resume it instead of the previous one.
   broken = true;
   if (auto synced = file_->sync(); !synced) return synced;
   if (auto named = disk_.sync_directory(directory); !named) return named;
@@ -60,11 +60,11 @@ Result<std::unique_ptr<ActiveSegment>> ActiveSegment::reopen(disk::Disk& disk, S
   if (!file) return fail(std::move(file));
   active->file_ = *std::move(file);
   if (scan.end != disk::SegmentScan::End::kClean) {
-    // What is cut off must not come back behind the next frame.
+    // The torn tail must not reappear after the next frame.
     if (auto cut = active->file_->truncate(scan.valid_bytes); !cut) return fail(std::move(cut));
   }
-  // A process that was killed may have left entries that only the page cache has. They will be shown, so they must
-  // stay.
+  // A killed process may have left entries only in the page cache. They will become visible to readers, so they must be
+  // made durable.
   if (auto synced = active->file_->sync(); !synced) return fail(std::move(synced));
   if (auto opened = active->open_reader(); !opened) return fail(std::move(opened));
   active->bytes_ = scan.valid_bytes;
@@ -107,7 +107,7 @@ Result<std::vector<BatchLocation>> ActiveSegment::write(std::span<const StoredEn
 
 Result<> ActiveSegment::write_frame() {
   if (auto written = file_->append(frame_); !written) {
-    // Part of the frame may be there. Without it the segment is as before, and can go on when there is room again.
+    // Roll back any partial frame, so that the segment can accept writes once space is available.
     const bool undone = file_->truncate(bytes_) && file_->sync();
     if (!undone) broken_ = true;
     return written;
@@ -129,7 +129,7 @@ Result<> ActiveSegment::sync() {
 SealedRuns ActiveSegment::seal() {
   segment_.bytes = bytes_;
   BuiltIndex index = index_.build(bytes_);
-  // Without the file the index is made from the segment when it is needed.
+  // If this fails, the index is rebuilt from the segment on demand.
   std::ignore = write_index(disk_, segment_, index);
   return {std::make_shared<const SealedSegment>(segment_), std::move(index.runs)};
 }

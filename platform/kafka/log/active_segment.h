@@ -25,7 +25,7 @@ namespace skerry::platform::kafka::log {
 
 /// One entry to be written.
 struct StoredEntry {
-  std::string head;  // of a batch, or a whole message
+  std::string head;  // a batch header or a complete message
   std::optional<BatchHead> batch_head;
   std::string batch;  // empty for a message
 };
@@ -38,33 +38,33 @@ struct SealedRuns {
 
 class ActiveSegment {
  public:
-  /// Begins the segment; it is durable, with its checkpoint, when this returns. After an error it is as if it had not
-  /// been begun, unless `broken` is set: then nobody knows.
+  /// Creates the segment; it and its checkpoint are durable on return. A failure has no effect unless `broken` is set,
+  /// in which case the on-disk state is unknown.
   static Result<std::unique_ptr<ActiveSegment>> create(disk::Disk& disk, const std::string& directory,
                                                        std::uint64_t number, const std::string& checkpoint,
                                                        Durability durability, bool& broken);
-  /// Goes on with a segment that was scanned: what was cut off by a crash is dropped, the rest made durable.
+  /// Reopens a scanned segment: truncates any torn write and syncs the rest.
   static Result<std::unique_ptr<ActiveSegment>> reopen(disk::Disk& disk, SealedSegment segment,
                                                        const disk::SegmentScan& scan, SegmentIndexBuilder index,
                                                        std::uint64_t checkpoint_bytes, Durability durability);
   ActiveSegment(const ActiveSegment&) = delete;
   ActiveSegment& operator=(const ActiveSegment&) = delete;
 
-  /// Makes the entries durable, and gives where each batch lies (messages have no place). On an error none of them
-  /// counts: nothing was written (a full disk: the segment goes on when there is room again), or nobody knows, and then
-  /// every later call fails too.
+  /// Makes the entries durable and returns each batch's location (messages have none). On error no entry is committed:
+  /// either nothing was written (disk full; writes can resume once there is space), or the on-disk state is unknown and
+  /// all later calls fail.
   Result<std::vector<BatchLocation>> write(std::span<const StoredEntry> entries);
-  /// Makes durable what was written without a sync.
+  /// Makes unsynced writes durable.
   Result<> sync();
-  /// Writes the index file, and gives the segment as the closed one that it is from then on. Call it when the next
-  /// segment is there.
+  /// Writes the index file and returns the segment, which is now sealed. Call this after the next segment has been
+  /// created.
   SealedRuns seal();
 
   std::uint64_t number() const { return segment_.first; }
   std::uint64_t bytes() const { return bytes_; }
   std::uint64_t checkpoint_bytes() const { return checkpoint_bytes_; }
   bool broken() const { return broken_; }
-  /// Reads what was written; any thread, also after this object is gone.
+  /// A thread-safe reader for the written data. May outlive this object.
   const std::shared_ptr<const disk::Reader>& reader() const { return reader_; }
 
  private:
@@ -83,7 +83,7 @@ class ActiveSegment {
   std::uint64_t checkpoint_bytes_ = 0;
   std::uint64_t next_entry_ = 0;
   SegmentIndexBuilder index_;
-  std::string frame_;  // kept for its memory
+  std::string frame_;  // reused buffer
   bool broken_ = false;
 };
 

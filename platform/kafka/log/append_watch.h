@@ -22,14 +22,14 @@ namespace skerry::platform::kafka::log {
 
 class AppendWatches;
 
-/// Movable; ends with its destructor. One task waits for it at a time.
+/// Movable; unregisters on destruction. Supports one waiting task at a time.
 class AppendWatch {
  public:
   AppendWatch(AppendWatch&&) noexcept = default;
   AppendWatch& operator=(AppendWatch&&) = delete;
   ~AppendWatch();
 
-  /// `co_await watch.wait()`: until something happened to a partition since the watch was made or reset.
+  /// `co_await watch.wait()` waits until a partition has changed since the watch was created or reset.
   Event::EventWait wait() { return event_->wait(); }
   void reset() { event_->reset(); }
   /// True when wait() would not wait.
@@ -44,7 +44,7 @@ class AppendWatch {
   std::vector<PartitionKey> partitions_;
 };
 
-/// The lists of watches by partition. Outlives its watches. Any thread.
+/// Watches indexed by partition. Thread-safe. Must outlive its watches.
 class AppendWatches {
  public:
   AppendWatches() = default;
@@ -52,11 +52,11 @@ class AppendWatches {
   AppendWatches(const AppendWatches&) = delete;
   AppendWatches& operator=(const AppendWatches&) = delete;
 
-  /// A partition that is named twice counts once.
+  /// Duplicate partitions are ignored.
   AppendWatch watch(std::vector<PartitionKey> partitions) { return AppendWatch(*this, std::move(partitions)); }
   /// Wakes the watches of the partition.
   void wake(const PartitionKey& partition);
-  /// Partitions that somebody watches.
+  /// Number of watched partitions.
   std::size_t watched() const;
 
  private:

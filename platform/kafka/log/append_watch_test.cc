@@ -11,7 +11,7 @@
 namespace skerry::platform::kafka::log {
 namespace {
 
-TEST(AppendWatch, wakes_for_its_partitions_alone) {
+TEST(AppendWatch, wakes_only_for_watched_partitions) {
   AppendWatches watches;
   AppendWatch one = watches.watch({{1, 0}, {1, 1}});
   AppendWatch other = watches.watch({{2, 0}});
@@ -24,7 +24,7 @@ TEST(AppendWatch, wakes_for_its_partitions_alone) {
   EXPECT_FALSE(one.woken());
 }
 
-TEST(AppendWatch, leaves_no_trace_when_it_ends) {
+TEST(AppendWatch, unregisters_on_destruction) {
   AppendWatches watches;
   {
     AppendWatch one = watches.watch({{1, 0}, {1, 1}, {1, 0}});
@@ -37,7 +37,7 @@ TEST(AppendWatch, leaves_no_trace_when_it_ends) {
   EXPECT_EQ(watches.watched(), 0u);
 }
 
-TEST(AppendWatch, wakes_whoever_waits_on_any_worker) {
+TEST(AppendWatch, wakes_waiter_on_any_worker) {
   AppendWatches watches;
   Runtime runtime({.workers = 2});
   ASSERT_TRUE(runtime.run([&]() -> Task<> {

@@ -10,10 +10,10 @@
 namespace skerry::platform::kafka::log {
 namespace {
 
-// Batches of one partition lie between those of others. What is between is read along with them where it is short.
+// Batches of different partitions are interleaved. Reads are coalesced across short gaps.
 constexpr std::size_t kReadOverBytes = 4096;
 constexpr std::size_t kMaxGatheredBytes = std::size_t{256} << 10;
-// A longer batch is read by itself: a call costs less than moving it to its place afterwards.
+// Larger batches are read separately: an extra call is cheaper than moving the data afterwards.
 constexpr std::size_t kMaxMovedBytes = std::size_t{32} << 10;
 
 // How many of the batches are worth reading with one call.
@@ -36,12 +36,12 @@ bool is_there(const BatchLocation& batch, std::string_view bytes) {
   return bytes.size() >= kRecordBatchHeadBytes && placed_at(bytes) == batch.base_offset;
 }
 
-// Appends `size` bytes that read(position, span) gives, without clearing the room for them first.
+// Appends `size` bytes from read(position, span) without zero-filling the buffer first.
 template <class Read>
 Result<> append_read(std::uint64_t position, std::size_t size, std::string& out, Read read) {
   const std::size_t place = out.size();
   Result<> got;
-  // The size that the library hands in may be more than the one asked for.
+  // The library may pass the callback a larger size than requested.
   out.resize_and_overwrite(place + size, [&](char* data, std::size_t) {
     got = read(position, std::span<char>(data + place, size));
     return got ? place + size : place;
@@ -49,7 +49,7 @@ Result<> append_read(std::uint64_t position, std::size_t size, std::string& out,
   return got;
 }
 
-// Batches that were read together, from `place` in `out` on: what lies between them is taken out.
+// Removes the gaps between the batches of a coalesced read that starts at `place` in `out`.
 Result<> close_ranks(std::span<const BatchLocation> batches, std::string& out, std::size_t place) {
   const std::size_t piece = place;
   for (const BatchLocation& batch : batches) {

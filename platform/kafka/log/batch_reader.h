@@ -23,22 +23,22 @@
 
 namespace skerry::platform::kafka::log {
 
-/// Files of closed segments that are kept open.
+/// Maximum number of sealed segment files kept open.
 inline constexpr std::size_t kMaxOpenSegments = 128;
-/// Bytes that are read at once where that must not take long; more are read in the pool for blocking work.
+/// Maximum size of an inline read. Larger reads run in the blocking pool.
 inline constexpr std::size_t kMaxInlineReadBytes = std::size_t{1} << 20;
 
 using BatchLocations = std::shared_ptr<const std::vector<BatchLocation>>;
 using FilePointer = std::shared_ptr<const disk::Reader>;
 
-/// The batches from the one with the offset on that fit into max_bytes together; the first one in any case, if so
-/// asked.
+/// Selects the batches that fit in max_bytes, starting with the one containing `offset`. With `at_least_one`, always
+/// includes the first.
 std::span<const BatchLocation> choose_batches(std::span<const BatchLocation> batches, Offset offset,
                                               std::size_t max_bytes, bool at_least_one);
 
-/// Appends the batches' bytes. Fails with DataLoss when what lies there is not these batches.
+/// Appends the batches' bytes. Fails with DataLoss if the file contents do not match the expected batches.
 Result<> read_batches(const disk::Reader& file, std::span<const BatchLocation> batches, std::string& out);
-/// The same without waiting for the disk; false, with `out` as it was, when that cannot be.
+/// Non-blocking variant. Returns false and leaves `out` unchanged if it cannot read without waiting for the disk.
 bool read_cached_batches(const disk::Reader& file, std::span<const BatchLocation> batches, std::string& out);
 
 class BatchReader {
@@ -47,14 +47,14 @@ class BatchReader {
   BatchReader(const BatchReader&) = delete;
   BatchReader& operator=(const BatchReader&) = delete;
 
-  /// Where the batches of the run lie. Blocks. NotFound when the segment was rewritten or removed meanwhile.
+  /// Returns the run's batch locations. Blocks. NotFound if the segment has since been rewritten or removed.
   Result<BatchLocations> batches(const Run& run);
   /// The file of the run's segment. Blocks. NotFound as above.
   Result<FilePointer> file(const SealedSegment& segment);
-  /// The same if they are in memory, else null.
+  /// Cache-only variants; return null on a miss.
   BatchLocations cached_batches(const Run& run);
   FilePointer cached_file(const SealedSegment& segment);
-  /// The segment is gone: so that its space can be given back.
+  /// Evicts a removed segment's file so that its disk space can be reclaimed.
   void forget(const SealedSegment& segment) { files_.erase(segment.log_path); }
 
  private:

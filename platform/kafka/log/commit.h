@@ -17,27 +17,27 @@
 
 namespace skerry::platform::kafka::log {
 
-/// One change on its way. Shared by the task that waits for it, which may be cancelled, and by the plan it is in.
+/// An in-flight change. Shared by its write plan and the waiting task, which may be cancelled.
 struct Commit {
   std::variant<AppendRequest, storage::Entry> change;
-  /// For an entry, Appended says nothing.
+  /// The Appended value is meaningless for a storage::Entry.
   std::optional<Result<Appended>> outcome;
   Event done;
 };
 using Commits = std::vector<std::shared_ptr<Commit>>;
 
-/// True for a change that others must not be planned together with, since they would have to see it first.
+/// True if the change cannot be batched with others, because they must observe its effect first.
 bool is_committed_alone(const Commit& commit);
-/// What it counts for in a queue or a commit.
+/// The size charged against the queue and commit limits.
 std::size_t bytes_of(const Commit& commit);
 
 struct WritePlan {
   Commits commits;
   std::vector<StoredEntry> entries;
-  std::vector<const Commit*> writers;  // of each entry
-  /// A new segment is begun first, with this as its first entry.
+  std::vector<const Commit*> writers;  // one per entry
+  /// If set, a new segment is started first, with this as its first entry.
   std::optional<std::string> checkpoint;
-  /// It may use what is held back for such entries when the disk is full.
+  /// The plan may use the reserved space when the disk is full.
   bool frees_space = false;
   // Set by write().
   Result<> written;

@@ -30,15 +30,15 @@ class CommitQueue {
 
   using Change = std::variant<AppendRequest, storage::Entry>;
 
-  /// Queues the changes in this order. Those that there is no room for, or that come after stop(), have failed and are
-  /// done already, with kRequestTimedOut.
+  /// Enqueues the changes in order. Changes that do not fit, or that arrive after stop(), complete immediately with
+  /// kRequestTimedOut.
   Commits add(std::vector<Change> changes);
 
-  /// Until something may be there.
+  /// Waits until the queue may be non-empty.
   Event::EventWait wait() { return work_.wait(); }
-  /// What is to be committed together next.
+  /// Dequeues the next group of changes to commit together.
   Commits take();
-  /// What is queued fails, and what comes later does.
+  /// Fails all queued and future changes.
   void stop();
   std::size_t bytes() const;
 

@@ -19,7 +19,7 @@ Commits add(CommitQueue& queue, CommitQueue::Change change) {
   return queue.add(std::move(changes));
 }
 
-TEST(CommitQueue, gives_everything_that_waits_in_order) {
+TEST(CommitQueue, returns_queued_changes_in_order) {
   CommitQueue queue;
   Commits added;
   for (std::size_t i = 0; i < 10; ++i) added.push_back(add(queue, append_of(i)).front());
@@ -28,7 +28,7 @@ TEST(CommitQueue, gives_everything_that_waits_in_order) {
   EXPECT_EQ(queue.bytes(), 0u);
 }
 
-TEST(CommitQueue, gives_changes_of_topics_alone) {
+TEST(CommitQueue, does_not_batch_topic_changes) {
   CommitQueue queue;
   add(queue, append_of(1));
   add(queue, append_of(1));
@@ -38,14 +38,14 @@ TEST(CommitQueue, gives_changes_of_topics_alone) {
   for (const std::size_t expected : {2u, 1u, 1u, 1u, 0u}) EXPECT_EQ(queue.take().size(), expected);
 }
 
-TEST(CommitQueue, gives_no_more_at_once_than_a_commit_holds_but_always_one) {
+TEST(CommitQueue, caps_commit_size_but_returns_at_least_one_change) {
   CommitQueue queue;
   for (int i = 0; i < 3; ++i) add(queue, append_of(kMaxCommitBytes / 2 - 1000));
   add(queue, append_of(2 * kMaxCommitBytes));
   for (const std::size_t expected : {2u, 1u, 1u, 0u}) EXPECT_EQ(queue.take().size(), expected);
 }
 
-TEST(CommitQueue, refuses_more_than_its_limit) {
+TEST(CommitQueue, rejects_changes_when_full) {
   CommitQueue queue;
   for (std::size_t i = 0; i < kMaxQueuedEntries; ++i) add(queue, storage::Entry());
   const Commits refused = add(queue, append_of(1));
@@ -53,7 +53,7 @@ TEST(CommitQueue, refuses_more_than_its_limit) {
   EXPECT_TRUE(is_kafka_error(refused.front()->outcome->error(), ErrorCode::kRequestTimedOut));
 }
 
-TEST(CommitQueue, fails_what_is_queued_when_it_stops) {
+TEST(CommitQueue, stop_fails_queued_changes) {
   CommitQueue queue;
   const Commits before = add(queue, append_of(1));
   queue.stop();

@@ -33,8 +33,8 @@ namespace skerry::platform::kafka::log {
 inline std::string reserve_path(const std::string& directory) { return directory + "/reserve"; }
 
 struct CleaningPlan {
-  std::vector<SegmentPointer> removed;    // nothing in them lives; after clean() those whose files are still there
-  std::vector<SegmentPointer> rewritten;  // neighbours that become one
+  std::vector<SegmentPointer> removed;    // no live data; after clean(), those whose files still exist
+  std::vector<SegmentPointer> rewritten;  // adjacent segments to merge
   std::unordered_map<PartitionKey, Offset, PartitionKeyHash> log_starts;
   // Set by clean().
   std::optional<SealedRuns> fresh;
@@ -42,7 +42,7 @@ struct CleaningPlan {
 
 class DurableLog {
  public:
-  /// Opens what is in the directory, or begins. Blocks. Errors as for LogStore::open. The disk outlives the log.
+  /// Opens or creates the log in the directory. Blocks. Errors as for LogStore::open. The disk must outlive the log.
   static Result<std::unique_ptr<DurableLog>> open(disk::Disk& disk, std::string directory, LogOptions options);
   ~DurableLog();
   DurableLog(const DurableLog&) = delete;
@@ -54,22 +54,22 @@ class DurableLog {
 
   WritePlan prepare(Commits commits, Timestamp now) const;
   void write(WritePlan& plan);
-  /// Gives the partitions whose readers must look again. Every commit has an outcome then; its event is not set.
+  /// Returns the partitions whose readers must be woken. Sets every commit's outcome, but not its event.
   std::vector<PartitionKey> finish(WritePlan& plan);
 
-  // ---- cleaning, one plan at a time, beside writing
+  // ---- cleaning, one plan at a time, concurrent with writing
 
-  /// What retention takes away at this time, as an entry to be committed; nullopt when nothing.
+  /// Returns the entry to commit to apply retention at `now`, or nullopt if there is nothing to delete.
   std::optional<storage::Entry> retention(Timestamp now) const;
   void forget_idle_producers(Timestamp since) { state_.forget_idle_producers(since); }
   CleaningPlan plan_cleaning();
-  /// Blocks on the disk, touches no state. What fails is left for a later round, and said in the result.
+  /// Does blocking I/O without touching the state. Failures are reported in the result and retried in a later round.
   Result<> clean(CleaningPlan& plan);
-  /// To be called after clean(), whatever became of that. True when there is more to do at once: the files of segments
-  /// that were rewritten are removed by the next plan.
+  /// Call after clean(), even if it failed. Returns true if another round should follow immediately: the next plan
+  /// removes the files of rewritten segments.
   bool finish_cleaning(CleaningPlan& plan);
 
-  // ---- reports, of the state after the last finished plan
+  // ---- status as of the last finished plan
 
   const FilePointer& active_file() const { return active_file_; }
   /// True when no plan will ever succeed.
@@ -101,15 +101,15 @@ class DurableLog {
   const LogOptions options_;
   LogState state_;
   std::vector<SegmentPointer> sealed_;  // ascending
-  // Nobody needs them any more, and their files are still there.
+  // Obsolete segments whose files have not been deleted yet.
   std::vector<SegmentPointer> doomed_;
   FilePointer active_file_;
   std::uint64_t active_bytes_ = 0;
   std::uint64_t active_checkpoint_bytes_ = 0;
   bool broken_ = false;
-  bool active_in_page_cache_ = false;  // how the newest segment was begun
+  bool active_in_page_cache_ = false;  // mode in which the newest segment was created
 
-  std::unique_ptr<ActiveSegment> active_;  // used by write() alone, once open
+  std::unique_ptr<ActiveSegment> active_;  // after open, used only by write()
   bool write_broken_ = false;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What opening a log makes of the files it finds.
+// Recovery from existing files when a log is opened.
 #include "platform/kafka/log/durable_log.h"
 
 #include <gtest/gtest.h>
@@ -34,7 +34,7 @@ class DurableLogTest : public ::testing::Test {
     ASSERT_TRUE(commit_one(*log_, create_entry("a", 1)));
     append(count);
   }
-  // All that was appended is there, in order.
+  // Checks that all appended batches are present, in order.
   void expect_all() {
     const auto batches = read_all(disk_, *log_, log_->state().find_topic("a")->key(0));
     ASSERT_TRUE(batches) << batches.error().to_string();
@@ -55,7 +55,7 @@ class DurableLogTest : public ::testing::Test {
   int appended_ = 0;
 };
 
-TEST_F(DurableLogTest, begins_empty_and_goes_on_where_it_was) {
+TEST_F(DurableLogTest, starts_empty_and_resumes_after_reopen) {
   begin(3);
   open();
   expect_all();
@@ -72,20 +72,20 @@ TEST_F(DurableLogTest, reads_closed_segments_from_their_indexes) {
   expect_all();
 }
 
-TEST_F(DurableLogTest, makes_an_index_again_that_is_missing_or_damaged) {
+TEST_F(DurableLogTest, rebuilds_missing_or_corrupt_index) {
   begin(50);
   log_.reset();
   const auto indexes = files(".index");
   ASSERT_TRUE(disk_.remove(indexes[0]));
   disk_.corrupt(indexes[1], 3, 1);
-  disk_.corrupt(indexes[2], disk_.size(indexes[2]).value() - 1, 1);  // among the batches, found out when it is read
+  disk_.corrupt(indexes[2], disk_.size(indexes[2]).value() - 1, 1);  // in the batch entries; detected on read
   ASSERT_TRUE((*disk_.open(indexes[3]))->truncate(10));
   open();
   expect_all();
   EXPECT_EQ(files(".index"), indexes);
 }
 
-TEST_F(DurableLogTest, cuts_off_a_write_that_a_crash_tore) {
+TEST_F(DurableLogTest, truncates_torn_write) {
   begin(5);
   const std::string newest = files(".log").back();
   log_.reset();
@@ -99,7 +99,7 @@ TEST_F(DurableLogTest, cuts_off_a_write_that_a_crash_tore) {
   expect_all();
 }
 
-TEST_F(DurableLogTest, refuses_damage_in_the_newest_segment_and_says_what_to_do) {
+TEST_F(DurableLogTest, rejects_corrupt_active_segment_with_hint) {
   begin(5);
   const std::string newest = files(".log").back();
   disk_.corrupt(newest, disk_.size(newest).value() - 300, 4);
@@ -109,14 +109,14 @@ TEST_F(DurableLogTest, refuses_damage_in_the_newest_segment_and_says_what_to_do)
   EXPECT_NE(error.message().find("restore the data directory from a backup"), std::string::npos);
 }
 
-TEST_F(DurableLogTest, finds_any_inverted_bit_of_the_newest_segment) {
+TEST_F(DurableLogTest, detects_any_bit_flip_in_active_segment) {
   begin(4);
   const std::string newest = files(".log").back();
   log_.reset();
   const std::uint64_t size = disk_.size(newest).value();
   for (std::uint64_t i = 0; i < size; ++i) {
     disk_.corrupt(newest, i, static_cast<unsigned char>(1 << (i % 8)));
-    // In the last frame it could also be a write that was torn, when a sector of it is empty; it never is here.
+    // In the last frame this could pass for a torn write if a sector were empty, which never happens here.
     EXPECT_EQ(open_fails().code(), Code::kDataLoss) << "byte " << i;
     disk_.corrupt(newest, i, static_cast<unsigned char>(1 << (i % 8)));
   }
@@ -124,7 +124,7 @@ TEST_F(DurableLogTest, finds_any_inverted_bit_of_the_newest_segment) {
   expect_all();
 }
 
-TEST_F(DurableLogTest, refuses_a_closed_segment_that_is_damaged_when_it_has_to_be_scanned) {
+TEST_F(DurableLogTest, rejects_corrupt_sealed_segment_on_scan) {
   begin(50);
   log_.reset();
   const std::string damaged = files(".log")[1];
@@ -174,7 +174,7 @@ TEST_F(DurableLogTest, keeps_topics_groups_and_producers_through_many_segments) 
   }
 }
 
-TEST_F(DurableLogTest, a_topic_that_is_made_again_under_its_name_is_another) {
+TEST_F(DurableLogTest, recreated_topic_is_distinct) {
   begin(30);
   storage::Entry remove;
   remove.mutable_delete_topic()->set_name("a");
@@ -190,7 +190,7 @@ TEST_F(DurableLogTest, a_topic_that_is_made_again_under_its_name_is_another) {
   expect_all();
 }
 
-TEST_F(DurableLogTest, does_not_take_the_files_of_others_for_its_own) {
+TEST_F(DurableLogTest, ignores_unrelated_files) {
   begin(5);
   for (const std::string name : {"data/lock", "data/readme.log", "data/0000000000000001-0000000000000000-00000000.log",
                                  "data/000000000000000A-000000000000000a-00000000.log"})
@@ -199,7 +199,7 @@ TEST_F(DurableLogTest, does_not_take_the_files_of_others_for_its_own) {
   expect_all();
 }
 
-TEST_F(DurableLogTest, without_syncs_a_power_loss_costs_the_end_alone) {
+TEST_F(DurableLogTest, power_loss_without_sync_loses_only_the_tail) {
   options_.durability = Durability::kPageCache;
   for (std::uint32_t seed = 0; seed < 60; ++seed) {
     disk_.restart(seed);
@@ -208,7 +208,7 @@ TEST_F(DurableLogTest, without_syncs_a_power_loss_costs_the_end_alone) {
     begin(30);
     disk_.restart(seed);
     open();
-    if (log_->state().find_topic("a") == nullptr) continue;  // not even that is left
+    if (log_->state().find_topic("a") == nullptr) continue;  // even the topic was lost
     const auto batches = read_all(disk_, *log_, {1, 0});
 
     ASSERT_TRUE(batches) << batches.error().to_string();

@@ -13,7 +13,7 @@ constexpr char kBatchKind = 1;
 constexpr char kMessageKind = 2;
 constexpr std::size_t kLeaderEpochPosition = 12;
 
-// A head that cannot be one of ours would break what is computed from it.
+// Out-of-range header values would break the calculations based on them.
 bool plausible(const BatchHead& head) {
   return head.partition.partition >= 0 && head.base_offset >= 0 && head.last_offset_delta >= 0 &&
          head.base_offset <= std::numeric_limits<Offset>::max() - head.last_offset_delta - 1 &&

@@ -44,13 +44,13 @@ struct BatchEntry {
 std::string encode_batch_head(const BatchHead& head);
 std::string encode_entry(const storage::Entry& entry);
 
-/// The batch is a view into `bytes`. Fails with DataLoss for what is not an entry.
+/// The batch is a view into `bytes`. Fails with DataLoss for an invalid entry.
 Result<std::variant<BatchEntry, storage::Entry>> decode_entry(std::string_view bytes);
 
 /// Writes base offset and leader epoch where a RecordBatch has them; neither is covered by its checksum. Source:
 /// "Record Batch" of the Kafka documentation. Precondition: at least kRecordBatchHeadBytes bytes.
 void place_batch(std::string& batch, Offset base_offset);
-/// The base offset that a batch says it has. The same precondition.
+/// Returns the base offset stored in the batch. Same precondition.
 Offset placed_at(std::string_view batch);
 inline constexpr std::size_t kRecordBatchHeadBytes = 61;
 

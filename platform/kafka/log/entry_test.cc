@@ -19,7 +19,7 @@ BatchHead example_head() {
           .base_sequence = 17};
 }
 
-TEST(LogEntry, of_a_batch_comes_back_as_it_was) {
+TEST(LogEntry, batch_round_trips) {
   const std::string batch = batch_bytes("hello");
   const std::string bytes = encode_batch_head(example_head()) + batch;
   const auto entry = decode_entry(bytes);
@@ -31,7 +31,7 @@ TEST(LogEntry, of_a_batch_comes_back_as_it_was) {
   EXPECT_EQ(encode_batch_head(example_head()).size(), kBatchHeadBytes);
 }
 
-TEST(LogEntry, of_a_producer_without_an_id_comes_back_as_it_was) {
+TEST(LogEntry, batch_without_producer_id_round_trips) {
   BatchHead head = example_head();
   head.producer_id = kNoProducerId;
   head.producer_epoch = -1;
@@ -42,14 +42,14 @@ TEST(LogEntry, of_a_producer_without_an_id_comes_back_as_it_was) {
   EXPECT_EQ(std::get<BatchEntry>(*entry).head, head);
 }
 
-TEST(LogEntry, of_a_message_comes_back_as_it_was) {
+TEST(LogEntry, message_round_trips) {
   const storage::Entry message = create_entry("orders", 3);
   const auto entry = decode_entry(encode_entry(message));
   ASSERT_TRUE(entry);
   EXPECT_EQ(std::get<storage::Entry>(*entry).SerializeAsString(), message.SerializeAsString());
 }
 
-TEST(LogEntry, that_is_none_is_refused) {
+TEST(LogEntry, rejects_invalid_entry) {
   const std::string good = encode_batch_head(example_head()) + batch_bytes("");
   EXPECT_FALSE(decode_entry(""));
   EXPECT_FALSE(decode_entry("\x03 something newer"));
@@ -61,7 +61,7 @@ TEST(LogEntry, that_is_none_is_refused) {
   EXPECT_EQ(decode_entry(encode_batch_head(negative) + batch_bytes("")).error().code(), Code::kDataLoss);
 }
 
-TEST(LogEntry, a_batch_is_told_its_offset_in_place) {
+TEST(LogEntry, sets_batch_offset_in_place) {
   std::string batch(kRecordBatchHeadBytes, '\xee');
   place_batch(batch, 0x0102030405060708);
   EXPECT_EQ(batch.substr(0, 8), std::string("\x01\x02\x03\x04\x05\x06\x07\x08", 8));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Any bytes as an entry of the log, and as an index file: decoding stays inside them, and what is accepted is encoded
-// to the same again.
+// Decodes arbitrary bytes as a log entry and as an index file. Decoding must stay in bounds, and accepted input must
+// round-trip.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -26,7 +26,7 @@ void try_entry(std::string_view bytes) {
 }
 
 void try_index(std::string_view bytes) {
-  // The first eight bytes are the length that the segment is said to have.
+  // The first eight bytes are the claimed segment length.
   std::uint64_t segment_bytes = 0;
   if (bytes.size() < 8) return;
   for (std::size_t i = 0; i < 8; ++i) segment_bytes = segment_bytes << 8 | static_cast<unsigned char>(bytes[i]);

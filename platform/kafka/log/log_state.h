@@ -43,7 +43,7 @@ class LogState {
   LogState(const LogState&) = delete;
   LogState& operator=(const LogState&) = delete;
 
-  // ---- look-ups. What they point to is valid until the state changes.
+  // ---- lookups. Returned pointers are valid until the state changes.
 
   const TopicState* find_topic(const std::string& name) const;
   const TopicState* find_topic(TopicId id) const;
@@ -60,27 +60,27 @@ class LogState {
 
   // ---- changes
 
-  /// Whether the change may be made, with the protocol's error where not. Gives a new topic its id, and turns a log
-  /// start of -1 into the high watermark.
+  /// Validates the change and returns the protocol error if it is not allowed. Assigns a new topic's id and resolves a
+  /// log start of -1 to the high watermark.
   Result<> check(storage::Entry& entry) const;
-  /// Whether a spec describes a topic that could be made, whatever is there.
+  /// Validates a topic spec independently of the existing topics.
   Result<> check_spec(const TopicSpec& spec) const;
-  /// The entry is durable. Gives the partitions whose readers must look again. What refers to something that is not
-  /// there does nothing.
+  /// Applies a durable entry and returns the partitions whose readers must be woken. An entry whose target does not
+  /// exist is a no-op.
   std::vector<PartitionKey> apply(const storage::Entry& entry);
-  /// The batch is durable, and lies there in the newest segment. Fails with DataLoss, when entries are replayed, if it
-  /// does not follow the partition's last one.
+  /// Applies a durable batch at `location` in the newest segment. During replay, fails with DataLoss if it does not
+  /// follow the partition's last batch.
   Result<> apply(const BatchHead& head, const BatchLocation& location);
   /// For cleaning and closed segments.
   void for_each_partition(const std::function<void(const PartitionKey&, PartitionLog&)>& visit);
   void forget_idle_producers(Timestamp since) { producers_.forget_idle_since(since); }
 
-  // ---- the beginning of a segment
+  // ---- segment checkpoints
 
   storage::Checkpoint checkpoint() const;
-  /// Precondition: the state is as it was made.
+  /// Precondition: the state is newly constructed.
   void restore(const storage::Checkpoint& checkpoint);
-  /// For a store that begins: producer ids begin here.
+  /// Sets the first producer id of a new store.
   void begin_producer_ids(ProducerId first) { next_producer_id_ = first; }
 
  private:

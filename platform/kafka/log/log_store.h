@@ -42,12 +42,12 @@ namespace storage {
 class Entry;
 }
 
-/// Appends that are on their way, in the order of the calls of LogStore::begin_append. Move-only; dropping it leaves
-/// them on their way.
+/// In-flight appends, ordered by their LogStore::begin_append calls. Move-only; destroying this object does not cancel
+/// them.
 class PendingAppends {
  public:
-  /// Waits until all are durable or refused; one result for each request, in order. Errors as for LogStore::append.
-  /// Once. Cancelled, the batches may or may not become durable.
+  /// Waits until all are durable or rejected; returns one result per request, in order. Errors as for LogStore::append.
+  /// Call only once. If cancelled, the batches may or may not become durable.
   Task<std::vector<Result<Appended>>> wait();
 
  private:
@@ -56,11 +56,11 @@ class PendingAppends {
   std::vector<std::shared_ptr<Commit>> commits_;
 };
 
-/// A change that is on its way. Move-only; dropping it leaves it on its way.
+/// An in-flight change. Move-only; destroying this object does not cancel it.
 class PendingChange {
  public:
-  /// Waits until it is durable or refused. Errors: those of the call that began it. Once. Cancelled, it may or may not
-  /// become durable.
+  /// Waits until the change is durable or rejected. Errors: those of the originating call. Call only once. If
+  /// cancelled, the change may or may not become durable.
   Task<> wait();
 
  private:
@@ -71,21 +71,21 @@ class PendingChange {
 
 class LogStore {
  public:
-  /// Tells whether a consumer group has members; the offsets of one that has are kept. Called from run() on its worker.
+  /// Returns whether a consumer group has members, in which case its offsets are kept. Called on run()'s worker.
   using GroupIsActive = std::function<bool(const std::string& group)>;
 
-  /// Opens what is in the directory, or begins an empty store and makes the directory. A write that was cut off by a
-  /// crash is dropped; only the newest segment is scanned. The disk outlives the store; one process at a time may use
-  /// the directory (disk::DirectoryLock). Errors: DataLoss, saying what to do, for damage anywhere else, and those of
-  /// the disk.
+  /// Opens the store in the directory, or creates the directory and an empty store. Discards a torn write; only
+  /// the newest segment is scanned. The disk must outlive the store, and only one process may use the directory
+  /// at a time (disk::DirectoryLock). Errors: DataLoss, with recovery advice, for any other corruption; disk
+  /// errors.
   static Task<std::unique_ptr<LogStore>> open(disk::Disk& disk, std::string directory, LogOptions options);
-  /// Precondition: run() has ended, and nobody waits for a call of this object.
+  /// Precondition: run() has returned and no calls are pending.
   ~LogStore();
   LogStore(const LogStore&) = delete;
   LogStore& operator=(const LogStore&) = delete;
 
-  /// Commits, applies retention, expires offsets and gives disk space back, until cancelled; what is queued then fails.
-  /// Nothing is written without it. Once. The store outlives the task.
+  /// Commits, applies retention, expires offsets and reclaims disk space until cancelled, then fails queued changes.
+  /// Required for any write. Call only once. The store must outlive the task.
   Task<> run(GroupIsActive group_is_active = nullptr);
 
   // ---- topics
@@ -93,13 +93,13 @@ class LogStore {
   /// Errors: kInvalidTopicException, kInvalidPartitions, kInvalidConfig, kTopicAlreadyExists, kPolicyViolation
   /// (LogLimits).
   Task<Topic> create_topic(TopicSpec spec);
-  /// What create_topic would fail with now, without creating anything.
+  /// Dry run of create_topic.
   Result<> check_topic(const TopicSpec& spec) const;
-  /// The topic, its records and the offsets committed for it go. Errors: kUnknownTopicOrPartition.
+  /// Deletes the topic, its records and its committed offsets. Errors: kUnknownTopicOrPartition.
   Task<> delete_topic(std::string name);
-  /// Errors: kUnknownTopicOrPartition; kInvalidPartitions unless there are more than now; kPolicyViolation.
+  /// Errors: kUnknownTopicOrPartition; kInvalidPartitions unless the count increases; kPolicyViolation.
   Task<Topic> set_partitions(std::string name, std::int32_t partitions);
-  /// Replaces everything that was set for the topic. Errors: kUnknownTopicOrPartition, kInvalidConfig.
+  /// Replaces all of the topic's config overrides. Errors: kUnknownTopicOrPartition, kInvalidConfig.
   Task<Topic> set_configs(std::string name, TopicConfigs configs);
   std::optional<Topic> topic(const std::string& name) const;
   /// By name.
@@ -112,52 +112,52 @@ class LogStore {
   /// kDuplicateSequenceNumber for one so old that its offset is forgotten; kRequestTimedOut when too much is queued;
   /// kKafkaStorageError. A batch among the producer's last five in the partition is a success: Appended::duplicate.
   Task<Appended> append(TopicPartition partition, Batch batch);
-  /// The same in two steps for many: they are in the log's queue, in this order, when the call returns; so requests of
-  /// one connection keep their order without waiting for each other. Requests that fail do not stop the others.
+  /// Two-step, multi-batch append. The requests are enqueued in order before this returns, so a connection can pipeline
+  /// without reordering. A failed request does not affect the others.
   PendingAppends begin_append(std::vector<AppendRequest> requests);
 
-  /// Whole batches from the one that holds the offset on, up to max_bytes together; none when the offset is the high
-  /// watermark. Reads from the page cache where it can, else in the pool for blocking work; never holds up appends.
-  /// Errors: kUnknownTopicOrPartition, kOffsetOutOfRange, DataLoss for a damaged segment.
+  /// Reads whole batches up to max_bytes, starting with the one containing the offset; none at the high watermark. Uses
+  /// the page cache if possible, otherwise the blocking pool; never blocks appends. Errors: kUnknownTopicOrPartition,
+  /// kOffsetOutOfRange, DataLoss for a corrupt segment.
   Task<Slice> read(ReadRequest request) const;
   /// nullopt when there is no such partition.
   std::optional<PartitionState> state(const TopicPartition& partition) const;
-  /// Bytes of batches from the offset on, counted up to `limit` and perhaps a little too high: whether a fetch has its
-  /// minimum, without reading. Zero when the offset is out of range or the partition unknown (look at state()).
+  /// Bytes available from `offset`, counted up to `limit`; may overestimate slightly. Checks a fetch's minimum without
+  /// reading. Zero if the offset is out of range or the partition unknown (see state()).
   std::uint64_t available(const TopicPartition& partition, Offset offset, std::uint64_t limit) const;
-  /// Wakes when one of the partitions gets records, loses some, or goes. Make it, look at what is there, then wait:
-  /// then nothing is missed. Unknown partitions are left out. The store outlives the watch.
+  /// Wakes when a partition gains or loses records or is deleted. To avoid lost wake-ups, create the watch, check the
+  /// state, then wait. Ignores unknown partitions. The store must outlive the watch.
   AppendWatch watch(std::span<const TopicPartition> partitions) const;
 
-  /// The first batch with a record at or after the time and one at or after the offset: its base offset, or the log
-  /// start when that lies in it, and its newest timestamp, for the caller to look inside; nullopt when there is none.
+  /// Finds the first batch with a record at or after `time` and one at or after `from`. Returns its base offset (or the
+  /// log start, if inside the batch) and max timestamp so that the caller can scan it, or nullopt if there is none.
   /// Errors: as for read.
   Task<std::optional<OffsetAndTimestamp>> find_by_time(TopicPartition partition, Timestamp time, Offset from = 0) const;
   /// The batch with the newest timestamp; nullopt when there are no records. Errors: kUnknownTopicOrPartition.
   Task<std::optional<OffsetAndTimestamp>> find_newest(TopicPartition partition) const;
 
-  /// Records before the offset (-1: all) can no longer be read. Gives the new log start, which never goes back. Errors:
-  /// kUnknownTopicOrPartition, kOffsetOutOfRange when the offset is after the high watermark.
+  /// Deletes records before the offset (-1: all). Returns the new log start, which never decreases. Errors:
+  /// kUnknownTopicOrPartition, kOffsetOutOfRange if the offset is past the high watermark.
   Task<Offset> delete_records(TopicPartition partition, Offset offset);
 
-  /// A producer id that nobody was given before. Errors: kKafkaStorageError, kRequestTimedOut.
+  /// Returns a unique producer id. Errors: kKafkaStorageError, kRequestTimedOut.
   Task<ProducerId> allocate_producer_id();
 
   // ---- committed offsets
 
   /// All or nothing. Errors: kUnknownTopicOrPartition, kPolicyViolation (LogLimits), kKafkaStorageError.
   Task<> commit_offsets(std::string group, std::vector<OffsetCommit> offsets);
-  /// The same in two steps: it is in the log's queue when the call returns, before all that is begun later.
+  /// Two-step variant: the commit is enqueued before this returns, ahead of any later change.
   PendingChange begin_commit_offsets(const std::string& group, const std::vector<OffsetCommit>& offsets);
   std::optional<CommittedOffset> committed(const std::string& group, const TopicPartition& partition) const;
-  /// All of the group, by partition.
+  /// All of the group's offsets, by partition.
   std::map<TopicPartition, CommittedOffset> committed(const std::string& group) const;
   /// The groups that have committed offsets, by name.
   std::vector<std::string> groups() const;
-  /// Forgets the group's offsets. Errors: kGroupIdNotFound.
+  /// Deletes the group's offsets. Errors: kGroupIdNotFound.
   Task<> delete_group(std::string group);
   PendingChange begin_delete_group(std::string group);
-  /// Forgets these; partitions without a committed offset are left out. Errors: kGroupIdNotFound.
+  /// Deletes these offsets, ignoring partitions that have none. Errors: kGroupIdNotFound.
   Task<> delete_offsets(std::string group, std::vector<TopicPartition> partitions);
 
   // ---- reports
@@ -179,8 +179,8 @@ class LogStore {
   };
   Counts counts() const;
 
-  /// One round of what run() does every maintenance_interval: retention, expiry, disk space. For tests and tools; run()
-  /// is running.
+  /// Runs one round of the work run() does every maintenance_interval: retention, expiry and space reclamation. For
+  /// tests and tools; run() must be running.
   Task<> maintain();
 
  private:
@@ -212,11 +212,11 @@ class LogStore {
   mutable AppendWatches watches_;
   GroupIsActive group_is_active_;
   Mutex producer_ids_lock_;
-  ProducerId next_producer_id_ = 0;  // under producer_ids_lock_, as the next
+  ProducerId next_producer_id_ = 0;  // this and the next member are guarded by producer_ids_lock_
   ProducerId producer_ids_end_ = 0;
   Mutex maintenance_lock_;
 
-  mutable std::mutex mutex_;  // of the following, never held over a suspension
+  mutable std::mutex mutex_;  // guards the members below; never held across a suspension
   const std::unique_ptr<DurableLog> log_;
   std::uint64_t commits_ = 0;
   std::uint64_t entries_ = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Many producers, consumers and cleaning at once on several workers, on a real disk.
+// Concurrent producers, consumers and cleaning on several workers, on a real disk.
 #include <gtest/gtest.h>
 
 #include "platform/kafka/testing/log_fixture.h"
@@ -23,7 +23,7 @@ struct World {
 Task<> produce(World& world, std::int32_t partition, ProducerId id) {
   for (int i = 0; i < kBatchesEach; ++i) {
     Batch batch = producer_batch(id, i, 1);
-    batch.max_timestamp = at(-1);  // now, so that retention does not take it
+    batch.max_timestamp = at(-1);  // use the append time, so that retention keeps the batch
     batch.bytes = batch_bytes(fmt::format("{:02} {:04}", id, i) + std::string(500, '.'));
     const Appended first = co_await world.store.append({"a", partition}, batch);
     EXPECT_FALSE(first.duplicate);
@@ -54,7 +54,7 @@ Task<> consume(World& world, std::int32_t partition) {
   EXPECT_EQ(next.size(), static_cast<std::size_t>(kProducersEach));
 }
 
-// A topic that is emptied all the time, so that segments are rewritten under the readers of the other.
+// Repeatedly empties one topic, so that segments are rewritten while the other topic is being read.
 Task<> churn(World& world) {
   while (world.producing > 0) {
     co_await world.store.append({"churn", 0}, make_batch(1, std::string(3000, 'c')));

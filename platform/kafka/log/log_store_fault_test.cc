@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Full disks, disks that fail, stores that stop.
+// Full disks, disk failures and shutdown.
 #include <gtest/gtest.h>
 
 #include "platform/kafka/log/durable_log.h"
@@ -15,7 +15,7 @@ const LogOptions kTinySegments{.segment_bytes = 1000, .reserve_bytes = 4096};
 
 Batch numbered(int number) { return make_batch(1, fmt::format("{:04}", number)); }
 
-TEST(LogStoreFaults, a_full_disk_refuses_appends_and_loses_nothing_that_was_acknowledged) {
+TEST(LogStoreFaults, full_disk_rejects_appends_and_keeps_acknowledged_data) {
   disk::MemoryDisk disk;
   std::vector<std::string> acknowledged;
   ASSERT_TRUE(run_store(disk, kTinySegments, [&](LogStore& store) -> Task<> {
@@ -63,7 +63,7 @@ TEST(LogStoreFaults, records_can_be_deleted_on_a_full_disk_and_make_room) {
   }));
 }
 
-TEST(LogStoreFaults, after_a_failed_sync_changes_fail_for_good_and_reads_go_on) {
+TEST(LogStoreFaults, failed_sync_makes_store_permanently_read_only) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [&](LogStore& store) -> Task<> {
     co_await store.create_topic({"a", 1, {}});
@@ -85,7 +85,7 @@ TEST(LogStoreFaults, after_a_failed_sync_changes_fail_for_good_and_reads_go_on) 
   }));
 }
 
-TEST(LogStoreFaults, a_sync_that_fails_while_a_segment_is_begun_is_no_less_final) {
+TEST(LogStoreFaults, failed_sync_during_segment_roll_is_also_permanent) {
   for (int good = 0; good < 6; ++good) {
     disk::MemoryDisk disk;
     std::vector<std::string> acknowledged;
@@ -93,7 +93,7 @@ TEST(LogStoreFaults, a_sync_that_fails_while_a_segment_is_begun_is_no_less_final
       co_await store.create_topic({"a", 1, {}});
       int number = 0;
       const std::size_t segments = store.counts().segments;
-      // Up to the append before the one that begins a segment would be too fine: any sync near it will do.
+      // No need to stop exactly before the append that rolls the segment: any nearby sync will do.
       while (store.counts().segments == segments && number < 6 + good) {
         co_await store.append({"a", 0}, numbered(number));
         acknowledged.push_back(fmt::format("{:04}", number++));
@@ -111,7 +111,7 @@ TEST(LogStoreFaults, a_sync_that_fails_while_a_segment_is_begun_is_no_less_final
   }
 }
 
-TEST(LogStoreFaults, a_damaged_batch_is_not_given_to_anybody) {
+TEST(LogStoreFaults, never_returns_corrupt_batch) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [&](LogStore& store) -> Task<> {
     co_await store.create_topic({"a", 1, {}});
@@ -126,7 +126,7 @@ TEST(LogStoreFaults, a_damaged_batch_is_not_given_to_anybody) {
   }));
 }
 
-TEST(LogStoreFaults, what_waits_when_the_store_stops_is_answered) {
+TEST(LogStoreFaults, shutdown_completes_pending_requests) {
   disk::MemoryDisk disk;
   Runtime runtime({.workers = 1});
   ASSERT_TRUE(runtime.run([&]() -> Task<> {

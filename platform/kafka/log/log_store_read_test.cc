@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reading, waiting, looking up by time, and what retention takes away.
+// Reads, waits, timestamp lookups and retention.
 #include <gtest/gtest.h>
 
 #include "platform/kafka/testing/log_fixture.h"
@@ -23,7 +23,7 @@ Task<> fill(LogStore& store, int count = 60) {
 
 std::string name_of(int i) { return fmt::format("{:04}", i); }
 
-TEST(LogStoreRead, gives_whole_batches_from_the_one_with_the_offset_on) {
+TEST(LogStoreRead, returns_whole_batches_from_offset) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, kSmallSegments, [](LogStore& store) -> Task<> {
     co_await fill(store);
@@ -41,7 +41,7 @@ TEST(LogStoreRead, gives_whole_batches_from_the_one_with_the_offset_on) {
   }));
 }
 
-TEST(LogStoreRead, gives_as_much_as_fits_and_one_batch_in_any_case) {
+TEST(LogStoreRead, respects_max_bytes_but_returns_at_least_one_batch) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, kSmallSegments, [](LogStore& store) -> Task<> {
     co_await fill(store);
@@ -57,7 +57,7 @@ TEST(LogStoreRead, gives_as_much_as_fits_and_one_batch_in_any_case) {
   }));
 }
 
-TEST(LogStoreRead, of_the_end_is_empty_and_beyond_is_refused) {
+TEST(LogStoreRead, returns_empty_at_end_and_fails_past_end) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [](LogStore& store) -> Task<> {
     co_await fill(store, 3);
@@ -73,7 +73,7 @@ TEST(LogStoreRead, of_the_end_is_empty_and_beyond_is_refused) {
   }));
 }
 
-TEST(LogStoreRead, tells_how_much_there_is_without_reading) {
+TEST(LogStoreRead, reports_available_bytes_without_reading) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [](LogStore& store) -> Task<> {
     co_await fill(store, 3);
@@ -84,7 +84,7 @@ TEST(LogStoreRead, tells_how_much_there_is_without_reading) {
   }));
 }
 
-TEST(LogStoreRead, is_woken_by_what_happens_to_its_partitions) {
+TEST(LogStoreRead, watch_wakes_on_partition_changes) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [](LogStore& store) -> Task<> {
     co_await fill(store, 1);
@@ -124,7 +124,7 @@ TEST(LogStoreRead, finds_batches_by_time) {
   }));
 }
 
-TEST(LogStoreRead, takes_the_time_of_appending_for_records_without_one) {
+TEST(LogStoreRead, uses_append_time_when_timestamp_is_missing) {
   disk::MemoryDisk disk;
   LogOptions options;
   options.clock = [] { return at(5000); };
@@ -135,7 +135,7 @@ TEST(LogStoreRead, takes_the_time_of_appending_for_records_without_one) {
   }));
 }
 
-TEST(LogStoreRead, does_not_show_what_was_deleted) {
+TEST(LogStoreRead, hides_deleted_records) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, kSmallSegments, [](LogStore& store) -> Task<> {
     co_await fill(store);
@@ -153,7 +153,7 @@ TEST(LogStoreRead, does_not_show_what_was_deleted) {
   }));
 }
 
-TEST(LogStoreRead, goes_on_over_cleaning) {
+TEST(LogStoreRead, continues_across_cleaning) {
   disk::MemoryDisk disk;
   std::atomic<std::int64_t> clock = 1000;
   LogOptions options = kSmallSegments;

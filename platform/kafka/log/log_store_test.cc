@@ -15,7 +15,7 @@ void expect_error(const auto& result, ErrorCode error) {
   EXPECT_TRUE(is_kafka_error(result.error(), error)) << result.error().to_string();
 }
 
-TEST(LogStore, makes_changes_and_removes_topics) {
+TEST(LogStore, creates_alters_and_deletes_topics) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [](LogStore& store) -> Task<> {
     const Topic made = co_await store.create_topic({"orders", 3, {{"retention.ms", "1000"}}});
@@ -35,7 +35,7 @@ TEST(LogStore, makes_changes_and_removes_topics) {
   }));
 }
 
-TEST(LogStore, refuses_topics_that_cannot_be) {
+TEST(LogStore, rejects_invalid_topics) {
   disk::MemoryDisk disk;
   const LogOptions options{.limits = {.max_topics = 2, .max_partitions = 10}};
   ASSERT_TRUE(run_store(disk, options, [](LogStore& store) -> Task<> {
@@ -74,7 +74,7 @@ TEST(LogStore, appends_give_consecutive_offsets_in_each_partition) {
   }));
 }
 
-TEST(LogStore, refuses_batches_that_are_too_large_or_none) {
+TEST(LogStore, rejects_oversized_or_invalid_batches) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [](LogStore& store) -> Task<> {
     co_await store.create_topic({"a", 1, {{"max.message.bytes", "100"}}});
@@ -88,7 +88,7 @@ TEST(LogStore, refuses_batches_that_are_too_large_or_none) {
   }));
 }
 
-TEST(LogStore, appends_of_one_connection_keep_their_order_without_waiting_for_each_other) {
+TEST(LogStore, pipelined_appends_keep_their_order) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [&](LogStore& store) -> Task<> {
     co_await store.create_topic({"a", 1, {}});
@@ -109,7 +109,7 @@ TEST(LogStore, appends_of_one_connection_keep_their_order_without_waiting_for_ea
   }));
 }
 
-TEST(LogStore, answers_a_batch_that_was_sent_again_with_its_first_offset) {
+TEST(LogStore, returns_original_offset_for_duplicate_batch) {
   disk::MemoryDisk disk;
   const auto send = [](LogStore& store, std::int32_t sequence) {
     return store.append({"a", 0}, producer_batch(5, sequence, 2));
@@ -132,7 +132,7 @@ TEST(LogStore, answers_a_batch_that_was_sent_again_with_its_first_offset) {
   }));
 }
 
-TEST(LogStore, answers_a_batch_that_is_sent_twice_at_once_twice_with_one_offset) {
+TEST(LogStore, returns_same_offset_for_concurrent_duplicates) {
   disk::MemoryDisk disk;
   ASSERT_TRUE(run_store(disk, {}, [](LogStore& store) -> Task<> {
     co_await store.create_topic({"a", 1, {}});
@@ -158,18 +158,18 @@ TEST(LogStore, a_producer_that_was_never_seen_begins_with_sequence_zero) {
     const ProducerId ours = co_await store.allocate_producer_id();
     expect_error(co_await store.append({"a", 0}, producer_batch(ours, 1, 1)).result(),
                  ErrorCode::kOutOfOrderSequenceNumber);
-    // One that this store never gave an id to, from a store that was here before.
+    // A producer whose id was issued by a previous store.
     const Appended foreign = co_await store.append({"a", 0}, producer_batch(ours + 1'000'000, 70, 1));
     EXPECT_EQ(foreign.base_offset, 0);
     co_await store.append({"a", 0}, producer_batch(ours, 0, 1));
-    // It was seen in the topic that is gone, and does not know that this is another.
+    // The producer wrote to the deleted topic and does not know that it was recreated.
     co_await store.delete_topic("a");
     co_await store.create_topic({"a", 1, {}});
     co_await store.append({"a", 0}, producer_batch(ours, 1, 1));
   }));
 }
 
-TEST(LogStore, holds_so_many_producers_and_gives_up_idle_ones_alone) {
+TEST(LogStore, limits_producers_and_evicts_only_idle_ones) {
   disk::MemoryDisk disk;
   std::atomic<std::int64_t> clock = 1'000'000;
   LogOptions options{.limits = {.max_producers = 3, .min_producer_idle = std::chrono::milliseconds(1000)}};
@@ -186,7 +186,7 @@ TEST(LogStore, holds_so_many_producers_and_gives_up_idle_ones_alone) {
   }));
 }
 
-TEST(LogStore, never_gives_a_producer_id_twice) {
+TEST(LogStore, never_reuses_producer_ids) {
   disk::MemoryDisk disk;
   std::set<ProducerId> given;
   for (int life = 0; life < 3; ++life) {
@@ -228,7 +228,7 @@ TEST(LogStore, keeps_committed_offsets_of_groups) {
   }));
 }
 
-TEST(LogStore, keeps_so_many_offsets_and_lets_those_that_are_there_go_on) {
+TEST(LogStore, limits_offset_count_but_allows_updates) {
   disk::MemoryDisk disk;
   const LogOptions options{.limits = {.max_groups = 1, .max_offsets = 2}};
   ASSERT_TRUE(run_store(disk, options, [](LogStore& store) -> Task<> {
@@ -247,7 +247,7 @@ TEST(LogStore, keeps_so_many_offsets_and_lets_those_that_are_there_go_on) {
   }));
 }
 
-TEST(LogStore, forgets_the_offsets_of_groups_without_members_after_a_time) {
+TEST(LogStore, expires_offsets_of_empty_groups) {
   disk::MemoryDisk disk;
   std::atomic<std::int64_t> clock = 1'000'000;
   LogOptions options{.offsets_retention = std::chrono::milliseconds(8000)};

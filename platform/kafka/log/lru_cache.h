@@ -30,7 +30,7 @@ class LruCache {
     order_.splice(order_.end(), order_, it->second);
     return it->second->value;
   }
-  /// Replaces what is there. A value that is heavier than the whole cache is not kept.
+  /// Replaces any existing value. A value whose weight exceeds the capacity is not cached.
   void put(const Key& key, Value value, std::size_t weight) {
     std::lock_guard lock(mutex_);
     if (const auto old = entries_.find(key); old != entries_.end()) erase(old);
@@ -54,7 +54,7 @@ class LruCache {
     Value value;
     std::size_t weight;
   };
-  using Order = std::list<Entry>;  // the longest unused first
+  using Order = std::list<Entry>;  // least recently used first
   using Entries = std::map<Key, typename Order::iterator>;
 
   void erase(typename Entries::iterator it) {

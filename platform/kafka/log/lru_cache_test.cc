@@ -8,7 +8,7 @@
 namespace skerry::platform::kafka::log {
 namespace {
 
-TEST(LruCache, drops_what_was_not_asked_for_the_longest) {
+TEST(LruCache, evicts_least_recently_used) {
   LruCache<std::string, int> cache(3);
   cache.put("a", 1, 1);
   cache.put("b", 2, 1);

@@ -23,9 +23,9 @@ class OffsetTable {
   };
 
   void commit(const std::string& group, const TopicPartition& partition, CommittedOffset offset);
-  /// The group had members at the time. Does nothing for a group without offsets.
+  /// Records that the group had members at `time`. No-op for a group without offsets.
   void touch(const std::string& group, Timestamp time);
-  /// A group whose last offset goes, goes too.
+  /// Removing a group's last offset also removes the group.
   void remove(const std::string& group, const TopicPartition& partition);
   void remove_group(const std::string& group);
   void remove_topic(const std::string& topic);
@@ -33,7 +33,7 @@ class OffsetTable {
   /// Null when it has no offsets. Valid until the table changes.
   const Group* find(const std::string& group) const;
   const std::map<std::string, Group>& groups() const { return groups_; }
-  /// Groups that were not active since.
+  /// Returns the groups inactive since `time`.
   std::vector<std::string> idle_since(Timestamp time) const;
 
   /// Offsets of all groups, and their bytes with names and metadata.

@@ -23,7 +23,7 @@ TEST(OffsetTable, keeps_the_last_offset_of_each_partition) {
   EXPECT_EQ(table.find("h"), nullptr);
 }
 
-TEST(OffsetTable, counts_what_it_holds_down_to_nothing) {
+TEST(OffsetTable, tracks_size_down_to_zero) {
   OffsetTable table;
   for (int i = 0; i < 10; ++i)
     table.commit("g" + std::to_string(i % 3), {"a", i}, offset_at(i, 0, std::string(static_cast<std::size_t>(i), 'x')));
@@ -43,7 +43,7 @@ TEST(OffsetTable, counts_what_it_holds_down_to_nothing) {
   EXPECT_EQ(table.bytes(), 0u);
 }
 
-TEST(OffsetTable, knows_which_groups_were_quiet) {
+TEST(OffsetTable, reports_idle_groups) {
   OffsetTable table;
   table.commit("early", {"a", 0}, offset_at(1, 100));
   table.commit("late", {"a", 0}, offset_at(1, 200));

@@ -79,7 +79,7 @@ void PartitionLog::set_log_start(Offset offset) {
 Offset PartitionLog::retention_start(const EffectiveConfig& config, Timestamp now) const {
   Offset start = log_start_;
   std::uint64_t left = bytes_;
-  // False when this piece, the oldest that is left, stays.
+  // Returns false if the oldest remaining run or batch must be retained.
   const auto goes = [&](Timestamp newest, std::uint64_t bytes) {
     const bool too_old = config.retention.count() >= 0 && now - newest > config.retention;
     const bool too_much =

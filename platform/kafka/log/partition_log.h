@@ -27,10 +27,10 @@ namespace skerry::platform::kafka::log {
 
 /// A closed segment. Its files never change; one that is rewritten becomes another segment with other files.
 struct SealedSegment {
-  /// The numbers of the segments that it stands for: more than one after several were merged.
+  /// The range of segment numbers covered; more than one after a merge.
   std::uint64_t first = 0;
   std::uint64_t last = 0;
-  /// How often what it holds was rewritten.
+  /// Number of times the contents have been rewritten.
   std::uint32_t generation = 0;
   std::uint64_t bytes = 0;
   std::string log_path;
@@ -49,29 +49,29 @@ class PartitionLog {
 
   Offset log_start() const { return log_start_; }
   Offset next_offset() const { return next_offset_; }
-  /// Of all runs and batches that hold records from the log start on.
+  /// Total size of the runs and batches with records at or after the log start.
   std::uint64_t bytes() const { return bytes_; }
 
   /// The next batch, in the newest segment. Precondition: it begins at next_offset().
   void append(const BatchLocation& batch);
-  /// The newest segment was closed; the recent batches are this run of it.
+  /// Replaces the recent batches with `run` after the newest segment is sealed.
   void seal(Run run);
-  /// For recovery: a run of the next closed segment. Dead ones are left out. Records may be missing before it, as long
-  /// as what is yet to come moves the log start beyond them.
+  /// Recovery: adds a run from the next sealed segment, skipping dead runs. A gap before it is allowed if a later entry
+  /// moves the log start past the gap.
   void attach(Run run);
-  /// For recovery, when all is there: fails with DataLoss when records from the log start on are missing.
+  /// Final recovery check: fails with DataLoss if records at or after the log start are missing.
   Result<> check_complete() const;
-  /// The segments became another one; `run` is what is left of this partition there.
+  /// Replaces rewritten segments; `run` is this partition's remaining data in the new segment.
   void replace(std::span<const SegmentPointer> old_segments, std::optional<Run> run);
 
-  /// Never goes back, never beyond next_offset().
+  /// The log start never decreases and never exceeds next_offset().
   void set_log_start(Offset offset);
-  /// Where the log would start after what is too old and too much was taken away. Closed segments count run by run.
+  /// Returns the log start after time and size retention. Sealed segments are evaluated run by run.
   Offset retention_start(const EffectiveConfig& config, Timestamp now) const;
 
-  /// The run with the offset; null when there is none, then see recent_from.
+  /// Returns the run containing the offset, or null (then use recent_from).
   const Run* run_with(Offset offset) const;
-  /// The recent batches from the one with the offset on. Valid until the log changes.
+  /// The recent batches, starting with the one containing the offset. Valid until the log changes.
   std::span<const BatchLocation> recent_from(Offset offset) const;
   const std::deque<Run>& runs() const { return runs_; }
   std::span<const BatchLocation> recent() const { return recent_; }

@@ -34,7 +34,7 @@ struct Example {
   }
 };
 
-TEST(PartitionLog, finds_what_holds_an_offset) {
+TEST(PartitionLog, finds_run_or_batch_by_offset) {
   Example example;
   EXPECT_EQ(example.log.run_with(0)->segment, example.first);
   EXPECT_EQ(example.log.run_with(9)->segment, example.first);
@@ -58,7 +58,7 @@ TEST(PartitionLog, turns_its_recent_batches_into_a_run_when_their_segment_is_clo
   EXPECT_TRUE(example.log.check_complete());
 }
 
-TEST(PartitionLog, drops_what_is_wholly_before_its_start_and_never_goes_back) {
+TEST(PartitionLog, drops_data_before_log_start_and_never_rewinds) {
   Example example;
   example.log.set_log_start(12);
   EXPECT_EQ(example.log.runs().size(), 1u);
@@ -73,7 +73,7 @@ TEST(PartitionLog, drops_what_is_wholly_before_its_start_and_never_goes_back) {
   EXPECT_TRUE(example.log.check_complete());
 }
 
-TEST(PartitionLog, notices_records_that_are_missing) {
+TEST(PartitionLog, detects_missing_records) {
   PartitionLog gap(0, 20);
   gap.attach(run_in(segment(1), 0, 8));
   gap.attach(run_in(segment(2), 10, 19));
@@ -93,7 +93,7 @@ TEST(PartitionLog, notices_records_that_are_missing) {
   EXPECT_TRUE(PartitionLog(7, 7).check_complete());
 }
 
-TEST(PartitionLog, follows_segments_that_became_one) {
+TEST(PartitionLog, tracks_merged_segments) {
   Example example;
   const SegmentPointer merged = segment(9);
   const std::vector<SegmentPointer> old = {example.first, example.second};
@@ -105,7 +105,7 @@ TEST(PartitionLog, follows_segments_that_became_one) {
   EXPECT_EQ(example.log.bytes(), 200u);
 }
 
-TEST(PartitionLog, gives_up_what_is_too_old) {
+TEST(PartitionLog, applies_time_retention) {
   Example example;
   const EffectiveConfig config{.retention = std::chrono::milliseconds(1000), .retention_bytes = -1};
   EXPECT_EQ(example.log.retention_start(config, at(1100)), 0);
@@ -115,7 +115,7 @@ TEST(PartitionLog, gives_up_what_is_too_old) {
   EXPECT_EQ(example.log.retention_start({.retention = std::chrono::milliseconds(-1)}, at(9999)), 0);
 }
 
-TEST(PartitionLog, gives_up_what_is_too_much_but_keeps_at_least_the_size) {
+TEST(PartitionLog, size_retention_keeps_at_least_the_limit) {
   Example example;
   const auto start_for = [&](std::int64_t bytes) {
     return example.log.retention_start({.retention = std::chrono::milliseconds(-1), .retention_bytes = bytes}, at(0));
@@ -128,7 +128,7 @@ TEST(PartitionLog, gives_up_what_is_too_much_but_keeps_at_least_the_size) {
   EXPECT_EQ(start_for(0), 30);
 }
 
-TEST(PartitionLog, counts_what_can_be_read_up_to_a_limit) {
+TEST(PartitionLog, counts_readable_bytes_up_to_limit) {
   Example example;
   EXPECT_EQ(example.log.bytes_from(0, 1'000'000), 2200u);
   EXPECT_EQ(example.log.bytes_from(25, 1'000'000), 100u);

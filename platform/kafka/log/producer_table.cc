@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::int64_t kSequences = std::int64_t{1} << 31;
 
-// How far `from` is before `to` on the circle of sequence numbers.
+// Distance from `from` to `to`, allowing for sequence wraparound.
 std::int64_t distance(std::int32_t from, std::int32_t to) {
   return (static_cast<std::int64_t>(to) - from + kSequences) % kSequences;
 }
@@ -50,7 +50,7 @@ SequenceCheck check_sequence(const ProducerState& state, const Batch& batch) {
       return {.kind = Kind::kDuplicate, .base_offset = known.base_offset};
   const std::int32_t expected = sequence_after(state.batches.back().last_sequence, 1);
   if (batch.base_sequence == expected) return {};
-  // Wholly among the records between the first one and the oldest that is remembered, all of which were appended.
+  // The batch lies entirely between the first record and the oldest tracked one, so it was already appended.
   const std::int64_t behind = distance(batch.base_sequence, state.batches.front().first_sequence);
   if (behind > batch.last_offset_delta && behind <= state.forgotten_records) return {.kind = Kind::kForgottenDuplicate};
   return {.kind = Kind::kOutOfOrder, .expected_sequence = expected};

@@ -37,10 +37,10 @@ struct ProducerKeyHash {
   }
 };
 
-/// Sequence numbers of records, which go on with 0 after 2^31-1.
+/// Advances a sequence number, wrapping to 0 after 2^31-1.
 std::int32_t sequence_after(std::int32_t sequence, std::int32_t records);
 
-/// What is remembered of one producer in one partition.
+/// The state of one producer in one partition.
 struct ProducerState {
   struct Remembered {
     std::int32_t first_sequence = 0;
@@ -61,11 +61,11 @@ struct ProducerState {
 struct SequenceCheck {
   enum class Kind { kNew, kDuplicate, kForgottenDuplicate, kOutOfOrder, kOldEpoch };
   Kind kind = Kind::kNew;
-  Offset base_offset = 0;              // of the one that it is a duplicate of
+  Offset base_offset = 0;              // for a duplicate, the original batch's offset
   std::int32_t expected_sequence = 0;  // when out of order
 };
 
-/// How a batch stands to what is remembered. Precondition: it has an epoch and a sequence.
+/// Checks a batch against the producer state. Precondition: the batch has an epoch and a sequence.
 SequenceCheck check_sequence(const ProducerState& state, const Batch& batch);
 
 class ProducerTable {
@@ -74,13 +74,13 @@ class ProducerTable {
   ProducerTable(const ProducerTable&) = delete;
   ProducerTable& operator=(const ProducerTable&) = delete;
 
-  /// Null when nothing is remembered. Valid until the table changes.
+  /// Null if the producer is unknown. Valid until the table changes.
   const ProducerState* find(const ProducerKey& key) const;
-  /// Remembers the batch; when the table is full, who is idle for longest goes.
+  /// Records the batch. If the table is full, evicts the least recently active producer.
   void record(const ProducerKey& key, const BatchHead& head);
-  /// When the producer that would go next was last heard of; nullopt while there is room.
+  /// Last activity time of the next eviction candidate; nullopt unless the table is full.
   std::optional<Timestamp> next_to_go() const;
-  /// Forgets who was not heard of since. Gives how many.
+  /// Evicts producers idle since `time` and returns their count.
   std::size_t forget_idle_since(Timestamp time);
   void forget_topic(TopicId topic);
   std::size_t size() const { return producers_.size(); }
@@ -92,7 +92,7 @@ class ProducerTable {
   void for_each(F visit) const {
     for (const Entry& entry : order_) visit(entry.key, entry.state);
   }
-  /// Adds one as the last heard of. Precondition: it is not there.
+  /// Adds a producer as the most recently active. Precondition: it is not in the table.
   void restore(const ProducerKey& key, ProducerState state);
   void restore_forgotten_up_to(ProducerId id) { forgotten_up_to_ = id; }
 

@@ -24,7 +24,7 @@ BatchHead head(std::int32_t sequence, std::int32_t records, Offset offset, std::
           .base_sequence = sequence};
 }
 
-TEST(ProducerState, accepts_the_next_sequence_and_refuses_a_gap) {
+TEST(ProducerState, accepts_next_sequence_and_rejects_gap) {
   ProducerState state;
   state.record(head(0, 3, 100));
   EXPECT_EQ(check_sequence(state, producer_batch(1, 3, 1)).kind, Kind::kNew);
@@ -45,7 +45,7 @@ TEST(ProducerState, recognises_the_last_five_batches) {
     EXPECT_EQ(check_sequence(state, producer_batch(1, 2 * i, 2)).kind, Kind::kForgottenDuplicate);
 }
 
-TEST(ProducerState, does_not_take_a_batch_for_a_duplicate_that_overlaps_another) {
+TEST(ProducerState, overlapping_batch_is_not_a_duplicate) {
   ProducerState state;
   for (int i = 0; i < 8; ++i) state.record(head(2 * i, 2, 10 * i));
   EXPECT_EQ(check_sequence(state, producer_batch(1, 8, 3)).kind, Kind::kOutOfOrder);
@@ -53,13 +53,13 @@ TEST(ProducerState, does_not_take_a_batch_for_a_duplicate_that_overlaps_another)
   EXPECT_EQ(check_sequence(state, producer_batch(1, 5, 2)).kind, Kind::kOutOfOrder) << "half forgotten";
 }
 
-TEST(ProducerState, does_not_take_what_was_never_appended_for_forgotten) {
+TEST(ProducerState, never_appended_batch_is_not_an_old_duplicate) {
   ProducerState state;
-  state.record(head(100, 1, 0));  // it went on here after it had been forgotten
+  state.record(head(100, 1, 0));  // the producer resumed here after eviction
   EXPECT_EQ(check_sequence(state, producer_batch(1, 90, 1)).kind, Kind::kOutOfOrder);
 }
 
-TEST(ProducerState, goes_on_with_zero_after_the_last_sequence) {
+TEST(ProducerState, sequence_wraps_to_zero) {
   EXPECT_EQ(sequence_after(kLastSequence, 1), 0);
   EXPECT_EQ(sequence_after(kLastSequence - 1, 5), 3);
   ProducerState state;
@@ -72,7 +72,7 @@ TEST(ProducerState, goes_on_with_zero_after_the_last_sequence) {
   EXPECT_EQ(check_sequence(across, producer_batch(1, kLastSequence, 3)).kind, Kind::kDuplicate);
 }
 
-TEST(ProducerState, begins_again_with_a_new_epoch_and_refuses_an_old_one) {
+TEST(ProducerState, resets_on_new_epoch_and_rejects_stale_epoch) {
   ProducerState state;
   state.record(head(0, 5, 0, 3));
   EXPECT_EQ(check_sequence(state, producer_batch(1, 5, 1, 2)).kind, Kind::kOldEpoch);
@@ -83,7 +83,7 @@ TEST(ProducerState, begins_again_with_a_new_epoch_and_refuses_an_old_one) {
   EXPECT_EQ(check_sequence(state, producer_batch(1, 5, 1, 3)).kind, Kind::kOldEpoch);
 }
 
-TEST(ProducerState, agrees_with_a_list_of_all_that_was_sent) {
+TEST(ProducerState, matches_reference_model) {
   std::mt19937 random(7);
   for (int run = 0; run < 200; ++run) {
     ProducerState state;
@@ -113,7 +113,7 @@ TEST(ProducerState, agrees_with_a_list_of_all_that_was_sent) {
 
 ProducerKey key(ProducerId id, TopicId topic = 1) { return {id, {topic, 0}}; }
 
-TEST(ProducerTable, forgets_who_is_idle_for_longest_when_it_is_full) {
+TEST(ProducerTable, evicts_least_recently_active_when_full) {
   ProducerTable table(2);
   table.record(key(1), head(0, 1, 0, 0, 10));
   EXPECT_FALSE(table.next_to_go());
@@ -127,7 +127,7 @@ TEST(ProducerTable, forgets_who_is_idle_for_longest_when_it_is_full) {
   EXPECT_EQ(table.forgotten_up_to(), 2);
 }
 
-TEST(ProducerTable, forgets_the_idle_and_keeps_the_active) {
+TEST(ProducerTable, expires_only_idle_producers) {
   ProducerTable table(10);
   for (int i = 0; i < 5; ++i) table.record(key(i), head(0, 1, 0, 0, 10 * i));
   table.record(key(0), head(1, 1, 1, 0, 100));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Crashes at random places of random runs, against a model of plain vectors: what comes back is everything that was
-// acknowledged, or that and the one write that was under way; never part of it, never something else.
+// Crashes random workloads at random points and compares with a vector-based model. Recovery must yield exactly the
+// acknowledged writes, optionally plus the whole in-flight write.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -70,7 +70,7 @@ std::string describe(const Model& model) {
   return text;
 }
 
-// The same of what a log says.
+// The same description for a real log.
 Result<std::string> describe(disk::Disk& disk, const DurableLog& log) {
   std::string text;
   std::map<std::pair<PartitionKey, ProducerId>, std::string> producers;
@@ -110,8 +110,8 @@ class CrashingWorld {
     options_.durability = durability;
   }
 
-  // One life of the process: opens, checks what it finds, works until the disk crashes. False when it found something
-  // that cannot be.
+  // One process lifetime: opens the log, verifies it, and runs until the disk crashes. Returns false if the recovered
+  // state is invalid.
   bool live() {
     disk_.crash_after(static_cast<int>(random_() % 150));
     auto log = DurableLog::open(disk_, "data", options_);
@@ -314,7 +314,7 @@ class CrashingWorld {
     return entry;
   }
 
-  // What retention takes away is its own affair; that it stays away, and nothing else does, is checked.
+  // The retention policy is not modelled. Only check that deleted data stays deleted and nothing else is lost.
   void retain(DurableLog& log) {
     auto entry = log.retention(at(clock_));
     if (!entry) return;
@@ -339,7 +339,7 @@ class CrashingWorld {
   bool process_alone_ = false;
 };
 
-TEST(LogRecoveryModel, everything_acknowledged_is_there_after_every_crash_and_nothing_is_half_there) {
+TEST(LogRecoveryModel, crashes_preserve_acknowledged_writes_and_atomicity) {
   std::size_t rewritings = 0;
   std::size_t duplicates = 0;
   for (std::uint32_t seed = 1; seed <= 150; ++seed) {
@@ -354,7 +354,7 @@ TEST(LogRecoveryModel, everything_acknowledged_is_there_after_every_crash_and_no
   EXPECT_GT(duplicates, 1000u);
 }
 
-TEST(LogRecoveryModel, without_syncs_the_end_of_the_process_alone_loses_nothing) {
+TEST(LogRecoveryModel, process_crash_without_sync_loses_nothing) {
   for (std::uint32_t seed = 1; seed <= 30; ++seed) {
     SCOPED_TRACE(seed);
     CrashingWorld world(seed, Durability::kPageCache);

@@ -79,7 +79,7 @@ std::optional<SegmentRange> choose_rewriting(std::span<const SegmentUse> uses, s
       bytes += uses[end].bytes;
       live += uses[end].live_bytes;
     }
-    // The longest range that fits, cut back to where it is worth the work.
+    // Shrink the longest range that fits until it is worth rewriting.
     for (; end > begin; --end) {
       if (live <= bytes / 2 || end - begin >= kMergedSegments) return SegmentRange{begin, end};
       bytes -= uses[end - 1].bytes;
@@ -106,7 +106,7 @@ Result<SealedRuns> rewrite_segments(disk::Disk& disk, const std::string& directo
   if (auto finished = writer.finish(); !finished) return fail(std::move(finished));
   if (auto named = disk.rename(temporary, fresh.log_path); !named) return fail(std::move(named));
   discard.cancel();
-  // From here on the new one may be what is found after a crash; both hold what lives.
+  // From here on recovery may find the new segment; both old and new hold all live data.
   if (auto durable = disk.sync_directory(directory); !durable) return fail(std::move(durable));
   fresh.bytes = writer.bytes();
   BuiltIndex index = writer.index().build(fresh.bytes);

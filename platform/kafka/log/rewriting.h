@@ -20,7 +20,7 @@
 
 namespace skerry::platform::kafka::log {
 
-/// So many small neighbours become one although all they hold lives.
+/// This many small adjacent segments are merged even if all their data is live.
 inline constexpr std::size_t kMergedSegments = 8;
 
 struct SegmentUse {
@@ -34,20 +34,20 @@ struct SegmentRange {
   friend bool operator==(const SegmentRange&, const SegmentRange&) = default;
 };
 
-/// Which neighbours to write again as one, if any: at least half of their bytes is dead, or they are kMergedSegments or
-/// more; what lives fits into one segment. `uses` are the closed segments, oldest first; one that is wholly dead is not
-/// among them, for it is removed without that.
+/// Chooses adjacent segments to merge, if any: at least half their bytes are dead or there are at least
+/// kMergedSegments, and the live data fits in one segment. `uses` lists the sealed segments, oldest first, except fully
+/// dead ones, which are simply deleted.
 std::optional<SegmentRange> choose_rewriting(std::span<const SegmentUse> uses, std::uint64_t segment_bytes);
 
 /// Whether a batch must be kept.
 using BatchLives = std::function<bool(const PartitionKey& partition, Offset last_offset)>;
 
-/// Writes the live batches of the segments, which are neighbours, into one new segment, durably. The old ones stay.
-/// After an error there is nothing new. Errors: DataLoss when one is damaged, and those of the disk.
+/// Durably writes the live batches of adjacent segments into a new segment, keeping the old ones. Creates nothing on
+/// failure. Errors: DataLoss for a corrupt segment; disk errors.
 Result<SealedRuns> rewrite_segments(disk::Disk& disk, const std::string& directory,
                                     std::span<const SegmentPointer> segments, const BatchLives& lives);
 
-/// Removes the files of segments that nothing needs any more. Files that are gone already are no error.
+/// Deletes the files of obsolete segments. Missing files are ignored.
 Result<> remove_segments(disk::Disk& disk, const std::string& directory, std::span<const SegmentPointer> segments);
 
 }  // namespace skerry::platform::kafka::log

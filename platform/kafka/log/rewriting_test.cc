@@ -12,29 +12,29 @@ namespace {
 
 constexpr std::uint64_t kFull = 1000;
 
-TEST(ChooseRewriting, leaves_segments_alone_that_live) {
+TEST(ChooseRewriting, skips_live_segments) {
   EXPECT_FALSE(choose_rewriting({}, kFull));
   EXPECT_FALSE(choose_rewriting(std::vector<SegmentUse>{{1000, 900}, {1000, 600}, {1000, 1000}}, kFull));
 }
 
-TEST(ChooseRewriting, takes_a_segment_that_is_half_dead) {
+TEST(ChooseRewriting, selects_half_dead_segment) {
   EXPECT_EQ(choose_rewriting(std::vector<SegmentUse>{{1000, 1000}, {1000, 500}, {1000, 1000}}, kFull),
             (SegmentRange{1, 2}));
 }
 
-TEST(ChooseRewriting, takes_neighbours_together_as_far_as_they_fit) {
+TEST(ChooseRewriting, merges_adjacent_segments_that_fit) {
   const std::vector<SegmentUse> uses = {{1000, 100}, {1000, 200}, {1000, 600}, {1000, 300}, {1000, 10}};
   EXPECT_EQ(choose_rewriting(uses, kFull), (SegmentRange{0, 3}));
 }
 
-TEST(ChooseRewriting, merges_many_small_ones_that_live) {
+TEST(ChooseRewriting, merges_many_small_live_segments) {
   std::vector<SegmentUse> uses(kMergedSegments - 1, {50, 50});
   EXPECT_FALSE(choose_rewriting(uses, kFull));
   uses.push_back({50, 50});
   EXPECT_EQ(choose_rewriting(uses, kFull), (SegmentRange{0, kMergedSegments}));
 }
 
-TEST(ChooseRewriting, ends_after_some_rounds_with_little_that_is_dead) {
+TEST(ChooseRewriting, converges_with_little_dead_data) {
   std::mt19937 random(5);
   for (int run = 0; run < 300; ++run) {
     std::vector<SegmentUse> uses;
@@ -109,7 +109,7 @@ TEST(Rewriting, a_quiet_topic_does_not_pin_the_space_of_a_busy_one) {
   EXPECT_EQ(commit_one(*world.log, AppendRequest{{"quiet", 0}, make_batch(1)})->base_offset, 20);
 }
 
-TEST(Rewriting, a_segment_in_which_nothing_lives_is_removed) {
+TEST(Rewriting, removes_fully_dead_segment) {
   TwoTopics world;
   storage::Entry entry;
   entry.mutable_delete_topic()->set_name("quiet");
@@ -124,7 +124,7 @@ TEST(Rewriting, files_that_could_not_be_removed_are_removed_by_a_later_round) {
   TwoTopics world;
   const auto expected = world.quiet();
   world.drop_busy();
-  // Fails at every other file, and never for good.
+  // Every other removal fails transiently.
   while (world.log_files() != world.log->segments() || world.log->segments() > 4) {
     world.disk.fail_removals(1);
     CleaningPlan plan = world.log->plan_cleaning();

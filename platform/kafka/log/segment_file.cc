@@ -55,7 +55,7 @@ std::optional<SealedSegment> parse_log_name(const std::string& directory, std::s
       !parse_hex(name.substr(34, 8), generation) || last < first)
     return std::nullopt;
   SealedSegment segment = segment_named(directory, first, last, generation);
-  if (!segment.log_path.ends_with(name)) return std::nullopt;  // written in another way
+  if (!segment.log_path.ends_with(name)) return std::nullopt;  // non-canonical name
   return segment;
 }
 
@@ -126,7 +126,7 @@ Result<std::vector<RunSummary>> load_runs(disk::Disk& disk, const SealedSegment&
   auto builder = index_segment(disk, segment);
   if (!builder) return fail(std::move(builder));
   BuiltIndex index = builder->build(segment.bytes);
-  // A full disk, perhaps. Then it is made again when it is needed.
+  // May fail, e.g. on a full disk. The index is then rebuilt on demand.
   std::ignore = write_index(disk, segment, index);
   return std::move(index.runs);
 }

@@ -27,12 +27,12 @@
 
 namespace skerry::platform::kafka::log {
 
-/// A segment without its sizes and positions known: what a file's name says.
+/// Returns a segment with only the fields encoded in its file name; sizes and positions are unset.
 SealedSegment segment_named(const std::string& directory, std::uint64_t first, std::uint64_t last,
                             std::uint32_t generation);
-/// The segment of a log file's name; nullopt for another file.
+/// Parses a log file name; nullopt for any other file.
 std::optional<SealedSegment> parse_log_name(const std::string& directory, std::string_view name);
-/// True for the files that a crash may leave, and that nothing needs.
+/// True for unneeded files that a crash may leave behind.
 bool is_leftover_name(std::string_view name);
 bool is_index_name(std::string_view name);
 /// True when `other` holds everything that `segment` does, and is the newer of the two.
@@ -44,16 +44,16 @@ std::uint64_t first_entry_of(std::uint64_t segment);
 /// Called for each entry with its position in the file; for a batch, with that of the batch. An error ends the scan.
 using VisitStored =
     std::function<Result<>(const std::variant<BatchEntry, storage::Entry>& entry, std::uint32_t position)>;
-/// Scans a segment's bytes. Fails with the error of `visit` as it is, or DataLoss for an entry that is not one.
+/// Scans a segment's bytes. Propagates errors from `visit`; fails with DataLoss for an invalid entry.
 Result<disk::SegmentScan> scan_segment_file(std::string_view bytes, const SealedSegment& segment,
                                             const VisitStored& visit);
 
-/// The same location for the index, whether the batch is written or found.
+/// Computes a batch's index location, identically for writes and scans.
 BatchLocation location_of(const BatchHead& head, std::uint32_t position, std::size_t size);
 
-/// Scans a closed segment, which must be whole, for its index. Errors: DataLoss.
+/// Builds the index by scanning a sealed segment, which must be intact. Errors: DataLoss.
 Result<SegmentIndexBuilder> index_segment(disk::Disk& disk, const SealedSegment& segment);
-/// Writes the index file. Not synced, for it can be made again.
+/// Writes the index file. Not synced, because it can be rebuilt.
 Result<> write_index(disk::Disk& disk, const SealedSegment& segment, const BuiltIndex& index);
 /// The runs of a closed segment from its index file; when that is missing or damaged, from the segment, and the file is
 /// written again. Errors: DataLoss.
@@ -61,7 +61,7 @@ Result<std::vector<RunSummary>> load_runs(disk::Disk& disk, const SealedSegment&
 /// The batches of one run, the same way.
 Result<std::vector<BatchLocation>> load_batches(disk::Disk& disk, const Run& run);
 
-/// What somebody is told who must restore a backup.
+/// The error that tells the operator to restore a backup.
 Error damaged_segment(const SealedSegment& segment, const std::string& problem);
 
 }  // namespace skerry::platform::kafka::log

@@ -44,7 +44,7 @@ struct RunSummary {
   Timestamp max_timestamp{};
   std::uint64_t bytes = 0;  // of the batches
   std::uint32_t batches = 0;
-  // Where the index file has its batches, and their checksum.
+  // Position and checksum of the run's batch entries in the index file.
   std::uint64_t entries_position = 0;
   std::uint32_t entries_checksum = 0;
   friend bool operator==(const RunSummary&, const RunSummary&) = default;
@@ -53,7 +53,7 @@ struct RunSummary {
 inline constexpr std::size_t kIndexHeaderBytes = 20;
 inline constexpr std::size_t kRunBytes = 60;
 inline constexpr std::size_t kIndexEntryBytes = 28;
-/// The longest table of runs; what claims more is damaged.
+/// Maximum number of runs. An index that claims more is corrupt.
 inline constexpr std::size_t kMaxIndexRuns = 1'000'000;
 
 struct BuiltIndex {
@@ -76,12 +76,12 @@ class SegmentIndexBuilder {
   std::size_t batches_ = 0;
 };
 
-/// How many bytes the header and the table have that begins with these kIndexHeaderBytes bytes; nullopt when they are
-/// not the header of the index of a segment with so many bytes.
+/// Returns the size of the header plus run table, given the first kIndexHeaderBytes bytes; nullopt if they are not a
+/// valid index header for a segment of this size.
 std::optional<std::size_t> index_table_bytes(std::string_view header, std::uint64_t segment_bytes);
-/// The table, if the bytes are exactly what index_table_bytes asked for, and undamaged.
+/// Decodes the run table; nullopt if it is corrupt or its size differs from index_table_bytes.
 std::optional<std::vector<RunSummary>> decode_index_table(std::string_view bytes);
-/// The batches of a run from their bytes, if undamaged.
+/// Decodes a run's batch entries; nullopt if they are corrupt.
 std::optional<std::vector<BatchLocation>> decode_run(const RunSummary& run, std::string_view bytes);
 
 }  // namespace skerry::platform::kafka::log

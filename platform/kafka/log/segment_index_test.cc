@@ -30,7 +30,7 @@ std::string_view table_of(const BuiltIndex& index) {
   return std::string_view(index.bytes).substr(0, *bytes);
 }
 
-TEST(SegmentIndex, sums_up_each_run) {
+TEST(SegmentIndex, summarizes_each_run) {
   const BuiltIndex index = example();
   ASSERT_EQ(index.runs.size(), 2u);
   EXPECT_EQ(index.runs[0].partition, (PartitionKey{1, 1}));
@@ -43,7 +43,7 @@ TEST(SegmentIndex, sums_up_each_run) {
   EXPECT_EQ(run.batches, 2u);
 }
 
-TEST(SegmentIndex, comes_back_from_its_bytes) {
+TEST(SegmentIndex, round_trips) {
   const BuiltIndex index = example();
   const auto runs = decode_index_table(table_of(index));
   ASSERT_TRUE(runs);
@@ -55,12 +55,12 @@ TEST(SegmentIndex, comes_back_from_its_bytes) {
   EXPECT_EQ(*batches, (std::vector<BatchLocation>{location(10, 5, 100, 7), location(15, 1, 500, 3)}));
 }
 
-TEST(SegmentIndex, of_an_empty_segment_is_an_empty_table) {
+TEST(SegmentIndex, empty_segment_has_empty_table) {
   const BuiltIndex index = SegmentIndexBuilder().build(1000);
   EXPECT_EQ(decode_index_table(table_of(index)), std::vector<RunSummary>());
 }
 
-TEST(SegmentIndex, refuses_a_batch_that_does_not_follow) {
+TEST(SegmentIndex, rejects_non_contiguous_batch) {
   SegmentIndexBuilder builder;
   EXPECT_TRUE(builder.add({1, 0}, location(10, 5, 0)));
   EXPECT_FALSE(builder.add({1, 0}, location(16, 1, 100)));
@@ -69,14 +69,14 @@ TEST(SegmentIndex, refuses_a_batch_that_does_not_follow) {
   EXPECT_TRUE(builder.add({1, 0}, location(15, 1, 100)));
 }
 
-TEST(SegmentIndex, of_another_length_of_segment_is_not_taken) {
+TEST(SegmentIndex, rejects_segment_length_mismatch) {
   const BuiltIndex index = example();
   const auto header = std::string_view(index.bytes).substr(0, kIndexHeaderBytes);
   EXPECT_FALSE(index_table_bytes(header, 999));
   EXPECT_FALSE(index_table_bytes(header.substr(1), 1000));
 }
 
-TEST(SegmentIndex, with_any_bit_inverted_is_refused) {
+TEST(SegmentIndex, detects_any_bit_flip) {
   const BuiltIndex index = example();
   const std::size_t table = table_of(index).size();
   for (std::size_t i = 0; i < index.bytes.size(); ++i) {

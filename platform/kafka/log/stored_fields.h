@@ -20,7 +20,7 @@ inline void append_signed(std::string& out, std::int64_t value) {
 }
 inline void append_time(std::string& out, Timestamp time) { append_signed(out, to_milliseconds(time)); }
 
-/// Precondition: its eight bytes are there; so for take_time.
+/// Precondition (also for take_time): at least eight bytes remain.
 inline std::int64_t take_signed(std::string_view& bytes) {
   return static_cast<std::int64_t>(take_integer<std::uint64_t>(bytes));
 }

@@ -27,7 +27,7 @@ struct FixedConfig {
   Type type;
 };
 
-// What this store does and cannot be told to do otherwise.
+// Configs whose values are fixed in this store.
 constexpr std::array kFixedConfigs = {
     FixedConfig{"cleanup.policy", "delete", Type::kList},
     FixedConfig{"compression.type", "producer", Type::kString},
@@ -50,7 +50,7 @@ constexpr std::array kNumberConfigs = {
     NumberConfig{kMaxMessageBytes, 0, kMaxBatchBytes, Type::kInt},
 };
 
-// Of Kafka's files and compaction: they change nothing here.
+// Kafka's file and compaction configs, which have no effect here.
 struct KeptConfig {
   NumberConfig allowed;
   std::string_view value;  // Kafka's default

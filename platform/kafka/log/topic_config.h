@@ -21,16 +21,16 @@
 
 namespace skerry::platform::kafka::log {
 
-/// What applies to a topic.
+/// A topic's effective configuration.
 struct EffectiveConfig {
-  std::chrono::milliseconds retention{};  // negative: for ever
-  std::int64_t retention_bytes = -1;      // negative: any
+  std::chrono::milliseconds retention{};  // negative: unlimited
+  std::int64_t retention_bytes = -1;      // negative: unlimited
   std::int32_t max_message_bytes = 0;
   friend bool operator==(const EffectiveConfig&, const EffectiveConfig&) = default;
 };
 
-/// Errors: kInvalidConfig for a name that is not known or a value that is out of range or not supported, naming both
-/// and what would do.
+/// Errors: kInvalidConfig for an unknown name or an out-of-range or unsupported value. The message includes both, and
+/// the accepted values.
 Result<EffectiveConfig> parse_configs(const TopicConfigs& configs, const TopicDefaults& defaults);
 
 struct ConfigEntry {
@@ -43,7 +43,7 @@ struct ConfigEntry {
   friend bool operator==(const ConfigEntry&, const ConfigEntry&) = default;
 };
 
-/// Every configuration there is, by name, with the value that applies. Precondition: parse_configs accepts `configs`.
+/// Returns all configs, by name, with their effective values. Precondition: parse_configs accepts `configs`.
 std::vector<ConfigEntry> describe_configs(const TopicConfigs& configs, const TopicDefaults& defaults);
 
 }  // namespace skerry::platform::kafka::log

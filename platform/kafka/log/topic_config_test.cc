@@ -8,7 +8,7 @@
 namespace skerry::platform::kafka::log {
 namespace {
 
-TEST(TopicConfig, is_that_of_the_defaults_when_nothing_was_set) {
+TEST(TopicConfig, uses_defaults_when_unset) {
   const TopicDefaults defaults;
   const auto config = parse_configs({}, defaults);
   ASSERT_TRUE(config);
@@ -17,7 +17,7 @@ TEST(TopicConfig, is_that_of_the_defaults_when_nothing_was_set) {
   EXPECT_EQ(config->max_message_bytes, 1'048'588);
 }
 
-TEST(TopicConfig, takes_what_was_set) {
+TEST(TopicConfig, applies_overrides) {
   const auto config = parse_configs({{"retention.ms", "60000"},
                                      {"retention.bytes", "1000"},
                                      {"max.message.bytes", "5"},
@@ -29,7 +29,7 @@ TEST(TopicConfig, takes_what_was_set) {
   EXPECT_EQ(config->max_message_bytes, 5);
 }
 
-TEST(TopicConfig, keeps_what_kafka_takes_and_this_store_has_no_use_for) {
+TEST(TopicConfig, keeps_kafka_configs_that_have_no_effect) {
   const TopicConfigs set{{"segment.bytes", "1048576"},
                          {"segment.ms", "3600000"},
                          {"flush.messages", "1"},
@@ -44,7 +44,7 @@ TEST(TopicConfig, keeps_what_kafka_takes_and_this_store_has_no_use_for) {
   EXPECT_EQ(shown, set);
 }
 
-TEST(TopicConfig, refuses_what_it_does_not_know_or_cannot_do) {
+TEST(TopicConfig, rejects_unknown_or_unsupported_configs) {
   for (const auto& [name, value] : TopicConfigs{{"no.such", "1"},
                                                 {"cleanup.policy", "compact"},
                                                 {"retention.ms", "a day"},

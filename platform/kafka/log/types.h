@@ -26,7 +26,7 @@ inline Timestamp from_milliseconds(std::int64_t milliseconds) {
 
 using Offset = std::int64_t;
 using ProducerId = std::int64_t;
-/// Never used twice, so that a topic made again under an old name is another topic.
+/// Never reused, so a topic recreated under the same name is distinct.
 using TopicId = std::uint64_t;
 
 inline constexpr ProducerId kNoProducerId = -1;
@@ -39,7 +39,7 @@ struct TopicPartition {
   friend auto operator<=>(const TopicPartition&, const TopicPartition&) = default;
 };
 
-/// A partition as the log names it.
+/// The log's internal partition identifier.
 struct PartitionKey {
   TopicId topic = 0;
   std::int32_t partition = 0;
@@ -52,7 +52,7 @@ struct PartitionKeyHash {
   }
 };
 
-/// What somebody set for a topic, by Kafka's names: "retention.ms" to "60000". See topic_config.h for what there is.
+/// Topic overrides by Kafka config name, e.g. "retention.ms" to "60000". See topic_config.h for the supported ones.
 using TopicConfigs = std::map<std::string, std::string>;
 
 struct TopicSpec {
@@ -66,7 +66,7 @@ struct Topic {
   std::string name;
   TopicId id = 0;
   std::int32_t partitions = 0;
-  TopicConfigs configs;  // only what differs from the store's defaults by somebody's will
+  TopicConfigs configs;  // only explicit overrides of the store's defaults
   friend bool operator==(const Topic&, const Topic&) = default;
 };
 
@@ -78,7 +78,7 @@ struct Batch {
   std::int32_t base_sequence = -1;
   /// Records in the batch, less one.
   std::int32_t last_offset_delta = 0;
-  /// Of its newest record; before 1970 when the records have none, then the time of appending counts.
+  /// Timestamp of the newest record. Negative if the records have none; the append time is then used.
   Timestamp max_timestamp{std::chrono::milliseconds{-1}};
   /// The whole batch. The log writes the base offset and the leader epoch into it, which its checksum does not cover.
   std::string bytes;
@@ -102,13 +102,13 @@ struct ReadRequest {
   TopicPartition partition;
   Offset offset = 0;
   std::size_t max_bytes = 0;
-  /// Gives the first batch even when it alone is larger than max_bytes, so that a reader always gets on (KIP-74).
+  /// Return the first batch even if it exceeds max_bytes, so that a reader always makes progress (KIP-74).
   bool at_least_one = true;
 };
 
 struct Slice {
-  /// Whole batches as they were appended, one behind the other. The first one holds the wanted offset and may begin
-  /// before it.
+  /// Whole batches, concatenated as they were appended. The first contains the requested offset and may start before
+  /// it.
   std::string records;
   Offset high_watermark = 0;
   Offset log_start_offset = 0;
@@ -117,9 +117,9 @@ struct Slice {
 
 struct PartitionState {
   Offset log_start_offset = 0;
-  /// The offset that the next record gets. All before it is durable, and nothing else can be read.
+  /// The next record's offset. All earlier records are durable, and only those are readable.
   Offset high_watermark = 0;
-  /// Bytes of batches from the log start on, about.
+  /// Approximate size of the batches from the log start onward.
   std::uint64_t bytes = 0;
   friend bool operator==(const PartitionState&, const PartitionState&) = default;
 };
@@ -134,7 +134,7 @@ struct OffsetCommit {
   TopicPartition partition;
   Offset offset = 0;
   std::int32_t leader_epoch = -1;
-  /// Given back as it is.
+  /// Opaque; returned unchanged.
   std::string metadata;
   friend bool operator==(const OffsetCommit&, const OffsetCommit&) = default;
 };

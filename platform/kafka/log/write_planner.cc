@@ -66,7 +66,7 @@ Result<Appended> WritePlanner::plan_append(const Commit& commit, AppendRequest& 
 }
 
 BatchHead WritePlanner::head_of(const Batch& batch, const PartitionKey& key, Offset base_offset) const {
-  // Records without a time are as old as their stay here.
+  // Records without a timestamp use the append time.
   const bool has_time = batch.max_timestamp >= Timestamp();
   return {.partition = key,
           .base_offset = base_offset,
@@ -78,7 +78,7 @@ BatchHead WritePlanner::head_of(const Batch& batch, const PartitionKey& key, Off
           .base_sequence = batch.base_sequence};
 }
 
-// A sequence that may go on; or which batch this one repeats.
+// Checks that the sequence is valid, or identifies the batch that this one duplicates.
 Result<SequenceCheck> WritePlanner::check_producer(const ProducerKey& key, const Batch& batch) const {
   using Kind = SequenceCheck::Kind;
   const auto staged = producers_.find(key);
@@ -104,8 +104,8 @@ Result<SequenceCheck> WritePlanner::check_producer(const ProducerKey& key, const
   return check;
 }
 
-// Nothing is known of the producer in this partition. Where that is because it was forgotten, or its id is not from
-// this store, any sequence will do.
+// The producer has no state in this partition. Any sequence is accepted if its state was evicted or its id was not
+// issued by this store.
 SequenceCheck WritePlanner::check_new(const ProducerKey& key, const Batch& batch) const {
   const bool was_never_here =
       key.producer_id > state_.producers().forgotten_up_to() && key.producer_id < state_.next_producer_id();

@@ -24,8 +24,8 @@ class WritePlanner {
   WritePlanner(const WritePlanner&) = delete;
   WritePlanner& operator=(const WritePlanner&) = delete;
 
-  /// Sets the commit's outcome, which counts once the plan is written, and adds to the plan what has to be written for
-  /// it. The commit outlives the plan; its batch is moved away.
+  /// Adds the commit's writes to the plan and sets its outcome, which is valid once the plan is written. The commit
+  /// must outlive the plan; its batch is moved from.
   void add(Commit& commit);
 
  private:
@@ -40,7 +40,7 @@ class WritePlanner {
   const LogLimits& limits_;
   const Timestamp now_;
   WritePlan& plan_;
-  // What differs from the state by what was planned.
+  // Planned changes, overlaid on the state.
   std::unordered_map<PartitionKey, Offset, PartitionKeyHash> next_offsets_;
   std::unordered_map<ProducerKey, ProducerState, ProducerKeyHash> producers_;
 };

@@ -9,7 +9,7 @@
 namespace skerry::platform::kafka::protocol {
 namespace {
 
-// Below the versions that name topics by id alone (Produce 13, Fetch 13, DeleteTopics 6), as topics are known by name.
+// Topics are looked up by name, so stop below the id-only versions (Produce 13, Fetch 13, DeleteTopics 6).
 constexpr std::array kApis = {
     Api{ApiKey::kProduce, "Produce", 0, 9, 9},
     Api{ApiKey::kFetch, "Fetch", 4, 11, 12},

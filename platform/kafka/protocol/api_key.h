@@ -43,7 +43,7 @@ enum class ApiKey : std::int16_t {
 struct Api {
   ApiKey key;
   std::string_view name;
-  /// What ApiVersions says.
+  /// The range advertised by ApiVersions.
   std::int16_t first_version;
   std::int16_t last_version;
   std::int16_t first_flexible_version;
@@ -56,10 +56,10 @@ struct Api {
 /// advertised and refused when used: librdkafka 2.0.2 compresses only when version 0 is advertised (KAFKA-18659).
 inline constexpr std::int16_t kFirstServedProduceVersion = 3;
 
-/// All of them, ascending by key.
+/// All supported APIs, sorted by key.
 std::span<const Api> apis();
 
-/// Null for a key that is not answered.
+/// Null for an unsupported key.
 const Api* find_api(std::int16_t key);
 
 /// Precondition: one of the enumerators above.

@@ -38,16 +38,16 @@
 
 namespace skerry::platform::kafka::protocol {
 
-/// Elements of all arrays of one message together. The frame's size bounds what a message carries; this bounds what an
-/// element costs in memory beyond its bytes.
+/// Maximum total array elements per message. The frame size bounds the payload; this bounds the per-element memory
+/// overhead.
 inline constexpr std::size_t kMaxElements = 200'000;
 
-/// A time in an INT32 of milliseconds, as the protocol has it; and in an INT64.
+/// Durations encoded as INT32 and INT64 milliseconds.
 using Milliseconds = std::chrono::duration<std::int32_t, std::milli>;
 using LongMilliseconds = std::chrono::duration<std::int64_t, std::milli>;
 using Uuid = std::array<char, 16>;
 
-/// Bytes with a length of 32 bits, where a string's has 16.
+/// A byte array with a 32-bit length prefix (strings use 16 bits).
 struct Bytes {
   std::string value;
   friend bool operator==(const Bytes&, const Bytes&) = default;
@@ -82,7 +82,7 @@ inline constexpr std::int32_t kNullLength = -1;
 
 }  // namespace internal
 
-/// Reads a message's fields; its failure is the reader's.
+/// Reads a message's fields. Errors are recorded in the reader.
 class Decoder {
  public:
   Decoder(Reader& reader, std::int16_t version, bool is_flexible)
@@ -149,7 +149,7 @@ class Decoder {
     return static_cast<std::int32_t>(compact) - 1;
   }
 
-  // Grows as elements are found: the number alone allocates nothing.
+  // Grows as elements are decoded; nothing is allocated based only on the count.
   template <class T>
   void read_elements(std::vector<T>& elements, std::int32_t count) {
     if (count < 0 || static_cast<std::size_t>(count) > reader_.remaining())
@@ -193,7 +193,7 @@ class Encoder {
     writer_.integer(field.count());
   }
   void write(const Uuid& field) { writer_.bytes({field.data(), field.size()}); }
-  // A string of ours that is too long for the wire is a text for people: its beginning says enough.
+  // Only human-readable messages can exceed the wire limit, so truncating is safe.
   void write(const std::string& field) {
     const std::string_view text =
         std::string_view(field).substr(0, static_cast<std::size_t>(std::numeric_limits<std::int16_t>::max()));
@@ -237,8 +237,8 @@ class Encoder {
   const bool is_flexible_;
 };
 
-/// The body of a message in this version. Bytes behind its fields are ignored, as Kafka does: librdkafka 2.0 sends some
-/// with an OffsetFetch for all topics. INVALID_ARGUMENT when it is malformed.
+/// Decodes a message body. Ignores trailing bytes, as Kafka does: librdkafka 2.0 sends some with an OffsetFetch for all
+/// topics. Returns INVALID_ARGUMENT if malformed.
 template <class Message>
 Result<Message> decode(std::string_view bytes, std::int16_t version) {
   Reader reader(bytes);

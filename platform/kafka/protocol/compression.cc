@@ -39,7 +39,7 @@ Result<std::string> from_gzip(std::string_view bytes, std::size_t max_bytes) {
   z_stream stream{};
   if (inflateInit2(&stream, kGzipWindow) != Z_OK) return fail(Error::internal("cannot initialize zlib: out of memory"));
   const Defer end([&] { inflateEnd(&stream); });
-  // zlib's type has no const; it does not write there.
+  // next_in is not const, but zlib does not write through it.
   stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));
   stream.avail_in = static_cast<uInt>(bytes.size());
   std::string out;
@@ -98,7 +98,7 @@ Result<> add_snappy_block(std::string& out, std::string_view block, std::size_t 
   std::size_t length = 0;
   if (!snappy::GetUncompressedLength(block.data(), block.size(), &length)) return fail(corrupt("snappy"));
   if (length > max_bytes - out.size()) return fail(too_large(max_bytes));
-  // Before room is made for what it says: a block does not expand beyond that.
+  // Validate before allocating the declared length; a block cannot expand beyond it.
   if (!snappy::IsValidCompressedBuffer(block.data(), block.size())) return fail(corrupt("snappy"));
   const std::size_t place = out.size();
   out.resize(place + length);
@@ -107,7 +107,7 @@ Result<> add_snappy_block(std::string& out, std::string_view block, std::size_t 
 }
 
 Result<std::string> from_snappy(std::string_view bytes, std::size_t max_bytes) {
-  // The Java library begins with this and two versions of 4 bytes each; then every block has its length before it.
+  // The Java format is this magic, two 4-byte versions, then length-prefixed blocks.
   constexpr std::string_view kJavaHead("\x82SNAPPY\0", 8);
   constexpr std::size_t kJavaVersionsBytes = 8;
   std::string out;

@@ -19,11 +19,11 @@
 
 namespace skerry::platform::kafka::protocol {
 
-/// Records of one batch are not expanded beyond this, whatever a producer has packed into them.
+/// Maximum decompressed size of one batch.
 inline constexpr std::size_t kMaxDecompressedBytes = std::size_t{64} << 20;
 
-/// The bytes as they were before; kNone copies them. Takes time: for the pool of blocking work. Errors: CORRUPT_MESSAGE
-/// when the bytes are not of this format or are cut off, MESSAGE_TOO_LARGE when more than `max_bytes` come out.
+/// Decompresses the bytes; kNone copies them. Slow, so run it in the blocking pool. Errors: CORRUPT_MESSAGE for
+/// malformed or truncated input, MESSAGE_TOO_LARGE if the output exceeds `max_bytes`.
 Result<std::string> decompress(Compression compression, std::string_view bytes, std::size_t max_bytes);
 
 }  // namespace skerry::platform::kafka::protocol

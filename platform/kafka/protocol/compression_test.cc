@@ -21,7 +21,7 @@ std::string words(std::size_t bytes) {
 
 int number(Compression codec) { return static_cast<int>(codec); }
 
-TEST(Compression, gives_back_what_each_codec_has_packed) {
+TEST(Compression, round_trips_every_codec) {
   for (const Compression codec : kCodecs) {
     for (const std::size_t size : {std::size_t{1}, std::size_t{100}, std::size_t{300'000}}) {
       const std::string text = words(size);
@@ -31,12 +31,12 @@ TEST(Compression, gives_back_what_each_codec_has_packed) {
   EXPECT_EQ(decompress(Compression::kNone, "as it is", kPlenty), "as it is");
 }
 
-TEST(Compression, takes_the_blocks_of_the_java_library) {
+TEST(Compression, accepts_java_snappy_framing) {
   const std::string text = words(100'000);
   EXPECT_EQ(decompress(Compression::kSnappy, snappy_of_java(text, 32'768), kPlenty), text);
 }
 
-TEST(Compression, takes_members_and_frames_that_follow_each_other) {
+TEST(Compression, accepts_concatenated_members_and_frames) {
   for (const Compression codec : {Compression::kGzip, Compression::kLz4, Compression::kZstd})
     EXPECT_EQ(decompress(codec, compressed("one ", codec) + compressed("two", codec), kPlenty), "one two")
         << number(codec);
@@ -53,7 +53,7 @@ TEST(Compression, stops_at_the_limit) {
   }
 }
 
-TEST(Compression, refuses_what_is_cut_off_or_something_else) {
+TEST(Compression, rejects_truncated_or_invalid_input) {
   for (const Compression codec : kCodecs) {
     const std::string packed = compressed(words(5000), codec);
     for (std::size_t size = 0; size < packed.size(); ++size) {

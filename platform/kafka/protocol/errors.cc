@@ -56,7 +56,7 @@ ErrorCode nearest(Code code) {
       return ErrorCode::kOffsetOutOfRange;
     case Code::kUnimplemented:
       return ErrorCode::kUnsupportedVersion;
-    // Clients try again after this one.
+    // Clients retry on this error.
     case Code::kUnavailable:
     case Code::kResourceExhausted:
     case Code::kCancelled:

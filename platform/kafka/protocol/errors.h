@@ -16,7 +16,7 @@
 
 namespace skerry::platform::kafka::protocol {
 
-/// The Error that stands for a code; its canonical code is the one nearest in meaning.
+/// Creates an Error for a Kafka code, with the closest canonical code.
 Error make_kafka_error(ErrorCode code, std::string message);
 template <class... Args>
 Error kafka_error(ErrorCode code, fmt::format_string<Args...> format, Args&&... args) {
@@ -26,7 +26,7 @@ Error kafka_error(ErrorCode code, fmt::format_string<Args...> format, Args&&... 
 /// True for an Error that was made with this code.
 bool is_kafka_error(const Error& error, ErrorCode code);
 
-/// The code that an Error was made with; of another one the code nearest in meaning. Never kNone.
+/// Returns the Error's Kafka code, or the closest match if it has none. Never kNone.
 ErrorCode error_code_of(const Error& error);
 
 }  // namespace skerry::platform::kafka::protocol

@@ -6,7 +6,7 @@
 namespace skerry::platform::kafka::protocol {
 namespace {
 
-TEST(KafkaErrors, a_code_comes_back_from_the_error_made_with_it) {
+TEST(KafkaErrors, code_round_trips_through_error) {
   for (int number = -1; number <= 133; ++number) {
     if (number == 0) continue;
     const auto code = static_cast<ErrorCode>(number);
@@ -25,12 +25,12 @@ TEST(KafkaErrors, every_other_error_has_a_code_that_is_not_success) {
   EXPECT_EQ(error_code_of(Error::not_found("no such topic")), ErrorCode::kUnknownTopicOrPartition);
 }
 
-TEST(KafkaErrors, only_what_was_made_with_a_code_is_of_that_code) {
+TEST(KafkaErrors, is_kafka_error_requires_explicit_code) {
   EXPECT_FALSE(is_kafka_error(Error::not_found("no such topic"), ErrorCode::kUnknownTopicOrPartition));
   EXPECT_FALSE(is_kafka_error(Error::internal("bug"), ErrorCode::kUnknownServerError));
 }
 
-TEST(KafkaErrors, have_the_canonical_code_nearest_in_meaning) {
+TEST(KafkaErrors, map_to_closest_canonical_code) {
   EXPECT_EQ(kafka_error(ErrorCode::kOutOfOrderSequenceNumber, "7 where 5 is next").code(), Code::kFailedPrecondition);
   EXPECT_EQ(kafka_error(ErrorCode::kDuplicateSequenceNumber, "long ago").code(), Code::kAlreadyExists);
   EXPECT_EQ(kafka_error(ErrorCode::kKafkaStorageError, "the disk is full").code(), Code::kUnavailable);

@@ -18,7 +18,7 @@
 
 namespace skerry::platform::kafka::protocol {
 
-/// The length before every message.
+/// Size of the length prefix of every message.
 inline constexpr std::size_t kFrameLengthBytes = 4;
 /// The largest request, without its length: Kafka's socket.request.max.bytes.
 inline constexpr std::int32_t kMaxRequestBytes = 100 * 1024 * 1024;
@@ -26,17 +26,17 @@ inline constexpr std::int32_t kMaxRequestBytes = 100 * 1024 * 1024;
 struct RequestHead {
   std::int16_t key = 0;
   std::int16_t version = 0;
-  /// Comes back in the response.
+  /// Echoed in the response.
   std::int32_t correlation_id = 0;
-  /// What the client calls itself.
+  /// The client's self-reported name.
   std::string client_id;
-  /// What follows the header: a view into the frame. Empty when the key or the version is not one of apis(): its form
-  /// is unknown then.
+  /// A view of the frame after the header. Empty if the key or version is not in apis(), because the layout is then
+  /// unknown.
   std::string_view body;
 };
 
-/// Reads the header of a request, also of one that is not answered. INVALID_ARGUMENT when it is malformed. The frame
-/// outlives the result's body.
+/// Parses a request header, even for an unsupported API. Returns INVALID_ARGUMENT if malformed. The frame must outlive
+/// the result's body.
 Result<RequestHead> read_request_head(std::string_view frame);
 
 /// Appends the frame's length, to be set by end_frame, and the header of a request.
@@ -44,7 +44,7 @@ std::size_t begin_request(std::string& out, ApiKey key, std::int16_t version, st
                           std::string_view client_id);
 /// The same for a response. ApiVersions has the oldest header in every version, as the client may know no other.
 std::size_t begin_response(std::string& out, ApiKey key, std::int16_t version, std::int32_t correlation_id);
-/// Sets the length of the frame that begins at `begin`, as the two above gave it.
+/// Sets the length of the frame at `begin`, as returned by begin_request or begin_response.
 void end_frame(std::string& out, std::size_t begin);
 
 /// The whole frame of a request.

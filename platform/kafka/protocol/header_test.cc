@@ -22,7 +22,7 @@ TEST(KafkaHeader, a_classic_request_has_the_bytes_of_the_protocol_guide) {
             "0000");
 }
 
-TEST(KafkaHeader, what_was_written_is_read_in_both_kinds_of_header) {
+TEST(KafkaHeader, classic_and_flexible_headers_round_trip) {
   for (const std::int16_t version : {3, 4}) {
     const std::string frame = without_length(request_frame(HeartbeatRequest{.group_id = "g"}, version, 5, "me"));
     const Result<RequestHead> head = read_request_head(frame);
@@ -54,7 +54,7 @@ TEST(KafkaHeader, a_client_may_have_no_name_and_may_send_tagged_fields) {
   EXPECT_EQ(head->body, "");
 }
 
-TEST(KafkaHeader, of_a_request_that_is_not_known_the_beginning_is_read) {
+TEST(KafkaHeader, parses_header_prefix_of_unknown_request) {
   for (const std::string_view text : {"0012000900000005", "00120009000000050102030405", "7fff000000000005"}) {
     const std::string frame = *hex_decode(text);
     const Result<RequestHead> head = read_request_head(frame);
@@ -64,12 +64,12 @@ TEST(KafkaHeader, of_a_request_that_is_not_known_the_beginning_is_read) {
   }
 }
 
-TEST(KafkaHeader, what_is_cut_off_is_refused) {
+TEST(KafkaHeader, rejects_truncated_header) {
   const std::string frame = without_length(request_frame(ApiVersionsRequest{}, 3, 5, "me"));
   for (std::size_t size = 0; size < 13; ++size) EXPECT_FALSE(read_request_head(frame.substr(0, size))) << size;
 }
 
-TEST(KafkaHeader, the_answer_to_api_versions_has_the_oldest_header) {
+TEST(KafkaHeader, api_versions_response_uses_oldest_header) {
   const std::string frame = without_length(response_frame(ApiVersionsResponse{}, 3, 1));
   EXPECT_EQ(hex_encode(frame),
             "00000001"

@@ -41,7 +41,7 @@ void expect_round_trips(const Api& api, std::mt19937_64& random) {
       Result<Message> decoded = decode<Message>(bytes, version);
       ASSERT_TRUE(decoded) << api.name << " " << version << ": " << decoded.error().to_string();
       ASSERT_TRUE(*decoded == message) << api.name << " " << version;
-      // Cut off anywhere, it is malformed and nothing else.
+      // Any truncation must be reported as malformed.
       if (!bytes.empty()) {
         bytes.resize(random() % bytes.size());
         EXPECT_FALSE(decode<Message>(bytes, version)) << api.name << " " << version;
@@ -50,7 +50,7 @@ void expect_round_trips(const Api& api, std::mt19937_64& random) {
   }
 }
 
-TEST(KafkaMessages, come_back_as_they_went_in_every_version) {
+TEST(KafkaMessages, round_trip_in_every_version) {
   std::mt19937_64 random(static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed()));
   for_each_exchange([&]<class Exchange>(Exchange) {
     expect_round_trips<typename Exchange::Request>(api_of(Exchange::kKey), random);
@@ -58,7 +58,7 @@ TEST(KafkaMessages, come_back_as_they_went_in_every_version) {
   });
 }
 
-TEST(KafkaMessages, there_is_one_for_every_key_of_the_table) {
+TEST(KafkaMessages, cover_every_api_key) {
   std::size_t count = 0;
   for_each_exchange([&](auto exchange) {
     EXPECT_EQ(apis()[count].key, exchange.kKey);
@@ -88,7 +88,7 @@ TEST(KafkaMessages, a_flexible_message_has_compact_lengths_and_tag_sections) {
                "00 00");
 }
 
-TEST(KafkaMessages, the_answer_to_api_versions_3_is_flexible_behind_a_header_that_is_not) {
+TEST(KafkaMessages, api_versions_3_response_has_flexible_body_and_classic_header) {
   const ApiVersionsResponse response{.ranges = {{.key = 18, .first_version = 0, .last_version = 3}}};
   EXPECT_EQ(hex_encode(response_frame(response, 3, 7)), hex_encode(from_hex("00000013 00000007"
                                                                             "0000 02 0012 0000 0003 00"
@@ -96,7 +96,7 @@ TEST(KafkaMessages, the_answer_to_api_versions_3_is_flexible_behind_a_header_tha
   expect_bytes(response, 0, "0000 00000001 0012 0000 0003");
 }
 
-TEST(KafkaMessages, bytes_behind_the_fields_are_ignored) {
+TEST(KafkaMessages, ignores_trailing_bytes) {
   std::string bytes;
   encode(HeartbeatRequest{.group_id = "group", .generation_id = 7, .member_id = "member"}, 0, bytes);
   const Result<HeartbeatRequest> read = decode<HeartbeatRequest>(bytes + std::string(3, '\0'), 0);
@@ -104,7 +104,7 @@ TEST(KafkaMessages, bytes_behind_the_fields_are_ignored) {
   EXPECT_EQ(read->generation_id, 7);
 }
 
-TEST(KafkaMessages, a_metadata_request_tells_all_topics_from_none) {
+TEST(KafkaMessages, metadata_request_distinguishes_all_topics_from_none) {
   expect_bytes(MetadataRequest{}, 1, "ffffffff");
   expect_bytes(MetadataRequest{.topics = std::vector<MetadataRequest::Topic>{}}, 1, "00000000");
   expect_bytes(MetadataRequest{}, 9, "00 01 00 00 00");
@@ -136,8 +136,8 @@ TEST(KafkaMessages, unknown_tagged_fields_are_skipped) {
   EXPECT_EQ(*request, (HeartbeatRequest{.group_id = "g", .generation_id = 1, .member_id = "m"}));
 }
 
-TEST(KafkaMessages, lengths_that_cannot_be_are_refused_without_being_believed) {
-  // Two thousand million topics; a string, and bytes, of more than there is; null where no null may be.
+TEST(KafkaMessages, rejects_invalid_lengths) {
+  // Two billion topics; string and byte lengths past the end; null in a non-nullable field.
   EXPECT_FALSE(decode<MetadataRequest>(from_hex("7fffffff"), 1));
   EXPECT_FALSE(decode<MetadataRequest>(from_hex("80ffffff0f"), 9));
   EXPECT_FALSE(decode<MetadataRequest>(from_hex("ffffffff0f"), 9));
@@ -147,7 +147,7 @@ TEST(KafkaMessages, lengths_that_cannot_be_are_refused_without_being_believed) {
   EXPECT_FALSE(decode<ApiVersionsRequest>(from_hex("01 01 ffffffff0f"), 3));
 }
 
-TEST(KafkaMessages, arrays_have_a_number_of_elements_beyond_which_they_are_refused) {
+TEST(KafkaMessages, rejects_arrays_over_element_limit) {
   DescribeGroupsRequest request{.groups = std::vector<std::string>(kMaxElements)};
   std::string bytes;
   encode(request, 0, bytes);

@@ -10,7 +10,7 @@
 namespace skerry::platform::kafka::protocol {
 namespace {
 
-// Where the fields of the header begin.
+// Header field offsets.
 constexpr std::size_t kBaseOffsetAt = 0;
 constexpr std::size_t kLengthAt = 8;
 constexpr std::size_t kLeaderEpochAt = 12;
@@ -55,7 +55,7 @@ std::int32_t advance_sequence(std::int32_t sequence, std::int32_t count) {
 
 Result<RecordBatch> RecordBatch::parse(std::string_view bytes) {
   if (bytes.size() <= kMagicAt) return fail(kafka_error(ErrorCode::kCorruptMessage, "the record batch is truncated"));
-  // In the formats before this one the byte is at the same place.
+  // Older formats have the magic byte at the same offset.
   const auto magic = number_at<std::int8_t>(bytes, kMagicAt);
   if (magic != kMagic) {
     return fail(kafka_error(ErrorCode::kUnsupportedForMessageFormat,

@@ -23,7 +23,7 @@ namespace skerry::platform::kafka::protocol {
 /// follows, attributes i16, last offset delta i32, base timestamp i64, max timestamp i64, producer id i64, producer
 /// epoch i16, base sequence i32, number of records i32. Big endian.
 inline constexpr std::size_t kRecordBatchHeaderBytes = 61;
-/// The part that the length does not count.
+/// Size of the prefix that the length field excludes.
 inline constexpr std::size_t kRecordBatchLengthEnd = 12;
 
 inline constexpr std::int64_t kNoProducerId = -1;
@@ -34,21 +34,21 @@ inline constexpr std::int64_t kNoTimestamp = -1;
 enum class Compression : std::uint8_t { kNone = 0, kGzip = 1, kSnappy = 2, kLz4 = 3, kZstd = 4 };
 enum class TimestampType : std::uint8_t { kCreateTime = 0, kLogAppendTime = 1 };
 
-/// Sequence numbers of an idempotent producer count to 2^31 - 1 and go on from 0.
+/// An idempotent producer's sequence numbers wrap to 0 after 2^31 - 1.
 std::int32_t advance_sequence(std::int32_t sequence, std::int32_t count);
 
 class RecordBatch {
  public:
-  /// The batch at the front of the bytes, which outlive the view. Errors: CORRUPT_MESSAGE when the bytes end before it
-  /// does or its length cannot be, UNSUPPORTED_FOR_MESSAGE_FORMAT for formats 0 and 1.
+  /// Parses the first batch in `bytes`, which must outlive the view. Errors: CORRUPT_MESSAGE if it is truncated or has
+  /// an invalid length, UNSUPPORTED_FOR_MESSAGE_FORMAT for formats 0 and 1.
   static Result<RecordBatch> parse(std::string_view bytes);
 
-  /// Whether a producer may have written this: checksum (CORRUPT_MESSAGE), the number of records against the offsets
-  /// they take (INVALID_RECORD), a codec that exists (UNSUPPORTED_COMPRESSION_TYPE), no control batch (INVALID_RECORD).
-  /// The records themselves are looked at where they are not compressed: they must fill the batch exactly.
+  /// Validates a producer's batch: checksum (CORRUPT_MESSAGE), record count against offset range (INVALID_RECORD),
+  /// known codec (UNSUPPORTED_COMPRESSION_TYPE), not a control batch (INVALID_RECORD). Uncompressed records are also
+  /// parsed and must fill the batch exactly.
   Result<> validate() const;
 
-  /// All of it, and its size.
+  /// The whole batch and its size.
   std::string_view bytes() const { return bytes_; }
   std::size_t size() const { return bytes_.size(); }
 
@@ -64,13 +64,13 @@ class RecordBatch {
   std::int64_t producer_id() const;
   std::int16_t producer_epoch() const;
   std::int32_t base_sequence() const;
-  /// The sequence number of the last record. Precondition: base_sequence() is one.
+  /// The sequence number of the last record. Precondition: base_sequence() is valid.
   std::int32_t last_sequence() const { return advance_sequence(base_sequence(), last_offset_delta()); }
   std::int32_t record_count() const;
   /// The records, compressed as the attributes say.
   std::string_view records() const { return bytes_.substr(kRecordBatchHeaderBytes); }
 
-  /// The number in the attributes; above kZstd there is no such codec.
+  /// The codec number from the attributes; values above kZstd are invalid.
   std::uint8_t compression_number() const { return static_cast<std::uint8_t>(attributes() & 0x07); }
   Compression compression() const { return static_cast<Compression>(compression_number()); }
   TimestampType timestamp_type() const { return static_cast<TimestampType>(attributes() >> 3 & 1); }
@@ -83,8 +83,8 @@ class RecordBatch {
   std::string_view bytes_;
 };
 
-/// Writes the place in the log into the batch that begins at `offset_in_bytes`. The checksum stays right.
-/// Precondition: a whole batch is there.
+/// Writes the base offset and leader epoch into the batch at `offset_in_bytes`. The checksum stays valid. Precondition:
+/// a complete batch starts there.
 void assign(std::string& bytes, std::int64_t base_offset, std::int32_t leader_epoch, std::size_t offset_in_bytes = 0);
 
 }  // namespace skerry::platform::kafka::protocol

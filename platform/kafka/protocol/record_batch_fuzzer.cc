@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Any bytes as a record batch, with its checksum set right so that the rest is looked at: reading must stay inside
-// them, what is compressed must not come out larger than it may, and a batch that is valid and not compressed must come
-// back the same after its records were written again.
+// Parses arbitrary bytes as a record batch, with the checksum fixed up so that parsing gets past it. Reads must stay in
+// bounds, decompression must respect its size limit, and a valid uncompressed batch must round-trip when its records
+// are re-encoded.
 #include <cstdint>
 #include <string>
 

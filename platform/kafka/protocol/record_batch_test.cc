@@ -19,7 +19,7 @@ std::vector<NewRecord> three_records() {
           {.key = "", .value = std::nullopt, .timestamp = 990}};
 }
 
-// Recomputes the checksum after something was changed behind it.
+// Recomputes the checksum after the data it covers has changed.
 void repair_checksum(std::string& batch) {
   std::string checksum;
   Writer(checksum).integer(static_cast<std::int32_t>(crc32c(std::string_view(batch).substr(21))));
@@ -67,7 +67,7 @@ TEST(RecordBatch, has_the_layout_of_the_documentation) {
   EXPECT_EQ(verdict(known), ErrorCode::kNone);
 }
 
-TEST(RecordBatch, shows_the_fields_of_its_header) {
+TEST(RecordBatch, exposes_header_fields) {
   const std::string bytes =
       write_batch(three_records(), {.base_offset = 40, .producer_id = 77, .producer_epoch = 3, .base_sequence = 12});
   const std::string longer = bytes + "and what follows";
@@ -90,7 +90,7 @@ TEST(RecordBatch, shows_the_fields_of_its_header) {
   EXPECT_FALSE(batch->is_transactional());
 }
 
-TEST(RecordBatch, gives_back_the_records_that_were_written) {
+TEST(RecordBatch, records_round_trip) {
   const std::string bytes = write_batch(three_records());
   EXPECT_EQ(*read_records(*RecordBatch::parse(bytes)), three_records());
 }
@@ -108,7 +108,7 @@ TEST(RecordBatch, offset_and_epoch_are_assigned_without_touching_the_checksum) {
   EXPECT_EQ(reader.next()->offset, 0x0102030405060709);
 }
 
-TEST(RecordBatch, every_flipped_bit_is_noticed_but_in_what_the_broker_assigns) {
+TEST(RecordBatch, detects_bit_flips_outside_broker_assigned_fields) {
   const std::string bytes = write_batch(three_records());
   for (std::size_t at = 0; at < bytes.size(); ++at) {
     for (int bit = 0; bit < 8; ++bit) {
@@ -120,13 +120,13 @@ TEST(RecordBatch, every_flipped_bit_is_noticed_but_in_what_the_broker_assigns) {
   }
 }
 
-TEST(RecordBatch, what_is_cut_off_is_corrupt) {
+TEST(RecordBatch, truncated_batch_is_corrupt) {
   const std::string bytes = write_batch(three_records());
   for (std::size_t size = 0; size < bytes.size(); ++size)
     EXPECT_EQ(verdict(bytes.substr(0, size)), ErrorCode::kCorruptMessage) << size;
 }
 
-TEST(RecordBatch, older_formats_are_named) {
+TEST(RecordBatch, reports_older_formats) {
   std::string bytes = write_batch(three_records());
   bytes[16] = 1;
   EXPECT_EQ(verdict(bytes), ErrorCode::kUnsupportedForMessageFormat);
@@ -135,11 +135,11 @@ TEST(RecordBatch, older_formats_are_named) {
 TEST(RecordBatch, a_producer_may_not_write_control_batches_or_unknown_codecs) {
   EXPECT_EQ(verdict(write_batch(three_records(), {.attributes = 0x20})), ErrorCode::kInvalidRecord);
   EXPECT_EQ(verdict(write_batch(three_records(), {.attributes = 5})), ErrorCode::kUnsupportedCompressionType);
-  // Compressed bytes are not looked into.
+  // Compressed records are not inspected.
   EXPECT_EQ(verdict(write_batch(three_records(), {.attributes = 4})), ErrorCode::kNone);
 }
 
-TEST(RecordBatch, its_count_must_be_that_of_its_offsets_and_of_its_records) {
+TEST(RecordBatch, count_must_match_offsets_and_records) {
   std::string bytes = write_batch(three_records());
   std::string wrong_delta = bytes;
   wrong_delta[26] = 1;
@@ -154,19 +154,19 @@ TEST(RecordBatch, its_count_must_be_that_of_its_offsets_and_of_its_records) {
   }
 }
 
-TEST(RecordBatch, an_idempotent_one_needs_an_epoch_and_a_sequence) {
+TEST(RecordBatch, idempotent_batch_requires_epoch_and_sequence) {
   EXPECT_EQ(verdict(write_batch(three_records(), {.producer_id = 1})), ErrorCode::kInvalidRecord);
   EXPECT_EQ(verdict(write_batch(three_records(), {.producer_id = 1, .producer_epoch = 0, .base_sequence = 0})),
             ErrorCode::kNone);
 }
 
-TEST(RecordBatch, sequences_go_on_from_zero_after_the_largest) {
+TEST(RecordBatch, sequence_wraps_to_zero) {
   EXPECT_EQ(advance_sequence(0, 5), 5);
   EXPECT_EQ(advance_sequence(std::numeric_limits<std::int32_t>::max(), 1), 0);
   EXPECT_EQ(advance_sequence(std::numeric_limits<std::int32_t>::max() - 1, 5), 3);
 }
 
-TEST(RecordBatch, random_records_come_back) {
+TEST(RecordBatch, random_records_round_trip) {
   std::mt19937_64 random(static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed()));
   const auto text = [&]() -> std::optional<std::string> {
     if (random() % 4 == 0) return std::nullopt;

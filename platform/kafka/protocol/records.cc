@@ -85,7 +85,7 @@ std::optional<RecordView> RecordReader::read(std::string_view encoded) {
   reader.integer<std::int8_t>();
   record.timestamp = static_cast<std::int64_t>(static_cast<std::uint64_t>(base_timestamp_) +
                                                static_cast<std::uint64_t>(reader.varlong()));
-  // Offsets of what producers write have no gaps.
+  // Offsets in a producer's batch are contiguous.
   if (reader.varint() != index_) return std::nullopt;
   record.offset =
       static_cast<std::int64_t>(static_cast<std::uint64_t>(base_offset_) + static_cast<std::uint64_t>(index_));

@@ -23,27 +23,27 @@
 
 namespace skerry::platform::kafka::protocol {
 
-/// A record as it lies in its batch, whose bytes outlive it. Headers are read on demand.
+/// A view of a record in its batch, whose bytes must outlive it. Headers are parsed on demand.
 struct RecordView {
   std::int64_t offset = 0;
   std::int64_t timestamp = 0;
   std::optional<std::string_view> key;
   std::optional<std::string_view> value;
-  /// The encoded headers, their number first.
+  /// The encoded headers, prefixed with their count.
   std::string_view encoded_headers;
 };
 
 /// A header's name and value.
 using RecordHeader = std::pair<std::string, std::optional<std::string>>;
 
-/// The headers of a record that RecordReader gave.
+/// Decodes the headers of a record returned by RecordReader.
 std::vector<RecordHeader> headers_of(const RecordView& record);
 
 class RecordReader {
  public:
   /// Precondition: the batch is not compressed; its bytes outlive the reader.
   explicit RecordReader(const RecordBatch& batch);
-  /// Of any batch, with its records as they are after decompress(); they outlive the reader.
+  /// Reads any batch, given its decompressed records, which must outlive the reader.
   RecordReader(const RecordBatch& batch, std::string_view records);
 
   /// The next record; nullopt at the end and after a malformed one.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Any bytes as a request's frame: reading must stay inside them, and what is accepted must come back the same after it
-// was written and read again. The same bytes are read as the response to that request.
+// Parses arbitrary bytes as a request frame. Reads must stay in bounds, and accepted input must round-trip. The same
+// bytes are also parsed as the corresponding response.
 #include <cstdint>
 #include <string>
 #include <string_view>

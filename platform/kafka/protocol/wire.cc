@@ -49,7 +49,7 @@ std::uint64_t Reader::long_varint_of(unsigned bits) {
     }
     const auto next = static_cast<unsigned char>(rest_.front());
     rest_.remove_prefix(1);
-    // The last byte has fewer bits of the number than of itself.
+    // Only some bits of the last byte fit in the result.
     const unsigned room = bits - shift;
     if (room < 7 && (next & 0x7f) >> room != 0) break;
     value |= static_cast<std::uint64_t>(next & 0x7f) << shift;

@@ -9,7 +9,7 @@
 //   const std::string_view name = reader.bytes(reader.integer<std::int16_t>());
 //   co_await reader.finish();                                    // everything was there, and nothing else
 //
-// No length from outside is trusted: views are checked against what is left, and nothing is allocated here.
+// Input lengths are untrusted: views are bounds-checked, and nothing is allocated here.
 //
 // https://kafka.apache.org/protocol#protocol_types
 #pragma once
@@ -48,7 +48,7 @@ class Reader {
   /// The next `count` bytes. Fails for a negative count and for more than is left.
   std::string_view bytes(std::int64_t count);
 
-  /// The fields that no version of the message here knows: number of fields, then tag, size and bytes of each
+  /// Skips tagged fields, which no message here uses: a field count, then the tag, size and bytes of each field
   /// (KIP-482).
   void skip_tagged_fields();
 
@@ -58,14 +58,14 @@ class Reader {
   std::size_t remaining() const { return rest_.size(); }
   std::string_view rest() const { return rest_; }
 
-  /// The first failure, or one if there is something left: INVALID_ARGUMENT with the reason.
+  /// Returns INVALID_ARGUMENT, with the reason, for the first failure or for trailing bytes.
   Result<> finish() const;
-  /// The first failure. What is left may be read further.
+  /// Returns the first failure. Remaining bytes are allowed and can still be read.
   Result<> status() const;
 
  private:
   std::uint64_t varint_of(unsigned bits) {
-    // Nearly all in a record have one byte, and a batch has thousands.
+    // Fast path: nearly all varints in a record are one byte, and a batch has thousands.
     if (rest_.empty() || static_cast<unsigned char>(rest_.front()) >= 0x80) return long_varint_of(bits);
     const auto value = static_cast<unsigned char>(rest_.front());
     rest_.remove_prefix(1);

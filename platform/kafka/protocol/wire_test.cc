@@ -34,7 +34,7 @@ TEST(KafkaWire, integers_are_big_endian) {
   EXPECT_TRUE(reader.finish());
 }
 
-TEST(KafkaWire, varints_are_those_of_protobuf_with_zigzag_for_signs) {
+TEST(KafkaWire, varints_use_protobuf_and_zigzag_encoding) {
   EXPECT_EQ(written([](Writer& out) { out.unsigned_varint(300); }), "ac02");
   EXPECT_EQ(written([](Writer& out) { out.varint(-1); }), "01");
   EXPECT_EQ(written([](Writer& out) { out.varint(1); }), "02");
@@ -43,7 +43,7 @@ TEST(KafkaWire, varints_are_those_of_protobuf_with_zigzag_for_signs) {
             "ffffffffffffffffff01");
 }
 
-TEST(KafkaWire, varints_come_back) {
+TEST(KafkaWire, varints_round_trip) {
   for (const std::int64_t value :
        {std::int64_t{0}, std::int64_t{-64}, std::int64_t{64}, std::int64_t{-65}, std::int64_t{1} << 31,
         std::numeric_limits<std::int64_t>::max(), std::numeric_limits<std::int64_t>::min()}) {
@@ -60,7 +60,7 @@ TEST(KafkaWire, varints_come_back) {
   }
 }
 
-TEST(KafkaWire, a_varint_that_is_too_long_or_too_large_is_refused) {
+TEST(KafkaWire, rejects_overlong_or_overflowing_varint) {
   for (const std::string_view text : {"", "80", "ffffffff1f", "ffffffffff0f", "808080808000"}) {
     const std::string bytes = *hex_decode(text);
     Reader reader(bytes);
@@ -73,7 +73,7 @@ TEST(KafkaWire, a_varint_that_is_too_long_or_too_large_is_refused) {
   EXPECT_TRUE(reader.failed());
 }
 
-TEST(KafkaWire, a_failed_reader_stays_failed_and_gives_nothing) {
+TEST(KafkaWire, reader_failure_is_sticky) {
   Reader reader("abcdef");
   EXPECT_EQ(reader.bytes(7), "");
   EXPECT_EQ(reader.integer<std::int8_t>(), 0);
@@ -84,7 +84,7 @@ TEST(KafkaWire, a_failed_reader_stays_failed_and_gives_nothing) {
   EXPECT_FALSE(negative.status());
 }
 
-TEST(KafkaWire, what_is_left_is_an_error_at_the_end_alone) {
+TEST(KafkaWire, trailing_bytes_fail_only_in_finish) {
   Reader reader("abc");
   EXPECT_EQ(reader.bytes(2), "ab");
   EXPECT_TRUE(reader.status());

@@ -69,7 +69,7 @@ inline std::string snappy_of_java(std::string_view bytes, std::size_t block_byte
   return out;
 }
 
-/// A batch with these bytes in place of its records, which are said to be compressed so.
+/// Builds a batch with `bytes` as its record data, marked as compressed with `codec`.
 inline std::string batch_around(std::span<const NewRecord> records, Compression codec, std::string_view bytes) {
   constexpr std::size_t kChecksumAt = 17;
   constexpr std::size_t kAttributesAt = 21;

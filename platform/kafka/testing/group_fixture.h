@@ -21,7 +21,7 @@ namespace skerry::platform::kafka {
 
 using namespace std::chrono_literals;
 
-/// What differs from the common case in a test's call of JoinGroup.
+/// Per-test overrides for a JoinGroup call.
 struct JoinSpec {
   std::string client = "client";
   std::string member_id = {};
@@ -65,7 +65,7 @@ class Groups {
  public:
   explicit Groups(GroupOptions options) : table(options) {}
 
-  // Calls; each gives its token. Whatever is answered is kept.
+  // Calls. Each returns its token, and all responses are recorded.
 
   CallToken join(const JoinSpec& spec) {
     GroupEffects effects;
@@ -99,7 +99,7 @@ class Groups {
   }
   void abandon(CallToken token) { table.abandon("g", token, now); }
 
-  /// Lets time pass, with a tick whenever the table asks for one.
+  /// Advances time, ticking whenever the table has a timeout due.
   void pass(std::chrono::milliseconds duration) {
     const GroupTime end = now + duration;
     while (table.next_tick() && *table.next_tick() <= end) {
@@ -111,7 +111,7 @@ class Groups {
     now = end;
   }
 
-  // Answers. Each may be asked for as often as wanted.
+  // Responses. Each can be queried repeatedly.
 
   bool answered(CallToken token) const { return joins.contains(token) || syncs.contains(token); }
   JoinAnswer joined(CallToken token) const {

@@ -70,7 +70,7 @@ void GroupSimulation::advance(GroupTime to) {
     ASSERT_TRUE(effects.joins.empty() && effects.syncs.empty()) << "something was due earlier than announced";
   }
   now_ = to;
-  // At the very end of a session the tick is still to come.
+  // At the exact session deadline, the tick has not run yet.
   while (!gone_by_.empty() && gone_by_.begin()->first < now_) {
     for (const DescribedMember& member : table_.describe("g").members)
       ASSERT_NE(member.member_id, gone_by_.begin()->second) << "a dead member outlives its session";
@@ -278,7 +278,7 @@ void GroupSimulation::disturb() {
       client.paused_until = now_ + up_to(45s);
       client.undisturbed = false;
       return;
-    case 2:  // the client notices and asks again, or what it waited for was nothing
+    case 2:  // the client notices and retries, or it had no pending call
       disconnect(index);
       if (client.working) return;
       ++client.life;

@@ -23,7 +23,7 @@
 
 namespace skerry::platform::kafka {
 
-/// What must hold for the answers of one group, whatever its members do.
+/// Checks the invariants of a group's responses under any member behavior.
 class GroupWatch {
  public:
   void joined(const JoinAnswer& answer) {
@@ -43,7 +43,7 @@ class GroupWatch {
     EXPECT_EQ(answer.members, generation.members) << "the leader is told different members";
   }
 
-  /// Every assignment begins with the name of the decision that it is a part of.
+  /// Every assignment is prefixed with the id of the leader decision that produced it.
   void synced(std::int32_t generation, const SyncAnswer& answer) {
     if (answer.error != ErrorCode::kNone || answer.assignment.empty()) return;
     const std::string decision = answer.assignment.substr(0, answer.assignment.find(':'));
@@ -72,10 +72,10 @@ class GroupSimulation {
 
   explicit GroupSimulation(std::uint64_t seed);
 
-  /// Consumers come, go, stop, lose their connections and change their minds for this long.
+  /// Consumers randomly join, leave, stop, disconnect and change subscriptions for `duration`.
   void run_with_chaos(std::chrono::milliseconds duration);
-  /// Nothing happens to anybody for this long. Then the group must be stable, every partition must have one owner, and
-  /// nobody may wait.
+  /// Runs without faults for `duration`. The group must then be stable, with one owner per partition and no pending
+  /// calls.
   void run_in_peace(std::chrono::milliseconds duration);
 
   std::int32_t generations() const { return watch_.latest(); }
@@ -85,11 +85,11 @@ class GroupSimulation {
     JoinSpec spec;
     bool running = false;
     bool working = false;  // has an assignment
-    // Nothing was done to it since it started: the group has no reason to forget it.
+    // No fault was injected since the client started, so the group must not evict it.
     bool undisturbed = false;
     GroupTime paused_until{};
-    std::uint64_t life = 0;  // grows when what was planned for it is void
-    std::uint64_t call = 0;  // the call whose answer it looks at
+    std::uint64_t life = 0;  // incremented to invalidate scheduled actions
+    std::uint64_t call = 0;  // the call whose response the client awaits
     std::int32_t generation = kNoGeneration;
     std::set<int> partitions;
   };
@@ -113,7 +113,7 @@ class GroupSimulation {
   void advance(GroupTime to);
   void check_waiting() const;
 
-  // The broker, and its twin that is ticked more often and must not notice.
+  // The broker, and a twin that is ticked more often and must behave identically.
   void step(const std::function<void(GroupTable&, GroupEffects&)>& call);
   void deliver(const GroupEffects& effects);
 

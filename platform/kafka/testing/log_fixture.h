@@ -24,9 +24,9 @@ namespace skerry::platform::kafka::log {
 
 inline Timestamp at(std::int64_t milliseconds) { return Timestamp(std::chrono::milliseconds(milliseconds)); }
 
-/// The bytes of a batch of this content, with room for what the log writes into it.
+/// Builds a batch with this content and space for the header fields that the log writes.
 inline std::string batch_bytes(const std::string& content) { return std::string(kRecordBatchHeadBytes, 'h') + content; }
-/// What of a batch the log leaves as it is, behind base offset and leader epoch.
+/// The part of a batch that the log does not modify, after the base offset and leader epoch.
 inline std::string content_of(std::string_view batch) { return std::string(batch.substr(kRecordBatchHeadBytes)); }
 
 inline Batch make_batch(std::int32_t records, const std::string& content = "content", std::int64_t time = 1000) {
@@ -54,7 +54,7 @@ inline std::shared_ptr<Commit> commit_of(std::variant<AppendRequest, storage::En
   return commit;
 }
 
-/// All three steps.
+/// Runs prepare, write and finish.
 inline void commit_all(DurableLog& log, const Commits& commits, Timestamp now = at(1000)) {
   WritePlan plan = log.prepare(commits, now);
   log.write(plan);
@@ -68,7 +68,7 @@ inline Result<Appended> commit_one(DurableLog& log, std::variant<AppendRequest, 
   return *commit->outcome;
 }
 
-/// One round; true when something was rewritten, whose files the next round removes.
+/// Runs one cleaning round. Returns true if segments were rewritten; the next round removes their files.
 inline bool clean_all(DurableLog& log) {
   CleaningPlan plan = log.plan_cleaning();
   std::ignore = log.clean(plan);
@@ -82,7 +82,7 @@ struct StoredBatch {
   friend bool operator==(const StoredBatch&, const StoredBatch&) = default;
 };
 
-/// Everything that can be read of a partition, from the one with its log start on.
+/// Reads all of a partition's batches, starting with the one containing the log start.
 inline Result<std::vector<StoredBatch>> read_all(disk::Disk& disk, const DurableLog& log, const PartitionKey& key) {
   const PartitionLog& partition = *log.state().find(key);
   BatchReader reader(disk);
@@ -107,7 +107,7 @@ inline Result<std::vector<StoredBatch>> read_all(disk::Disk& disk, const Durable
   return found;
 }
 
-/// Opens a store on the directory "data", runs it beside body(store), and stops it. Gives the body's failure.
+/// Opens a store in "data", runs it concurrently with body(store), then stops it. Returns the body's error.
 template <class Body>
 Result<> run_store(disk::Disk& disk, LogOptions options, Body body, const std::string& directory = "data",
                    unsigned workers = 2) {
@@ -124,7 +124,7 @@ Result<> run_store(disk::Disk& disk, LogOptions options, Body body, const std::s
   });
 }
 
-/// The batches in what was read.
+/// Splits read data into batch contents.
 inline std::vector<std::string> contents_of(std::string_view records, std::size_t content_bytes) {
   std::vector<std::string> contents;
   const std::size_t size = kRecordBatchHeadBytes + content_bytes;

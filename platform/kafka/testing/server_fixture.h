@@ -33,7 +33,7 @@ inline ServerOptions options_in(const std::string& directory) {
   return options;
 }
 
-/// Opens a server, runs it beside body(server), and stops it. Fails the test with the body's failure, or the server's.
+/// Starts a server, runs body(server), then stops it. Fails the test if the body or the server fails.
 template <class Body>
 void run_server(ServerOptions options, Body body) {
   Runtime runtime({.workers = 2});
@@ -64,7 +64,7 @@ void run_with_client(Body body) {
   run_with_client(options_in(directory.path()), std::move(body));
 }
 
-// ---- requests that are mostly the same
+// ---- common requests
 
 inline protocol::ProduceRequest produce_request(const std::string& topic, std::string batch, std::int32_t partition = 0,
                                                 std::int16_t acks = -1) {
@@ -88,7 +88,7 @@ const auto& only(const Response& response) {
   return response.topics.at(0).partitions.at(0);
 }
 
-/// Produces the batch and gives the answer for it.
+/// Produces the batch and returns its partition response.
 inline Task<protocol::ProduceResponse::Partition> produce(TestClient& client, std::string topic, std::string batch,
                                                           std::int32_t partition = 0) {
   const auto response =

@@ -35,7 +35,7 @@ class TestClient {
   }
   Task<> send_bytes(std::string bytes) { co_await net::write_all(*stream_, bytes); }
 
-  /// The next response, which must be that to the next request that was not answered yet.
+  /// Receives the next response, which must match the oldest outstanding request.
   template <class Response>
   Task<Response> receive(std::int16_t version) {
     const std::optional<std::string> frame = co_await frames_.next();

@@ -38,7 +38,7 @@ class SagaAdminTest : public ::testing::Test {
   void serve(const std::string& service, std::vector<FakeSaga> sagas) {
     add(service, std::make_shared<const std::vector<FakeSaga>>(std::move(sagas)));
   }
-  /// One more instance with the sagas of the one before.
+  /// Adds an instance that shares the previous instance's sagas.
   void serve_again(const std::string& service) { add(service, hosts_.back()->sagas); }
   void serve_without_sagas(const std::string& service) { add(service, nullptr); }
   /// An instance whose process has died.
@@ -47,7 +47,7 @@ class SagaAdminTest : public ::testing::Test {
     hosts_.back()->dead = true;
   }
 
-  /// Runs body(admin), a Task<>, with all that was served.
+  /// Runs body(admin), a Task<>, against all added instances.
   template <class Body>
   void run(Body body) {
     Runtime runtime({.workers = 1});
@@ -70,7 +70,7 @@ class SagaAdminTest : public ::testing::Test {
     EXPECT_TRUE(ended) << ended.error().to_string();
   }
 
-  /// What the instances were told to change: "retry o1".
+  /// The change requests that the instances received, e.g. "retry o1".
   const std::vector<std::string>& changes() const { return changes_; }
 
  private:

@@ -25,7 +25,7 @@ struct CreatePartitionsRequest {
 
   struct Topic {
     std::string name;
-    /// How many there are to be in all.
+    /// The new total partition count.
     std::int32_t count = 0;
     std::optional<std::vector<Assignment>> assignments;
 

@@ -21,7 +21,7 @@ struct FetchRequest {
     std::int32_t index = 0;
     std::int32_t current_leader_epoch = -1;
     std::int64_t fetch_offset = 0;
-    /// For replicas alone.
+    /// Used only by replicas.
     std::int64_t log_start_offset = -1;
     std::int32_t partition_max_bytes = 0;
 
@@ -62,7 +62,7 @@ struct FetchRequest {
   Milliseconds max_wait = Milliseconds(0);
   std::int32_t min_bytes = 0;
   std::int32_t max_bytes = 0x7fffffff;
-  /// 1: committed transactions alone.
+  /// 1: read committed.
   std::int8_t isolation_level = 0;
   std::int32_t session_id = 0;
   std::int32_t session_epoch = -1;

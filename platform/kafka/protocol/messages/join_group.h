@@ -34,7 +34,7 @@ struct JoinGroupRequest {
   std::string member_id;
   std::optional<std::string> group_instance_id;
   std::string protocol_type;
-  /// Best first.
+  /// In order of preference.
   std::vector<Protocol> protocols;
 
   void fields(this auto& self, auto& visit) {

@@ -13,7 +13,7 @@
 
 namespace skerry::platform::kafka::protocol {
 
-/// In the place of a set of operations: it was not asked for.
+/// Sentinel: authorized operations were not requested.
 inline constexpr std::int32_t kNoOperations = std::numeric_limits<std::int32_t>::min();
 
 struct MetadataRequest {

@@ -40,7 +40,7 @@ struct ProduceRequest {
   };
 
   std::optional<std::string> transactional_id;
-  /// 0: do not answer; 1: when the leader has it; -1: when it is safe.
+  /// 0: no response; 1: respond once the leader has the data; -1: once it is durable.
   std::int16_t acks = 0;
   Milliseconds timeout = Milliseconds(0);
   std::vector<Topic> topics;
