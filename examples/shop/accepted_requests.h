@@ -26,7 +26,7 @@ extern const char* const kAcceptedRequestsSchema;
 template <class Command>
 struct AcceptedRequest {
   Command command;
-  /// Of the refusal, where it was refused when it came to be done.
+  /// Set if the request was rejected during processing.
   std::optional<std::string> reason = {};
   std::optional<std::string> message = {};
 
@@ -61,9 +61,9 @@ skerry::Task<std::optional<AcceptedRequest<Command>>> find_request(skerry::sql::
   co_return request;
 }
 
-/// Stores the request and has it done once `tx` commits; nothing more where the same one was accepted before. The
-/// command has no step. Errors: ALREADY_EXISTS where another request was accepted for the order; UNAVAILABLE where the
-/// service has no event broker.
+/// Stores the request and schedules it to run once `tx` commits; a no-op for a duplicate. The command has no step.
+/// Errors: ALREADY_EXISTS if a different request was accepted for the order; UNAVAILABLE if the service has no event
+/// broker.
 template <class Command>
 skerry::Task<AcceptedRequest<Command>> accept_request(skerry::sql::Transaction& tx, Participant& participant,
                                                       Command command) {
@@ -72,13 +72,13 @@ skerry::Task<AcceptedRequest<Command>> accept_request(skerry::sql::Transaction& 
   co_return AcceptedRequest<Command>{.command = std::move(command)};
 }
 
-/// For what does such a command at once. ALREADY_EXISTS where another request was accepted for the order.
+/// For synchronous handlers. Returns ALREADY_EXISTS if a different request was accepted for the order.
 template <class Command>
 skerry::Task<> check_same_request(skerry::sql::Transaction& tx, const Command& command) {
   return internal::check_same_request(tx, command.order_id(), command.SerializeAsString());
 }
 
-/// CommandHandler::refused of such commands: keeps why.
+/// CommandHandler::refused for these commands: stores the rejection reason.
 template <class Command>
 skerry::Task<> refuse_request(skerry::sql::Transaction& tx, const Command& command, StepRefused refused) {
   return internal::refuse_request(tx, command.order_id(), std::move(refused));

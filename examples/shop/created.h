@@ -11,7 +11,7 @@
 
 namespace shop {
 
-/// 201 with the body. Its location is the folder, such as "/api/shipments/", and the id in it.
+/// Returns 201 with the body. The Location header is `folder`, such as "/api/shipments/", followed by the id.
 inline skerry::Result<skerry::http::Response> created(std::string json, const std::string& folder,
                                                       const std::string& id) {
   skerry::http::Response response = skerry::http::json(std::move(json), 201);

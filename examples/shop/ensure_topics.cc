@@ -18,7 +18,7 @@ using skerry::Task;
 namespace {
 
 constexpr std::chrono::milliseconds kNextTry{500};
-// Of each request, which a stop has to wait for.
+// Per-request timeout; shutdown has to wait for the request in flight.
 constexpr std::chrono::milliseconds kRequestLimit{1'000};
 
 bool is_away(const skerry::Error& error) {

@@ -15,12 +15,12 @@
 
 namespace shop {
 
-/// So many instances of a service share the work of a topic at the most.
+/// Maximum number of service instances that can share a topic's work.
 inline constexpr std::int32_t kTopicPartitions = 4;
 
-/// Makes the topics that are missing; others stay as they are. Waits as long as no broker answers, until it is
-/// cancelled. A broker that does not let it make topics is left to make them itself.
-/// The `skerry.topic.*` properties set partitions, replication and topic settings.
+/// Creates missing topics and leaves existing ones unchanged. Waits for a broker until cancelled. If the broker denies
+/// topic creation, relies on it to auto-create them. The `skerry.topic.*` properties set partitions, replication and
+/// topic settings.
 skerry::Task<> ensure_topics(std::string brokers, std::vector<std::string> topics,
                              skerry::kafka::Properties properties = {});
 

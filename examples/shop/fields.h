@@ -15,7 +15,7 @@ namespace shop {
 /// The longest id of an order or a user, in bytes.
 inline constexpr std::size_t kMaxOrderIdBytes = 128;
 inline constexpr std::size_t kMaxUserIdBytes = 128;
-/// The most that one order may cost.
+/// Maximum order total.
 inline constexpr std::int64_t kMaxAmountCents = 1'000'000'000'000'000;
 
 skerry::Result<> check_order_id(const std::string& order_id);

@@ -24,10 +24,10 @@ namespace events = skerry::events;
 
 namespace {
 
-// Between the reason and the message in what the barrier remembers of a refusal.
+// Separates reason and message in a rejection stored by the barrier.
 constexpr std::string_view kSeparator = ": ";
 
-// The business's own no. Errors of the database have such codes as well, and are none.
+// True for a business rejection. Database errors use the same codes but do not count.
 bool is_no(const Error& error) {
   const bool definite = is_refusal(error) || error.code() == Code::kAborted || error.code() == Code::kAlreadyExists;
   return definite && error.detail("sqlite").empty();
@@ -42,7 +42,7 @@ Task<Reply> reply_of(Task<> work) {
                                        done.error().message()));
 }
 
-// The barrier's own refusals, of a run that was undone before it came, have no reason before the message.
+// The barrier's own rejections, for a step compensated before it arrived, have no reason prefix.
 StepRefused refused_for(std::string_view text) {
   StepRefused refused;
   const std::size_t end = text.find(kSeparator);

@@ -31,24 +31,24 @@
 
 namespace shop {
 
-/// How long it is remembered that a step was done or undone: far longer than a saga's end is
-/// (RunnerOptions::keep_ended), since a saga may take its time before it ends.
+/// Retention of executed and compensated steps. Far longer than that of finished sagas (RunnerOptions::keep_ended),
+/// since a saga may run for a long time.
 inline constexpr std::chrono::hours kBarrierRetention{24 * 90};
 inline constexpr std::chrono::hours kBarrierPruneInterval{1};
-/// Attempts of a command, those included that a killed process has begun, before it becomes a dead letter.
+/// Attempts before a command is dead-lettered, including those started by a process that was killed.
 inline constexpr std::uint32_t kMaxCommandAttempts = 30;
 
-/// How one kind of command is done.
+/// Handler for one command type.
 template <class Command, class Answer>
 struct CommandHandler {
-  /// What takes its time, before the transaction. May be done again after a crash.
+  /// Slow work, run before the transaction. May be repeated after a crash.
   std::function<skerry::Task<>()> prepare = {};
-  /// The business. When it fails it has written nothing. A definite no of it is a refusal; after any other error the
-  /// command is tried again.
+  /// The business logic. Must write nothing on failure. A definitive business error is a rejection; any other error
+  /// retries the command.
   std::function<skerry::Task<>(skerry::sql::Transaction&, Command)> work;
-  /// What the answer says beyond the step and the order.
+  /// Fills in the reply fields other than step and order.
   std::function<void(const Command&, Answer&)> fill = {};
-  /// Records the refusal of a command without a step, which nobody is told of.
+  /// Records the rejection of a command without a step, which gets no reply.
   std::function<skerry::Task<>(skerry::sql::Transaction&, Command, StepRefused)> refused = {};
 };
 
@@ -58,7 +58,7 @@ struct ParticipantTopics {
 };
 
 struct ParticipantOptions {
-  /// Names the group.
+  /// Used as the consumer group name.
   std::string service;
   ParticipantTopics topics;
 };
@@ -70,7 +70,7 @@ class Participant {
   Participant(const Participant&) = delete;
   Participant& operator=(const Participant&) = delete;
 
-  /// Has the commands of this kind done. Before open(), once for each kind.
+  /// Registers the handler for a command type. Call once per type, before open().
   template <class Command, class Answer>
   void handle(CommandHandler<Command, Answer> handler) {
     auto shared = std::make_shared<const CommandHandler<Command, Answer>>(std::move(handler));
@@ -84,13 +84,13 @@ class Participant {
     });
   }
 
-  /// Makes the barrier's table and subscribes. When the events are open, on the same database, which outlives it.
+  /// Creates the barrier table and subscribes. Events must be open on the same database, which must outlive this.
   skerry::Task<> open(skerry::sql::Database& database);
-  /// Runs the events, and forgets old steps meanwhile. Until it is cancelled; ends at once without a broker, while one
-  /// that is away is waited for.
+  /// Processes events and prunes old steps until cancelled. Returns immediately if no broker is configured; waits for
+  /// an unreachable one.
   skerry::Task<> run();
 
-  /// Has the service's own handler do the command, which has no step, once `tx` commits. UNAVAILABLE without a broker.
+  /// Sends a command without a step to this service's own handler once `tx` commits. UNAVAILABLE without a broker.
   template <class Command>
   skerry::Task<> command_itself(skerry::sql::Transaction& tx, Command command) {
     co_await check_broker();
@@ -129,7 +129,7 @@ class Participant {
     return events_->outbox().publish(tx, answer, command.order_id(), {.topic = options_.topics.answers});
   }
 
-  /// Does the work, unless the step was done or undone before. Gives the reason and the message of a refusal.
+  /// Runs the work unless the step already ran or was compensated. Returns the reason and message if rejected.
   skerry::Task<std::optional<StepRefused>> do_once(skerry::sql::Transaction& tx, std::string step, skerry::Task<> work);
   skerry::Task<> prune_barrier();
 

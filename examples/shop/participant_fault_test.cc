@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Commands that cannot be done, or not at once.
+// Commands that fail permanently or temporarily.
 #include <gtest/gtest.h>
 
 #include "examples/shop/participant.h"
@@ -13,7 +13,7 @@ using skerry::Task;
 using skerry::sql::Transaction;
 using Texts = std::vector<std::string>;
 
-TEST_F(NotingParticipantTest, an_attempt_that_fails_leaves_nothing_and_is_made_again) {
+TEST_F(NotingParticipantTest, failed_attempt_is_rolled_back_and_retried) {
   run([this]() -> Task<> {
     auto participant = co_await open_with([this](Transaction& tx, ChargePayment command) {
       return charge_but_fail_first(tx, std::move(command), ++attempts_);
@@ -29,7 +29,7 @@ TEST_F(NotingParticipantTest, an_attempt_that_fails_leaves_nothing_and_is_made_a
   });
 }
 
-TEST_F(NotingParticipantTest, a_command_that_was_not_done_at_the_stop_is_done_by_the_next_process) {
+TEST_F(NotingParticipantTest, command_unfinished_at_shutdown_runs_after_restart) {
   run([this]() -> Task<> {
     Asker asker;
     co_await asker.open(cluster_.brokers(), topics_);
@@ -52,7 +52,7 @@ TEST_F(NotingParticipantTest, a_command_that_was_not_done_at_the_stop_is_done_by
   });
 }
 
-TEST_F(NotingParticipantTest, what_takes_its_time_keeps_no_transaction_waiting) {
+TEST_F(NotingParticipantTest, slow_prepare_does_not_block_transactions) {
   run([this]() -> Task<> {
     skerry::Event go_on;
     auto participant = co_await open_with(charge_noted, [&] { return begin_and_wait(go_on); });
@@ -68,7 +68,7 @@ TEST_F(NotingParticipantTest, what_takes_its_time_keeps_no_transaction_waiting) 
   });
 }
 
-TEST_F(NotingParticipantTest, a_command_that_names_no_order_or_no_step_of_a_saga_becomes_a_dead_letter) {
+TEST_F(NotingParticipantTest, command_without_order_or_valid_step_is_dead_lettered) {
   run([this]() -> Task<> {
     auto participant = co_await open_with(charge_noted);
     co_await with_asker<PaymentCharged>(participant, [&](Asker& asker) -> Task<> {
@@ -86,7 +86,7 @@ TEST_F(NotingParticipantTest, a_command_that_names_no_order_or_no_step_of_a_saga
   });
 }
 
-TEST_F(NotingParticipantTest, a_broker_that_is_away_at_the_start_is_waited_for) {
+TEST_F(NotingParticipantTest, waits_for_broker_at_startup) {
   if (!cluster_.is_mock()) GTEST_SKIP() << "takes the brokers down";  // tidy: allow(skip) only mock brokers can be
   run([this]() -> Task<> {
     cluster_.take_down();
@@ -99,7 +99,7 @@ TEST_F(NotingParticipantTest, a_broker_that_is_away_at_the_start_is_waited_for) 
   });
 }
 
-TEST_F(NotingParticipantTest, without_brokers_it_does_nothing_and_needs_nothing) {
+TEST_F(NotingParticipantTest, is_a_no_op_without_brokers) {
   run([this]() -> Task<> {
     co_await open_database();
     auto events = std::make_shared<ServiceEvents>("payment");

@@ -12,7 +12,7 @@ using skerry::Task;
 using skerry::sql::Transaction;
 using Texts = std::vector<std::string>;
 
-TEST_F(NotingParticipantTest, a_command_that_is_delivered_twice_is_done_and_answered_once) {
+TEST_F(NotingParticipantTest, duplicate_delivery_executes_and_replies_once) {
   run([this]() -> Task<> {
     auto participant = co_await open_with(charge_noted);
     co_await with_asker<PaymentCharged>(participant, [&](Asker& asker) -> Task<> {
@@ -28,7 +28,7 @@ TEST_F(NotingParticipantTest, a_command_that_is_delivered_twice_is_done_and_answ
   });
 }
 
-TEST_F(NotingParticipantTest, a_command_that_is_sent_again_for_a_step_is_answered_again_and_not_done) {
+TEST_F(NotingParticipantTest, resent_command_replies_again_without_executing) {
   run([this]() -> Task<> {
     auto participant = co_await open_with(charge_noted);
     co_await with_asker<PaymentCharged>(participant, [&](Asker& asker) -> Task<> {
@@ -41,7 +41,7 @@ TEST_F(NotingParticipantTest, a_command_that_is_sent_again_for_a_step_is_answere
   });
 }
 
-TEST_F(NotingParticipantTest, a_compensation_before_its_run_does_nothing_and_keeps_the_run_out) {
+TEST_F(NotingParticipantTest, early_compensation_is_a_no_op_and_blocks_the_step) {
   run([this]() -> Task<> {
     auto participant = co_await open_with(charge_noted);
     co_await with_asker<PaymentCharged, PaymentRefunded, StepRefused>(participant, [&](Asker& asker) -> Task<> {
@@ -57,7 +57,7 @@ TEST_F(NotingParticipantTest, a_compensation_before_its_run_does_nothing_and_kee
   });
 }
 
-TEST_F(NotingParticipantTest, a_run_that_comes_again_after_its_compensation_is_refused) {
+TEST_F(NotingParticipantTest, rejects_step_resent_after_compensation) {
   run([this]() -> Task<> {
     auto participant = co_await open_with(charge_noted);
     co_await with_asker<PaymentCharged, PaymentRefunded, StepRefused>(participant, [&](Asker& asker) -> Task<> {
@@ -75,7 +75,7 @@ TEST_F(NotingParticipantTest, a_run_that_comes_again_after_its_compensation_is_r
   });
 }
 
-TEST_F(NotingParticipantTest, a_no_of_the_business_is_answered_with_its_reason_however_often_it_is_asked) {
+TEST_F(NotingParticipantTest, business_rejection_returns_same_reason_on_every_resend) {
   run([this]() -> Task<> {
     auto participant =
         co_await open_with([this](Transaction&, ChargePayment command) { return decline_counted(std::move(command)); });
@@ -95,7 +95,7 @@ TEST_F(NotingParticipantTest, a_no_of_the_business_is_answered_with_its_reason_h
   });
 }
 
-TEST_F(NotingParticipantTest, a_command_without_a_step_is_done_and_not_answered) {
+TEST_F(NotingParticipantTest, command_without_step_executes_without_reply) {
   run([this]() -> Task<> {
     auto participant = co_await open_with(charge_noted);
     co_await with_asker<PaymentCharged>(participant, [&](Asker& asker) -> Task<> {
@@ -109,7 +109,7 @@ TEST_F(NotingParticipantTest, a_command_without_a_step_is_done_and_not_answered)
   });
 }
 
-TEST_F(NotingParticipantTest, the_refusal_of_a_command_without_a_step_is_recorded) {
+TEST_F(NotingParticipantTest, records_rejection_of_command_without_step) {
   run([this]() -> Task<> {
     co_await open_database();
     auto participant = co_await make_participant(*database_);

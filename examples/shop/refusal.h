@@ -23,8 +23,8 @@ skerry::Error refusal(std::string reason, fmt::format_string<Args...> format, Ar
       .with_detail("reason", std::move(reason));
 }
 
-/// Whether a service has answered no, for good and without having done anything; otherwise what was asked for may have
-/// been done, or may still be.
+/// Whether the service definitively rejected the request without side effects. Otherwise the request may have taken
+/// effect, or still may.
 inline bool is_refusal(const skerry::Error& error) {
   using skerry::Code;
   return error.code() == Code::kFailedPrecondition || error.code() == Code::kNotFound ||

@@ -19,14 +19,14 @@
 
 namespace shop {
 
-/// The largest data file.
+/// Maximum data file size.
 inline constexpr std::size_t kMaxSeedBytes = std::size_t{64} << 20;
 
 /// Where the data files are: the folder that SHOP_DATA names, else `shop-data` beside the running program.
 std::filesystem::path data_folder();
 
 namespace internal {
-/// Calls `add` for each line that is not empty. Its error, with file and line before it, ends the reading.
+/// Calls `add` for each non-empty line. Stops at the first error and prefixes it with file and line.
 skerry::Result<> for_each_line(const std::filesystem::path& file,
                                const std::function<skerry::Result<>(std::string_view line)>& add);
 

@@ -15,10 +15,10 @@
 
 namespace shop {
 
-/// How a service does a request that changes something.
+/// How a service processes a mutating request.
 enum class RequestMode : std::uint8_t {
-  kSync,    ///< At once; the answer says what came of it.
-  kEvents,  ///< It is stored for certain and answered as accepted, and done soon after.
+  kSync,    ///< Immediately; the response carries the result.
+  kEvents,  ///< Stored durably, acknowledged as accepted, and processed asynchronously.
 };
 BOOST_DESCRIBE_ENUM(RequestMode, kSync, kEvents)
 
@@ -30,7 +30,7 @@ inline skerry::Result<> check_processing_time(std::int64_t processing_time_ms) {
 }
 
 struct ServiceConfig {
-  /// How long the service works on each request of its business, before it looks into its database.
+  /// Simulated processing time per business request, spent before accessing the database.
   std::int64_t processing_time_ms = 0;
 
   skerry::Result<> validate() const { return check_processing_time(processing_time_ms); }

@@ -22,7 +22,7 @@
 
 namespace shop {
 
-/// Opens the file and makes the tables that are missing.
+/// Opens the file and creates missing tables.
 skerry::Task<std::unique_ptr<skerry::sql::Database>> open_database(std::filesystem::path file,
                                                                    std::vector<skerry::sql::Migration> steps);
 

@@ -30,20 +30,20 @@ class ServiceEvents {
   /// `source` is the service's name.
   explicit ServiceEvents(std::string source) : source_(std::move(source)) {}
 
-  /// Once. `brokers` as in events::BusOptions, or empty for none. The database outlives it. Errors: those of
-  /// Bus::create; brokers that cannot be reached are none.
+  /// Call once. `brokers` as in events::BusOptions, or empty for none. The database must outlive this object. Errors:
+  /// as Bus::create; unreachable brokers are not an error.
   skerry::Task<> open(skerry::sql::Database& database, std::string brokers, skerry::kafka::Properties properties = {});
 
   skerry::events::Outbox& outbox() { return bus_ ? bus_->outbox() : *outbox_; }
   /// Null without a broker.
   skerry::events::Bus* bus() { return bus_.get(); }
 
-  /// Has run() make the topics where they are missing. Before it.
+  /// Registers topics for run() to create if missing. Call before run().
   void use_topics(const std::vector<std::string>& topics) {
     topics_.insert(topics_.end(), topics.begin(), topics.end());
   }
 
-  /// Waits for a broker, then relays and handles events until it is cancelled; ends at once without a broker. Once.
+  /// Waits for a broker, then relays and handles events until cancelled; a no-op without a broker. Call once.
   skerry::Task<> run();
 
  private:
@@ -51,7 +51,7 @@ class ServiceEvents {
   std::string brokers_;
   skerry::kafka::Properties properties_;
   std::vector<std::string> topics_;
-  // One of the two: each outbox wakes a relay of its own.
+  // Only one of the two is set: each outbox wakes its own relay.
   std::unique_ptr<skerry::events::Bus> bus_;
   std::unique_ptr<skerry::events::Outbox> outbox_;
 };

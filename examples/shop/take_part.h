@@ -16,8 +16,8 @@
 
 namespace shop {
 
-/// The participant of the service's name. The events are opened on the service's broker and the store's database, and
-/// run with the service. To be called after on_start was given what opens the store.
+/// Creates a participant named after the service. Its events use the service's broker and the store's database, and run
+/// with the service. Call after registering the on_start hook that opens the store.
 template <class Store>
 std::shared_ptr<Participant> take_part(skerry::Service& app, std::shared_ptr<Store> store,
                                        std::shared_ptr<ServiceEvents> events, ParticipantTopics topics) {

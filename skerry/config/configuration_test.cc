@@ -45,7 +45,7 @@ TEST(Configuration, starts_from_defaults_file_and_environment) {
   EXPECT_EQ(orders->document(), R"({"max_items":20,"timeout_ms":100})");
 }
 
-TEST(Configuration, does_not_start_on_a_wrong_file_or_environment) {
+TEST(Configuration, fails_on_invalid_file_or_environment) {
   const auto file = Configuration<Orders>::create({.file = R"({"max_items":0})"});
   EXPECT_EQ(file.error().to_string(), "INVALID_ARGUMENT: file: max_items: expected 1 to 1000");
   const auto environment = Configuration<Orders>::create({.environment = {{"SKERRY_CONFIG_TIMEOUT_MS", "soon"}}});
@@ -55,14 +55,14 @@ TEST(Configuration, does_not_start_on_a_wrong_file_or_environment) {
   EXPECT_FALSE(defaults.has_value());
 }
 
-TEST(Configuration, a_default_that_must_be_replaced_is_replaced_by_the_environment_although_there_is_a_file) {
+TEST(Configuration, environment_supplies_required_value_missing_from_file) {
   const auto orders = orders_configuration(
       {.defaults = {.max_items = 0}, .file = R"({"timeout_ms":1})", .environment = {{"SKERRY_CONFIG_MAX_ITEMS", "2"}}});
   EXPECT_EQ(orders->get()->max_items, 2);
   EXPECT_EQ(orders->get()->timeout_ms, 1);
 }
 
-TEST(Configuration, a_refused_document_leaves_the_last_good_one_and_says_why) {
+TEST(Configuration, rejected_document_reports_error_and_keeps_last_good) {
   std::vector<std::string> reports;
   const auto orders = orders_configuration({.reporter = [&](const Report& report) {
     reports.push_back(fmt::format("{} {}", static_cast<int>(report.severity), report.message));
@@ -81,14 +81,14 @@ TEST(Configuration, a_refused_document_leaves_the_last_good_one_and_says_why) {
   EXPECT_FALSE(orders->last_refusal(Layer::kRegistry).has_value());
 }
 
-TEST(Configuration, taking_the_registry_layer_away_falls_back) {
+TEST(Configuration, removing_registry_layer_falls_back) {
   const auto orders = orders_configuration({.file = R"({"max_items":50})"});
   ASSERT_TRUE(orders->apply(Layer::kRegistry, R"({"max_items":20})").has_value());
   ASSERT_TRUE(orders->apply(Layer::kRegistry, std::nullopt).has_value());
   EXPECT_EQ(orders->get()->max_items, 50);
 }
 
-TEST(Configuration, watchers_wake_for_changes_and_for_nothing_else) {
+TEST(Configuration, watchers_wake_only_on_changes) {
   const auto orders = orders_configuration();
   Runtime runtime({.workers = 1});
   const Result<std::vector<int>> seen = runtime.run([&]() -> Task<std::vector<int>> {
@@ -97,7 +97,7 @@ TEST(Configuration, watchers_wake_for_changes_and_for_nothing_else) {
     co_await with_scope([&](Scope& scope) -> Task<> {
       Live<Orders>::Watcher watcher = orders->live().watch();
       scope.go([&]() -> Task<> {
-        co_await orders->apply(Layer::kRegistry, R"({"max_items":100})");  // the value that is in force already
+        co_await orders->apply(Layer::kRegistry, R"({"max_items":100})");  // same as the current value
         co_await orders->apply(Layer::kRegistry, R"({"max_items":20})");
         co_await first_seen.wait();
         Result<> refused = orders->apply(Layer::kRegistry, R"({"max_items":"x"})");

@@ -24,8 +24,8 @@ json::value value_of(const std::string& text, internal::Schema::Kind kind) {
   return parsed ? *std::move(parsed) : json::value(json::string(text));
 }
 
-// Descends by the parts of the name. A part is taken to be the whole rest first, so that a field whose own name has two
-// underscores is found as well.
+// Descends by name component. Tries the entire remainder first, so that a field whose name contains a double underscore
+// is also found.
 bool place(std::string_view name, const std::string& text, const internal::Schema& schema, json::value& at) {
   if (schema.kind != internal::Schema::Kind::kObject) return false;
   for (std::size_t i = 0; i < schema.keys.size(); ++i) {
@@ -38,7 +38,7 @@ bool place(std::string_view name, const std::string& text, const internal::Schem
         names_field(name.substr(0, key.size()), key) && schema.fields[i].kind == internal::Schema::Kind::kObject) {
       json::value nested = json::object();
       if (const json::value* present = at.get_object().if_contains(key)) nested = *present;
-      // The whole object was set by a variable that is no object: the mapping is left to refuse that one.
+      // Another variable set this object to a non-object value; let the mapping reject it.
       if (!nested.is_object()) return true;
       if (!place(name.substr(key.size() + 2), text, schema.fields[i], nested)) return false;
       at.get_object()[key] = std::move(nested);
@@ -67,7 +67,7 @@ namespace internal {
 boost::json::value environment_document(const std::vector<EnvironmentVariable>& variables, const Schema& schema,
                                         std::vector<std::string>& unknown) {
   json::value document = json::object();
-  // In the order of names a whole object (LIMITS) comes before its fields (LIMITS__BURST), which then refine it.
+  // Sorting by name puts an object (LIMITS) before its fields (LIMITS__BURST), which then override it.
   std::vector<EnvironmentVariable> sorted = variables;
   std::sort(sorted.begin(), sorted.end());
   for (const auto& [name, text] : sorted) {

@@ -14,13 +14,13 @@ namespace {
 
 namespace json = boost::json;
 
-// How much of a document that is no object is shown in the error.
+// Maximum bytes of a non-object document quoted in the error.
 constexpr std::size_t kMaxShownBytes = 64;
 
 std::size_t index_of(Layer layer) { return static_cast<std::size_t>(layer); }
 
-// Whether the document itself has the field. The path is one of the mapping's: names joined by points, and an array is
-// replaced as a whole, so what follows a bracket does not matter.
+// Whether the document itself sets the field. The path uses the mapping's dot-separated format. Arrays are replaced
+// whole, so anything after a bracket is ignored.
 bool has_field(const json::value& document, std::string_view path) {
   const json::value* at = &document;
   path = path.substr(0, path.find('['));
@@ -73,8 +73,8 @@ json::value LayerStack::merge(const Documents& documents, Layer highest) const {
   return merged;
 }
 
-// Looks at the layer together with those below it alone: a wrong value must not hide behind an upper layer that sets
-// the same field. Failures in fields that the layer does not set are for the check of the whole.
+// Validates the layer merged with lower layers only, so that an upper layer cannot mask an invalid value. Errors in
+// fields that this layer does not set are left to the validation of the full merge.
 Result<> LayerStack::check_own_fields(Layer layer, const Documents& documents,
                                       std::vector<std::string>& warnings) const {
   const json::value& own = *documents.layers[index_of(layer)];
@@ -92,7 +92,7 @@ Result<> LayerStack::check_own_fields(Layer layer, const Documents& documents,
   return {};
 }
 
-// Puts the document into its place in `next`, without a look at the layers above.
+// Stores the document in its slot in `next`, ignoring higher layers.
 Result<> LayerStack::put(Layer layer, const json::value* document, Documents& next,
                          std::vector<std::string>& warnings) const {
   SKERRY_CHECK(layer != Layer::kDefaults, "the defaults layer cannot be changed after construction");

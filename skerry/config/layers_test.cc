@@ -74,8 +74,8 @@ TEST(Layers, start_with_the_defaults_that_were_given) {
   EXPECT_EQ(layers.value().limits.rate, 2);
 }
 
-// Every subset of the three upper layers, in every order of arrival: the highest layer that is there decides.
-TEST(Layers, the_highest_layer_that_sets_a_field_decides_in_all_combinations) {
+// For every subset of the three upper layers, in every arrival order, the highest layer present wins.
+TEST(Layers, highest_layer_wins_in_all_combinations) {
   const std::vector<Layer> uppers{Layer::kFile, Layer::kEnvironment, Layer::kRegistry};
   const std::vector<std::vector<std::size_t>> orders{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}};
   for (unsigned subset = 0; subset < 8; ++subset) {
@@ -125,7 +125,7 @@ TEST(Layers, a_new_document_of_a_layer_replaces_the_old_one_whole) {
   EXPECT_TRUE(layers.value().open);
 }
 
-TEST(Layers, an_unknown_field_is_a_warning_of_the_layer_that_has_it) {
+TEST(Layers, unknown_field_warning_is_attributed_to_its_layer) {
   Layers<Shop> layers;
   const Result<Applied> applied =
       layers.apply(Layer::kRegistry, R"({"max_itmes":20,"limits":{"brust":1},"open":false})");
@@ -136,7 +136,7 @@ TEST(Layers, an_unknown_field_is_a_warning_of_the_layer_that_has_it) {
   EXPECT_TRUE(layers.apply(Layer::kFile, R"({"open":true})")->warnings.empty());
 }
 
-TEST(Layers, a_wrong_type_refuses_the_whole_document_and_the_last_good_one_stays) {
+TEST(Layers, type_mismatch_rejects_document_and_keeps_last_good) {
   Layers<Shop> layers;
   ASSERT_TRUE(layers.apply(Layer::kRegistry, R"({"max_items":20})").has_value());
   EXPECT_EQ(layers_problem(layers.apply(Layer::kRegistry, R"({"open":false,"max_items":"many"})")),
@@ -146,7 +146,7 @@ TEST(Layers, a_wrong_type_refuses_the_whole_document_and_the_last_good_one_stays
   EXPECT_EQ(layers.origin("open"), Layer::kDefaults);
 }
 
-TEST(Layers, a_value_out_of_range_refuses_the_whole_document) {
+TEST(Layers, out_of_range_value_rejects_document) {
   Layers<Shop> layers;
   EXPECT_EQ(layers_problem(layers.apply(Layer::kRegistry, R"({"max_items":0,"open":false})")),
             "INVALID_ARGUMENT: registry: max_items: expected at least min_items");
@@ -159,7 +159,7 @@ TEST(Layers, a_value_out_of_range_refuses_the_whole_document) {
   EXPECT_TRUE(layers.value().open);
 }
 
-TEST(Layers, a_document_that_is_no_json_object_is_refused) {
+TEST(Layers, rejects_non_object_document) {
   Layers<Shop> layers;
   EXPECT_EQ(layers_problem(layers.apply(Layer::kRegistry, "[1]")),
             "INVALID_ARGUMENT: registry: expected a JSON object, got [1]");
@@ -168,7 +168,7 @@ TEST(Layers, a_document_that_is_no_json_object_is_refused) {
   EXPECT_EQ(layers.value().max_items, 100);
 }
 
-TEST(Layers, a_wrong_value_does_not_hide_behind_an_upper_layer) {
+TEST(Layers, upper_layer_does_not_mask_invalid_value) {
   Layers<Shop> layers;
   ASSERT_TRUE(layers.apply(Layer::kRegistry, R"({"max_items":20})").has_value());
   EXPECT_EQ(layers_problem(layers.apply(Layer::kFile, R"({"max_items":"x"})")),
@@ -176,7 +176,7 @@ TEST(Layers, a_wrong_value_does_not_hide_behind_an_upper_layer) {
   EXPECT_TRUE(layers.clear(Layer::kRegistry).has_value());
 }
 
-TEST(Layers, a_change_below_that_breaks_the_whole_is_refused) {
+TEST(Layers, rejects_lower_layer_change_that_invalidates_merge) {
   Layers<Shop> layers;
   ASSERT_TRUE(layers.apply(Layer::kRegistry, R"({"max_items":20})").has_value());
   EXPECT_EQ(layers_problem(layers.apply(Layer::kFile, R"({"min_items":50})")),
@@ -184,7 +184,7 @@ TEST(Layers, a_change_below_that_breaks_the_whole_is_refused) {
   EXPECT_EQ(layers.value().min_items, 1);
 }
 
-TEST(Layers, a_default_that_must_be_replaced_may_be_replaced_by_any_layer) {
+TEST(Layers, any_layer_can_supply_required_value) {
   Layers<MustBeSet> layers;
   EXPECT_EQ(layers_problem(layers.apply(Layer::kFile, R"({"retries":1})")),
             "INVALID_ARGUMENT: file: database: expected a path");
@@ -232,7 +232,7 @@ TEST(Layers, environment_variables_set_fields_by_their_names) {
   EXPECT_EQ(layers.value().limits.rate, 1.5);
 }
 
-TEST(Layers, a_variable_for_a_whole_object_is_refined_by_those_for_its_fields) {
+TEST(Layers, field_variables_override_object_variable) {
   Layers<Shop> layers;
   ASSERT_TRUE(
       layers
@@ -242,7 +242,7 @@ TEST(Layers, a_variable_for_a_whole_object_is_refined_by_those_for_its_fields) {
   EXPECT_EQ(layers.value().limits.rate, 7);
 }
 
-TEST(Layers, a_variable_that_names_no_field_is_a_warning) {
+TEST(Layers, warns_about_unknown_variable) {
   Layers<Shop> layers;
   const Result<Applied> applied = layers.apply_environment({{"SKERRY_CONFIG_MAX_ITEM", "20"},
                                                             {"SKERRY_CONFIG_LIMITS__NOTHING", "1"},
@@ -258,7 +258,7 @@ TEST(Layers, a_variable_that_names_no_field_is_a_warning) {
                                }));
 }
 
-TEST(Layers, a_variable_with_a_wrong_value_is_refused_with_its_field) {
+TEST(Layers, invalid_variable_error_names_the_field) {
   Layers<Shop> layers;
   EXPECT_EQ(layers_problem(layers.apply_environment({{"SKERRY_CONFIG_MAX_ITEMS", "many"}})),
             R"(INVALID_ARGUMENT: environment: max_items: expected an integer, got "many")");

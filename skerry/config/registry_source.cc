@@ -26,7 +26,7 @@ Task<> RegistrySource::take(etcd::MirrorUpdate update) {
     loaded_.set();
     co_return;
   }
-  // Of several changes in one batch the last one counts.
+  // The last change in a batch wins.
   if (update.events.empty()) co_return;
   const etcd::Event& last = update.events.back();
   if (last.type == etcd::Event::Type::kDelete) {

@@ -42,7 +42,7 @@ struct SourceFixture {
 
   int max_items() const { return configuration->get()->max_items; }
 
-  // Runs the source and beside it the body.
+  // Runs the source and the body concurrently.
   template <class F>
   void run(F body) {
     Runtime runtime({.workers = 1});
@@ -63,7 +63,7 @@ struct SourceFixture {
   }
 };
 
-TEST(RegistrySource, the_document_that_is_there_is_applied_before_it_counts_as_loaded) {
+TEST(RegistrySource, applies_existing_document_before_reporting_loaded) {
   SourceFixture fixture;
   fixture.store.put(kOrderConfigPath, R"({"max_items":20})");
   fixture.run([&]() -> Task<> {
@@ -83,13 +83,13 @@ TEST(RegistrySource, changes_take_effect_by_watch_and_deleting_the_key_falls_bac
     co_await fixture.until_max_items(30);
     fixture.store.remove(etcd::KeyRange::single(kOrderConfigPath));
     co_await fixture.until_max_items(50);
-    // The stream looks in once for each change; nothing was asked again.
+    // The stream counts one call per change; no request was repeated.
     EXPECT_LE(fixture.member->calls, calls + 4);
     EXPECT_EQ(fixture.member->watches, 1);
   });
 }
 
-TEST(RegistrySource, a_wrong_document_leaves_the_last_good_one) {
+TEST(RegistrySource, invalid_document_keeps_last_good) {
   SourceFixture fixture;
   fixture.run([&]() -> Task<> {
     fixture.store.put(kOrderConfigPath, R"({"max_items":20})");
@@ -103,7 +103,7 @@ TEST(RegistrySource, a_wrong_document_leaves_the_last_good_one) {
   });
 }
 
-TEST(RegistrySource, goes_on_after_the_registry_was_away) {
+TEST(RegistrySource, resumes_after_registry_outage) {
   SourceFixture fixture;
   fixture.run([&]() -> Task<> {
     fixture.store.put(kOrderConfigPath, R"({"max_items":20})");
@@ -117,7 +117,7 @@ TEST(RegistrySource, goes_on_after_the_registry_was_away) {
   });
 }
 
-TEST(RegistrySource, a_registry_that_lost_its_data_does_not_take_the_layer_away) {
+TEST(RegistrySource, keeps_layer_after_registry_data_loss) {
   SourceFixture fixture;
   fixture.run([&]() -> Task<> {
     for (int i = 1; i <= 20; ++i) fixture.store.put(kOrderConfigPath, fmt::format(R"({{"max_items":{}}})", i));
@@ -127,7 +127,7 @@ TEST(RegistrySource, a_registry_that_lost_its_data_does_not_take_the_layer_away)
     fixture.store.lose_everything();
     const int watches = fixture.member->watches;
     fixture.member->set_down(false);
-    // One watch that finds the loss, and one after the new list.
+    // One watch detects the data loss, and another follows the relist.
     co_await skerry::testing::eventually([&] { return fixture.member->watches >= watches + 2; });
     EXPECT_EQ(fixture.max_items(), 20);
     fixture.store.put(kOrderConfigPath, R"({"max_items":7})");
@@ -135,7 +135,7 @@ TEST(RegistrySource, a_registry_that_lost_its_data_does_not_take_the_layer_away)
   });
 }
 
-TEST(RegistrySource, refuses_a_key_that_cannot_be_one) {
+TEST(RegistrySource, rejects_invalid_key) {
   SourceFixture fixture;
   Runtime runtime({.workers = 1});
   RegistrySource source(fixture.client, {.group = "a/b", .data_id = "c"}, *fixture.configuration);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever the bytes, parse_yaml answers within its limits; and what it accepted is JSON that means the same when it is
-// read as YAML again, since JSON is YAML.
+// For any input, parse_yaml must stay within its limits. Since JSON is YAML, the JSON for accepted input must parse
+// back to the same value.
 #include <boost/json/value.hpp>
 
 #include <cstdint>
@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const skerry::Result<boost::json::value> parsed = skerry::config::parse_yaml(text);
   if (!parsed) return 0;
   const std::string as_json = skerry::json_text(*parsed);
-  // A scalar alone, or an escape that YAML writes otherwise, is left out of the comparison.
+  // Skip bare scalars and escapes that differ in YAML.
   if (!parsed->is_object() && !parsed->is_array()) return 0;
   if (as_json.find('\\') != std::string::npos) return 0;
   if (as_json.find_first_not_of(
@@ -26,7 +26,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const skerry::Result<boost::json::value> again = skerry::config::parse_yaml(as_json);
   if (!again) {
-    // The JSON may be longer than a document may be.
+    // The JSON may exceed the document size limit.
     SKERRY_CHECK(again.error().code() == skerry::Code::kResourceExhausted || as_json.size() > 1'000,
                  "JSON that came from YAML is YAML");
     return 0;

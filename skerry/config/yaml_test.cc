@@ -44,12 +44,12 @@ TEST(Yaml, an_empty_document_is_null) {
 
 TEST(Yaml, json_is_yaml) { EXPECT_EQ(yaml_as_json(R"({"a":[1,{"b":"c"}]})"), R"({"a":[1,{"b":"c"}]})"); }
 
-TEST(Yaml, an_error_says_where) {
+TEST(Yaml, error_includes_location) {
   EXPECT_TRUE(yaml_as_json("a: [1, 2\nb: 3").starts_with("INVALID_ARGUMENT: line 2"));
   EXPECT_EQ(yaml_as_json("a: 1\na: 2\n"), "INVALID_ARGUMENT: line 2, column 1: duplicate key a");
   EXPECT_EQ(yaml_as_json("[.inf]"), "INVALID_ARGUMENT: line 1, column 2: expected a finite number");
   EXPECT_EQ(yaml_as_json("a: 1\n---\nb: 2\n"), "INVALID_ARGUMENT: expected one document, got several");
-  // For the parser below this is an endless row of documents.
+  // The underlying parser treats this as an infinite sequence of documents.
   EXPECT_EQ(yaml_as_json(","), "INVALID_ARGUMENT: expected one document, got several");
   EXPECT_EQ(yaml_as_json("? [a]\n: 1\n"), "INVALID_ARGUMENT: line 1, column 3: expected a name before the colon");
 }
@@ -63,7 +63,7 @@ TEST(Yaml, aliases_are_resolved_and_their_expansion_is_bounded) {
   EXPECT_EQ(yaml_as_json(bomb), "RESOURCE_EXHAUSTED: the document has more than 100000 values");
 }
 
-TEST(Yaml, an_alias_of_itself_is_refused) {
+TEST(Yaml, rejects_self_referential_alias) {
   const std::string answer = yaml_as_json("a: &a [*a]\n");
   EXPECT_TRUE(answer.starts_with("INVALID_ARGUMENT") || answer.starts_with("RESOURCE_EXHAUSTED")) << answer;
 }

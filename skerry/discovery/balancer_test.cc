@@ -24,7 +24,7 @@ Instance weighted_instance(const std::string& id, std::uint32_t weight = 1) {
   return {.id = id, .service = "order", .address = "127.0.0.1:1", .weight = weight};
 }
 
-// A balancer with a clock and a seed of its own, and what its client would know of the endpoints.
+// A balancer with its own clock and seed, plus the client-side endpoint state.
 template <class B>
 struct Balanced {
   explicit Balanced(std::vector<Instance> instances, discovery::OutlierPolicy policy = {})
@@ -49,7 +49,7 @@ struct Balanced {
     for (int i = 0; i < count; ++i) ++picks[pick_id()];
     return picks;
   }
-  // Lets the next calls on one instance fail.
+  // Records `count` failed calls for one instance.
   void fail_calls(std::size_t index, int count, const Error& error = Error::unavailable("refused")) {
     for (int i = 0; i < count; ++i) balancer.record(endpoints.addresses()[index], {.error = &error});
   }
@@ -66,12 +66,12 @@ class BothBalancers : public ::testing::Test {};
 using BalancerTypes = ::testing::Types<RoundRobinBalancer, PowerOfTwoBalancer>;
 TYPED_TEST_SUITE(BothBalancers, BalancerTypes);
 
-TYPED_TEST(BothBalancers, have_nothing_to_pick_from_an_empty_set_or_a_drained_one) {
+TYPED_TEST(BothBalancers, pick_nothing_from_empty_or_drained_set) {
   EXPECT_FALSE(Balanced<TypeParam>({}).pick().has_value());
   EXPECT_FALSE((Balanced<TypeParam>({weighted_instance("a", 0), weighted_instance("b", 0)}).pick().has_value()));
 }
 
-TYPED_TEST(BothBalancers, pick_among_endpoints_that_no_registry_knows) {
+TYPED_TEST(BothBalancers, pick_among_unregistered_endpoints) {
   TypeParam balancer;
   const http::Endpoints plain{{.address = {"127.0.0.1", 1}}, {.address = {"127.0.0.1", 2}}};
   std::map<std::size_t, int> picks;
@@ -81,7 +81,7 @@ TYPED_TEST(BothBalancers, pick_among_endpoints_that_no_registry_knows) {
   balancer.record(plain[0], {.error = &error});
 }
 
-TYPED_TEST(BothBalancers, leave_an_ejected_instance_out_until_its_time_is_over) {
+TYPED_TEST(BothBalancers, skip_ejected_instance_until_ejection_expires) {
   Balanced<TypeParam> balanced({weighted_instance("a"), weighted_instance("b"), weighted_instance("c")},
                                {.consecutive_failures = 3, .base_ejection = 10s});
   balanced.fail_calls(1, 3);
@@ -109,7 +109,7 @@ TYPED_TEST(BothBalancers, use_ejected_instances_when_the_others_have_left) {
   EXPECT_EQ(balanced.count_picks(10)["a"], 10);
 }
 
-TYPED_TEST(BothBalancers, choose_the_endpoint_to_avoid_only_where_there_is_no_other) {
+TYPED_TEST(BothBalancers, pick_avoided_endpoint_only_as_last_resort) {
   Balanced<TypeParam> two({weighted_instance("a"), weighted_instance("b")});
   Balanced<TypeParam> one({weighted_instance("a")});
   for (int i = 0; i < 20; ++i) {
@@ -118,7 +118,7 @@ TYPED_TEST(BothBalancers, choose_the_endpoint_to_avoid_only_where_there_is_no_ot
   }
 }
 
-TYPED_TEST(BothBalancers, pass_over_endpoints_that_cannot_be_connected_to) {
+TYPED_TEST(BothBalancers, skip_unreachable_endpoints) {
   Balanced<TypeParam> balanced({weighted_instance("a"), weighted_instance("b"), weighted_instance("c")});
   balanced.states[0].backing_off = true;
   balanced.states[2].backing_off = true;
@@ -165,7 +165,7 @@ TYPED_TEST(BothBalancers, survive_a_set_that_changes_while_threads_pick) {
   EXPECT_EQ(wrong, 0);
 }
 
-TEST(RoundRobinBalancer, gives_everyone_the_same_and_in_turn) {
+TEST(RoundRobinBalancer, rotates_evenly) {
   Balanced<RoundRobinBalancer> balanced({weighted_instance("c"), weighted_instance("a"), weighted_instance("b")});
   std::string order;
   for (int i = 0; i < 6; ++i) order += balanced.pick_id();
@@ -180,7 +180,7 @@ TEST(RoundRobinBalancer, spreads_weights_evenly_over_time) {
   EXPECT_EQ(order, "aabacaa");
 }
 
-TEST(RoundRobinBalancer, scales_large_weights_and_loses_nobody) {
+TEST(RoundRobinBalancer, scales_large_weights_without_starving_endpoints) {
   std::vector<Instance> instances{weighted_instance("small", 1)};
   for (int i = 0; i < 9; ++i) instances.push_back(weighted_instance(fmt::format("big-{}", i), 997));
   Balanced<RoundRobinBalancer> balanced(instances);
@@ -210,17 +210,17 @@ TEST(PowerOfTwoBalancer, keeps_the_load_level_while_calls_pile_up) {
   for (int i = 0; i < 10; ++i) instances.push_back(weighted_instance(fmt::format("i{}", i)));
   Balanced<PowerOfTwoBalancer> balanced(instances);
   for (int i = 0; i < 1'000; ++i) ++balanced.states[*balanced.pick()].in_flight;
-  // A single random choice would be off by some thirty here.
+  // A single random choice would be off by about thirty here.
   for (const EndpointState& state : balanced.states) EXPECT_NEAR(state.in_flight, 100, 6);
 }
 
-TEST(PowerOfTwoBalancer, heeds_weights) {
+TEST(PowerOfTwoBalancer, respects_weights) {
   Balanced<PowerOfTwoBalancer> balanced({weighted_instance("heavy", 3), weighted_instance("light", 1)});
   for (int i = 0; i < 400; ++i) ++balanced.states[*balanced.pick()].in_flight;
   EXPECT_NEAR(balanced.states[0].in_flight, 300, 5);
 }
 
-TEST(BalancerOutcomes, count_what_speaks_of_the_endpoint_and_not_of_the_request) {
+TEST(BalancerOutcomes, count_endpoint_errors_but_not_request_errors) {
   const auto judged = [](const Error& error) { return discovery::judge({.error = &error}); };
   EXPECT_EQ(judged(Error::unavailable("refused")), discovery::CallOutcome::kFailed);
   EXPECT_EQ(judged(Error::deadline_exceeded("late")), discovery::CallOutcome::kFailed);
@@ -231,7 +231,7 @@ TEST(BalancerOutcomes, count_what_speaks_of_the_endpoint_and_not_of_the_request)
   EXPECT_EQ(discovery::judge({.status = 404}), discovery::CallOutcome::kSucceeded);
 }
 
-TEST(BalancerEndpoints, keep_what_is_known_of_instances_that_stay) {
+TEST(BalancerEndpoints, preserve_state_of_remaining_instances) {
   const Endpoints first({weighted_instance("a"), weighted_instance("b")});
   Instance moved = weighted_instance("b");
   moved.address = "127.0.0.1:2";

@@ -42,7 +42,7 @@ Task<> Directory::expire_at(DirectoryState::TimePoint when) {
   publish(state_.expire(steady_now()));
 }
 
-// Under the lock, so that the sets appear in the order of the changes.
+// Called with the lock held, so that sets are published in change order.
 void Directory::publish(const DirectoryState::Change& change) {
   for (const std::string& name : change.services) {
     const auto at = live_.find(name);
@@ -54,7 +54,7 @@ void Directory::publish(const DirectoryState::Change& change) {
   }
 }
 
-// Under the lock.
+// Called with the lock held.
 Directory::Service& Directory::service_named(const std::string& service) {
   const auto at = live_.find(service);
   if (at != live_.end()) return at->second;

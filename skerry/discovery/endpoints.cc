@@ -13,7 +13,7 @@ std::shared_ptr<OutlierState> known_outlier(const Endpoints* previous, const Ins
     const auto at =
         std::lower_bound(all.begin(), all.end(), instance.id,
                          [](const auto& endpoint, const std::string& id) { return endpoint->instance().id < id; });
-    // Another address under the same id is another process.
+    // The same id with a different address is a different process.
     if (at != all.end() && (*at)->instance().id == instance.id && (*at)->instance().address == instance.address) {
       return (*at)->shared_outlier();
     }
@@ -29,7 +29,7 @@ Endpoints::Endpoints(std::vector<Instance> instances, const Endpoints* previous)
   std::vector<std::uint32_t> weights;
   for (Instance& instance : instances) {
     std::shared_ptr<OutlierState> outlier = known_outlier(previous, instance);
-    // What cannot be called is listed all the same, for those who show it.
+    // Uncallable instances are still listed, for display.
     Result<net::HostPort> address = net::HostPort::parse(instance.address);
     const bool callable = instance.weight > 0 && address.has_value();
     if (callable) {
@@ -42,8 +42,8 @@ Endpoints::Endpoints(std::vector<Instance> instances, const Endpoints* previous)
   group->schedule = make_schedule(std::move(weights));
 }
 
-// In each slot everyone gains its weight, the richest is chosen and pays the sum. It spreads {5, 1, 1} as a a b a c a a
-// and not as a a a a a b c.
+// Smooth weighted round robin: per slot, each entry gains its weight; the highest is chosen and loses the total. This
+// spreads {5, 1, 1} as a a b a c a a rather than a a a a a b c.
 std::vector<std::uint32_t> make_schedule(std::vector<std::uint32_t> weights) {
   std::vector<std::uint32_t> schedule;
   const std::uint32_t divisor =
@@ -52,7 +52,7 @@ std::vector<std::uint32_t> make_schedule(std::vector<std::uint32_t> weights) {
   std::uint64_t sum = 0;
   for (std::uint32_t& weight : weights) sum += weight /= divisor;
   if (sum > kMaxScheduleSlots) {
-    // Scaled, but whoever has a weight keeps a slot.
+    // Scale down, keeping at least one slot for every nonzero weight.
     const std::uint64_t before = sum;
     sum = 0;
     for (std::uint32_t& weight : weights) {

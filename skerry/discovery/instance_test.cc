@@ -25,12 +25,12 @@ TEST(Instance, is_a_json_object_in_the_registry) {
             R"("metadata":{"zone":"a"},"weight":3})");
 }
 
-TEST(Instance, reads_what_it_writes) {
+TEST(Instance, round_trips) {
   EXPECT_EQ(discovery::parse_instance(discovery::instance_key(kOrderInstance), to_json(kOrderInstance)).value(),
             kOrderInstance);
 }
 
-TEST(Instance, needs_no_more_than_id_service_and_address) {
+TEST(Instance, requires_only_id_service_and_address) {
   const auto instance = discovery::parse_instance("/skerry/services/public/order/a",
                                                   R"({"id":"a","service":"order","address":"h:1","from_v2":true})");
   ASSERT_TRUE(instance.has_value()) << instance.error().to_string();
@@ -41,12 +41,12 @@ TEST(Instance, needs_no_more_than_id_service_and_address) {
             "address");
 }
 
-TEST(Instance, is_refused_under_the_key_of_another) {
+TEST(Instance, rejects_mismatched_key) {
   EXPECT_FALSE(discovery::parse_instance("/skerry/services/public/order/b", to_json(kOrderInstance)).has_value());
   EXPECT_FALSE(discovery::parse_instance("/skerry/services/test/order/order-1", to_json(kOrderInstance)).has_value());
 }
 
-TEST(Instance, with_a_wrong_address_weight_or_name_is_refused) {
+TEST(Instance, rejects_invalid_address_weight_or_name) {
   const auto problem = [](auto change) {
     Instance instance = kOrderInstance;
     change(instance);

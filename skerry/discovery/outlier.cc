@@ -9,13 +9,13 @@ bool OutlierState::record(TimePoint now, CallOutcome outcome, const OutlierPolic
   std::lock_guard lock(mutex_);
   if (outcome == CallOutcome::kSucceeded) {
     failures_ = 0;
-    // As many successes in a row as failures eject show that it is well again, and the next ejection is a first one.
+    // After `consecutive_failures` successes in a row the endpoint is healthy again, so reset the ejection count.
     if (ejections_ > 0 && ++successes_since_ejection_ >= policy.consecutive_failures) ejections_ = 0;
     return false;
   }
   successes_since_ejection_ = 0;
   ++failures_;
-  // Calls that were on their way when it was ejected say nothing new.
+  // Ignore calls that were in flight at the time of ejection.
   if (ejected(now) || policy.consecutive_failures == 0) return false;
   const bool was_ejected_before = ejections_ > 0;
   if (failures_ < policy.consecutive_failures && !was_ejected_before) return false;

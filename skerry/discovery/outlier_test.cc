@@ -20,7 +20,7 @@ bool record_failures(OutlierState& outlier, OutlierState::TimePoint now, int cou
   return ejected;
 }
 
-TEST(Outlier, failures_in_a_row_eject) {
+TEST(Outlier, consecutive_failures_eject) {
   OutlierState outlier;
   EXPECT_FALSE(record_failures(outlier, kOutlierStart, 2));
   EXPECT_FALSE(outlier.ejected(kOutlierStart));
@@ -29,7 +29,7 @@ TEST(Outlier, failures_in_a_row_eject) {
   EXPECT_FALSE(outlier.ejected(kOutlierStart + 10s));
 }
 
-TEST(Outlier, a_success_between_failures_starts_the_count_anew) {
+TEST(Outlier, success_resets_failure_count) {
   OutlierState outlier;
   record_failures(outlier, kOutlierStart, 2);
   EXPECT_FALSE(outlier.record(kOutlierStart, CallOutcome::kSucceeded, kOutlierPolicy));
@@ -49,7 +49,7 @@ TEST(Outlier, the_first_failure_after_an_ejection_ejects_again_and_longer_up_to_
   EXPECT_FALSE(outlier.ejected(third + 25s));
 }
 
-TEST(Outlier, failures_of_calls_that_were_under_way_do_not_lengthen_an_ejection) {
+TEST(Outlier, in_flight_failures_do_not_extend_ejection) {
   OutlierState outlier;
   record_failures(outlier, kOutlierStart, 3);
   EXPECT_FALSE(record_failures(outlier, kOutlierStart + 5s, 10));
@@ -57,7 +57,7 @@ TEST(Outlier, failures_of_calls_that_were_under_way_do_not_lengthen_an_ejection)
   EXPECT_EQ(outlier.ejections(), 1U);
 }
 
-TEST(Outlier, successes_that_last_make_the_next_ejection_a_first_one) {
+TEST(Outlier, sustained_success_resets_ejection_count) {
   OutlierState outlier;
   record_failures(outlier, kOutlierStart, 3);
   const auto later = kOutlierStart + 10s;
@@ -68,7 +68,7 @@ TEST(Outlier, successes_that_last_make_the_next_ejection_a_first_one) {
   EXPECT_FALSE(outlier.ejected(later + 10s));
 }
 
-TEST(Outlier, does_not_eject_where_it_may_not) {
+TEST(Outlier, does_not_eject_when_disallowed) {
   OutlierState outlier;
   for (int i = 0; i < 10; ++i) {
     EXPECT_FALSE(outlier.record(kOutlierStart, CallOutcome::kFailed, kOutlierPolicy, false));

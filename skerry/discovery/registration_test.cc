@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Registrar and Directory together, against a registry within the process that breaks on demand.
+// Registrar and Directory together, against an in-process registry with fault injection.
 #include <gtest/gtest.h>
 
 #include "skerry/async/runtime.h"
@@ -103,7 +103,7 @@ TEST(Registration, a_changed_instance_is_published) {
   });
 }
 
-TEST(Registration, is_made_anew_when_the_lease_is_lost) {
+TEST(Registration, reregisters_after_lease_loss) {
   RegistryFixture fixture;
   Directory directory(fixture.client);
   std::vector<bool> states;
@@ -122,7 +122,7 @@ TEST(Registration, is_made_anew_when_the_lease_is_lost) {
   });
 }
 
-TEST(Registration, survives_a_registry_that_comes_back_without_its_data_and_nobody_sees_a_gap) {
+TEST(Registration, survives_registry_data_loss_without_gap) {
   RegistryFixture fixture;
   Directory directory(fixture.client);
   Registrar registrar(fixture.client, {.session = {.ttl = 1s}});
@@ -152,7 +152,7 @@ TEST(Registration, survives_a_registry_that_comes_back_without_its_data_and_nobo
   });
 }
 
-TEST(Registration, the_last_known_instances_stay_while_the_registry_is_away) {
+TEST(Registration, keeps_last_known_instances_during_registry_outage) {
   RegistryFixture fixture;
   int failures = 0;
   Directory directory(fixture.client, {.on_connection = [&](const Result<>& state) { failures += state ? 0 : 1; }});
@@ -179,7 +179,7 @@ TEST(Registration, waits_for_a_registry_that_starts_later) {
   });
 }
 
-TEST(Registration, an_instance_that_is_not_valid_is_refused) {
+TEST(Registration, rejects_invalid_instance) {
   RegistryFixture fixture;
   fixture.run([&](Scope&) -> Task<> {
     Registrar registrar(fixture.client);
@@ -189,7 +189,7 @@ TEST(Registration, an_instance_that_is_not_valid_is_refused) {
   });
 }
 
-TEST(Registration, a_resolver_gives_the_instances_of_a_service_and_leaves_addresses_to_others) {
+TEST(Registration, resolver_resolves_services_and_delegates_addresses) {
   RegistryFixture fixture;
   auto directory = std::make_shared<Directory>(fixture.client);
   discovery::RegistryResolver resolver(directory);
@@ -213,7 +213,7 @@ TEST(Registration, a_resolver_gives_the_instances_of_a_service_and_leaves_addres
   });
 }
 
-TEST(Registration, an_http_client_reaches_services_by_their_names_and_other_hosts_by_theirs) {
+TEST(Registration, http_client_resolves_service_names_and_hostnames) {
   RegistryFixture fixture;
   auto directory = std::make_shared<Directory>(fixture.client);
   fixture.run([&](Scope& scope) -> Task<> {

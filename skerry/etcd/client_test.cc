@@ -63,7 +63,7 @@ TEST(EtcdClient, the_servers_errors_keep_code_and_text) {
   });
 }
 
-TEST(EtcdClient, reads_go_on_with_another_endpoint_when_one_is_down) {
+TEST(EtcdClient, reads_fail_over_when_endpoint_is_down) {
   ClientFixture fixture;
   fixture.first->down = true;
   fixture.store.put("k", "v");
@@ -76,7 +76,7 @@ TEST(EtcdClient, reads_go_on_with_another_endpoint_when_one_is_down) {
   });
 }
 
-TEST(EtcdClient, reads_go_on_with_another_endpoint_when_one_does_not_answer) {
+TEST(EtcdClient, reads_fail_over_when_endpoint_is_unresponsive) {
   ClientFixture fixture;
   fixture.first->silent = true;
   fixture.store.put("k", "v");
@@ -109,7 +109,7 @@ TEST(EtcdClient, a_write_that_was_never_sent_goes_to_another_endpoint) {
   });
 }
 
-TEST(EtcdClient, gives_up_at_its_time_limit_with_the_last_error) {
+TEST(EtcdClient, returns_last_error_on_timeout) {
   ClientFixture fixture;
   fixture.first->down = true;
   fixture.second->down = true;
@@ -124,7 +124,7 @@ TEST(EtcdClient, gives_up_at_its_time_limit_with_the_last_error) {
   });
 }
 
-TEST(EtcdClient, the_callers_deadline_is_shorter_than_its_own) {
+TEST(EtcdClient, honours_shorter_caller_deadline) {
   ClientFixture fixture;
   fixture.first->silent = true;
   fixture.second->silent = true;
@@ -135,7 +135,7 @@ TEST(EtcdClient, the_callers_deadline_is_shorter_than_its_own) {
   });
 }
 
-TEST(EtcdClient, lists_large_ranges_in_pieces_and_completely) {
+TEST(EtcdClient, paginates_large_ranges) {
   ClientFixture fixture;
   const int count = 2 * static_cast<int>(Client::kListPage) + 7;
   for (int i = 0; i < count; ++i) fixture.store.put(fmt::format("/a/{:05}", i), "v");

@@ -39,7 +39,7 @@ struct WatchFixture {
 
 using skerry::testing::eventually;
 
-// Runs the script beside a watch and ends the watch when the script has ended.
+// Runs the script concurrently with a watch, then cancels the watch.
 template <class Watch, class Script>
 Task<> beside(Watch watch, Script script) {
   bool done = false;
@@ -52,7 +52,7 @@ Task<> beside(Watch watch, Script script) {
   if (!done) co_await std::move(ended);
 }
 
-TEST(EtcdWatch, gives_the_events_from_a_revision_on_in_order) {
+TEST(EtcdWatch, delivers_events_in_order_from_start_revision) {
   WatchFixture fixture;
   for (int i = 0; i < 5; ++i) fixture.store.put(fmt::format("/a/{}", i), "v");
   std::string seen;
@@ -76,8 +76,8 @@ TEST(EtcdWatch, gives_the_events_from_a_revision_on_in_order) {
   });
 }
 
-// The connection is cut after every few responses, again and again, while keys are written: each event comes once.
-TEST(EtcdWatch, goes_on_after_broken_connections_without_loss_and_without_repetition) {
+// The connection drops every few responses while keys are written; each event must arrive exactly once.
+TEST(EtcdWatch, resumes_after_disconnects_without_loss_or_duplicates) {
   WatchFixture fixture;
   std::vector<etcd::Revision> seen;
   int breaks = 0;
@@ -169,7 +169,7 @@ TEST(EtcdWatch, ends_when_the_history_is_compacted) {
   });
 }
 
-TEST(EtcdWatch, what_came_before_the_end_is_handled_before_it) {
+TEST(EtcdWatch, handles_pending_events_before_terminating) {
   WatchFixture fixture;
   fixture.store.put("k", "v");
   int handled = 0;
@@ -178,7 +178,7 @@ TEST(EtcdWatch, what_came_before_the_end_is_handled_before_it) {
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> {
         co_await sleep(10ms);
-        // Behind the watch's back, so that it is not there when it connects again.
+        // Compact without notifying the watch, so that the history is gone when it reconnects.
         fixture.store.history.clear();
         fixture.store.compacted = fixture.store.revision = 50;
         fixture.first->set_down(true);
@@ -196,11 +196,11 @@ TEST(EtcdWatch, what_came_before_the_end_is_handled_before_it) {
   });
 }
 
-TEST(EtcdWatch, a_member_that_lags_behind_is_waited_for) {
+TEST(EtcdWatch, waits_for_lagging_member) {
   WatchFixture fixture;
   for (int i = 0; i < 5; ++i) fixture.store.put("k", "v");
   fixture.first->behind_at = 3;
-  // The read that tells the store's own revision is answered by the other member.
+  // The other member serves the read that checks the store's revision.
   std::vector<etcd::Revision> seen;
   fixture.run([&]() -> Task<> {
     co_await beside(
@@ -285,7 +285,7 @@ TEST(EtcdMirror, starts_before_the_registry_does) {
   });
 }
 
-TEST(EtcdMirror, lists_anew_when_the_history_was_compacted_meanwhile) {
+TEST(EtcdMirror, relists_after_compaction) {
   WatchFixture fixture;
   fixture.store.put("/a/1", "x");
   MirrorLog log;

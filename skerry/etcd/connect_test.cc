@@ -14,14 +14,14 @@ std::string endpoints_text(std::string_view list) {
   return text;
 }
 
-TEST(EtcdEndpoints, are_urls_or_addresses_and_may_be_several) {
+TEST(EtcdEndpoints, accepts_multiple_urls_or_addresses) {
   EXPECT_EQ(endpoints_text("http://127.0.0.1:2379"), "127.0.0.1:2379 ");
   EXPECT_EQ(endpoints_text("localhost:2379/"), "localhost:2379 ");
   EXPECT_EQ(endpoints_text("http://a:1, b:2 ,http://[::1]:3/"), "a:1 b:2 [::1]:3 ");
   EXPECT_EQ(endpoints_text("https://a:1,b:2"), "a:1 (TLS) b:2 ");
 }
 
-TEST(EtcdEndpoints, what_is_not_an_address_is_refused) {
+TEST(EtcdEndpoints, rejects_invalid_address) {
   for (const std::string_view list : {"", "a", "a:1,", "http://", "http://a:1/path", "a:99999"}) {
     EXPECT_EQ(endpoints_text(list), "INVALID_ARGUMENT") << list;
   }

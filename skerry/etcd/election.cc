@@ -8,7 +8,7 @@
 namespace skerry::etcd {
 namespace {
 
-// Those who lead or want to, by when they came: the first one leads.
+// Candidates in arrival order; the first is the leader.
 class Candidates {
  public:
   void apply(MirrorUpdate update) {

@@ -10,7 +10,7 @@
 namespace skerry::etcd {
 namespace {
 
-// Texts of the protocol.
+// Error messages defined by the protocol.
 constexpr std::string_view kCompacted = "etcdserver: mvcc: required revision has been compacted";
 constexpr std::string_view kFutureRevision = "etcdserver: mvcc: required revision is a future revision";
 constexpr std::string_view kLeaseNotFound = "etcdserver: requested lease not found";
@@ -23,9 +23,9 @@ constexpr std::string_view kAuthDisabled = "etcdserver: authentication is not en
 constexpr std::string_view kLearner = "etcdserver: rpc not supported for learner";
 constexpr std::string_view kNotCapable = "etcdserver: not capable";
 constexpr std::string_view kProposalDropped = "raft proposal dropped";
-// Before the text of an error in the reason of a canceled watch: "rpc error: code = PermissionDenied desc = ...".
+// Precedes the error message in a watch's cancel reason: "rpc error: code = PermissionDenied desc = ...".
 constexpr std::string_view kDescription = " desc = ";
-// What the errors made here are told apart by.
+// Detail key and values that identify errors created here.
 constexpr std::string_view kReason = "etcd_reason";
 constexpr std::string_view kNotRenewed = "lease_not_renewed";
 constexpr std::string_view kWentBack = "history_went_back";
@@ -97,7 +97,7 @@ Error watch_canceled(std::string_view reason, std::int64_t compact_revision) {
   if (reason == kInvalidToken) return Error(Code::kUnauthenticated, std::string(reason));
   if (reason == kOldAuthRevision || reason == kNoUserName) return Error(Code::kInvalidArgument, std::string(reason));
   if (reason == kFutureRevision) return Error(Code::kOutOfRange, std::string(reason));
-  // Whatever else: the server does not want this watch, and asking again would not change that.
+  // Any other reason is a permanent rejection; retrying would not help.
   return Error::failed_precondition("{}", reason.empty() ? "etcdserver: watch canceled" : reason);
 }
 

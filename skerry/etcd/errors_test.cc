@@ -18,7 +18,7 @@ TEST(EtcdErrors, are_recognised_by_code_and_exact_text) {
   EXPECT_FALSE(etcd::is_lease_lost(Error::not_found("etcdserver: member not found")));
 }
 
-TEST(EtcdErrors, a_canceled_watch_has_the_code_that_its_reason_stands_for) {
+TEST(EtcdErrors, maps_watch_cancel_reason_to_code) {
   const Error compacted = etcd::watch_canceled("", 17);
   EXPECT_TRUE(etcd::is_compacted(compacted));
   EXPECT_EQ(compacted.detail("compact_revision"), "17");
@@ -31,7 +31,7 @@ TEST(EtcdErrors, a_canceled_watch_has_the_code_that_its_reason_stands_for) {
   EXPECT_EQ(etcd::watch_canceled("", 0).to_string(), "FAILED_PRECONDITION: etcdserver: watch canceled");
 }
 
-TEST(EtcdErrors, those_that_pass_by_trying_again_are_known) {
+TEST(EtcdErrors, identifies_transient_errors) {
   EXPECT_TRUE(etcd::is_transient(Error::unavailable("etcdserver: leader changed")));
   EXPECT_TRUE(etcd::is_transient(Error::deadline_exceeded("")));
   EXPECT_FALSE(etcd::is_transient(Error::permission_denied("etcdserver: permission denied")));
@@ -41,7 +41,7 @@ TEST(EtcdErrors, those_that_pass_by_trying_again_are_known) {
   EXPECT_FALSE(etcd::is_transient(etcd::lease_not_found()));
 }
 
-TEST(EtcdErrors, a_login_helps_where_the_token_was_refused) {
+TEST(EtcdErrors, rejected_token_requires_login) {
   EXPECT_TRUE(etcd::is_token_refused(Error::unauthenticated("etcdserver: invalid auth token")));
   EXPECT_TRUE(etcd::is_token_refused(Error::invalid_argument("etcdserver: revision of auth store is old")));
   EXPECT_TRUE(etcd::is_token_refused(Error::invalid_argument("etcdserver: user name is empty")));

@@ -4,8 +4,8 @@
 namespace skerry::etcd {
 
 KeyRange KeyRange::prefix(std::string prefix) {
-  // The end is the prefix with its last byte that can grow grown by one. A prefix of 0xff bytes alone has no such byte,
-  // and everything after it begins with it.
+  // The end is the prefix with its last non-0xff byte incremented. An all-0xff prefix has no such byte, and every key
+  // after it starts with it.
   std::string end = prefix;
   while (!end.empty() && end.back() == '\xff') end.pop_back();
   if (end.empty()) return prefix.empty() ? all() : from(std::move(prefix));

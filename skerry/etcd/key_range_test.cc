@@ -9,7 +9,7 @@ namespace {
 using etcd::KeyRange;
 using namespace std::string_literals;
 
-TEST(KeyRange, a_prefix_ends_where_its_last_byte_grows) {
+TEST(KeyRange, prefix_end_increments_last_byte) {
   EXPECT_EQ(KeyRange::prefix("/a/"), (KeyRange{"/a/", "/a0"}));
   EXPECT_EQ(KeyRange::prefix("a\xff\xff"), (KeyRange{"a\xff\xff", "b"}));
   EXPECT_EQ(KeyRange::prefix("\xff\xff"), (KeyRange{"\xff\xff", "\0"s}));

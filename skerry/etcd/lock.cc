@@ -27,11 +27,11 @@ Task<> wait_for_deletion(std::shared_ptr<Client> client, std::string key, Revisi
           ->watch({.keys = KeyRange::single(std::move(key)), .start_revision = seen + 1, .without_puts = true},
                   [&](WatchBatch batch) -> Task<> {
                     deleted = !batch.events.empty();
-                    // A watch ends by its handler's error alone.
+                    // The handler can only stop a watch by returning an error.
                     if (deleted) co_await Error::aborted("the watched lock key was deleted");
                   })
           .result();
-  // With its history gone the caller has to look again, as after the deletion.
+  // If history was lost, the caller must recheck, just as after a deletion.
   if (!deleted && !is_history_lost(ended.error())) co_await std::move(ended);
 }
 
@@ -49,7 +49,7 @@ Task<LockHeld> acquire_lock(std::shared_ptr<Client> client, LockOptions options,
   TxnResult entered = co_await enter_queue(client, std::move(enter));
   held.token = entered.succeeded ? entered.header.revision : entered.range(0).key_values.at(0).create_revision;
   for (;;) {
-    // The one that came last before this one: waiting for it alone, a lock that is given back wakes one and not all.
+    // Wait only for the immediate predecessor, so that an unlock wakes one waiter rather than all.
     RangeResult before = co_await client->range(queue, {.limit = 1,
                                                         .sort_order = SortOrder::kDescend,
                                                         .sort_target = SortTarget::kCreateRevision,

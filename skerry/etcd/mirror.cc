@@ -7,7 +7,7 @@
 namespace skerry::etcd {
 namespace {
 
-// A list whose pieces were compacted away while they were fetched is begun again, like one that nobody answered.
+// Restarts the listing if it gets no response or its revision is compacted between pages.
 Task<RangeResult> list_until_answered(std::shared_ptr<Client> client, MirrorOptions options) {
   Backoff backoff(client->options().backoff);
   for (;;) {

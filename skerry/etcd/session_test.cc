@@ -32,7 +32,7 @@ struct SessionFixture {
   }
 };
 
-TEST(EtcdSession, lives_as_long_as_its_body_and_gives_its_value) {
+TEST(EtcdSession, lasts_for_body_and_returns_its_value) {
   SessionFixture fixture;
   const Result<int> value = fixture.run([&]() -> Task<int> {
     int answer = co_await etcd::with_session(fixture.client, {.ttl = 1s}, [&](Session& session) -> Task<int> {
@@ -74,7 +74,7 @@ TEST(EtcdSession, a_lost_lease_cancels_the_body) {
   EXPECT_FALSE(went_on);
 }
 
-TEST(EtcdSession, a_registry_that_is_gone_for_the_length_of_the_lease_ends_it) {
+TEST(EtcdSession, ends_when_registry_outage_exceeds_ttl) {
   SessionFixture fixture;
   const auto begun = std::chrono::steady_clock::now();
   const Result<> ended = fixture.run([&]() -> Task<> {
@@ -87,7 +87,7 @@ TEST(EtcdSession, a_registry_that_is_gone_for_the_length_of_the_lease_ends_it) {
   EXPECT_GE(std::chrono::steady_clock::now() - begun, 1s);
 }
 
-TEST(EtcdSession, a_registry_that_comes_back_in_time_is_no_loss) {
+TEST(EtcdSession, survives_short_registry_outage) {
   SessionFixture fixture;
   const Result<> ended = fixture.run([&]() -> Task<> {
     co_await etcd::with_session(fixture.client, {.ttl = 1s}, [&](Session&) -> Task<> {

@@ -11,7 +11,7 @@ namespace {
 using etcd::Operation;
 using etcd::Txn;
 
-TEST(Txn, becomes_the_protocols_request) {
+TEST(Txn, converts_to_wire_request) {
   Txn txn;
   txn.when(etcd::version_of("a") == 0)
       .when(etcd::value_of("b") != "x")
@@ -34,7 +34,7 @@ TEST(Txn, becomes_the_protocols_request) {
             R"(failure { request_txn { success { request_delete_range { key: "z" } } } })");
 }
 
-TEST(Txn, reads_alone_are_reads) {
+TEST(Txn, is_read_only_when_all_operations_are_reads) {
   EXPECT_TRUE(Txn().is_read());
   EXPECT_TRUE(Txn().then(Operation::range("a")).otherwise(Operation::range("b")).is_read());
   EXPECT_TRUE(Txn().then(Operation::txn(Txn().then(Operation::range("a")))).is_read());
@@ -60,7 +60,7 @@ TEST(Txn, results_come_in_the_order_of_the_operations) {
   EXPECT_FALSE(result.nested(3).put(0).previous.has_value());
 }
 
-TEST(Txn, range_options_become_the_protocols_fields) {
+TEST(Txn, range_options_convert_to_wire_fields) {
   EXPECT_EQ(etcd::wire::range_request(etcd::KeyRange::from("k"), {.limit = 1,
                                                                   .revision = 2,
                                                                   .sort_order = etcd::SortOrder::kDescend,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The transports over real sockets, against servers that answer as collectors may.
+// The transports over real sockets, against fake collectors.
 #include "skerry/otlp/connect.h"
 
 #include <gtest/gtest.h>
@@ -45,7 +45,7 @@ class ConnectTest : public ::testing::Test {
     });
     EXPECT_TRUE(result.has_value()) << result.error().to_string();
   }
-  // Ends spans and waits until it is known what became of each.
+  // Ends spans and waits for the export outcome of each.
   Task<> export_spans(std::string url, int spans, ExporterOptions options) {
     Exporter exporter(telemetry_, co_await connect(url), options);
     exporter.start();
@@ -87,7 +87,7 @@ TEST_F(ConnectTest, http_sends_protobuf_to_the_path_of_the_signal) {
   EXPECT_EQ(sent(), 3);
 }
 
-TEST_F(ConnectTest, http_sends_again_what_a_busy_collector_did_not_take) {
+TEST_F(ConnectTest, http_retries_when_collector_is_busy) {
   export_to(
       [&](http::Request) -> Task<http::Response> {
         constexpr int kBusy[] = {503, 429};
@@ -102,7 +102,7 @@ TEST_F(ConnectTest, http_sends_again_what_a_busy_collector_did_not_take) {
   EXPECT_EQ(sent(), 1);
 }
 
-TEST_F(ConnectTest, http_waits_as_long_as_the_collector_says) {
+TEST_F(ConnectTest, http_honours_retry_after) {
   std::chrono::steady_clock::time_point refused;
   std::chrono::steady_clock::time_point taken;
   export_to(
@@ -116,7 +116,7 @@ TEST_F(ConnectTest, http_waits_as_long_as_the_collector_says) {
   EXPECT_GE(taken - refused, 1s);
 }
 
-TEST_F(ConnectTest, http_does_not_send_again_what_is_refused_for_good) {
+TEST_F(ConnectTest, http_does_not_retry_permanent_errors) {
   for (const int status : {400, 404, 413, 500}) {
     requests_ = 0;
     const double before = dropped();
@@ -145,7 +145,7 @@ TEST_F(ConnectTest, http_reads_a_partial_success) {
   EXPECT_EQ(dropped(), 1);
 }
 
-TEST_F(ConnectTest, http_gives_up_an_answer_without_end) {
+TEST_F(ConnectTest, http_aborts_endless_response) {
   export_to(
       [&](http::Request) -> Task<http::Response> {
         co_return http::Response::stream(200, {}, [](http::BodyWriter body) -> Task<> {
@@ -157,7 +157,7 @@ TEST_F(ConnectTest, http_gives_up_an_answer_without_end) {
   EXPECT_EQ(dropped(), 1);
 }
 
-// A collector by gRPC that fails as often as it is told to.
+// A gRPC collector that fails a configurable number of times.
 class FailingReceiver final : public collector_v1::TraceService {
  public:
   explicit FailingReceiver(std::vector<Error> failures) : failures_(std::move(failures)) {}
@@ -172,7 +172,7 @@ class FailingReceiver final : public collector_v1::TraceService {
   std::atomic<std::size_t> calls_{0};
 };
 
-TEST_F(ConnectTest, grpc_sends_again_what_was_unavailable) {
+TEST_F(ConnectTest, grpc_retries_unavailable) {
   grpc::Server grpc;
   grpc.serve<collector_v1::TraceService>(std::make_shared<FailingReceiver>(
       std::vector<Error>{Error::unavailable("starting"), Error::unavailable("still starting")}));
@@ -181,7 +181,7 @@ TEST_F(ConnectTest, grpc_sends_again_what_was_unavailable) {
   EXPECT_EQ(sent(), 1);
 }
 
-TEST_F(ConnectTest, grpc_does_not_send_again_what_is_refused_for_good) {
+TEST_F(ConnectTest, grpc_does_not_retry_permanent_errors) {
   grpc::Server grpc;
   grpc.serve<collector_v1::TraceService>(
       std::make_shared<FailingReceiver>(std::vector<Error>{Error::invalid_argument("no"), Error::unimplemented("no")}));
@@ -211,7 +211,7 @@ TEST_F(ConnectTest, grpc_sends_headers_and_compresses) {
   EXPECT_TRUE(result.has_value());
 }
 
-TEST_F(ConnectTest, a_collector_that_is_not_there_costs_a_bounded_number_of_attempts_and_is_counted) {
+TEST_F(ConnectTest, unreachable_collector_has_bounded_retries_and_is_counted) {
   Runtime runtime({.workers = 1});
   const auto result = runtime.run([&]() -> Task<> {
     const std::string address = (co_await closed_port()).to_string();
@@ -224,7 +224,7 @@ TEST_F(ConnectTest, a_collector_that_is_not_there_costs_a_bounded_number_of_atte
   EXPECT_GE(failures(), 6);
 }
 
-TEST_F(ConnectTest, a_collector_that_never_answers_holds_up_neither_the_process_nor_its_stop) {
+TEST_F(ConnectTest, unresponsive_collector_blocks_neither_process_nor_shutdown) {
   for (const std::string scheme : {"http://", "grpc://"}) {
     const double before = dropped();
     ExporterOptions options = kHasty;
@@ -241,7 +241,7 @@ TEST_F(ConnectTest, a_collector_that_never_answers_holds_up_neither_the_process_
   }
 }
 
-TEST(Connect, says_what_is_wrong_with_a_url) {
+TEST(Connect, reports_why_url_is_invalid) {
   EXPECT_EQ(connect("ftp://x:1").error().code(), Code::kInvalidArgument);
   EXPECT_EQ(connect("").error().code(), Code::kInvalidArgument);
 }

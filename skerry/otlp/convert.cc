@@ -55,7 +55,7 @@ void set_scope(ScopeGroup& group) {
   group.mutable_scope()->set_name(std::string(kScopeName));
 }
 
-// The lower byte is W3C's; of the others only whether the parent is remote is said.
+// The low byte holds the W3C flags; the higher bits only report whether the parent is remote.
 std::uint32_t span_flags(telemetry::TraceFlags flags, bool remote) {
   return flags.bits | trace_v1::SPAN_FLAGS_CONTEXT_HAS_IS_REMOTE_MASK |
          (remote ? static_cast<std::uint32_t>(trace_v1::SPAN_FLAGS_CONTEXT_IS_REMOTE_MASK) : 0U);

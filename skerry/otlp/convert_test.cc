@@ -25,7 +25,7 @@ telemetry::SpanContext some_context() {
 
 WallTime wall_time(std::int64_t nanoseconds) { return WallTime(std::chrono::nanoseconds(nanoseconds)); }
 
-TEST(OtlpConvert, a_span_keeps_everything) {
+TEST(OtlpConvert, preserves_all_span_fields) {
   auto span = std::make_unique<telemetry::SpanData>();
   span->context = some_context();
   span->parent_id = SpanId::generate();

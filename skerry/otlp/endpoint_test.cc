@@ -19,7 +19,7 @@ TEST(OtlpEndpoint, a_bare_host_or_the_grpc_scheme_means_grpc) {
   EXPECT_EQ(endpoint_of("[::1]:4000"), (Endpoint{Protocol::kGrpc, "[::1]:4000", ""}));
 }
 
-TEST(OtlpEndpoint, the_http_scheme_means_http_but_for_the_grpc_port) {
+TEST(OtlpEndpoint, http_scheme_means_http_except_on_grpc_port) {
   EXPECT_EQ(endpoint_of("http://127.0.0.1:4318"), (Endpoint{Protocol::kHttp, "127.0.0.1:4318", ""}));
   EXPECT_EQ(endpoint_of("http://127.0.0.1:4318/"), (Endpoint{Protocol::kHttp, "127.0.0.1:4318", ""}));
   EXPECT_EQ(endpoint_of("http://collector"), (Endpoint{Protocol::kHttp, "collector:80", ""}));
@@ -34,7 +34,7 @@ TEST(OtlpEndpoint, the_https_scheme_means_the_same_over_tls) {
   EXPECT_EQ(endpoint_of("https://collector:4317"), (Endpoint{Protocol::kGrpc, "collector:4317", "", true}));
 }
 
-TEST(OtlpEndpoint, refuses_the_rest) {
+TEST(OtlpEndpoint, rejects_other_forms) {
   for (const char* text : {"", "http://", "http://host:port", "host:70000", "ftp://host", "a b", "http://h?q=1"}) {
     EXPECT_FALSE(Endpoint::parse(text).has_value()) << text;
   }

@@ -46,7 +46,7 @@ struct SignalCounters {
   bool failing = false;
 };
 
-// Counts a batch as dropped unless it is settled first: also when the task is cancelled in the middle.
+// Counts a batch as dropped unless it is settled first, even if the task is cancelled midway.
 class BatchFate {
  public:
   BatchFate(SignalCounters& counters, std::size_t items) : counters_(counters), items_(static_cast<double>(items)) {}
@@ -87,7 +87,7 @@ class ExporterCore {
 
   Task<> run() {
     telemetry::AttachTelemetry unobserved(Telemetry::none());
-    // The children end by themselves after a stop; the watcher cancels them when that takes too long.
+    // The child tasks exit on shutdown; the watcher cancels them if that takes too long.
     const Result<> outcome = co_await with_scope([this](Scope& scope) -> Task<> {
                                scope.go([this, &scope]() -> Task<> { return watch_stop(scope); });
                                co_await with_scope([this](Scope& senders) -> Task<> {
@@ -96,7 +96,7 @@ class ExporterCore {
                                });
                                done_.close();
                              }).result();
-    // Cancelled is what an overdue stop looks like from here.
+    // A shutdown timeout appears here as cancellation.
     close_queue(telemetry_.spans(), spans_);
     close_queue(telemetry_.log_records(), logs_);
     finished_.set();
@@ -141,7 +141,7 @@ class ExporterCore {
     if (options_.metrics_interval.count() > 0) senders.go([this]() -> Task<> { return send_metrics(); });
   }
 
-  // Sends batches of the queue until a stop, and then what is left. `prepare(batch)` gives the function that sends it.
+  // Sends batches until shutdown, then flushes the rest. `prepare(batch)` returns the function that sends it.
   template <class T, class Prepare>
   Task<> drain(ExportQueue<T>& queue, SignalCounters& counters, Prepare prepare) {
     const Channel<bool> filled(1);
@@ -198,7 +198,7 @@ class ExporterCore {
       auto request =
           std::make_shared<const MetricsRequest>(metrics_request(resource_, snapshots, started_, system_now()));
       auto send = [this, request] { return transport_->send_metrics(request); };
-      // The next snapshot holds all that this one does, so a failed one is not sent again.
+      // The next snapshot supersedes this one, so failures are not retried.
       co_await send_batch(std::move(send), metrics_, snapshots.size(), 1);
     }
   }

@@ -20,7 +20,7 @@ using telemetry::AttachTelemetry;
 using telemetry::Span;
 using telemetry::Telemetry;
 
-// A collector within the process: keeps what it is sent, and fails as it was told to.
+// An in-process collector that records requests and fails on demand.
 struct MemoryCollector {
   std::vector<std::string> span_names;
   std::vector<std::string> log_messages;
@@ -112,7 +112,7 @@ class ExporterTest : public ::testing::Test {
   std::shared_ptr<MemoryCollector> collector_ = std::make_shared<MemoryCollector>();
 };
 
-TEST_F(ExporterTest, sends_spans_without_being_asked) {
+TEST_F(ExporterTest, exports_spans_automatically) {
   run(kQuick, [this]() -> Task<> {
     end_spans(3);
     co_await skerry::testing::eventually([this] { return collector_->span_names.size() == 3; });
@@ -136,7 +136,7 @@ TEST_F(ExporterTest, a_full_batch_does_not_wait) {
   EXPECT_EQ(collector_->batch_sizes, (std::vector<std::size_t>{10, 10, 5}));
 }
 
-TEST_F(ExporterTest, a_stop_sends_what_is_left) {
+TEST_F(ExporterTest, shutdown_flushes_queue) {
   ExporterOptions options = kQuick;
   options.batch_delay = 1h;
   run(options, [this]() -> Task<> {
@@ -237,7 +237,7 @@ TEST_F(ExporterTest, sends_metrics_if_enabled_and_once_more_at_the_end) {
               collector_->metric_names.end());
 }
 
-TEST_F(ExporterTest, a_runtime_may_end_without_a_stop) {
+TEST_F(ExporterTest, runtime_can_exit_without_stopping_exporter) {
   Runtime runtime({.workers = 2});
   const auto result = runtime.run([&]() -> Task<> {
     Exporter exporter(telemetry_, std::make_unique<MemoryTransport>(collector_), kQuick);

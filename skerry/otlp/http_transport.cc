@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::string_view kProtobufType = "application/x-protobuf";
 
-// The statuses after which a request may be sent again, by OTLP's specification; of the others none is retryable, so
-// their codes must not be either.
+// The OTLP specification lists the retryable statuses. All other statuses must map to non-retryable error
+// codes.
 Error error_of(const http::Response& response) {
   Error error = http::http_error(response.status, "the collector returned HTTP {}", response.status);
   switch (response.status) {
@@ -58,7 +58,7 @@ class HttpTransport final : public Transport {
   }
 
  private:
-  // `answer` is in the frame that awaits.
+  // `answer` lives in the awaiting coroutine's frame.
   Task<> post(std::string path, std::string body, google::protobuf::Message* answer) {
     http::Request request;
     request.method = "POST";
@@ -75,7 +75,7 @@ class HttpTransport final : public Transport {
     http::Response response = co_await client_.send(std::move(request));
     const std::string bytes = co_await response.body.read_all(kMaxResponseBytes);
     if (response.status != 200) co_await error_of(response);
-    // Some collectors answer success in JSON or not at all; what cannot be read says nothing of a partial success.
+    // Some collectors send a JSON or empty body on success; an unparsable body is not a partial success.
     const std::string_view type = response.headers.get("content-type").value_or("");
     if (type.starts_with(kProtobufType)) (void)answer->ParseFromString(bytes);
   }

@@ -35,7 +35,7 @@ class AdminRoutes : public ::testing::Test {
   http::Routes routes_;
 };
 
-TEST_F(AdminRoutes, ready_is_503_with_the_reason_until_it_is_so) {
+TEST_F(AdminRoutes, ready_returns_503_with_reason_until_ready) {
   Live<bool> registered = readiness_.add("registered");
   add_health_routes(routes_, telemetry_, readiness_);
   EXPECT_EQ(get("/ready").status, 503);
@@ -55,7 +55,7 @@ TEST_F(AdminRoutes, metrics_are_prometheus_text) {
   EXPECT_NE(answer.body.find("\norders_total 1\n"), std::string::npos);
 }
 
-TEST_F(AdminRoutes, a_service_s_own_route_stays) {
+TEST_F(AdminRoutes, preserves_service_defined_route) {
   ASSERT_TRUE(routes_.add("GET", "/health",
                           [](http::Request) -> Task<http::Response> { co_return http::text("as I like it"); }));
   add_health_routes(routes_, telemetry_, readiness_);
@@ -73,7 +73,7 @@ TEST_F(AdminRoutes, tasks_are_listed_with_what_they_wait_for) {
       << answer.body;
 }
 
-TEST_F(AdminRoutes, tasks_are_text_for_those_who_ask_for_it) {
+TEST_F(AdminRoutes, tasks_are_returned_as_text_on_request) {
   add_debug_routes(routes_);
   for (const AdminAnswer& answer : {get("/debug/tasks?format=text"), get("/debug/tasks", "text/plain")}) {
     EXPECT_EQ(answer.type, "text/plain; charset=utf-8");

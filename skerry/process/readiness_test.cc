@@ -20,7 +20,7 @@ TEST(Readiness, holds_when_every_condition_holds) {
 
 TEST(Readiness, without_conditions_a_process_is_ready) { EXPECT_TRUE(Readiness().state().ready); }
 
-TEST(Readiness, a_process_that_stops_is_not_ready_whatever_holds) {
+TEST(Readiness, is_never_ready_during_shutdown) {
   Readiness readiness;
   readiness.add("started").set(true);
   readiness.stop();
@@ -28,7 +28,7 @@ TEST(Readiness, a_process_that_stops_is_not_ready_whatever_holds) {
   EXPECT_TRUE(readiness.state().stopping);
 }
 
-TEST(Readiness, says_as_json_what_does_not_hold) {
+TEST(Readiness, reports_unmet_conditions_as_json) {
   Readiness readiness;
   readiness.add("started").set(true);
   readiness.add("registered");

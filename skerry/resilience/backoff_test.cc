@@ -8,7 +8,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(Backoff, grows_with_each_failure_up_to_the_maximum_and_starts_anew_after_a_success) {
+TEST(Backoff, grows_to_maximum_and_resets_on_success) {
   Backoff backoff({.first = 20ms, .max = 100ms});
   for (const auto expected : {20ms, 40ms, 80ms, 100ms, 100ms}) EXPECT_EQ(backoff.next(0), expected);
   backoff.reset();

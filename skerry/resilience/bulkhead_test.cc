@@ -12,7 +12,7 @@
 namespace skerry {
 namespace {
 
-// A target that holds its calls until it is released, and says what became of those that were sent to it.
+// A target that blocks calls until released and records their outcomes.
 struct Fixture {
   Task<> call() {
     running += 1;
@@ -32,7 +32,7 @@ struct Fixture {
   std::string ends;
 };
 
-TEST(Bulkhead, runs_so_many_calls_lets_so_many_wait_and_refuses_the_rest) {
+TEST(Bulkhead, limits_running_and_queued_calls_and_rejects_excess) {
   Fixture target;
   const Result<> ended = Runtime({.workers = 1}).run([&] {
     return with_scope([&](Scope& scope) -> Task<> {
@@ -46,7 +46,7 @@ TEST(Bulkhead, runs_so_many_calls_lets_so_many_wait_and_refuses_the_rest) {
   EXPECT_EQ(target.most, 2);
 }
 
-TEST(Bulkhead, gives_the_place_of_a_cancelled_call_to_another) {
+TEST(Bulkhead, cancelled_call_frees_its_slot) {
   Fixture target;
   const Result<> ended = Runtime({.workers = 1}).run([&]() -> Task<> {
     for (int round = 0; round < 3; ++round) {

@@ -18,7 +18,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Writes down that a call passes it.
+// A policy that logs each call passing through it.
 auto note(std::string& log, char name) {
   return [&log, name](auto f) {
     log += name;
@@ -43,7 +43,7 @@ TEST(CallThrough, calls_the_first_policy_outermost) {
   EXPECT_EQ(log, "abf");
 }
 
-TEST(CallThrough, makes_each_try_pass_the_policies_inside_the_retry) {
+TEST(CallThrough, applies_inner_policies_to_each_attempt) {
   CircuitBreaker breaker;
   Bulkhead bulkhead;
   RateLimit limit({.calls = 1, .per = 1h, .burst = 3});
@@ -63,7 +63,7 @@ TEST(CallThrough, ends_a_call_at_its_timeout) {
   EXPECT_EQ(result.error().code(), Code::kDeadlineExceeded);
 }
 
-TEST(CallThrough, owns_what_was_not_given_by_name) {
+TEST(CallThrough, owns_policies_passed_as_rvalues) {
   const Result<int> result = run_without_leaks([]() -> Task<int> {
     auto value = std::make_unique<int>(7);
     auto task = call_through(timeout(1h), retry({}), [value = std::move(value)]() -> Task<int> { co_return *value; });

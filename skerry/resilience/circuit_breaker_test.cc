@@ -29,7 +29,7 @@ void call(CircuitBreaker& breaker, int times, Outcome outcome, CircuitBreaker::T
   for (int i = 0; i < times; ++i) call(breaker, outcome, now);
 }
 
-TEST(CircuitBreaker, opens_when_too_large_a_share_of_the_calls_failed) {
+TEST(CircuitBreaker, opens_when_failure_ratio_is_too_high) {
   CircuitBreaker breaker(kPolicy);
   call(breaker, 4, Outcome::kSucceeded);
   call(breaker, 3, Outcome::kFailed);
@@ -38,7 +38,7 @@ TEST(CircuitBreaker, opens_when_too_large_a_share_of_the_calls_failed) {
   EXPECT_EQ(breaker.state(), State::kOpen);
 }
 
-TEST(CircuitBreaker, stays_closed_while_there_were_too_few_calls_to_tell) {
+TEST(CircuitBreaker, stays_closed_below_minimum_calls) {
   CircuitBreaker breaker(kPolicy);
   call(breaker, 3, Outcome::kFailed);
   call(breaker, 9, Outcome::kUnknown);
@@ -54,7 +54,7 @@ TEST(CircuitBreaker, forgets_calls_that_are_older_than_the_window) {
   EXPECT_EQ(breaker.state(), State::kOpen) << "the window moves on by a tenth at a time";
 }
 
-TEST(CircuitBreaker, refuses_calls_while_it_is_open_and_says_when_to_come_again) {
+TEST(CircuitBreaker, rejects_with_retry_after_while_open) {
   CircuitBreaker breaker(kPolicy);
   call(breaker, 4, Outcome::kFailed);
   const Result<CircuitBreaker::Permit> refused = breaker.admit(kStart + 2s);
@@ -74,7 +74,7 @@ TEST(CircuitBreaker, closes_after_as_many_successes_as_there_are_probes) {
   EXPECT_EQ(breaker.state(), State::kClosed) << "what was before counts no more";
 }
 
-TEST(CircuitBreaker, opens_anew_when_a_probe_fails) {
+TEST(CircuitBreaker, reopens_when_probe_fails) {
   CircuitBreaker breaker(kPolicy);
   call(breaker, 4, Outcome::kFailed);
   call(breaker, Outcome::kSucceeded, kStart + 5s);
@@ -84,7 +84,7 @@ TEST(CircuitBreaker, opens_anew_when_a_probe_fails) {
   EXPECT_TRUE(breaker.admit(kStart + 11s));
 }
 
-TEST(CircuitBreaker, lets_no_more_probes_through_at_once_than_it_needs) {
+TEST(CircuitBreaker, limits_concurrent_probes) {
   CircuitBreaker breaker(kPolicy);
   call(breaker, 4, Outcome::kFailed);
   const auto probe = breaker.admit(kStart + 5s);
@@ -94,7 +94,7 @@ TEST(CircuitBreaker, lets_no_more_probes_through_at_once_than_it_needs) {
   EXPECT_TRUE(breaker.admit(kStart + 6s)) << "one that shows nothing makes room for another";
 }
 
-TEST(CircuitBreaker, ignores_the_end_of_calls_that_began_before_it_changed) {
+TEST(CircuitBreaker, ignores_calls_started_before_state_change) {
   CircuitBreaker breaker(kPolicy);
   const auto slow = breaker.admit(kStart);
   ASSERT_TRUE(slow);
@@ -110,7 +110,7 @@ Result<int> call_with(CircuitBreaker& breaker, std::function<Task<int>()> target
   return Runtime({.workers = 1}).run([&] { return breaker(target); });
 }
 
-TEST(CircuitBreaker, counts_errors_that_blame_the_target_and_passes_all_on) {
+TEST(CircuitBreaker, counts_target_errors_and_propagates_all_errors) {
   CircuitBreaker breaker(kOpensAtOnce);
   EXPECT_EQ(call_with(breaker, []() -> Task<int> { co_return 7; }), 7);
   const auto not_found = [](const char* what) -> Task<int> { co_return Error::not_found("{}", what); };
@@ -124,7 +124,7 @@ TEST(CircuitBreaker, counts_errors_that_blame_the_target_and_passes_all_on) {
   EXPECT_NE(call_with(other, down).error(), Error::unavailable("down")) << "the target was not called";
 }
 
-TEST(CircuitBreaker, takes_a_call_that_its_deadline_ended_as_failed_and_a_cancelled_one_as_nothing) {
+TEST(CircuitBreaker, counts_timeout_as_failure_and_ignores_cancellation) {
   const auto hang = []() -> Task<> { co_await sleep(24h); };
   CircuitBreaker breaker(kOpensAtOnce);
   Runtime runtime({.workers = 1});

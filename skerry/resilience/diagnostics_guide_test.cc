@@ -47,7 +47,7 @@ Task<> refresh(std::shared_ptr<Cache> cache) {
 
 Task<> import_all() { co_await yield(); }
 
-TEST(DiagnosticsGuide, a_page_goes_on_without_the_part_that_panics) {
+TEST(DiagnosticsGuide, page_renders_without_panicking_part) {
   const Result<> ended = run_without_leaks([]() -> Task<> {
     Plugin plugin;
     EXPECT_EQ(co_await part_of_page(plugin, "a"), "the page a");

@@ -25,7 +25,7 @@ Task<int> hang() {
   co_return 0;
 }
 
-// Calls tries[0], then tries[1]; says how many were called.
+// Calls tries[0], then tries[1]; reports how many were called.
 struct Hedged {
   Result<int> result;
   std::size_t calls = 0;
@@ -36,23 +36,23 @@ Hedged hedged(HedgePolicy policy, std::vector<std::function<Task<int>()>> tries)
   return {std::move(result), calls};
 }
 
-TEST(Hedge, makes_no_second_try_when_the_first_ends_in_time) {
+TEST(Hedge, does_not_hedge_fast_first_attempt) {
   const Hedged outcome = hedged({.delay = 1h}, {[] { return answer(1); }});
   EXPECT_EQ(outcome.result, 1);
   EXPECT_EQ(outcome.calls, 1U);
 }
 
-TEST(Hedge, gives_the_answer_of_a_second_try_and_cancels_a_first_that_is_slow) {
+TEST(Hedge, returns_second_result_and_cancels_slow_first_attempt) {
   const Hedged outcome = hedged({.delay = 1ms}, {hang, [] { return answer(2); }});
   EXPECT_EQ(outcome.result, 2);
 }
 
-TEST(Hedge, gives_the_error_of_a_first_try_that_fails_before_the_second) {
+TEST(Hedge, returns_error_if_first_attempt_fails_before_hedging) {
   const Hedged outcome = hedged({.delay = 1h}, {[] { return refuse(Error::unavailable("down")); }});
   EXPECT_EQ(outcome.result.error(), Error::unavailable("down"));
 }
 
-// Ends when the second try has begun, and after that one has ended if it does not wait itself.
+// Completes after the second attempt starts, or after it finishes if that attempt never suspends.
 Task<int> end_after(Event& second, Result<int> result) {
   co_await second.wait();
   co_await yield();
@@ -64,14 +64,14 @@ Task<int> fail_as_second(Event& second, int steps) {
   co_return Error::unavailable("second");
 }
 
-TEST(Hedge, waits_for_the_other_try_when_one_fails_in_a_way_that_it_may_make_good) {
+TEST(Hedge, waits_for_other_attempt_after_retryable_error) {
   Event second;
   EXPECT_EQ(
       hedged({.delay = 1ms}, {[&] { return end_after(second, 1); }, [&] { return fail_as_second(second, 0); }}).result,
       1);
 }
 
-TEST(Hedge, takes_an_error_that_no_other_try_would_make_good_as_an_answer) {
+TEST(Hedge, returns_non_retryable_error) {
   EXPECT_EQ(hedged({.delay = 1ms}, {hang, [] { return refuse(Error::not_found("x")); }}).result.error(),
             Error::not_found("x"));
 }
@@ -83,7 +83,7 @@ TEST(Hedge, fails_when_both_tries_fail) {
   EXPECT_EQ(outcome.result.error(), Error::unavailable("second"));
 }
 
-TEST(Hedge, makes_no_second_try_without_a_token_of_the_budget) {
+TEST(Hedge, does_not_hedge_without_budget) {
   RetryBudget budget(2);
   EXPECT_EQ(hedged({.delay = 1ms, .budget = &budget}, {hang, [] { return answer(2); }}).result, 2);
   const Hedged outcome = hedged({.delay = 1ms, .budget = &budget}, {[] { return answer_late(1); }});

@@ -14,12 +14,12 @@ using Wait = Result<std::chrono::nanoseconds>;
 
 constexpr RateLimit::TimePoint kFirstCall{};
 
-TEST(RateLimit, lets_calls_through_that_keep_their_distance) {
+TEST(RateLimit, admits_calls_within_rate) {
   RateLimit limit({.calls = 10, .per = 1s});
   for (int i = 0; i < 100; ++i) EXPECT_EQ(limit.take(kFirstCall + i * 100ms), Wait(0ns));
 }
 
-TEST(RateLimit, refuses_a_call_that_comes_early_and_says_when_to_come_again) {
+TEST(RateLimit, rejects_early_call_with_retry_after) {
   RateLimit limit({.calls = 10, .per = 1s});
   ASSERT_TRUE(limit.take(kFirstCall));
   const Wait refused = limit.take(kFirstCall + 40ms);
@@ -29,7 +29,7 @@ TEST(RateLimit, refuses_a_call_that_comes_early_and_says_when_to_come_again) {
   EXPECT_TRUE(limit.take(kFirstCall + 100ms)) << "the refused one took no turn";
 }
 
-TEST(RateLimit, lets_a_burst_through_after_a_pause_and_no_more) {
+TEST(RateLimit, allows_limited_burst_after_idle) {
   RateLimit limit({.calls = 10, .per = 1s, .burst = 3});
   for (const auto pause : {0s, 100s}) {
     for (int i = 0; i < 3; ++i) EXPECT_TRUE(limit.take(kFirstCall + pause));
@@ -39,7 +39,7 @@ TEST(RateLimit, lets_a_burst_through_after_a_pause_and_no_more) {
   }
 }
 
-TEST(RateLimit, gives_calls_their_turns_as_long_as_none_waits_too_long) {
+TEST(RateLimit, queues_calls_up_to_maximum_wait) {
   RateLimit limit({.calls = 10, .per = 1s, .max_wait = 250ms});
   EXPECT_EQ(limit.take(kFirstCall), Wait(0ms));
   EXPECT_EQ(limit.take(kFirstCall), Wait(100ms));
@@ -50,7 +50,7 @@ TEST(RateLimit, gives_calls_their_turns_as_long_as_none_waits_too_long) {
   EXPECT_EQ(limit.take(kFirstCall + 50ms), Wait(250ms));
 }
 
-TEST(RateLimit, calls_when_it_is_the_turn) {
+TEST(RateLimit, delays_call_until_its_slot) {
   RateLimit limit({.calls = 1'000, .per = 1s, .max_wait = 1h});
   int calls = 0;
   const auto begin = std::chrono::steady_clock::now();

@@ -18,7 +18,7 @@ std::optional<std::chrono::nanoseconds> retry_after(const Error& error) {
   const std::string_view text = error.detail(kRetryAfterDetail);
   double seconds = 0;
   const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  // The comparison is false for what is no number, which from_chars reads as well.
+  // The comparison is false for NaN, which from_chars also parses.
   const bool readable = failure == std::errc() && end == text.data() + text.size() && seconds >= 0;
   if (!readable) return std::nullopt;
   return std::chrono::round<std::chrono::nanoseconds>(std::min(Seconds(seconds), Seconds(kMaxRetryAfter)));

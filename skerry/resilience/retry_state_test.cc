@@ -19,7 +19,7 @@ TEST(RetryState, delays_follow_the_backoff_policy) {
   for (auto delay : {100ms, 200ms, 400ms, 500ms, 500ms}) EXPECT_EQ(state.next_delay(kDown, kNoDeadline, 0), delay);
 }
 
-TEST(RetryState, ends_after_the_attempts) {
+TEST(RetryState, stops_after_max_attempts) {
   const RetryPolicy policy{.attempts = 2};
   RetryState state(policy);
   EXPECT_TRUE(state.next_delay(kDown, kNoDeadline));
@@ -27,7 +27,7 @@ TEST(RetryState, ends_after_the_attempts) {
   EXPECT_EQ(state.tries(), 2);
 }
 
-TEST(RetryState, does_not_retry_an_error_that_its_predicate_refuses) {
+TEST(RetryState, does_not_retry_error_rejected_by_predicate) {
   RetryPolicy policy;
   EXPECT_FALSE(RetryState(policy).next_delay(Error::not_found("x"), kNoDeadline));
   policy.retryable = [](const Error& error) { return error.code() == Code::kNotFound; };
@@ -56,7 +56,7 @@ TEST(RetryState, gives_up_when_retry_after_exceeds_the_maximum_delay) {
   EXPECT_FALSE(RetryState(policy).next_delay(retry_after(2001ms, kDown), kNoDeadline));
 }
 
-TEST(RetryBudget, ends_the_retries_of_all_calls_at_half_of_its_tokens) {
+TEST(RetryBudget, stops_all_retries_at_half_capacity) {
   RetryBudget budget(4, 0.5);
   const RetryPolicy policy{.attempts = 9, .budget = &budget};
   RetryState one(policy);
@@ -85,7 +85,7 @@ TEST(RetryBudget, allows_hedging_while_more_than_half_of_the_tokens_remain) {
   EXPECT_TRUE(budget.take());
 }
 
-TEST(RetryBudget, is_not_charged_for_an_error_that_is_final) {
+TEST(RetryBudget, is_not_charged_for_non_retryable_error) {
   RetryBudget budget(4);
   const RetryPolicy policy{.budget = &budget};
   for (int i = 0; i < 9; ++i) EXPECT_FALSE(RetryState(policy).next_delay(Error::not_found("x"), kNoDeadline));

@@ -10,7 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Fails `failures` times, then gives the number of the call.
+// Fails `failures` times, then returns the call number.
 Task<int> fail_times(int* calls, int failures) {
   if (++*calls <= failures) co_await Error::unavailable("call {}", *calls);
   co_return *calls;
@@ -24,13 +24,13 @@ Task<int> never_end(int* calls) {
 
 const RetryPolicy kWithoutPause{.backoff = {.first = 1ns}};
 
-TEST(Retry, gives_the_value_of_the_first_try_that_succeeds) {
+TEST(Retry, returns_first_successful_result) {
   int calls = 0;
   Result<int> result = run_without_leaks([&] { return retry(kWithoutPause, [&] { return fail_times(&calls, 2); }); });
   EXPECT_EQ(result, 3);
 }
 
-TEST(Retry, gives_the_last_error_after_the_attempts) {
+TEST(Retry, returns_last_error_after_max_attempts) {
   int calls = 0;
   Result<int> result = run_without_leaks([&] { return retry(kWithoutPause, [&] { return fail_times(&calls, 9); }); });
   ASSERT_FALSE(result);
@@ -38,7 +38,7 @@ TEST(Retry, gives_the_last_error_after_the_attempts) {
   EXPECT_EQ(calls, 3);
 }
 
-TEST(Retry, cancels_a_try_at_its_deadline_and_tries_again_if_the_predicate_says_so) {
+TEST(Retry, cancels_timed_out_attempt_and_retries_if_predicate_allows) {
   int calls = 0;
   RetryPolicy policy = kWithoutPause;
   policy.per_try = 1ms;
@@ -49,7 +49,7 @@ TEST(Retry, cancels_a_try_at_its_deadline_and_tries_again_if_the_predicate_says_
   EXPECT_EQ(calls, 3);
 }
 
-TEST(Retry, ends_the_try_under_way_at_the_total_deadline) {
+TEST(Retry, total_deadline_cancels_in_flight_attempt) {
   int calls = 0;
   RetryPolicy policy = kWithoutPause;
   policy.total = 1ms;
@@ -60,7 +60,7 @@ TEST(Retry, ends_the_try_under_way_at_the_total_deadline) {
   EXPECT_EQ(calls, 1);
 }
 
-TEST(Retry, begins_no_delay_that_would_last_beyond_the_callers_deadline) {
+TEST(Retry, does_not_back_off_past_caller_deadline) {
   int calls = 0;
   const RetryPolicy patient{.backoff = {.first = 2h, .max = 2h}};
   Result<int> result =

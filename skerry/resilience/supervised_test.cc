@@ -23,7 +23,7 @@ struct Calls {
   Event done;
 };
 
-// Fails by turns with an error and a panic, as often as it is told, then ends well.
+// Alternates between an error and a panic for the configured number of runs, then succeeds.
 Task<> fail_first(Calls* calls, std::string text) {
   EXPECT_EQ(text, "kept") << "each run has its own copy";
   const std::string moved = std::move(text);
@@ -43,7 +43,7 @@ Result<> run(F f, std::string* reports) {
   return runtime.run(std::move(f));
 }
 
-TEST(Supervised, starts_a_detached_task_again_after_errors_and_panics) {
+TEST(Supervised, restarts_detached_task_after_errors_and_panics) {
   std::string reports;
   Calls calls{.failures = 3};
   const Result<> result = run(
@@ -60,7 +60,7 @@ TEST(Supervised, starts_a_detached_task_again_after_errors_and_panics) {
   EXPECT_NE(reports.find("fail_first at "), std::string::npos) << reports;
 }
 
-TEST(Supervised, ends_with_the_last_failure_after_the_restarts) {
+TEST(Supervised, returns_last_failure_after_max_restarts) {
   std::string reports;
   Calls calls{.failures = 100};
   const Result<> result = run(
@@ -76,7 +76,7 @@ TEST(Supervised, ends_with_the_last_failure_after_the_restarts) {
   EXPECT_EQ(calls.count, 4);
 }
 
-TEST(Supervised, counts_anew_after_a_run_that_was_long_enough) {
+TEST(Supervised, long_run_resets_restart_count) {
   std::string reports;
   Calls calls{.failures = 20};
   Supervision supervision = kQuick;
@@ -91,7 +91,7 @@ TEST(Supervised, counts_anew_after_a_run_that_was_long_enough) {
   EXPECT_EQ(calls.count, 21);
 }
 
-TEST(Supervised, ends_by_cancellation_without_a_restart) {
+TEST(Supervised, does_not_restart_after_cancellation) {
   std::string reports;
   int calls = 0;
   const Result<> result = run(

@@ -50,7 +50,7 @@ TEST(ServiceOptions, are_loopback_and_free_ports_by_default) {
   EXPECT_FALSE(read.options->file_config);
 }
 
-TEST(ServiceOptions, the_command_line_comes_before_the_environment) {
+TEST(ServiceOptions, command_line_overrides_environment) {
   const Variables variables{{"SKERRY_LISTEN", "127.0.0.1:1"}, {"SKERRY_ETCD", "http://registry:2379"}};
   const ReadOptions read = read_options({"--listen", "127.0.0.1:2"}, variables);
   ASSERT_TRUE(read.options);
@@ -58,7 +58,7 @@ TEST(ServiceOptions, the_command_line_comes_before_the_environment) {
   EXPECT_EQ(read.options->etcd, "http://registry:2379");
 }
 
-TEST(ServiceOptions, none_stands_for_no_registry_no_broker_and_no_export) {
+TEST(ServiceOptions, none_disables_registry_broker_and_export) {
   const ReadOptions read = read_options({"--etcd", "none", "--kafka", "none", "--otlp", "none"});
   ASSERT_TRUE(read.options);
   EXPECT_TRUE(read.options->etcd.empty());
@@ -66,7 +66,7 @@ TEST(ServiceOptions, none_stands_for_no_registry_no_broker_and_no_export) {
   EXPECT_TRUE(read.options->otlp.empty());
 }
 
-TEST(ServiceOptions, an_instance_without_an_id_gets_one_of_its_own) {
+TEST(ServiceOptions, generates_instance_id_by_default) {
   const std::string one = read_options({}).options->instance;
   const std::string other = read_options({}).options->instance;
   EXPECT_TRUE(one.starts_with("order-"));
@@ -74,12 +74,12 @@ TEST(ServiceOptions, an_instance_without_an_id_gets_one_of_its_own) {
   EXPECT_EQ(read_options({"--instance", "order-1"}).options->instance, "order-1");
 }
 
-TEST(ServiceOptions, carry_the_file_layer_of_the_configuration) {
+TEST(ServiceOptions, include_config_file_layer) {
   EXPECT_EQ(read_options({}, {{"SKERRY_SERVICE_CONFIG", R"({"max_items": 5})"}}).options->file_config,
             R"({"max_items": 5})");
 }
 
-TEST(ServiceOptions, carry_the_files_of_tls) {
+TEST(ServiceOptions, include_tls_files) {
   const ReadOptions read = read_options({"--tls-cert", "a.crt", "--tls-key", "a.key"}, {{"SKERRY_TLS_CA", "ca.crt"}});
   ASSERT_TRUE(read.options);
   EXPECT_EQ(read.options->tls.cert, "a.crt");
@@ -87,7 +87,7 @@ TEST(ServiceOptions, carry_the_files_of_tls) {
   EXPECT_EQ(read.options->tls.ca, "ca.crt");
 }
 
-TEST(ServiceOptions, what_is_wrong_is_named) {
+TEST(ServiceOptions, error_names_invalid_option) {
   EXPECT_NE(refusal_of({"--listen", "nowhere"}).find("--listen"), std::string::npos);
   EXPECT_NE(refusal_of({"--admin", "127.0.0.1:99999"}).find("--admin"), std::string::npos);
   EXPECT_NE(refusal_of({"--workers", "many"}).find("--workers"), std::string::npos);
@@ -97,7 +97,7 @@ TEST(ServiceOptions, what_is_wrong_is_named) {
   EXPECT_NE(refusal_of({}, {{"SKERRY_WORKERS", "-1"}}).find("--workers"), std::string::npos);
 }
 
-TEST(ServiceOptions, a_wildcard_address_needs_to_be_told_what_others_call) {
+TEST(ServiceOptions, wildcard_address_requires_advertised_address) {
   EXPECT_NE(refusal_of({"--listen", "0.0.0.0:8080"}).find("--advertise"), std::string::npos);
   const ReadOptions read = read_options({"--listen", "0.0.0.0:8080", "--advertise", "host.example:8080"});
   ASSERT_TRUE(read.options);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A service as its main() has it: set up, run in this process, stopped by a signal. Its life beside a registry is in
+// A service as main() uses it: set up, run in this process, and stopped by a signal. Registry integration is covered in
 // tests/e2e.
 #include "skerry/service/service.h"
 
@@ -74,7 +74,7 @@ TEST(Service, starts_runs_and_stops_in_order) {
   EXPECT_EQ(order, (std::vector<std::string>{"start", "work", "stop"}));
 }
 
-TEST(Service, has_admin_routes_of_its_own_beside_those_of_every_process) {
+TEST(Service, serves_custom_and_standard_admin_routes) {
   Arguments arguments;
   Service app("test", arguments.count(), arguments.values());
   app.on_start([&]() -> Task<> {
@@ -99,7 +99,7 @@ TEST(Service, has_admin_routes_of_its_own_beside_those_of_every_process) {
   EXPECT_EQ(tasks, 200);
 }
 
-TEST(Service, an_admin_route_that_is_taken_keeps_it_from_starting) {
+TEST(Service, duplicate_admin_route_fails_startup) {
   Arguments arguments;
   Service app("test", arguments.count(), arguments.values());
   const auto add = [&] {
@@ -113,7 +113,7 @@ TEST(Service, an_admin_route_that_is_taken_keeps_it_from_starting) {
   EXPECT_EQ(app.run(), 1);
 }
 
-TEST(Service, has_limits_of_its_own) {
+TEST(Service, applies_custom_limits) {
   const disk::TemporaryDirectory directory;
   const std::string address = "unix:" + directory.path("test.sock");
   Arguments arguments({"--listen", address});
@@ -132,7 +132,7 @@ TEST(Service, has_limits_of_its_own) {
   EXPECT_EQ(status, 413);
 }
 
-TEST(Service, a_start_that_fails_serves_nothing) {
+TEST(Service, failed_startup_serves_nothing) {
   bool stopped = false;
   Arguments arguments;
   Service app("test", arguments.count(), arguments.values());
@@ -152,7 +152,7 @@ TEST(Service, a_background_task_that_fails_stops_the_service) {
   EXPECT_EQ(app.run(), 1);
 }
 
-TEST(Service, what_is_wrong_before_run_is_told_by_run) {
+TEST(Service, run_reports_setup_errors) {
   Arguments good;
   Service with_wrong_route("test", good.count(), good.values());
   with_wrong_route.get("no-slash", [](http::Request) -> Task<http::Response> { co_return http::text(""); });
@@ -165,7 +165,7 @@ TEST(Service, what_is_wrong_before_run_is_told_by_run) {
   EXPECT_EQ(with_help.run(), 0);
 }
 
-TEST(Service, a_taken_port_is_told) {
+TEST(Service, reports_port_in_use) {
   const UniqueFd holder(::socket(AF_INET, SOCK_STREAM, 0));
   net::Address address = *net::Address::from_ip("127.0.0.1", 0);
   ASSERT_EQ(::bind(holder.get(), address.data(), address.size()), 0);
@@ -181,7 +181,7 @@ TEST(Service, a_taken_port_is_told) {
   EXPECT_NE(::testing::internal::GetCapturedStderr().find("--listen"), std::string::npos);
 }
 
-TEST(Service, a_configuration_that_is_wrong_keeps_it_from_starting) {
+TEST(Service, invalid_config_fails_startup) {
   ::setenv("SKERRY_CONFIG_MAX_ITEMS", "0", 1);  // NOLINT(concurrency-mt-unsafe)
   Arguments arguments;
   Service app("test", arguments.count(), arguments.values());
@@ -247,7 +247,7 @@ TEST(Service, a_configuration_has_the_layers_of_file_and_environment) {
   ::unsetenv("SKERRY_SERVICE_CONFIG");    // NOLINT(concurrency-mt-unsafe)
 }
 
-TEST(Service, a_service_of_this_process_is_called_without_the_network) {
+TEST(Service, in_process_calls_bypass_network) {
   Arguments arguments;
   Service app("test", arguments.count(), arguments.values());
   app.serve<EchoService>(std::make_shared<EchoImplementation>());
@@ -275,7 +275,7 @@ TEST(Service, a_service_of_this_process_is_called_without_the_network) {
   EXPECT_EQ(intercepted, 1);
 }
 
-TEST(Service, tells_of_its_calls_and_connections) {
+TEST(Service, reports_calls_and_connections) {
   const disk::TemporaryDirectory directory;
   const std::string address = "unix:" + directory.path("test.sock");
   Arguments arguments({"--listen", address});
@@ -325,7 +325,7 @@ TEST(Service, serves_and_calls_over_tls_by_options) {
   EXPECT_EQ(answer, "test");
 }
 
-TEST(Service, options_of_tls_that_do_not_go_together_keep_it_from_starting) {
+TEST(Service, inconsistent_tls_options_fail_startup) {
   const skerry::testing::CertificateAuthority authority;
   for (const std::vector<std::string>& options : {std::vector<std::string>{"--tls-key", authority.issue({}).key},
                                                   std::vector<std::string>{"--tls-client-ca", authority.certificate()},

@@ -44,7 +44,7 @@ TEST(Ambient, a_span_keeps_the_baggage_and_baggage_keeps_the_span) {
   EXPECT_EQ(&current(), &telemetry);
 }
 
-TEST(Ambient, another_thread_has_its_own) {
+TEST(Ambient, is_thread_local) {
   Telemetry telemetry(ambient_options());
   AttachTelemetry attached(telemetry);
   Span span = Span::start("work");
@@ -140,7 +140,7 @@ TEST_F(AmbientTaskTest, detached_and_scoped_tasks_inherit_what_was_current_at_th
   });
 }
 
-TEST_F(AmbientTaskTest, spans_of_tasks_that_take_turns_do_not_mix) {
+TEST_F(AmbientTaskTest, spans_of_interleaved_tasks_are_isolated) {
   telemetry_.spans().open();
   run([]() -> Task<> {
     co_await with_scope([](Scope& scope) -> Task<> {

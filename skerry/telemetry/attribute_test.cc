@@ -10,7 +10,7 @@
 namespace skerry::telemetry {
 namespace {
 
-TEST(BoundedText, cuts_at_a_character_boundary) {
+TEST(BoundedText, truncates_at_character_boundary) {
   EXPECT_EQ(bounded_text("ab\xC3\xA4", 4), "ab\xC3\xA4");
   EXPECT_EQ(bounded_text("ab\xC3\xA4", 3), "ab");
   EXPECT_EQ(bounded_text("abc", 2), "ab");

@@ -24,26 +24,26 @@ TEST(Baggage, decodes_and_encodes_percent_signs) {
   EXPECT_EQ(Baggage::parse(baggage->header()), baggage);
 }
 
-TEST(Baggage, replaces_what_decodes_to_no_utf8) {
+TEST(Baggage, replaces_invalid_utf8) {
   EXPECT_EQ(Baggage::parse("key=a%FFb")->find("key"),
             "a\xEF\xBF\xBD"
             "b");
 }
 
-TEST(Baggage, a_lone_percent_sign_stands_for_itself) {
+TEST(Baggage, lone_percent_sign_is_literal) {
   EXPECT_EQ(Baggage::parse("key=100%")->find("key"), "100%");
   EXPECT_EQ(Baggage::parse("key=%zz1")->find("key"), "%zz1");
   EXPECT_EQ(Baggage::parse("key=%4")->find("key"), "%4");
 }
 
-TEST(Baggage, carries_properties_on_unchanged) {
+TEST(Baggage, propagates_properties_unchanged) {
   const std::optional<Baggage> baggage = Baggage::parse("key=value ; ttl=5 ;hidden");
   ASSERT_TRUE(baggage.has_value());
   EXPECT_EQ(baggage->entries()[0].properties, "ttl=5;hidden");
   EXPECT_EQ(baggage->header(), "key=value;ttl=5;hidden");
 }
 
-TEST(Baggage, refuses_a_header_with_a_broken_member) {
+TEST(Baggage, rejects_header_with_malformed_member) {
   for (const char* header : {"key", "=value", "a key=1", "key=a b", "key=\"x\"", "key=1;", "key=1;=2", "key=1;a b",
                              "good=1,b\xC3\xA4"
                              "d=2",
@@ -58,7 +58,7 @@ TEST(Baggage, an_empty_header_is_empty_baggage) {
   EXPECT_EQ(Baggage().header(), "");
 }
 
-TEST(Baggage, the_last_value_of_a_key_counts) { EXPECT_EQ(Baggage::parse("a=1,b=2,a=3")->header(), "a=3,b=2"); }
+TEST(Baggage, last_duplicate_key_wins) { EXPECT_EQ(Baggage::parse("a=1,b=2,a=3")->header(), "a=3,b=2"); }
 
 TEST(Baggage, leaves_out_members_past_the_64th) {
   std::string header;
@@ -82,7 +82,7 @@ TEST(Baggage, changes_are_made_to_a_copy) {
   EXPECT_EQ(second.without("tenant").header(), "run=7");
 }
 
-TEST(Baggage, a_key_that_cannot_travel_is_not_added) {
+TEST(Baggage, ignores_invalid_key) {
   EXPECT_TRUE(Baggage().with("no token", "1").empty());
   EXPECT_TRUE(Baggage().with("", "1").empty());
 }

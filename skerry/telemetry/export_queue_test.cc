@@ -20,7 +20,7 @@ std::unique_ptr<QueueItem> queue_item(int number, std::size_t bytes = 1) {
   return std::make_unique<QueueItem>(QueueItem{number, bytes});
 }
 
-TEST(ExportQueue, gives_items_in_their_order) {
+TEST(ExportQueue, returns_items_in_order) {
   TestQueue queue;
   queue.open();
   for (int i = 0; i < 5; ++i) EXPECT_TRUE(queue.push(queue_item(i)));
@@ -44,7 +44,7 @@ TEST(ExportQueue, keeps_nothing_while_it_is_closed) {
   EXPECT_EQ(queue.dropped(), 0U);
 }
 
-TEST(ExportQueue, drops_and_counts_past_its_limit_of_items_and_goes_on_afterwards) {
+TEST(ExportQueue, drops_and_counts_over_item_limit_then_recovers) {
   TestQueue queue({.items = 4, .bytes = 1000});
   queue.open();
   for (int i = 0; i < 7; ++i) queue.push(queue_item(i));
@@ -89,7 +89,7 @@ TEST(ExportQueue, wakes_once_when_enough_items_wait) {
   EXPECT_EQ(wakes, 2) << "three wait already";
 }
 
-TEST(ExportQueue, a_wake_up_can_be_taken_back) {
+TEST(ExportQueue, wakeup_can_be_cancelled) {
   TestQueue queue;
   queue.open();
   int wakes = 0;

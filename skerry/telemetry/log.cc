@@ -39,7 +39,7 @@ void append_value(std::string& out, const FieldValue& value) {
   } else if (const auto* whole = std::get_if<std::int64_t>(&value.variant())) {
     fmt::format_to(std::back_inserter(out), "{}", *whole);
   } else if (const auto* number = std::get_if<double>(&value.variant())) {
-    // JSON has no infinity and no not-a-number.
+    // JSON cannot represent infinity or NaN.
     const char* quote = std::isfinite(*number) ? "" : "\"";
     fmt::format_to(std::back_inserter(out), "{}{}{}", quote, *number, quote);
   } else {

@@ -86,13 +86,13 @@ TEST_F(LogTest, text_cannot_break_out_of_its_line) {
   EXPECT_EQ(line().at("fields").at("key\""), "value\n");
 }
 
-TEST_F(LogTest, numbers_that_json_cannot_write_are_written_as_text) {
+TEST_F(LogTest, non_finite_numbers_are_written_as_strings) {
   log::info("odd", {{"infinite", std::numeric_limits<double>::infinity()}, {"big", ~std::uint64_t{0}}});
   EXPECT_EQ(line().at("fields").at("infinite"), "inf");
   EXPECT_EQ(line().at("fields").at("big"), std::numeric_limits<std::int64_t>::max());
 }
 
-TEST_F(LogTest, the_level_decides_and_can_be_changed_while_running) {
+TEST_F(LogTest, level_filters_and_can_change_at_runtime) {
   log::debug("too small");
   EXPECT_TRUE(lines().empty());
   telemetry_.logger().set_level(LogLevel::kDebug);
@@ -104,13 +104,13 @@ TEST_F(LogTest, the_level_decides_and_can_be_changed_while_running) {
   EXPECT_EQ(lines().size(), 1U);
 }
 
-TEST_F(LogTest, a_long_message_is_cut) {
+TEST_F(LogTest, truncates_long_message) {
   log::info(std::string(kMaxLogMessageBytes + 100, 'm'), {{"value", std::string(kMaxAttributeBytes + 100, 'v')}});
   EXPECT_EQ(line().at("message").as_string().size(), kMaxLogMessageBytes);
   EXPECT_EQ(line().at("fields").at("value").as_string().size(), kMaxAttributeBytes);
 }
 
-TEST_F(LogTest, records_reach_an_exporter_that_listens) {
+TEST_F(LogTest, records_reach_attached_exporter) {
   log::info("before anyone listens");
   telemetry_.log_records().open();
   Span span = Span::start("work");

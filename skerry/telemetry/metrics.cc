@@ -75,7 +75,7 @@ Buckets exponential_buckets(double first, double factor, std::size_t count) {
   return bounds;
 }
 
-// The cells of a family are of its type, which Metrics::family has checked against the handle's.
+// Cells have their family's type, which Metrics::family has checked against the handle type.
 template <>
 Counter Family<Counter>::series(std::span<const std::string_view> values) const {
   return Counter(family_ == nullptr ? nullptr : static_cast<internal::CounterCell*>(&family_->cell(values)));

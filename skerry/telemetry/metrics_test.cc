@@ -47,7 +47,7 @@ TEST_F(MetricsTest, label_values_are_escaped_and_made_valid) {
   EXPECT_TRUE(has_line("odd_total{path=\"a\\\"b\\\\c\\nd\xEF\xBF\xBD\"} 1"));
 }
 
-TEST_F(MetricsTest, values_that_are_repaired_or_cut_still_find_their_series) {
+TEST_F(MetricsTest, sanitized_or_truncated_labels_find_their_series) {
   const std::string longer(kMaxLabelValueBytes + 10, 'x');
   for (int i = 0; i < 3; ++i) {
     metrics_.counter("cut_total", "Cut", {{"key", longer}}).increment();
@@ -65,7 +65,7 @@ TEST_F(MetricsTest, a_gauge_goes_up_and_down) {
   EXPECT_TRUE(has_line("queue_depth 7.5"));
 }
 
-TEST_F(MetricsTest, a_histogram_cumulates_its_buckets) {
+TEST_F(MetricsTest, histogram_buckets_are_cumulative) {
   Histogram latency = metrics_.histogram("latency_seconds", "Time", {}, {0.1, 1});
   latency.observe(std::chrono::milliseconds(100));
   latency.observe(0.5);
@@ -102,7 +102,7 @@ TEST_F(MetricsTest, a_new_series_past_the_limit_is_counted_as_overflow) {
   EXPECT_EQ(text.find("u5"), std::string::npos);
 }
 
-TEST_F(MetricsTest, callbacks_are_asked_when_metrics_are_read_and_no_longer_after_their_end) {
+TEST_F(MetricsTest, callbacks_run_on_collection_until_unregistered) {
   double depth = 4;
   {
     MetricCallback queue = metrics_.gauge_callback("depth", "Depth", {{"queue", "a"}}, [&] { return depth; });
@@ -117,7 +117,7 @@ TEST_F(MetricsTest, callbacks_are_asked_when_metrics_are_read_and_no_longer_afte
   EXPECT_EQ(metrics_.text().find("queue="), std::string::npos);
 }
 
-TEST_F(MetricsTest, threads_lose_no_count) {
+TEST_F(MetricsTest, concurrent_updates_are_not_lost) {
   Counter counter = metrics_.counter("hot_total", "Hot");
   Histogram histogram = metrics_.histogram("hot_seconds", "Hot", {}, {1, 2, 3});
   CounterFamily family = metrics_.counters("hot_by_worker_total", "Hot", {"worker"});
@@ -140,7 +140,7 @@ TEST_F(MetricsTest, threads_lose_no_count) {
   EXPECT_EQ(by_worker, 40'000);
 }
 
-TEST_F(MetricsTest, a_snapshot_has_the_buckets_one_by_one) {
+TEST_F(MetricsTest, snapshot_buckets_are_not_cumulative) {
   metrics_.histogram("b_seconds", "B", {}, {1, 2}).observe(1.5);
   metrics_.counter("a_total", "A").increment();
   const std::vector<MetricSnapshot> snapshots = metrics_.snapshot();
@@ -150,7 +150,7 @@ TEST_F(MetricsTest, a_snapshot_has_the_buckets_one_by_one) {
   EXPECT_EQ(snapshots[1].samples.at(0).bucket_counts, (std::vector<std::uint64_t>{0, 1, 0}));
 }
 
-TEST(Metrics, include_those_of_the_process) {
+TEST(Metrics, include_process_metrics) {
   Metrics metrics;
   double resident = 0;
   double processor = -1;
@@ -168,7 +168,7 @@ TEST(Metrics, include_those_of_the_process) {
   EXPECT_NE(metrics.text().find("process_open_fds "), std::string::npos);
 }
 
-TEST(Metrics, a_default_made_handle_counts_nothing) {
+TEST(Metrics, default_constructed_handle_is_a_no_op) {
   Counter().increment();
   Gauge().set(1);
   Histogram().observe(1);
@@ -176,7 +176,7 @@ TEST(Metrics, a_default_made_handle_counts_nothing) {
   EXPECT_EQ(Histogram().count(), 0U);
 }
 
-TEST(MetricsDeathTest, the_same_name_in_another_form_is_a_bug) {
+TEST(MetricsDeathTest, conflicting_registration_aborts) {
   Metrics metrics;
   metrics.counter("orders_total", "Orders", {{"status", "a"}});
   EXPECT_DEATH(metrics.gauge("orders_total", "Orders", {{"status", "a"}}), "already registered with a different");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whatever the headers: what is accepted is written in a form that is read again as the same, within the limits. The
-// input is three lines: traceparent, tracestate, baggage.
+// Any accepted headers must round-trip and stay within the limits. The input is three lines: traceparent, tracestate,
+// baggage.
 #include <cstdint>
 #include <string_view>
 

@@ -37,7 +37,7 @@ TEST(Sampler, samples_the_first_hundred_new_traces_of_each_second) {
   EXPECT_EQ(count_sampled(sampler, 500, kStart + milliseconds(9000)), 100);
 }
 
-TEST(Sampler, the_parent_decides_whatever_the_rate_is) {
+TEST(Sampler, parent_decision_overrides_rate) {
   Sampler sampler(0);
   EXPECT_TRUE(sampler.sample(parent_with_flags(TraceFlags::kSampled), kStart));
   sampler.set_new_traces_per_second(1000);

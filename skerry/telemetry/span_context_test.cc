@@ -21,17 +21,17 @@ TEST(Traceparent, reads_ids_and_the_sampled_flag) {
   EXPECT_FALSE(parse_traceparent("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00")->sampled());
 }
 
-TEST(Traceparent, writes_what_it_reads) {
+TEST(Traceparent, round_trips) {
   EXPECT_EQ(format_traceparent(*parse_traceparent(kHeader)), kHeader);
   char buffer[kTraceparentBytes];
   EXPECT_EQ(write_traceparent(*parse_traceparent(kHeader), buffer), kHeader);
 }
 
-TEST(Traceparent, ignores_blanks_around_the_header) {
+TEST(Traceparent, ignores_surrounding_whitespace) {
   EXPECT_TRUE(parse_traceparent(" \t" + std::string(kHeader) + " ").has_value());
 }
 
-TEST(Traceparent, refuses_what_the_grammar_does_not_allow) {
+TEST(Traceparent, rejects_malformed_headers) {
   const char* const broken[] = {
       "",
       "00",
@@ -40,13 +40,13 @@ TEST(Traceparent, refuses_what_the_grammar_does_not_allow) {
       "00-4BF92F3577B34DA6A3CE929D0E0E4736-00f067aa0ba902b7-01",      // upper case
       "00-4bf92f3577b34da6a3ce929d0e0e4736-00F067AA0BA902B7-01",      // upper case
       "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0A",      // upper case
-      "00-00000000000000000000000000000000-00f067aa0ba902b7-01",      // no trace id
-      "00-4bf92f3577b34da6a3ce929d0e0e4736-0000000000000000-01",      // no span id
+      "00-00000000000000000000000000000000-00f067aa0ba902b7-01",      // zero trace id
+      "00-4bf92f3577b34da6a3ce929d0e0e4736-0000000000000000-01",      // zero span id
       "00_4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",      // other separators
       "00-4bf92f3577b34da6a3ce929d0e0e4736_00f067aa0ba902b7-01",      //
       "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7_01",      //
       "00-4bf92f3577b34da6a3ce929d0e0e473-00f067aa0ba902b7a-01",      // shifted fields
-      "0g-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",      // no version
+      "0g-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",      // invalid version
       "ff-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",      // forbidden version
       "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01-",     // version 00 ends at the flags
       "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01-more"  //
@@ -54,7 +54,7 @@ TEST(Traceparent, refuses_what_the_grammar_does_not_allow) {
   for (const char* header : broken) EXPECT_FALSE(parse_traceparent(header).has_value()) << header;
 }
 
-// Section 3.2.4: of a higher version the fields of version 00 are read, if a dash or the end follows them.
+// Section 3.2.4: for a higher version, parse the version 00 fields if followed by a dash or the end of input.
 TEST(Traceparent, reads_the_known_fields_of_a_later_version) {
   EXPECT_TRUE(parse_traceparent("cc-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01").has_value());
   EXPECT_TRUE(parse_traceparent("cc-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01-what-next").has_value());
@@ -84,7 +84,7 @@ TEST(TraceState, allows_the_whole_range_of_keys_and_values) {
   EXPECT_TRUE(TraceState::parse(std::string(256, 'k') + "=" + std::string(256, 'v')).has_value());
 }
 
-TEST(TraceState, is_dropped_as_a_whole_when_a_member_is_broken) {
+TEST(TraceState, is_dropped_when_any_member_is_malformed) {
   for (const char* header : {"foo", "=1", "Foo=1", "@foo=1", "foo=1=2", "foo=", "foo= ", "foo=\x01", "foo=b\xC3\xA4r",
                              "a=1,foo bar=2", "foo=1,foo=2", "foo =1"}) {
     EXPECT_FALSE(TraceState::parse(header).has_value()) << header;

@@ -38,7 +38,7 @@ std::optional<AttributeValue> attribute_of(const SpanData& span, std::string_vie
   return std::nullopt;
 }
 
-TEST_F(SpanTest, may_have_begun_before_it_was_made) {
+TEST_F(SpanTest, start_time_can_be_backdated) {
   constexpr std::chrono::seconds kAge{3};
   {
     const Span span = Span::start("late", {.start = std::chrono::steady_clock::now() - kAge});
@@ -95,7 +95,7 @@ TEST_F(SpanTest, the_current_span_is_the_parent) {
   EXPECT_FALSE(spans[0]->parent_remote);
 }
 
-TEST_F(SpanTest, a_remote_parent_goes_before_the_current_span) {
+TEST_F(SpanTest, remote_parent_overrides_current_span) {
   const SpanContext parent = remote_parent(true);
   {
     Span outer = Span::start("outer");
@@ -163,7 +163,7 @@ TEST_F(SpanTest, an_unsampled_span_that_fails_is_exported) {
   EXPECT_LE(span.start, span.end);
 }
 
-TEST_F(SpanTest, a_span_that_is_recorded_late_still_has_its_whole_length) {
+TEST_F(SpanTest, late_recorded_span_keeps_full_duration) {
   const WallTime before = std::chrono::system_clock::now();
   WallTime in_the_middle;
   {
@@ -203,7 +203,7 @@ TEST_F(SpanTest, a_panic_becomes_an_event_and_an_error) {
             (Attribute{"exception.stacktrace", AttributeValue(std::string("get_order"))}));
 }
 
-TEST_F(SpanTest, ends_once_and_ignores_what_comes_later) {
+TEST_F(SpanTest, ends_once_and_ignores_later_updates) {
   Span outer = Span::start("outer");
   Span span = Span::start("early");
   span.rename("renamed");
@@ -219,7 +219,7 @@ TEST_F(SpanTest, ends_once_and_ignores_what_comes_later) {
   EXPECT_EQ(spans[0]->status.code, SpanStatusCode::kUnset);
 }
 
-TEST_F(SpanTest, keeps_no_more_than_its_limits_and_counts_the_rest) {
+TEST_F(SpanTest, enforces_limits_and_counts_drops) {
   {
     Span span = Span::start("big", {.links = std::vector<SpanContext>(kMaxSpanLinks + 3)});
     for (std::size_t i = 0; i < kMaxSpanAttributes + 5; ++i) span.set("key" + std::to_string(i), i);
@@ -246,7 +246,7 @@ TEST_F(SpanTest, succeeding_sets_the_status) {
   EXPECT_EQ(finished().at(0)->status.code, SpanStatusCode::kOk);
 }
 
-TEST_F(SpanTest, nothing_is_recorded_while_no_exporter_listens) {
+TEST_F(SpanTest, records_nothing_without_exporter) {
   telemetry_.spans().close();
   Span span = Span::start("unheard");
   EXPECT_TRUE(span.context().sampled()) << "what is called from here may be heard elsewhere";
@@ -255,7 +255,7 @@ TEST_F(SpanTest, nothing_is_recorded_while_no_exporter_listens) {
   EXPECT_FALSE(span.recording());
 }
 
-TEST(Span, with_tracing_off_hands_received_ids_on_and_makes_none) {
+TEST(Span, disabled_tracing_propagates_ids_without_generating_any) {
   TelemetryOptions options = quiet_options();
   options.tracing = false;
   Telemetry telemetry(std::move(options));

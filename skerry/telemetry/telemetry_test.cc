@@ -6,7 +6,7 @@
 namespace skerry::telemetry {
 namespace {
 
-TEST(Telemetry, describes_where_it_comes_from) {
+TEST(Telemetry, resource_describes_source) {
   TelemetryOptions options;
   options.log.target = LogTarget::kNone;
   options.service = "order";
@@ -26,7 +26,7 @@ TEST(Telemetry, describes_where_it_comes_from) {
   EXPECT_EQ(find("telemetry.sdk.language"), "cpp");
 }
 
-TEST(Telemetry, shows_what_it_dropped_as_a_metric) {
+TEST(Telemetry, reports_drops_as_metric) {
   TelemetryOptions options;
   options.log.target = LogTarget::kNone;
   options.span_queue = {.items = 2, .bytes = 1'000'000};

@@ -10,7 +10,7 @@
 namespace skerry::telemetry::internal {
 namespace {
 
-// Upper case is refused: W3C Trace Context section 3.2.2 allows lower-case digits alone.
+// Rejects upper case: W3C Trace Context section 3.2.2 allows only lower-case digits.
 int lower_hex_value(char c) {
   if (c >= '0' && c <= '9') return c - '0';
   if (c >= 'a' && c <= 'f') return c - 'a' + 10;

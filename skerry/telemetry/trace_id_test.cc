@@ -18,7 +18,7 @@ TEST(TraceId, reads_and_writes_hexadecimal) {
   EXPECT_EQ(SpanId::from_hex("00f067aa0ba902b7")->to_hex(), "00f067aa0ba902b7");
 }
 
-TEST(TraceId, refuses_zeros_upper_case_and_other_lengths) {
+TEST(TraceId, rejects_zeros_upper_case_and_wrong_length) {
   EXPECT_FALSE(TraceId::from_hex("00000000000000000000000000000000"));
   EXPECT_FALSE(TraceId::from_hex("4BF92F3577B34DA6A3CE929D0E0E4736"));
   EXPECT_FALSE(TraceId::from_hex(kTraceHex.substr(1)));
@@ -27,7 +27,7 @@ TEST(TraceId, refuses_zeros_upper_case_and_other_lengths) {
   EXPECT_FALSE(SpanId::from_hex(""));
 }
 
-TEST(TraceId, reads_and_gives_raw_bytes) {
+TEST(TraceId, raw_bytes_round_trip) {
   const TraceId id = *TraceId::from_hex(kTraceHex);
   EXPECT_EQ(TraceId::from_bytes(id.bytes()), id);
   EXPECT_FALSE(TraceId::from_bytes("short"));
@@ -44,7 +44,7 @@ TEST(TraceId, generates_valid_ids_that_differ) {
   EXPECT_EQ(ids.size(), 1000U);
 }
 
-TEST(TraceId, the_default_is_none) {
+TEST(TraceId, default_is_invalid) {
   EXPECT_FALSE(TraceId().valid());
   EXPECT_FALSE(SpanId().valid());
   EXPECT_EQ(TraceId(), TraceId());

@@ -19,7 +19,7 @@ namespace {
 constexpr std::string_view kReady = "ready: ";
 constexpr std::string_view kScheme = "http://";
 
-// Runs in the child: becomes the server, or ends.
+// Runs in the child: execs the server or exits.
 [[noreturn]] void become_server(const std::string& server, const std::string& data_directory, int output) {
   // The server does not outlive a test that crashes.
   prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -30,7 +30,7 @@ constexpr std::string_view kScheme = "http://";
   _exit(127);
 }
 
-// The line that says that the server is ready, among others that it may write before; all it wrote if it ends instead.
+// Returns the server's ready line, skipping earlier lines, or all of its output if it exits first.
 std::string read_until_ready(int output) {
   std::string all;
   std::size_t line = 0;

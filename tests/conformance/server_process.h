@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A server of `skerry` as a process of its own, on a port that the system chooses, for tests that kill it.
+// Runs a `skerry` server as a child process on an ephemeral port, for tests that kill it.
 //
 //   ServerProcess server("etcd", directory.path());
 //   ... server.endpoint() ...
@@ -15,8 +15,8 @@ namespace skerry::conformance {
 
 class ServerProcess {
  public:
-  /// Starts `skerry SERVER` ("etcd", "kafka") on the data directory and waits until it says that it is ready. Throws
-  /// std::runtime_error, with what it said instead, when it ends before.
+  /// Starts `skerry SERVER` ("etcd", "kafka") on the data directory and waits for its ready line. Throws
+  /// std::runtime_error with the server's output if it exits first.
   ServerProcess(const std::string& server, const std::string& data_directory);
   /// Kills it.
   ~ServerProcess();
@@ -27,9 +27,9 @@ class ServerProcess {
   const std::string& endpoint() const { return endpoint_; }
   pid_t pid() const { return pid_; }
 
-  /// SIGKILL. Does not wait. Any thread; idempotent.
+  /// Sends SIGKILL without waiting. Thread-safe and idempotent.
   void kill();
-  /// SIGTERM, and waits for the end. Gives the exit status, or -1 when a signal ended it.
+  /// Sends SIGTERM and waits. Returns the exit status, or -1 if killed by a signal.
   int stop();
 
  private:

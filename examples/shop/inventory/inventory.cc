@@ -74,7 +74,7 @@ Task<ProductRow> Inventory::product(std::string sku) {
 
 Task<Inventory::Page> Inventory::page(std::string after, int limit) {
   const auto size = static_cast<std::size_t>(std::min(limit, kMaxPageSize));
-  // One more than the page has tells whether there is a next one.
+  // Fetch one extra row to detect whether there is a next page.
   Page page{.products = co_await store_->products_after(std::move(after), size + 1), .next = ""};
   if (page.products.size() > size) {
     page.products.resize(size);

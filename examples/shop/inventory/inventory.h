@@ -15,7 +15,7 @@
 
 namespace shop {
 
-/// Products of a page when nothing is said, and the most.
+/// Default and maximum number of products per page.
 inline constexpr int kDefaultPageSize = 20;
 inline constexpr int kMaxPageSize = 200;
 
@@ -33,8 +33,8 @@ class Inventory final : public InventoryService {
   skerry::Task<Reservation> Confirm(ReservationRequest request) override;
   skerry::Task<Reservation> Release(ReservationRequest request) override;
 
-  /// Gives the stock of expired reservations back, every kSweepInterval, until it is cancelled. A sweep that fails is
-  /// logged and tried again with the next.
+  /// Releases the stock of expired reservations every kSweepInterval until cancelled. A failed sweep is logged and
+  /// retried at the next interval.
   skerry::Task<> sweep_expired();
 
   struct Page {
@@ -44,7 +44,7 @@ class Inventory final : public InventoryService {
   };
   /// Up to `limit` products, kMaxPageSize at most, after the SKU. Precondition: limit >= 1.
   skerry::Task<Page> page(std::string after, int limit);
-  /// NOT_FOUND where there is none.
+  /// Returns NOT_FOUND for an unknown SKU.
   skerry::Task<ProductRow> product(std::string sku);
 
  private:

@@ -75,7 +75,7 @@ TEST_F(InventoryCommands, stock_is_taken_once_until_it_is_released) {
   });
 }
 
-TEST_F(InventoryCommands, too_little_stock_an_unknown_product_and_no_items_are_refused) {
+TEST_F(InventoryCommands, rejects_insufficient_stock_unknown_product_and_empty_items) {
   run([this]() -> Task<> {
     co_await with_inventory([](Asker& asker, std::shared_ptr<InventoryStore> store) -> Task<> {
       const std::int64_t before = co_await stock_of(store, "SKU-0001");

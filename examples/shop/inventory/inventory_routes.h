@@ -14,9 +14,9 @@ namespace shop {
 /// GET /api/inventory/{sku}: {"sku", "name", "price_cents", "stock"}.
 skerry::Task<skerry::http::Response> get_product(std::shared_ptr<Inventory> inventory, skerry::http::Request request);
 
-/// GET /api/products?limit=20&after=SKU: {"products": [...], "next"}, where `next` is what to pass as `after` for the
-/// next page, empty on the last. INVALID_ARGUMENT for a limit that is no number from 1 on; more than kMaxPageSize is
-/// taken as that.
+/// GET /api/products?limit=20&after=SKU: {"products": [...], "next"}. Pass `next` as `after` to get the next page; it
+/// is empty on the last page. Returns INVALID_ARGUMENT unless the limit is a positive integer; the limit is clamped to
+/// kMaxPageSize.
 skerry::Task<skerry::http::Response> list_products(std::shared_ptr<Inventory> inventory, skerry::http::Request request);
 
 }  // namespace shop

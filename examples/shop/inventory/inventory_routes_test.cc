@@ -20,7 +20,7 @@ class InventoryRoutesTest : public ShopTest {
   }
 };
 
-TEST_F(InventoryRoutesTest, a_product_is_its_four_fields) {
+TEST_F(InventoryRoutesTest, returns_all_four_product_fields) {
   run([this]() -> Task<> {
     auto inventory = co_await open_for_routes();
     http::Response response = co_await get_product(inventory, http_request("GET", "/", "", {{"sku", "SKU-0003"}}));
@@ -33,7 +33,7 @@ TEST_F(InventoryRoutesTest, a_product_is_its_four_fields) {
   });
 }
 
-TEST_F(InventoryRoutesTest, a_list_says_where_the_next_page_begins) {
+TEST_F(InventoryRoutesTest, list_returns_next_page_cursor) {
   run([this]() -> Task<> {
     auto inventory = co_await open_for_routes();
     http::Response first = co_await list_products(inventory, http_request("GET", "/api/products?limit=2"));
@@ -50,7 +50,7 @@ TEST_F(InventoryRoutesTest, a_list_says_where_the_next_page_begins) {
   });
 }
 
-TEST_F(InventoryRoutesTest, a_limit_that_is_no_positive_number_is_refused) {
+TEST_F(InventoryRoutesTest, rejects_invalid_limit) {
   run([this]() -> Task<> {
     auto inventory = co_await open_for_routes();
     for (const std::string limit : {"0", "-1", "ten", "5x", "", "1e2", "-99999999999999"}) {

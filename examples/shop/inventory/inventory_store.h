@@ -17,14 +17,14 @@
 
 namespace shop {
 
-/// Reservations that one sweep releases; the next one goes on.
+/// Maximum reservations released per sweep; the next sweep continues with the rest.
 inline constexpr std::size_t kMaxExpiredPerSweep = 500;
 
-/// Any worker may call it once it is open.
+/// Thread-safe once open.
 class InventoryStore {
  public:
-  /// Opens the database, makes its tables, and fills them from the file in one exclusive transaction when no instance
-  /// has filled them before.
+  /// Opens the database, creates its tables, and seeds them from the file in one exclusive transaction unless an
+  /// instance has already done so.
   skerry::Task<> open(std::filesystem::path database, std::filesystem::path seed);
 
   skerry::sql::Database& database() { return *database_; }
@@ -33,13 +33,13 @@ class InventoryStore {
   /// The first `count` products whose SKU comes after `sku`.
   skerry::Task<std::vector<ProductRow>> products_after(std::string sku, std::size_t count);
 
-  // Each of stock.h in a transaction of its own.
+  // The operations in stock.h, each in its own transaction.
   skerry::Task<Hold> reserve(std::string order_id, std::vector<WantedItem> items, WallTime now);
   skerry::Task<Hold> confirm(std::string order_id);
   skerry::Task<Hold> release(std::string order_id, WallTime now);
 
-  /// Releases what is held and has expired, kMaxExpiredPerSweep at most, and forgets what was released kReleasedKept
-  /// ago. Gives how many it released. Writes nothing when there is nothing to do.
+  /// Releases up to kMaxExpiredPerSweep expired holds and deletes reservations released kReleasedKept ago. Returns the
+  /// number released. Writes nothing if there is nothing to do.
   skerry::Task<std::size_t> sweep(WallTime now);
 
  private:

@@ -43,7 +43,7 @@ class InventoryStoreTest : public ShopTest {
   }
 };
 
-TEST_F(InventoryStoreTest, a_reservation_takes_all_items_out_of_the_stock_at_todays_prices) {
+TEST_F(InventoryStoreTest, reserve_deducts_all_items_at_current_prices) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     const Hold hold = co_await store->reserve("o1", {{"bread", 2}, {"apple", 3}}, kStart);
@@ -69,12 +69,12 @@ TEST_F(InventoryStoreTest, a_reservation_takes_all_or_nothing) {
     EXPECT_EQ(unknown, "NOT_FOUND: product nothing not found");
     const std::int64_t apples = co_await stock_of(store, "apple");
     EXPECT_EQ(apples, 10);
-    // Nothing of the failed attempts stands in the way of another one for the same order.
+    // The failed attempts do not block a new attempt for the same order.
     co_await store->reserve("o1", {{"apple", 3}, {"bread", 2}}, kStart);
   });
 }
 
-TEST_F(InventoryStoreTest, a_refused_reserve_writes_nothing_into_a_transaction_that_goes_on) {
+TEST_F(InventoryStoreTest, rejected_reserve_writes_nothing_to_enclosing_transaction) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     co_await store->database().transaction([](Transaction& transaction) -> Task<> {
@@ -90,7 +90,7 @@ TEST_F(InventoryStoreTest, a_refused_reserve_writes_nothing_into_a_transaction_t
   });
 }
 
-TEST_F(InventoryStoreTest, a_repeated_reserve_takes_nothing_more_whichever_instance_it_reaches) {
+TEST_F(InventoryStoreTest, reserve_is_idempotent_across_instances) {
   run([this]() -> Task<> {
     auto first = co_await open_store();
     auto second = co_await open_store();
@@ -104,7 +104,7 @@ TEST_F(InventoryStoreTest, a_repeated_reserve_takes_nothing_more_whichever_insta
   });
 }
 
-TEST_F(InventoryStoreTest, a_release_gives_back_once_and_is_final) {
+TEST_F(InventoryStoreTest, release_is_idempotent_and_final) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     co_await store->reserve("o1", {{"apple", 3}, {"bread", 1}}, kStart);
@@ -122,7 +122,7 @@ TEST_F(InventoryStoreTest, a_release_gives_back_once_and_is_final) {
   });
 }
 
-TEST_F(InventoryStoreTest, a_reserve_that_comes_after_its_release_is_refused) {
+TEST_F(InventoryStoreTest, rejects_reserve_after_release) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     co_await store->release("o1", kStart);
@@ -205,7 +205,7 @@ TEST_F(InventoryStoreTest, a_hundred_concurrent_orders_for_the_last_ten_sell_exa
   });
 }
 
-TEST_F(InventoryStoreTest, instances_that_start_together_fill_the_database_once) {
+TEST_F(InventoryStoreTest, concurrent_instances_seed_database_once) {
   std::vector<pid_t> children;
   for (int i = 0; i < 4; ++i) {
     const pid_t child = ::fork();

@@ -79,7 +79,7 @@ TEST_F(InventoryTest, a_reservation_goes_from_held_to_confirmed_to_released) {
   });
 }
 
-TEST_F(InventoryTest, a_wrong_request_is_refused_and_names_the_field) {
+TEST_F(InventoryTest, invalid_request_error_names_the_field) {
   run([this]() -> Task<> {
     const OpenInventory open = co_await open_inventory();
     const std::string no_items = co_await failure_of(open.client->Reserve(reserve_request("o1", {})));
@@ -109,7 +109,7 @@ TEST_F(InventoryTest, the_processing_time_is_spent_before_stock_is_taken) {
   });
 }
 
-TEST_F(InventoryTest, pages_give_every_product_once_and_in_order) {
+TEST_F(InventoryTest, pagination_returns_every_product_once_in_order) {
   run([this]() -> Task<> {
     const OpenInventory open = co_await open_inventory();
     std::vector<std::string> skus;
@@ -127,7 +127,7 @@ TEST_F(InventoryTest, pages_give_every_product_once_and_in_order) {
   });
 }
 
-TEST_F(InventoryTest, a_page_has_twenty_products_unless_told_otherwise_and_never_more_than_the_limit) {
+TEST_F(InventoryTest, page_size_defaults_to_twenty_and_is_capped) {
   run([this]() -> Task<> {
     const OpenInventory open = co_await open_inventory();
     ListProductsRequest request;
@@ -142,7 +142,7 @@ TEST_F(InventoryTest, a_page_has_twenty_products_unless_told_otherwise_and_never
   });
 }
 
-TEST_F(InventoryTest, the_sweep_gives_back_what_was_held_for_an_order_that_never_came) {
+TEST_F(InventoryTest, sweep_releases_abandoned_reservations) {
   run([this]() -> Task<> {
     std::atomic<std::int64_t> seconds = 0;
     const OpenInventory open = co_await open_inventory(

@@ -27,23 +27,23 @@ inline constexpr std::int64_t kMaxPriceCents = 1'000'000'000;
 
 /// The body of PUT /api/products/{sku}.
 struct ProductBody {
-  /// Stays as it is where it is left out.
+  /// Unchanged if omitted.
   std::optional<std::string> name;
   std::int64_t price_cents = 0;
   static constexpr std::array<std::string_view, 1> kRequiredFields{"price_cents"};
 };
 BOOST_DESCRIBE_STRUCT(ProductBody, (), (name, price_cents))
 
-/// Any worker, once store and events are open.
+/// Thread-safe once the store and events are open.
 class ProductChanges {
  public:
   ProductChanges(std::shared_ptr<InventoryStore> store, std::shared_ptr<ServiceEvents> events,
                  std::string topic = Topics().products);
 
-  /// Publishes every product as it is, once for a database, whichever instance comes first. Before the first change.
+  /// Publishes every product's current state, once per database across instances. Call before the first change.
   skerry::Task<> publish_all();
 
-  /// Gives a product another price, and name. INVALID_ARGUMENT with the detail "field", NOT_FOUND for an unknown SKU.
+  /// Updates price and name. Errors: INVALID_ARGUMENT with the detail "field", NOT_FOUND for an unknown SKU.
   skerry::Task<ProductRow> change(std::string sku, ProductBody body);
 
  private:
@@ -52,8 +52,8 @@ class ProductChanges {
   const std::string topic_;
 };
 
-/// PUT /api/products/{sku} with {"price_cents"} and perhaps "name": the product as it is now. Reservations keep the
-/// price that they were made at.
+/// PUT /api/products/{sku} with {"price_cents"} and an optional "name": returns the updated product. Existing
+/// reservations keep their original price.
 skerry::Task<skerry::http::Response> put_product(std::shared_ptr<ProductChanges> changes,
                                                  skerry::http::Request request);
 

@@ -21,7 +21,7 @@ struct OpenProducts {
 
 class ProductChangesTest : public ShopTest {
  protected:
-  /// As an instance does. Without brokers what is published stays in the database.
+  /// Same setup as a real instance. Without brokers, published events stay in the database.
   Task<OpenProducts> open_products(std::string brokers = "", std::string topic = Topics().products) {
     std::ofstream(folder() / "products.jsonl") << R"({"sku":"pear","name":"Pear","price_cents":30,"stock":7})" << "\n"
                                                << R"({"sku":"plum","name":"Plum","price_cents":40,"stock":8})" << "\n";
@@ -56,7 +56,7 @@ TEST_F(ProductChangesTest, two_instances_publish_every_product_once) {
   });
 }
 
-TEST_F(ProductChangesTest, subscribers_hear_of_the_products_and_then_of_each_change_with_its_version) {
+TEST_F(ProductChangesTest, subscribers_receive_snapshot_then_versioned_changes) {
   run([this]() -> Task<> {
     Cluster cluster;
     const std::string topic = cluster.new_topic("products", 1);
@@ -78,7 +78,7 @@ TEST_F(ProductChangesTest, subscribers_hear_of_the_products_and_then_of_each_cha
   });
 }
 
-TEST_F(ProductChangesTest, a_put_answers_with_the_product_and_leaves_its_stock_alone) {
+TEST_F(ProductChangesTest, put_returns_product_and_preserves_stock) {
   run([this]() -> Task<> {
     const OpenProducts products = co_await open_products();
     http::Response response = co_await put_product(products.changes, put("plum", R"({"price_cents":41})"));
@@ -88,7 +88,7 @@ TEST_F(ProductChangesTest, a_put_answers_with_the_product_and_leaves_its_stock_a
   });
 }
 
-TEST_F(ProductChangesTest, what_cannot_be_is_refused_and_publishes_nothing) {
+TEST_F(ProductChangesTest, invalid_change_is_rejected_and_not_published) {
   run([this]() -> Task<> {
     const OpenProducts products = co_await open_products();
     auto failure = [&products](const char* sku, std::string body) {

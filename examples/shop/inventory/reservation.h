@@ -21,14 +21,14 @@
 
 namespace shop {
 
-/// How long stock is held for an order that is not confirmed. With kSweepInterval, what was held for an order that was
-/// never stored is back in the stock well within 30 s.
+/// How long stock is held for an unconfirmed order. Given kSweepInterval, stock held for an order that was never stored
+/// is released well within 30 s.
 inline constexpr std::chrono::seconds kReservationLife{15};
 /// How often an instance looks for expired reservations.
 inline constexpr std::chrono::seconds kSweepInterval{3};
-/// How long a released reservation is remembered, to refuse a Reserve that comes late.
+/// How long a released reservation is retained in order to reject a late Reserve.
 inline constexpr std::chrono::hours kReleasedKept{24};
-/// Different products in one reservation, and the most of one.
+/// Maximum distinct products per reservation, and maximum quantity per product.
 inline constexpr std::size_t kMaxReservedItems = 1'000;
 inline constexpr std::int64_t kMaxReservedQuantity = 1'000'000;
 
@@ -68,15 +68,15 @@ struct Hold {
   std::vector<ReservedRow> items;
 };
 
-/// The items with one entry for each SKU, in the order of their first mention. INVALID_ARGUMENT, with the detail
-/// "field", for none, too many, an empty SKU, or a quantity out of 1 to kMaxReservedQuantity.
+/// Merges items by SKU, in order of first occurrence. Returns INVALID_ARGUMENT, with the detail "field", for no items,
+/// too many, an empty SKU, or a quantity outside 1 to kMaxReservedQuantity.
 skerry::Result<std::vector<WantedItem>> merge_items(const std::vector<WantedItem>& items);
 
-/// What a Reserve for an order that has a reservation comes to: success if it is the same call again, ALREADY_EXISTS
-/// for other items, ABORTED if the reservation was released.
+/// Result of a Reserve for an order that already has a reservation: success for a duplicate call, ALREADY_EXISTS for
+/// different items, ABORTED if the reservation was released.
 skerry::Result<> check_repeated(const Hold& existing, const std::vector<WantedItem>& wanted);
 
-/// NOT_FOUND for no product, the refusal OUT_OF_STOCK for less stock than wanted, with details.
+/// Returns NOT_FOUND for a missing product, or the OUT_OF_STOCK rejection for insufficient stock, with details.
 skerry::Result<> check_stock(const std::optional<ProductRow>& product, const WantedItem& wanted);
 
 }  // namespace shop

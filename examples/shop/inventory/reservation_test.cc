@@ -13,13 +13,13 @@ std::string field_of(const Result<std::vector<WantedItem>>& merged) {
   return merged ? "no failure" : std::string(merged.error().detail("field"));
 }
 
-TEST(Reservation, items_of_one_sku_count_together_in_the_order_of_their_first_mention) {
+TEST(Reservation, merges_items_by_sku_in_first_occurrence_order) {
   const auto merged = merge_items({{"b", 1}, {"a", 2}, {"b", 3}});
   ASSERT_TRUE(merged);
   EXPECT_EQ(*merged, (std::vector<WantedItem>{{"b", 4}, {"a", 2}}));
 }
 
-TEST(Reservation, what_cannot_be_reserved_is_named) {
+TEST(Reservation, error_identifies_invalid_items) {
   EXPECT_EQ(field_of(merge_items({})), "items");
   EXPECT_EQ(field_of(merge_items({{"a", 1}, {"", 1}})), "items[1].sku");
   EXPECT_EQ(field_of(merge_items({{"a", 0}})), "items[0].quantity");
@@ -28,7 +28,7 @@ TEST(Reservation, what_cannot_be_reserved_is_named) {
   EXPECT_EQ(field_of(merge_items(std::vector<WantedItem>(kMaxReservedItems + 1, {"a", 1}))), "items");
 }
 
-TEST(Reservation, the_same_call_again_is_fine_and_another_one_is_not) {
+TEST(Reservation, accepts_duplicate_call_and_rejects_conflicting_call) {
   Hold hold{.order_id = "o1", .state = HoldState::kHeld, .expires_at = {}, .items = {{"a", "A", 2, 100}}};
   EXPECT_TRUE(check_repeated(hold, {{"a", 2}}));
   EXPECT_EQ(check_repeated(hold, {{"a", 3}}).error().code(), Code::kAlreadyExists);
@@ -39,7 +39,7 @@ TEST(Reservation, the_same_call_again_is_fine_and_another_one_is_not) {
   EXPECT_EQ(check_repeated(hold, {{"a", 2}}).error().code(), Code::kAborted);
 }
 
-TEST(Reservation, stock_suffices_down_to_the_last_piece) {
+TEST(Reservation, last_unit_can_be_reserved) {
   const ProductRow product{.sku = "a", .name = "A", .price_cents = 100, .stock = 3};
   EXPECT_TRUE(check_stock(product, {"a", 3}));
   const Result<> short_of = check_stock(product, {"a", 4});

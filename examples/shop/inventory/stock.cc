@@ -83,7 +83,7 @@ Task<Hold> confirm_stock(Transaction& transaction, std::string order_id) {
   if (hold->state == HoldState::kReleased) {
     co_return Error::aborted("the reservation for order {} was already released", order_id);
   }
-  // One that has expired and was not swept yet still has its stock.
+  // An expired reservation still holds its stock until it is swept.
   if (hold->state == HoldState::kHeld) {
     co_await transaction.execute("update reservations set state = 'confirmed' where order_id = ?", order_id);
     hold->state = HoldState::kConfirmed;

@@ -18,10 +18,10 @@ namespace shop {
 
 skerry::Task<std::optional<ProductRow>> find_product(skerry::sql::Executor& executor, std::string sku);
 
-/// InventoryService.Reserve with items that were merged. When it fails it has written nothing.
+/// InventoryService.Reserve for already merged items. Writes nothing on failure.
 skerry::Task<Hold> reserve_stock(skerry::sql::Transaction& transaction, std::string order_id,
                                  std::vector<WantedItem> items, WallTime now);
-/// InventoryService.Confirm. When it fails it has written nothing.
+/// InventoryService.Confirm. Writes nothing on failure.
 skerry::Task<Hold> confirm_stock(skerry::sql::Transaction& transaction, std::string order_id);
 /// InventoryService.Release.
 skerry::Task<Hold> release_stock(skerry::sql::Transaction& transaction, std::string order_id, WallTime now);
@@ -29,7 +29,7 @@ skerry::Task<Hold> release_stock(skerry::sql::Transaction& transaction, std::str
 /// Puts the items of a reservation back. Precondition: it is held or confirmed.
 skerry::Task<> give_back(skerry::sql::Transaction& transaction, std::string order_id, WallTime now);
 
-/// As times are stored.
+/// Converts a time to its stored representation.
 std::int64_t milliseconds_of(WallTime time);
 
 }  // namespace shop

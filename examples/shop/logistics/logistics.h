@@ -19,7 +19,7 @@
 
 namespace shop {
 
-/// The largest body of POST /api/shipments.
+/// Maximum body size for POST /api/shipments.
 inline constexpr std::size_t kMaxShipmentBytes = std::size_t{16} << 10;
 
 class Logistics final : public LogisticsService {
@@ -34,9 +34,9 @@ class Logistics final : public LogisticsService {
   skerry::Task<Shipment> CancelShipment(ShipmentRequest request) override;
   skerry::Task<Shipment> GetShipment(ShipmentRequest request) override;
 
-  /// POST /api/shipments with {"order_id", "user_id"}, which can be repeated safely: 201 with the shipment and its
-  /// Location. By RequestMode::kSync it is created, after the configured processing time, or 409 says that the user's
-  /// address is not served; by kEvents it is accepted, and 503 without an event broker.
+  /// POST /api/shipments with {"order_id", "user_id"}; idempotent. Returns 201 with the shipment and its Location.
+  /// RequestMode::kSync creates it after the configured processing time, or returns 409 if the user's address is not
+  /// served; kEvents only accepts it, or returns 503 without an event broker.
   skerry::Task<skerry::http::Response> post(skerry::http::Request request);
   /// GET /api/shipments/{order_id}.
   skerry::Task<skerry::http::Response> get(skerry::http::Request request);

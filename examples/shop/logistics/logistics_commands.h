@@ -9,7 +9,7 @@
 
 namespace shop {
 
-/// A shipment takes the configured processing time, and goes to the countries that are served then.
+/// A shipment takes the configured processing time and is checked against the countries served at that point.
 void handle_logistics_commands(Participant& participant, skerry::Live<LogisticsConfig> config);
 
 }  // namespace shop

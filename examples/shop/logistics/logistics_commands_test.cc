@@ -34,7 +34,7 @@ class LogisticsCommands : public ParticipantTest {
   skerry::Live<LogisticsConfig> config_{LogisticsConfig()};
 };
 
-TEST_F(LogisticsCommands, an_order_is_shipped_and_its_shipment_stopped) {
+TEST_F(LogisticsCommands, creates_and_cancels_shipment) {
   run([this]() -> Task<> {
     co_await with_logistics([this](Asker& asker) -> Task<> {
       co_await asker.send(ship_command("o1", "u1"));
@@ -54,7 +54,7 @@ TEST_F(LogisticsCommands, an_order_is_shipped_and_its_shipment_stopped) {
   });
 }
 
-TEST_F(LogisticsCommands, an_address_that_is_not_served_and_an_unknown_user_are_refused) {
+TEST_F(LogisticsCommands, rejects_unserved_address_and_unknown_user) {
   run([this]() -> Task<> {
     config_.set({.served_countries = {"DE"}});
     co_await with_logistics([this](Asker& asker) -> Task<> {

@@ -18,9 +18,9 @@ inline constexpr std::size_t kMaxServedCountries = 300;
 struct LogisticsConfig {
   /// As in ServiceConfig.
   std::int64_t processing_time_ms = 0;
-  /// Of POST /api/shipments.
+  /// Applies to POST /api/shipments.
   RequestMode mode = RequestMode::kSync;
-  /// Where something is sent to, by ISO 3166-1 alpha-2. Shipments that exist are not touched by a change.
+  /// Destination countries, as ISO 3166-1 alpha-2 codes. Changes do not affect existing shipments.
   std::vector<std::string> served_countries{"AT", "BE", "CH", "CZ", "DE", "DK", "ES", "FI", "FR",
                                             "IE", "IT", "LU", "NL", "NO", "PL", "PT", "SE"};
 

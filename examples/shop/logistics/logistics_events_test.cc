@@ -33,7 +33,7 @@ class LogisticsByEvents : public ParticipantTest {
     http::Response response = co_await logistics_->get(http_request("GET", "/", "", {{"order_id", order_id}}));
     co_return co_await body_of(std::move(response));
   }
-  /// What is shown once it is not accepted any more.
+  /// Returns the response once the status is no longer "accepted".
   Task<std::string> ended(std::string order_id) {
     std::string now;
     co_await eventually([&]() -> Task<bool> {
@@ -49,7 +49,7 @@ class LogisticsByEvents : public ParticipantTest {
   std::shared_ptr<Logistics> logistics_;
 };
 
-TEST_F(LogisticsByEvents, a_request_is_accepted_at_once_and_shipped_soon_after) {
+TEST_F(LogisticsByEvents, accepts_immediately_and_ships_asynchronously) {
   run([this]() -> Task<> {
     co_await open_logistics();
     for (int i = 0; i < 2; ++i) {

@@ -65,7 +65,7 @@ TEST_F(LogisticsTest, a_shipment_goes_from_created_to_cancelled) {
   });
 }
 
-TEST_F(LogisticsTest, wrong_requests_name_the_field) {
+TEST_F(LogisticsTest, invalid_request_error_names_the_field) {
   run([this]() -> Task<> {
     const OpenLogistics open = co_await open_logistics();
     const std::string no_order = co_await failure_of(open.client->CreateShipment(create_request("", "u1")));
@@ -79,7 +79,7 @@ TEST_F(LogisticsTest, wrong_requests_name_the_field) {
   });
 }
 
-TEST_F(LogisticsTest, shipments_are_made_and_shown_by_http) {
+TEST_F(LogisticsTest, creates_and_gets_shipments_over_http) {
   run([this]() -> Task<> {
     const OpenLogistics open = co_await open_logistics();
     http::Response made = co_await post(open, R"({"order_id":"o1","user_id":"u1"})");
@@ -91,7 +91,7 @@ TEST_F(LogisticsTest, shipments_are_made_and_shown_by_http) {
     http::Response shown = co_await open.logistics->get(http_request("GET", "/", "", {{"order_id", "o1"}}));
     const std::string shown_body = co_await body_of(std::move(shown));
     EXPECT_EQ(shown_body, made_body);
-    // Users from u576 on live where nothing is sent to.
+    // Users from u576 on live in unserved countries.
     const Result<http::Response> far = co_await post(open, R"({"order_id":"o2","user_id":"u576"})").result();
     EXPECT_EQ(far ? 0 : http::status_of(far.error()), 409);
     const std::string missing = co_await failure_of(post(open, R"({"order_id":"o3"})"));
@@ -99,7 +99,7 @@ TEST_F(LogisticsTest, shipments_are_made_and_shown_by_http) {
   });
 }
 
-TEST_F(LogisticsTest, a_change_of_the_served_countries_counts_from_the_next_shipment_on) {
+TEST_F(LogisticsTest, served_countries_change_applies_to_next_shipment) {
   run([this]() -> Task<> {
     const OpenLogistics open = co_await open_logistics();
     open.config.set({.processing_time_ms = 0, .served_countries = {"DE"}});
@@ -122,7 +122,7 @@ TEST_F(LogisticsTest, the_processing_time_is_spent_before_the_shipment_is_made) 
   });
 }
 
-TEST(LogisticsConfig, wrong_values_are_refused) {
+TEST(LogisticsConfig, rejects_invalid_values) {
   EXPECT_TRUE(skerry::parse_json<LogisticsConfig>(R"({"processing_time_ms":300,"served_countries":[]})"));
   EXPECT_FALSE(skerry::parse_json<LogisticsConfig>(R"({"processing_time_ms":-1})"));
   LogisticsConfig everywhere;

@@ -50,7 +50,7 @@ Task<> insert_shipment(Transaction& transaction, ShipmentRow row) {
       row.order_id, row.user_id, row.street, row.postal_code, row.city, row.country, row.cancelled);
 }
 
-// What a CreateShipment for an order that has one comes to.
+// Result of a CreateShipment for an order that already has a shipment.
 Result<> check_repeated_shipment(const ShipmentRow& existing, const WantedShipment& wanted) {
   if (existing.cancelled) return fail(Error::aborted("the shipment for order {} was cancelled", existing.order_id));
   if (existing.user_id == wanted.user_id) return {};

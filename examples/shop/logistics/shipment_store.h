@@ -34,7 +34,7 @@ struct AddressRow {
 };
 BOOST_DESCRIBE_STRUCT(AddressRow, (), (user_id, street, postal_code, city, country))
 
-/// What has to be sent to whom; the body of POST /api/shipments.
+/// A shipment request; the body of POST /api/shipments.
 struct WantedShipment {
   std::string order_id;
   std::string user_id;
@@ -42,7 +42,7 @@ struct WantedShipment {
 };
 BOOST_DESCRIBE_STRUCT(WantedShipment, (), (order_id, user_id))
 
-/// A shipment with the address it goes to. All but the order is empty where the cancellation came first.
+/// A shipment and its destination. Only the order is set if the cancellation arrived first.
 struct ShipmentRow {
   std::string order_id;
   std::string user_id;
@@ -54,19 +54,19 @@ struct ShipmentRow {
 };
 BOOST_DESCRIBE_STRUCT(ShipmentRow, (), (order_id, user_id, street, postal_code, city, country, cancelled))
 
-/// LogisticsService.CreateShipment, where something is sent to those countries. When it fails it has written nothing.
+/// LogisticsService.CreateShipment, restricted to `served_countries`. Writes nothing on failure.
 skerry::Task<ShipmentRow> ship(skerry::sql::Transaction& transaction, WantedShipment wanted,
                                std::vector<std::string> served_countries);
-/// The shipment that the order has, if it has one and `ship` would give it; else fails as `ship` would.
+/// Returns the order's existing shipment, if any. Fails as `ship` would if it conflicts with the request.
 skerry::Task<std::optional<ShipmentRow>> repeated_shipment(skerry::sql::Transaction& transaction,
                                                            WantedShipment wanted);
 /// LogisticsService.CancelShipment.
 skerry::Task<ShipmentRow> cancel_shipment(skerry::sql::Transaction& transaction, std::string order_id);
 
-/// Any worker may call it once it is open.
+/// Thread-safe once open.
 class ShipmentStore {
  public:
-  /// Opens the database, makes its tables, and fills the addresses from the file when nobody has filled them before.
+  /// Opens the database, creates its tables, and seeds the addresses from the file unless already seeded.
   skerry::Task<> open(std::filesystem::path database, std::filesystem::path seed);
 
   skerry::sql::Database& database() { return *database_; }

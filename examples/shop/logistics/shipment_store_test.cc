@@ -55,7 +55,7 @@ TEST_F(ShipmentStoreTest, a_shipment_goes_to_the_address_of_its_user) {
   });
 }
 
-TEST_F(ShipmentStoreTest, an_address_that_is_not_served_is_refused_and_leaves_nothing) {
+TEST_F(ShipmentStoreTest, rejects_unserved_address_without_side_effects) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     const Result<ShipmentRow> far = co_await ship_in(store, {"o1", "cid"}).result();
@@ -82,7 +82,7 @@ TEST_F(ShipmentStoreTest, an_order_is_shipped_once_even_if_its_country_is_not_se
   });
 }
 
-TEST_F(ShipmentStoreTest, a_shipment_is_cancelled_for_good) {
+TEST_F(ShipmentStoreTest, cancellation_is_final) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     co_await ship_in(store, {"o1", "ann"});
@@ -96,7 +96,7 @@ TEST_F(ShipmentStoreTest, a_shipment_is_cancelled_for_good) {
   });
 }
 
-TEST_F(ShipmentStoreTest, a_shipment_that_comes_after_its_cancellation_is_refused) {
+TEST_F(ShipmentStoreTest, rejects_shipment_after_cancellation) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     const ShipmentRow nothing = co_await cancel_in(store, "o1");

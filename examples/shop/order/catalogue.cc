@@ -27,7 +27,7 @@ struct KnownProduct {
 };
 BOOST_DESCRIBE_STRUCT(KnownProduct, (), (name, price_cents))
 
-// One line for each SKU, in the order of their first mention, without names and prices.
+// One line per SKU, in order of first occurrence, without names or prices.
 Result<std::vector<OrderLine>> merged_lines(const std::vector<NewOrderItem>& items) {
   std::vector<OrderLine> lines;
   for (const NewOrderItem& item : items) {
@@ -45,7 +45,7 @@ Result<std::vector<OrderLine>> merged_lines(const std::vector<NewOrderItem>& ite
 Result<std::int64_t> total_of(const std::vector<OrderLine>& lines) {
   std::int64_t total_cents = 0;
   for (const OrderLine& line : lines) {
-    // Divided, since the product may be too large.
+    // Divide, since the multiplication could overflow.
     if (line.price_cents > (kMaxAmountCents - total_cents) / line.quantity) {
       return fail(invalid_field("items", fmt::format("expected a total of at most {} cents", kMaxAmountCents)));
     }

@@ -20,9 +20,9 @@ namespace shop {
 skerry::Task<> save_user(skerry::sql::Transaction& transaction, UserChanged user);
 skerry::Task<> save_product(skerry::sql::Transaction& transaction, ProductChanged product);
 
-/// A valid request as an order on events, accepted now, with a new id; items of one SKU become one line. Errors:
-/// NOT_FOUND for a user or a product that the copy does not have, INVALID_ARGUMENT for more than kMaxQuantity of one
-/// product or a total above kMaxAmountCents.
+/// Converts a valid request to an event-driven order, accepted now, with a new id; items are merged by SKU. Errors:
+/// NOT_FOUND for a user or product missing from the replica, INVALID_ARGUMENT for more than kMaxQuantity of one product
+/// or a total above kMaxAmountCents.
 skerry::Task<StoredOrder> price_order(skerry::sql::Executor& executor, NewOrder request);
 
 }  // namespace shop

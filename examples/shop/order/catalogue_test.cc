@@ -28,7 +28,7 @@ ProductChanged known_product(std::string sku, std::string name, std::int64_t pri
 
 class CatalogueTest : public ShopTest {
  protected:
-  /// Knows one user and three products.
+  /// Contains one user and three products.
   Task<std::shared_ptr<OrderStore>> open_catalogue() {
     auto store = std::make_shared<OrderStore>();
     co_await store->open(folder() / "order.db");
@@ -67,7 +67,7 @@ TEST_F(CatalogueTest, a_changed_product_replaces_the_former_one) {
   });
 }
 
-TEST_F(CatalogueTest, what_the_copy_does_not_have_is_not_found) {
+TEST_F(CatalogueTest, returns_not_found_when_missing_from_replica) {
   run([this]() -> Task<> {
     auto store = co_await open_catalogue();
     const std::string no_user = co_await failure_of(price_order(store->database(), {"u2", {{"pear", 1}}}));
@@ -77,7 +77,7 @@ TEST_F(CatalogueTest, what_the_copy_does_not_have_is_not_found) {
   });
 }
 
-TEST_F(CatalogueTest, what_is_too_much_is_an_invalid_argument) {
+TEST_F(CatalogueTest, exceeding_limits_returns_invalid_argument) {
   run([this]() -> Task<> {
     auto store = co_await open_catalogue();
     const std::string many =

@@ -29,7 +29,7 @@ Task<R> call_repeatedly(std::shared_ptr<Service> service, Task<R> (Service::*met
   }
 }
 
-// The same error in the words of this service: its caller does not know the other one.
+// Rephrases the error for this service's caller, which does not know about the downstream service.
 Error of_service(const char* name, Error error, std::chrono::milliseconds limit) {
   if (error.code() == Code::kDeadlineExceeded) {
     return Error::deadline_exceeded("{} did not respond within {} ms", name, limit.count()).caused_by(std::move(error));

@@ -27,7 +27,7 @@
 
 namespace shop {
 
-/// Attempts of one call, and the pause before the second, which doubles.
+/// Maximum attempts per call, and the initial backoff, which doubles on each retry.
 inline constexpr int kMaxAttempts = 4;
 inline constexpr std::chrono::milliseconds kFirstPause{10};
 
@@ -40,18 +40,18 @@ struct Services {
   std::shared_ptr<LogisticsService> logistics;
 };
 
-/// Any worker.
+/// Thread-safe.
 class Downstream {
  public:
   Downstream(Services services, skerry::Live<OrderConfig> config);
 
-  /// NOT_FOUND without this user.
+  /// Returns NOT_FOUND for an unknown user.
   skerry::Task<> check_user(std::string user_id);
   skerry::Task<Reservation> reserve(std::string order_id, std::vector<NewOrderItem> items);
   skerry::Task<> charge(std::string order_id, std::string user_id, std::int64_t amount_cents);
   skerry::Task<> grant_points(std::string order_id, std::string user_id, std::int64_t amount_cents);
   skerry::Task<> ship(std::string order_id, std::string user_id);
-  /// Makes the reservation last. UNAVAILABLE where it expired before.
+  /// Makes the reservation permanent. Returns UNAVAILABLE if it has already expired.
   skerry::Task<> confirm_stock(std::string order_id);
 
   /// The step's compensation.

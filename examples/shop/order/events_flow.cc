@@ -19,7 +19,7 @@ namespace saga = skerry::saga;
 
 namespace {
 
-// Nothing but a message that makes no sense is given up: it stands between an order and its end.
+// Give up only on malformed messages: an order cannot finish until its messages are handled.
 events::RetryPolicy patient() { return {.max_attempts = 1'000'000}; }
 
 }  // namespace
@@ -112,7 +112,7 @@ Task<StoredOrder> EventsFlow::cancel(std::string order_id) {
   co_return co_await store_->database().transaction([&](Transaction& tx) -> Task<StoredOrder> {
     const Result<bool> begun = co_await sagas_->cancel(tx, order_id, "cancelled on request").result();
     if (!begun && begun.error().code() != Code::kNotFound) co_return Error(begun.error());
-    // The saga may have ended at once.
+    // The saga may have finished immediately.
     co_await tx.execute("update orders set state = ? where order_id = ? and state in (?, ?) and ?",
                         order_state_name(OrderState::kCancelling), order_id, order_state_name(OrderState::kAccepted),
                         order_state_name(OrderState::kCompleted), begun.value_or(false));

@@ -31,23 +31,23 @@ struct EventsFlowOptions {
   std::string group = "order";
 };
 
-/// Any worker, once it is open.
+/// Thread-safe once open.
 class EventsFlow {
  public:
   EventsFlow(std::shared_ptr<OrderStore> store, std::shared_ptr<ServiceEvents> events, EventsFlowOptions options = {});
 
-  /// Makes the tables and subscribes. After store and events are open, before the events run.
+  /// Creates the tables and subscribes. Call after opening the store and events, and before running the events.
   skerry::Task<> open();
 
   /// Accepts a valid order. Errors: as price_order; UNAVAILABLE where the service was started without a broker;
   /// ALREADY_EXISTS where the idempotency key is taken.
   skerry::Task<StoredOrder> place(NewOrder request, std::string idempotency_key);
 
-  /// Begins to undo everything that was done for the order, and gives it as it is then; one that is being cancelled
-  /// stays as it is. NOT_FOUND without such an order; FAILED_PRECONDITION where it ended kKeepEnded ago.
+  /// Starts compensating the order and returns its current state; a no-op if it is already being cancelled. Errors:
+  /// NOT_FOUND for an unknown order; FAILED_PRECONDITION if it finished at least kKeepEnded ago.
   skerry::Task<StoredOrder> cancel(std::string order_id);
 
-  /// Runs the sagas until it is cancelled; ends at once without a broker.
+  /// Runs the sagas until cancelled; returns immediately without a broker.
   skerry::Task<> run();
 
   /// Precondition: open.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Orders on events when events come late, twice and in the wrong order, and when the service is started anew.
+// Event-driven orders with late, duplicate and out-of-order events, and across service restarts.
 #include <chrono>
 
 #include "examples/shop/testing/events_flow.h"
@@ -16,7 +16,7 @@ using Names = std::vector<std::string>;
 
 class EventsFlowFaultTest : public EventsFlowFixture {
  protected:
-  /// An answer that nobody gave: from another time, and again under each of these ids.
+  /// Injects a fake reply with a skewed timestamp, repeated under each of these ids.
   template <class Answer>
   static Task<> inject(skerry::events::Bus& bus, std::string topic, std::string order_id, std::string step) {
     Answer answer;
@@ -32,7 +32,7 @@ class EventsFlowFaultTest : public EventsFlowFixture {
   }
 };
 
-TEST_F(EventsFlowFaultTest, answers_in_the_wrong_order_twice_and_an_hour_late_change_nothing) {
+TEST_F(EventsFlowFaultTest, ignores_reordered_duplicate_and_late_replies) {
   run([this]() -> Task<> {
     Cluster cluster;
     const Topics topics = new_topics(cluster);
@@ -56,7 +56,7 @@ TEST_F(EventsFlowFaultTest, answers_in_the_wrong_order_twice_and_an_hour_late_ch
       co_await shop.until_state(id, OrderState::kCompleted);
       co_await inject<StockReserved>(bus, topics.inventory, id, "reserve");
       co_await inject<StepRefused>(bus, topics.payment, id, "charge");
-      // It still can be undone, so nothing has moved.
+      // The order can still be cancelled, so its state has not changed.
       co_await shop.orders->cancel(id);
       co_await shop.until_state(id, OrderState::kCancelled);
       Names commands = participants.commands(id);
@@ -67,7 +67,7 @@ TEST_F(EventsFlowFaultTest, answers_in_the_wrong_order_twice_and_an_hour_late_ch
   });
 }
 
-TEST_F(EventsFlowFaultTest, an_order_goes_on_where_it_was_when_the_service_starts_anew) {
+TEST_F(EventsFlowFaultTest, order_resumes_after_restart) {
   run([this]() -> Task<> {
     Cluster cluster;
     const Topics topics = new_topics(cluster);
@@ -91,7 +91,7 @@ TEST_F(EventsFlowFaultTest, an_order_goes_on_where_it_was_when_the_service_start
   });
 }
 
-TEST_F(EventsFlowFaultTest, copies_follow_the_versions_of_their_owners_however_they_arrive) {
+TEST_F(EventsFlowFaultTest, replicas_follow_source_versions_in_any_arrival_order) {
   run([this]() -> Task<> {
     Cluster cluster;
     const Topics topics = new_topics(cluster);
@@ -114,7 +114,7 @@ TEST_F(EventsFlowFaultTest, copies_follow_the_versions_of_their_owners_however_t
       co_await announce(10, 1);
       co_await announce(20, 2);
       co_await announce(20, 2);
-      // The last event of the topic, behind all the others of its key.
+      // The topic's last event, ordered after all others with its key.
       co_await announce(40, 4);
       StoredOrder order;
       co_await eventually([&]() -> Task<bool> {

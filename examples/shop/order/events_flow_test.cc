@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Orders on events: the real service on brokers, with participants that answer as they are told.
+// Event-driven orders: the real service and brokers, with scripted participants.
 #include "examples/shop/order/events_flow.h"
 
 #include "examples/shop/testing/events_flow.h"
@@ -12,12 +12,12 @@ using skerry::Task;
 using skerry::kafka::testing::Cluster;
 using Names = std::vector<std::string>;
 
-// Nobody listens there.
+// Nothing listens on this port.
 constexpr const char* kDeadBroker = "127.0.0.1:1";
 
 class EventsFlowTest : public EventsFlowFixture {
  protected:
-  /// Runs body(shop, participants), a Task<>, beside the service and its participants.
+  /// Runs body(shop, participants), a Task<>, concurrently with the service and its participants.
   template <class F>
   void run_shop(F body) {
     run([&]() -> Task<> {
@@ -39,7 +39,7 @@ class EventsFlowTest : public EventsFlowFixture {
   }
 };
 
-TEST_F(EventsFlowTest, an_order_is_accepted_without_anybody_and_completed_by_the_answers) {
+TEST_F(EventsFlowTest, order_is_accepted_locally_and_completed_by_replies) {
   run([this]() -> Task<> {
     Cluster cluster;
     const Topics topics = new_topics(cluster);
@@ -74,7 +74,7 @@ TEST_F(EventsFlowTest, an_order_is_accepted_without_anybody_and_completed_by_the
   });
 }
 
-TEST_F(EventsFlowTest, each_refusal_cancels_the_order_with_its_reason_and_undoes_what_was_done) {
+TEST_F(EventsFlowTest, rejection_cancels_order_with_reason_and_compensates) {
   struct Case {
     std::string refused;
     std::string reason;
@@ -117,7 +117,7 @@ TEST_F(EventsFlowTest, cancelling_a_completed_order_undoes_all_of_it_once) {
   });
 }
 
-TEST_F(EventsFlowTest, cancelling_an_order_on_its_way_waits_for_the_step_that_is_under_way) {
+TEST_F(EventsFlowTest, cancellation_waits_for_in_flight_step) {
   run_shop([](EventsShop shop, std::shared_ptr<Participants> participants, Topics topics) -> Task<> {
     participants->keep_silent_on("ChargePayment");
     const StoredOrder accepted = co_await shop.orders->create(two_pears(), "");
@@ -135,7 +135,7 @@ TEST_F(EventsFlowTest, cancelling_an_order_on_its_way_waits_for_the_step_that_is
   });
 }
 
-TEST_F(EventsFlowTest, orders_are_accepted_while_no_broker_is_there) {
+TEST_F(EventsFlowTest, accepts_orders_while_broker_is_down) {
   run([this]() -> Task<> {
     const EventsShop shop = co_await open_orders(kDeadBroker);
     co_await fill_catalogue(shop);
@@ -154,7 +154,7 @@ TEST_F(EventsFlowTest, orders_are_accepted_while_no_broker_is_there) {
   });
 }
 
-TEST_F(EventsFlowTest, an_order_that_is_refused_by_the_copy_is_not_stored) {
+TEST_F(EventsFlowTest, order_rejected_by_replica_is_not_stored) {
   run([this]() -> Task<> {
     const EventsShop shop = co_await open_orders(kDeadBroker);
     co_await fill_catalogue(shop);
@@ -172,7 +172,7 @@ TEST_F(EventsFlowTest, an_order_that_is_refused_by_the_copy_is_not_stored) {
   });
 }
 
-TEST_F(EventsFlowTest, the_interface_says_accepted_and_cancelling) {
+TEST_F(EventsFlowTest, api_reports_accepted_and_cancelling) {
   run([this]() -> Task<> {
     const EventsShop shop = co_await open_orders(kDeadBroker);
     co_await fill_catalogue(shop);
@@ -189,7 +189,7 @@ TEST_F(EventsFlowTest, the_interface_says_accepted_and_cancelling) {
   });
 }
 
-TEST_F(EventsFlowTest, an_order_whose_saga_is_forgotten_can_no_longer_be_cancelled) {
+TEST_F(EventsFlowTest, cannot_cancel_order_after_saga_is_pruned) {
   run([this]() -> Task<> {
     const EventsShop shop = co_await open_orders(kDeadBroker);
     co_await fill_catalogue(shop);
@@ -204,7 +204,7 @@ TEST_F(EventsFlowTest, an_order_whose_saga_is_forgotten_can_no_longer_be_cancell
   });
 }
 
-TEST_F(EventsFlowTest, instances_that_are_given_one_key_at_once_make_one_order) {
+TEST_F(EventsFlowTest, concurrent_instances_with_same_key_create_one_order) {
   run([this]() -> Task<> {
     const std::vector<EventsShop> shops{co_await open_orders(kDeadBroker), co_await open_orders(kDeadBroker)};
     co_await fill_catalogue(shops[0]);

@@ -17,7 +17,7 @@
 
 namespace shop {
 
-/// Any worker.
+/// Thread-safe.
 class KeyedMutex {
   struct Entry {
     skerry::Mutex mutex;
@@ -29,7 +29,7 @@ class KeyedMutex {
   KeyedMutex(const KeyedMutex&) = delete;
   KeyedMutex& operator=(const KeyedMutex&) = delete;
 
-  /// A use of the mutex of one key. Outlives the guards that it gave.
+  /// A reference to one key's mutex. Must outlive the guards obtained from it.
   class Use {
    public:
     Use(KeyedMutex& mutexes, std::string key) : mutexes_(mutexes), key_(std::move(key)) {
@@ -60,7 +60,7 @@ class KeyedMutex {
 
  private:
   mutable std::mutex mutex_;
-  std::unordered_map<std::string, Entry> entries_;  // its elements stay where they are
+  std::unordered_map<std::string, Entry> entries_;  // element addresses are stable
 };
 
 }  // namespace shop

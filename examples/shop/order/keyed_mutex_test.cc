@@ -12,7 +12,7 @@ namespace {
 
 using skerry::Task;
 
-// How many tasks hold the mutex of a key, and the most that there were.
+// Current and peak number of tasks holding a key's mutex.
 struct Holders {
   int now = 0;
   int most = 0;
@@ -27,7 +27,7 @@ Task<> hold_for_a_moment(KeyedMutex& mutexes, std::string key, Holders& holders)
   --holders.now;
 }
 
-TEST(KeyedMutex, tasks_of_one_key_follow_each_other_and_others_do_not_wait) {
+TEST(KeyedMutex, serializes_same_key_without_blocking_other_keys) {
   skerry::Runtime runtime({.workers = 1});
   KeyedMutex mutexes;
   Holders same;
@@ -46,7 +46,7 @@ TEST(KeyedMutex, tasks_of_one_key_follow_each_other_and_others_do_not_wait) {
   EXPECT_GT(different.most, 1);
 }
 
-TEST(KeyedMutex, a_key_that_nobody_uses_costs_nothing) {
+TEST(KeyedMutex, unused_keys_are_freed) {
   skerry::Runtime runtime({.workers = 1});
   KeyedMutex mutexes;
   const auto outcome = runtime.run([&]() -> Task<> {

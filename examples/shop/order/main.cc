@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The program `shop-order`. While orders are made by calls, one process uses the database: recovery takes every pending
-// order that it is not placing itself for one that was left behind. With orders on events, several may.
+// The `shop-order` program. In sync mode only one process may use the database, since recovery treats every pending
+// order that this process is not placing as abandoned. In events mode several may share it.
 #include "examples/shop/order/order_routes.h"
 
 #include "skerry/http/compress.h"

@@ -39,7 +39,7 @@ skerry::Result<> check_new_order(const NewOrder& order, std::int64_t max_items);
 /// INVALID_ARGUMENT for a key that is too long. An empty one means that there is none.
 skerry::Result<> check_idempotency_key(std::string_view key);
 
-/// The same text for the same order and for no other.
+/// Returns a string that is equal only for identical orders.
 std::string fingerprint(const NewOrder& order);
 
 }  // namespace shop

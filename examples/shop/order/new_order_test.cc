@@ -10,7 +10,7 @@ namespace {
 
 std::string message_of(const skerry::Result<>& checked) { return checked ? "fine" : checked.error().message(); }
 
-TEST(NewOrder, what_is_wrong_is_named) {
+TEST(NewOrder, error_names_invalid_field) {
   EXPECT_EQ(message_of(check_new_order({"u1", {{"a", 1}}}, 1)), "fine");
   EXPECT_EQ(message_of(check_new_order({"", {{"a", 1}}}, 1)), "user_id: expected an id");
   EXPECT_EQ(message_of(check_new_order({"u1", {}}, 1)), "items: expected at least one item");
@@ -20,7 +20,7 @@ TEST(NewOrder, what_is_wrong_is_named) {
   EXPECT_EQ(message_of(check_new_order({"u1", {{"a", -1}}}, 1)), "items[0].quantity: expected 1 to 1000000, got -1");
 }
 
-TEST(NewOrder, json_that_does_not_fit_is_refused_naming_the_field) {
+TEST(NewOrder, mismatched_json_error_names_the_field) {
   auto message = [](const char* text) {
     auto parsed = skerry::parse_json<NewOrder>(text);
     return parsed ? std::string("fine") : parsed.error().message();
@@ -44,13 +44,13 @@ TEST(NewOrder, a_fingerprint_tells_orders_apart) {
   EXPECT_NE(fingerprint(order), fingerprint({"u1", {{"a", 1}, {"b", 1}}}));
 }
 
-TEST(NewOrder, an_idempotency_key_has_a_longest_length) {
+TEST(NewOrder, idempotency_key_length_is_limited) {
   EXPECT_TRUE(check_idempotency_key(""));
   EXPECT_TRUE(check_idempotency_key(std::string(kMaxIdempotencyKeyBytes, 'k')));
   EXPECT_FALSE(check_idempotency_key(std::string(kMaxIdempotencyKeyBytes + 1, 'k')));
 }
 
-TEST(NewOrder, a_configuration_out_of_range_is_refused) {
+TEST(NewOrder, rejects_out_of_range_config) {
   EXPECT_TRUE(OrderConfig().validate());
   EXPECT_FALSE(skerry::parse_json<OrderConfig>(R"({"max_items":0})"));
   EXPECT_FALSE(skerry::parse_json<OrderConfig>(R"({"downstream_timeout_ms":-5})"));

@@ -12,17 +12,17 @@ namespace shop {
 
 /// How an order goes through the services.
 enum class OrderMode : std::uint8_t {
-  kSync,    ///< By calls, one after the other; the order is answered when it is completed or refused.
-  kEvents,  ///< By events: the order is answered as soon as it is stored, and the rest follows.
+  kSync,    ///< Sequential RPCs; responds once the order is completed or rejected.
+  kEvents,  ///< Event-driven; responds once the order is stored, and the rest runs asynchronously.
 };
 BOOST_DESCRIBE_ENUM(OrderMode, kSync, kEvents)
 
 struct OrderConfig {
-  /// Of the orders from now on; each goes on in the mode that it was made in.
+  /// Applies to new orders; existing orders keep their original mode.
   OrderMode mode = OrderMode::kSync;
-  /// How long each of the services that are called has for its answer, repeated attempts included.
+  /// Timeout for each downstream call, including retries.
   std::int64_t downstream_timeout_ms = 2'000;
-  /// Lines that one order may have.
+  /// Maximum lines per order.
   std::int64_t max_items = 50;
 
   skerry::Result<> validate() const {

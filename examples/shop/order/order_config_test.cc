@@ -8,7 +8,7 @@ namespace {
 
 using skerry::Result;
 
-TEST(OrderConfig, an_order_goes_by_calls_unless_told_otherwise) {
+TEST(OrderConfig, defaults_to_sync_mode) {
   EXPECT_EQ(OrderConfig().mode, OrderMode::kSync);
   const Result<OrderConfig> parsed = skerry::parse_json<OrderConfig>(R"({"mode":"sync","max_items":5})");
   ASSERT_TRUE(parsed);
@@ -16,19 +16,19 @@ TEST(OrderConfig, an_order_goes_by_calls_unless_told_otherwise) {
   EXPECT_EQ(parsed->max_items, 5);
 }
 
-TEST(OrderConfig, an_order_goes_by_events_where_it_is_told_to) {
+TEST(OrderConfig, events_mode_can_be_selected) {
   const Result<OrderConfig> parsed = skerry::parse_json<OrderConfig>(R"({"mode":"events"})");
   ASSERT_TRUE(parsed) << parsed.error().to_string();
   EXPECT_EQ(parsed->mode, OrderMode::kEvents);
 }
 
-TEST(OrderConfig, an_unknown_mode_is_refused_by_name) {
+TEST(OrderConfig, error_names_unknown_mode) {
   const Result<OrderConfig> parsed = skerry::parse_json<OrderConfig>(R"({"mode":"carrier pigeon"})");
   ASSERT_FALSE(parsed);
   EXPECT_EQ(parsed.error().detail("field"), "mode");
 }
 
-TEST(OrderConfig, values_out_of_range_are_refused) {
+TEST(OrderConfig, rejects_out_of_range_values) {
   for (const char* wrong : {R"({"downstream_timeout_ms":0})", R"({"downstream_timeout_ms":60001})",
                             R"({"max_items":0})", R"({"max_items":1001})"}) {
     EXPECT_FALSE(skerry::parse_json<OrderConfig>(wrong)) << wrong;

@@ -15,21 +15,21 @@
 
 namespace shop {
 
-/// The largest body of POST /api/orders.
+/// Maximum body size for POST /api/orders.
 inline constexpr std::size_t kMaxOrderBytes = std::size_t{256} << 10;
 
-/// POST /api/orders with {"user_id", "items": [{"sku", "quantity"}]}, and the header Idempotency-Key if the caller
-/// wants to repeat it safely: 201 with the order and its Location. By calls it is completed then, or 409 where it is
-/// refused, with the reason OUT_OF_STOCK, PAYMENT_DECLINED or ADDRESS_NOT_SERVED (refusal.h), and nothing of it stays.
-/// On events it is accepted, and completed later, or cancelled with one of these reasons.
+/// POST /api/orders with {"user_id", "items": [{"sku", "quantity"}]} and an optional Idempotency-Key header for safe
+/// retries. Returns 201 with the order and its Location. In sync mode the order is complete, or is rolled back and
+/// rejected with 409 and the reason OUT_OF_STOCK, PAYMENT_DECLINED or ADDRESS_NOT_SERVED (refusal.h). In events mode it
+/// is accepted, and later completed or cancelled with one of these reasons.
 skerry::Task<skerry::http::Response> create_order(std::shared_ptr<Orders> orders, skerry::http::Request request);
 
 /// GET /api/orders/{id}.
 skerry::Task<skerry::http::Response> get_order(std::shared_ptr<Orders> orders, skerry::http::Request request);
 
-/// POST /api/orders/{id}/cancel. Of an order that was made by calls: the order, cancelled, when its stock, money,
-/// points and shipment are back; 503 and 504 where a service does not answer: the order is cancelled all the same, and
-/// the rest follows. Of one on events: the order, cancelling as a rule, and cancelled when all of that is back.
+/// POST /api/orders/{id}/cancel. Sync orders: returns the cancelled order once stock, payment, points and shipment are
+/// compensated; 503 or 504 if a service does not respond (the order is still cancelled, and compensated later).
+/// Event-driven orders: returns the order, usually cancelling; it is cancelled once fully compensated.
 skerry::Task<skerry::http::Response> cancel_order(std::shared_ptr<Orders> orders, skerry::http::Request request);
 
 }  // namespace shop

@@ -27,13 +27,13 @@ http::Request with_order_id(std::string order_id) {
   return http_request("GET", "/", "", {{"id", std::move(order_id)}});
 }
 
-// The HTTP status that a failed request is answered with.
+// Returns the HTTP status of a failed request.
 Task<int> status_of_failure(Task<http::Response> task) {
   skerry::Result<http::Response> response = co_await task.result();
   co_return response ? response->status : http::status_of(response.error());
 }
 
-TEST_F(OrderRoutesTest, a_created_order_is_201_with_its_location) {
+TEST_F(OrderRoutesTest, create_returns_201_with_location) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     http::Response response = co_await create_order(shop.orders, order_post(kOrderBody));
@@ -68,7 +68,7 @@ TEST_F(OrderRoutesTest, the_time_of_an_order_is_in_utc_with_milliseconds) {
   });
 }
 
-TEST_F(OrderRoutesTest, cancelling_twice_is_200_twice) {
+TEST_F(OrderRoutesTest, repeated_cancel_returns_200) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const StoredOrder placed = co_await shop.orders->create(new_order("u1", {{"SKU-0001", 1}}), "");
@@ -82,7 +82,7 @@ TEST_F(OrderRoutesTest, cancelling_twice_is_200_twice) {
   });
 }
 
-TEST_F(OrderRoutesTest, the_header_makes_a_repeated_request_the_same_order) {
+TEST_F(OrderRoutesTest, idempotency_key_header_deduplicates_requests) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     http::Response first = co_await create_order(shop.orders, order_post(kOrderBody, "k1"));
@@ -95,7 +95,7 @@ TEST_F(OrderRoutesTest, the_header_makes_a_repeated_request_the_same_order) {
   });
 }
 
-TEST_F(OrderRoutesTest, each_fault_has_its_status) {
+TEST_F(OrderRoutesTest, maps_each_error_to_http_status) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     auto status = [&shop](std::string body) {

@@ -20,9 +20,9 @@
 namespace shop {
 
 enum class OrderState : std::uint8_t {
-  kPending,     ///< By calls: being placed. Nobody was told of it.
-  kAccepted,    ///< On events: stored and answered, and not finished.
-  kCancelling,  ///< On events: cancelled on request, and not everything is undone.
+  kPending,     ///< Sync mode: being placed; not yet reported to any caller.
+  kAccepted,    ///< Events mode: stored and acknowledged, but not finished.
+  kCancelling,  ///< Events mode: cancellation requested, compensation incomplete.
   kCompleted,
   kCancelled,
 };
@@ -52,7 +52,7 @@ struct StoredOrder {
   std::vector<OrderLine> items;
 };
 
-/// The order that an idempotency key stands for, and the fingerprint of what was asked for with it.
+/// The order for an idempotency key, and the fingerprint of the original request.
 struct KeyRow {
   std::string order_id;
   std::string request;
@@ -66,7 +66,7 @@ skerry::Task<std::optional<StoredOrder>> find_order(skerry::sql::Executor& execu
 skerry::Task<> insert_order(skerry::sql::Transaction& transaction, StoredOrder order, std::string idempotency_key,
                             std::string request);
 
-/// The sequence for another event about the order: 1 the first time, then one more.
+/// Returns the sequence number for the order's next event, starting at 1.
 skerry::Task<std::int64_t> next_version(skerry::sql::Transaction& transaction, std::string order_id);
 
 }  // namespace shop

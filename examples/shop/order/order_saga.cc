@@ -40,7 +40,7 @@ void fill_reserve(ReserveStock& command, const OrderWork& work) {
   }
 }
 
-// Of a charge and of a grant.
+// Shared by charge and grant commands.
 template <class Command>
 void fill_amount(Command& command, const OrderWork& work) {
   command.set_user_id(work.user_id);
@@ -49,7 +49,7 @@ void fill_amount(Command& command, const OrderWork& work) {
 
 void fill_ship(ShipOrder& command, const OrderWork& work) { command.set_user_id(work.user_id); }
 
-// Writes the end into the order and publishes it.
+// Stores the order's final state and publishes it.
 struct End {
   Outbox& outbox;
   std::string topic;

@@ -28,11 +28,11 @@
 namespace shop {
 
 inline constexpr const char* kOrderSaga = "order";
-/// How long an answer is waited for before the command is sent again, in case that it was lost, and how long at most
-/// until then.
+/// Reply timeout, after which a possibly lost command is resent, and the maximum backoff before
+/// resending.
 inline constexpr std::chrono::seconds kAnswerLimit{60};
 inline constexpr std::chrono::minutes kMaxCommandPause{5};
-/// How long an order that has ended can be cancelled. Shorter than the other services remember what they did for it.
+/// How long a finished order can be cancelled. Shorter than the other services retain their records of it.
 inline constexpr std::chrono::hours kKeepEnded{24 * 14};
 
 /// The saga's data.

@@ -32,8 +32,8 @@ constexpr const char* kOrders = R"(
   ) strict, without rowid;
 )";
 
-// An order takes more steps than its stock, each to be undone for itself. A table with a check is changed by moving it;
-// the tables that refer to it move with it, since dropping the old one would take their rows along.
+// Adds steps besides stock, each compensated separately. Changing a table with a CHECK constraint means rebuilding it;
+// referencing tables are rebuilt too, since dropping the old table would cascade to their rows.
 constexpr const char* kSteps = R"(
   create table new_orders (
     order_id      text primary key,

@@ -17,14 +17,14 @@
 
 namespace shop {
 
-/// The values are stored.
+/// These values are persisted.
 enum class OrderStep : std::uint8_t { kStock = 1, kPayment = 2, kPoints = 4, kShipment = 8 };
 
 /// In the order in which they are undone.
 inline constexpr std::array kStepsInReverse{OrderStep::kShipment, OrderStep::kPoints, OrderStep::kPayment,
                                             OrderStep::kStock};
 
-/// A set of steps; as bits it is a column of the orders.
+/// A set of steps, stored as a bitmask column in the orders table.
 class StepSet {
  public:
   constexpr StepSet() = default;

@@ -15,7 +15,7 @@ using skerry::sql::Transaction;
 
 namespace {
 
-// What an update of a pending order comes to, by the number of rows that it changed.
+// Maps the affected row count of a pending-order update to a result.
 Result<> check_pending(std::int64_t changed, const std::string& order_id) {
   if (changed > 0) return {};
   return fail(Error::aborted("order {} is not pending", order_id));

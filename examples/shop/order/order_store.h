@@ -24,10 +24,10 @@
 
 namespace shop {
 
-/// Any worker may call it once it is open. Each call is one transaction.
+/// Thread-safe once open. Each call is one transaction.
 class OrderStore {
  public:
-  /// Opens the database and makes its tables.
+  /// Opens the database and creates its tables.
   skerry::Task<> open(std::filesystem::path database);
   /// Precondition: open.
   skerry::sql::Database& database() { return *database_; }
@@ -40,17 +40,17 @@ class OrderStore {
   skerry::Task<> insert_pending(StoredOrder order, std::string idempotency_key, std::string request);
   /// Adds steps that are about to begin. ABORTED if the order is not pending.
   skerry::Task<> begin(std::string order_id, StepSet steps);
-  /// Makes a pending order completed. ABORTED if it is not pending.
+  /// Marks a pending order completed. Returns ABORTED if it is not pending.
   skerry::Task<> complete(std::string order_id);
-  /// Cancels a completed order for this reason and gives it; a cancelled one stays as it is. NOT_FOUND without one,
-  /// ABORTED for a pending one. Precondition: it was made by calls.
+  /// Cancels a completed order with this reason and returns it; a no-op if already cancelled. Errors: NOT_FOUND if
+  /// unknown, ABORTED if pending. Precondition: it is a sync order.
   skerry::Task<StoredOrder> cancel(std::string order_id, std::string reason);
-  /// Takes out steps that were undone. A pending order of which nothing is left is removed, and its idempotency key is
-  /// free again.
+  /// Clears compensated steps. A pending order with no steps left is deleted, which frees its
+  /// idempotency key.
   skerry::Task<> undone(std::string order_id, StepSet steps);
 
-  /// Up to `count` ids of orders that were made by calls and may owe a compensation, after `order_id` in the order of
-  /// ids.
+  /// Returns up to `count` ids of sync orders that may need compensation, in id order, starting after
+  /// `order_id`.
   skerry::Task<std::vector<std::string>> unsettled(std::string order_id, std::size_t count);
 
  private:

@@ -34,7 +34,7 @@ class OrderStoreTest : public ShopTest {
   }
 };
 
-TEST_F(OrderStoreTest, an_order_is_found_as_it_was_stored) {
+TEST_F(OrderStoreTest, order_round_trips) {
   run([this]() -> Task<> {
     auto store = co_await open_orders();
     co_await store->insert_pending(test_order("o1"), "", "");
@@ -66,14 +66,14 @@ TEST_F(OrderStoreTest, an_order_is_completed_once_and_only_while_it_is_pending) 
     EXPECT_EQ(late, "ABORTED: order o1 is not pending");
     const std::optional<StoredOrder> found = co_await store->find("o1");
     EXPECT_TRUE(found && found->state == OrderState::kCompleted && found->begun == kAllSteps);
-    // Only pending orders go when all of them is undone.
+    // Only pending orders are deleted once fully compensated.
     co_await store->undone("o1", kAllSteps);
     const std::optional<StoredOrder> kept = co_await store->find("o1");
     EXPECT_TRUE(kept);
   });
 }
 
-TEST_F(OrderStoreTest, a_pending_order_goes_when_the_last_of_its_steps_is_undone) {
+TEST_F(OrderStoreTest, pending_order_is_deleted_after_last_compensation) {
   run([this]() -> Task<> {
     auto store = co_await open_orders();
     co_await store->insert_pending(test_order("o1"), "", "");
@@ -86,7 +86,7 @@ TEST_F(OrderStoreTest, a_pending_order_goes_when_the_last_of_its_steps_is_undone
   });
 }
 
-TEST_F(OrderStoreTest, a_key_belongs_to_one_order_and_is_free_again_with_it) {
+TEST_F(OrderStoreTest, key_is_unique_and_freed_with_its_order) {
   run([this]() -> Task<> {
     auto store = co_await open_orders();
     co_await store->insert_pending(test_order("o1"), "key", "request");
@@ -121,7 +121,7 @@ TEST_F(OrderStoreTest, a_completed_order_is_cancelled_once) {
   });
 }
 
-TEST_F(OrderStoreTest, unsettled_orders_are_those_that_may_owe_a_compensation) {
+TEST_F(OrderStoreTest, unsettled_lists_orders_that_may_need_compensation) {
   run([this]() -> Task<> {
     auto store = co_await open_orders();
     for (const char* id : {"o1", "o2", "o3", "o4"}) co_await store->insert_pending(test_order(id), "", "");
@@ -139,12 +139,12 @@ TEST_F(OrderStoreTest, unsettled_orders_are_those_that_may_owe_a_compensation) {
   });
 }
 
-TEST_F(OrderStoreTest, orders_on_events_are_left_to_their_sagas) {
+TEST_F(OrderStoreTest, event_driven_orders_are_left_to_sagas) {
   run([this]() -> Task<> {
     auto store = co_await open_orders();
     StoredOrder order = test_order("o1");
     order.mode = OrderMode::kEvents;
-    // Even one that looks as if it owed something.
+    // Even an order that appears to need compensation.
     for (const OrderState state : {OrderState::kPending, OrderState::kAccepted, OrderState::kCancelled}) {
       order.order_id = order_state_name(state);
       order.state = state;
@@ -158,7 +158,7 @@ TEST_F(OrderStoreTest, orders_on_events_are_left_to_their_sagas) {
   });
 }
 
-TEST_F(OrderStoreTest, orders_of_the_first_schema_keep_what_they_have_and_what_they_owe) {
+TEST_F(OrderStoreTest, migration_preserves_orders_and_pending_compensations) {
   run([this]() -> Task<> {
     {
       auto database = co_await Database::open({.path = (folder() / "order.db").string()});
@@ -178,7 +178,7 @@ TEST_F(OrderStoreTest, orders_of_the_first_schema_keep_what_they_have_and_what_t
     EXPECT_TRUE(key && key->order_id == "o2");
     const std::vector<std::string> unsettled = co_await store->unsettled("", 10);
     EXPECT_EQ(unsettled, (std::vector<std::string>{"o1", "o3"}));
-    // Its key goes with an order.
+    // Deleting an order deletes its key.
     co_await store->insert_pending(test_order("o5"), "other", "request");
     co_await store->undone("o5", kAllSteps);
     const std::optional<KeyRow> gone = co_await store->find_key("other");

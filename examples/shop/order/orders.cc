@@ -66,7 +66,7 @@ Task<StoredOrder> Orders::create(NewOrder request, std::string idempotency_key) 
   co_await check_new_order(request, config->max_items);
   co_await check_idempotency_key(idempotency_key);
   if (idempotency_key.empty()) co_return co_await place(std::move(request), "");
-  // Two requests with one key follow each other; the second finds the order of the first.
+  // Requests with the same key are serialized; the second finds the first one's order.
   KeyedMutex::Use use(keys_, idempotency_key);
   auto guard = co_await use.mutex().lock();
   co_return co_await place_once(std::move(request), std::move(idempotency_key));
@@ -78,7 +78,7 @@ Task<StoredOrder> Orders::place_once(NewOrder request, std::string idempotency_k
   if (earlier) co_return *std::move(earlier);
   Result<StoredOrder> placed = co_await place(std::move(request), idempotency_key).result();
   if (placed || placed.error().code() != Code::kAlreadyExists) co_return co_await std::move(placed);
-  // Another instance was faster.
+  // Another instance won the race.
   earlier = co_await find_earlier(std::move(idempotency_key), request_text);
   if (earlier) co_return *std::move(earlier);
   co_return co_await std::move(placed);
@@ -93,7 +93,7 @@ Task<std::optional<StoredOrder>> Orders::find_earlier(std::string idempotency_ke
   }
   std::optional<StoredOrder> order = co_await store_->find(key->order_id);
   if (order && order->state == OrderState::kPending) {
-    // Its placing ended half-way and it was told to nobody.
+    // Placement was interrupted, and the order was never reported to a caller.
     co_await recovery_.settle(order->order_id);
     co_return std::nullopt;
   }

@@ -28,7 +28,7 @@ class Orders final : public OrderService {
   skerry::Task<Order> GetOrder(OrderRequest request) override;
   skerry::Task<Order> CancelOrder(OrderRequest request) override;
 
-  // What both protocols answer with; errors as in order.proto.
+  // Shared by both protocols; errors as in order.proto.
   skerry::Task<StoredOrder> create(NewOrder request, std::string idempotency_key);
   skerry::Task<StoredOrder> get(std::string order_id);
   skerry::Task<StoredOrder> cancel(std::string order_id);

@@ -57,7 +57,7 @@ TEST_F(OrdersTest, an_order_takes_stock_and_money_earns_points_and_is_shipped) {
   });
 }
 
-TEST_F(OrdersTest, the_interface_answers_as_the_contract_says) {
+TEST_F(OrdersTest, api_matches_contract) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     auto client = skerry::grpc::local_client<OrderService>(std::shared_ptr<OrderService>(shop.orders));
@@ -81,7 +81,7 @@ TEST_F(OrdersTest, the_interface_answers_as_the_contract_says) {
   });
 }
 
-TEST_F(OrdersTest, a_refused_order_takes_nothing_and_stores_nothing) {
+TEST_F(OrdersTest, rejected_order_has_no_side_effects) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const std::int64_t before = co_await shop.stock("SKU-0001");
@@ -103,7 +103,7 @@ TEST_F(OrdersTest, a_refused_order_takes_nothing_and_stores_nothing) {
   });
 }
 
-TEST_F(OrdersTest, a_change_of_the_configuration_counts_from_the_next_order_on) {
+TEST_F(OrdersTest, config_change_applies_to_next_order) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const NewOrder two = new_order("u1", {{"SKU-0001", 1}, {"SKU-0002", 1}});
@@ -114,7 +114,7 @@ TEST_F(OrdersTest, a_change_of_the_configuration_counts_from_the_next_order_on) 
   });
 }
 
-TEST_F(OrdersTest, events_without_a_broker_are_refused_with_what_to_do_and_calls_go_on) {
+TEST_F(OrdersTest, without_broker_events_mode_fails_with_hint_and_sync_mode_works) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const NewOrder one = new_order("u1", {{"SKU-0001", 1}});
@@ -129,7 +129,7 @@ TEST_F(OrdersTest, events_without_a_broker_are_refused_with_what_to_do_and_calls
   });
 }
 
-TEST_F(OrdersTest, cancelling_gives_everything_back_once) {
+TEST_F(OrdersTest, cancel_compensates_every_step_once) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books("u1", "SKU-0001");
@@ -152,7 +152,7 @@ TEST_F(OrdersTest, cancelling_gives_everything_back_once) {
   });
 }
 
-TEST_F(OrdersTest, the_same_key_and_the_same_request_are_the_same_order) {
+TEST_F(OrdersTest, same_key_and_request_return_same_order) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const std::int64_t before = co_await shop.stock("SKU-0001");
@@ -168,7 +168,7 @@ TEST_F(OrdersTest, the_same_key_and_the_same_request_are_the_same_order) {
   });
 }
 
-TEST_F(OrdersTest, a_key_is_remembered_over_a_restart) {
+TEST_F(OrdersTest, idempotency_key_survives_restart) {
   run([this]() -> Task<> {
     const TestShop before = co_await open_shop();
     const StoredOrder first = co_await before.orders->create(new_order("u1", {{"SKU-0001", 2}}), "key");
@@ -178,7 +178,7 @@ TEST_F(OrdersTest, a_key_is_remembered_over_a_restart) {
   });
 }
 
-TEST_F(OrdersTest, requests_with_one_key_at_once_make_one_order) {
+TEST_F(OrdersTest, concurrent_requests_with_same_key_create_one_order) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const std::int64_t before = co_await shop.stock("SKU-0001");

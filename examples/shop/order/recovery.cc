@@ -92,7 +92,7 @@ Task<bool> Recovery::settle_stored() {
   while (true) {
     const std::vector<std::string> batch = co_await store_->unsettled(last, kUnsettledBatch);
     for (const std::string& order_id : batch) {
-      // Read before this check, a row of an attempt that has just ended may be out of date; settle reads it again.
+      // The row was read before this check and may be stale if its attempt just ended; settle rereads it.
       if (is_in_flight(order_id)) continue;
       const bool settled = co_await try_to_settle(order_id);
       all_settled = all_settled && settled;

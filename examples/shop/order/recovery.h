@@ -28,29 +28,29 @@
 
 namespace shop {
 
-/// Orders that wait to be undone. Further ones are not lost: their reservation expires or their row is found.
+/// Maximum orders queued for compensation. Overflow is safe: the reservation expires or a scan finds the row.
 inline constexpr std::size_t kMaxAbandoned = 1'000;
-/// How long to wait before another attempt when a service did not answer.
+/// Retry delay after a service fails to respond.
 inline constexpr std::chrono::milliseconds kRecoveryPause{1'000};
 /// Unsettled orders that are read at a time.
 inline constexpr std::size_t kUnsettledBatch = 100;
 
-/// Any worker.
+/// Thread-safe.
 class Recovery {
  public:
   Recovery(std::shared_ptr<OrderStore> store, std::shared_ptr<Downstream> downstream);
   Recovery(const Recovery&) = delete;
   Recovery& operator=(const Recovery&) = delete;
 
-  /// The placing or cancelling of an order, from before its first step. Unless it is completed, the order is settled by
-  /// recovery when the attempt goes, however its task ended.
+  /// Scope guard for placing or cancelling an order, created before the first step. Unless completed, its destructor
+  /// hands the order to recovery, however the task ended.
   class Attempt {
    public:
     Attempt(Recovery& recovery, std::string order_id);
     ~Attempt();
     Attempt(const Attempt&) = delete;
     Attempt& operator=(const Attempt&) = delete;
-    /// Nothing is owed to any service.
+    /// Marks the order as needing no compensation.
     void complete() { completed_ = true; }
 
    private:
@@ -59,13 +59,13 @@ class Recovery {
     bool completed_ = false;
   };
 
-  /// Undoes what the order owes, according to what is stored of it: all of a pending one, which is removed then, the
-  /// rest of a cancelled one, nothing of a completed one, and the reservation of an unknown one. A service that does
-  /// not answer keeps none of the others from being asked; its error is the error here. Precondition: nobody is placing
-  /// the order.
+  /// Runs outstanding compensations based on the stored state: all for a pending order, which is then deleted, the
+  /// remaining ones for a cancelled order, none for a completed order, and the reservation for an unknown order. If a
+  /// service does not respond, the others are still called and its error is returned. Precondition: the order is not
+  /// being placed.
   skerry::Task<> settle(std::string order_id);
 
-  /// Settles what earlier processes left and whatever is abandoned, until it is cancelled.
+  /// Settles abandoned orders and those left by earlier processes, until cancelled.
   skerry::Task<> run();
 
  private:
@@ -80,7 +80,7 @@ class Recovery {
   const std::shared_ptr<Downstream> downstream_;
   skerry::Event wake_;
   mutable std::mutex mutex_;
-  // An order may be attempted twice at once: two requests that cancel it.
+  // An order can have concurrent attempts: two cancel requests.
   std::multiset<std::string> in_flight_;
   std::deque<std::string> abandoned_;
 };

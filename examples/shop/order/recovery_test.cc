@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Orders under faults of the other services, cancelled requests and restarts. A restart is the same databases opened
-// again while nothing of the former process runs its recovery.
+// Orders under downstream faults, cancelled requests and restarts. A restart is simulated by reopening the same
+// databases without running the previous instance's recovery.
 #include "examples/shop/order/recovery.h"
 
 #include <gtest/gtest.h>
@@ -23,8 +23,8 @@ class RecoveryTest : public OrdersFixture {
  protected:
   using Break = std::function<void(TestShop&)>;
 
-  /// Lets services fail as set up by `break_it` during one order; expects the failure, and that nothing of the order
-  /// remains: by the recovery of the living process, and by that of the next one.
+  /// Injects the faults set up by `break_it` during one order. Expects the failure and a full rollback, both by the
+  /// running process's recovery and after a restart.
   void expect_undone(const std::string& failure, const Break& break_it, std::int64_t timeout_ms = 30'000) {
     for (const bool restarted : {false, true}) {
       run([this, failure, break_it, timeout_ms, restarted]() -> Task<> {
@@ -38,7 +38,7 @@ class RecoveryTest : public OrdersFixture {
         shop.config.set(OrderConfig{});
         if (restarted) {
           shop = co_await open_shop();
-          // Held stock of an order that was never stored expires; nobody knows of it any more.
+          // Stock held for an order that was never stored is no longer tracked, so it has to expire.
           co_await shop.inventory_store->sweep(std::chrono::system_clock::now() + kReservationLife);
         }
         co_await recover_until_books_are(shop, kBuyer, kSku, before);
@@ -72,7 +72,7 @@ class RecoveryTest : public OrdersFixture {
   }
 };
 
-TEST_F(RecoveryTest, an_instance_that_is_gone_for_a_moment_costs_no_order) {
+TEST_F(RecoveryTest, order_survives_brief_instance_outage) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books(kBuyer, kSku);
@@ -112,7 +112,7 @@ TEST_F(RecoveryTest, an_order_whose_stock_is_not_confirmed_is_undone) {
   expect_undone_however_it_fails("inventory", [](TestShop& shop) -> FaultSwitch& { return shop.inventory->confirm; });
 }
 
-TEST_F(RecoveryTest, an_order_whose_caller_went_away_is_undone) {
+TEST_F(RecoveryTest, order_is_compensated_when_caller_cancels) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books(kBuyer, kSku);
@@ -124,7 +124,7 @@ TEST_F(RecoveryTest, an_order_whose_caller_went_away_is_undone) {
   });
 }
 
-TEST_F(RecoveryTest, what_cannot_be_undone_now_is_undone_later) {
+TEST_F(RecoveryTest, failed_compensation_is_retried_later) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books(kBuyer, kSku);
@@ -139,7 +139,7 @@ TEST_F(RecoveryTest, what_cannot_be_undone_now_is_undone_later) {
   });
 }
 
-TEST_F(RecoveryTest, an_order_whose_reservation_expired_while_it_was_stored_is_refused) {
+TEST_F(RecoveryTest, rejects_order_whose_reservation_expired_while_storing) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books(kBuyer, kSku);
@@ -153,7 +153,7 @@ TEST_F(RecoveryTest, an_order_whose_reservation_expired_while_it_was_stored_is_r
   });
 }
 
-TEST_F(RecoveryTest, a_placed_order_keeps_what_it_has_over_a_restart) {
+TEST_F(RecoveryTest, placed_order_survives_restart) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const StoredOrder placed = co_await shop.orders->create(order_of_two(), "");
@@ -166,7 +166,7 @@ TEST_F(RecoveryTest, a_placed_order_keeps_what_it_has_over_a_restart) {
   });
 }
 
-TEST_F(RecoveryTest, a_cancelled_order_gives_everything_back_though_services_are_away_and_order_restarts) {
+TEST_F(RecoveryTest, cancelled_order_is_compensated_despite_outages_and_restart) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books(kBuyer, kSku);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Orders that a service refuses: what was done for them before is undone.
+// Orders rejected by a service: earlier steps are compensated.
 #include "examples/shop/refusal.h"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@ using skerry::Task;
 
 class RefusalTest : public OrdersFixture {
  protected:
-  /// Orders two pieces, expects the refusal, and that the order left nothing when it was answered.
+  /// Orders `quantity` units; expects the rejection, and a full rollback by the time of the response.
   void expect_refused(const std::string& user_id, std::int64_t quantity, const std::string& reason,
                       const std::string& message) {
     run([this, user_id, quantity, reason, message]() -> Task<> {
@@ -41,20 +41,20 @@ class RefusalTest : public OrdersFixture {
   }
 };
 
-TEST_F(RefusalTest, an_order_out_of_stock_is_refused) {
+TEST_F(RefusalTest, rejects_out_of_stock_order) {
   expect_refused(kBuyer, 1'000, "OUT_OF_STOCK", "insufficient stock for SKU-0001: 1000 requested, 422 available");
 }
 
-TEST_F(RefusalTest, an_order_that_its_user_cannot_pay_gives_the_stock_back) {
+TEST_F(RefusalTest, declined_payment_releases_stock) {
   expect_refused(kPoorUser, 2, "PAYMENT_DECLINED",
                  "the payment of 1390 cents by user u551 was declined: insufficient balance");
 }
 
-TEST_F(RefusalTest, an_order_to_where_nothing_is_sent_gives_stock_money_and_points_back) {
+TEST_F(RefusalTest, unserved_address_compensates_stock_payment_and_points) {
   expect_refused(kFarUser, 2, "ADDRESS_NOT_SERVED", "cannot ship to user u576: country JP is not served");
 }
 
-TEST_F(RefusalTest, only_what_was_begun_is_undone) {
+TEST_F(RefusalTest, only_started_steps_are_compensated) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     (void)co_await shop.orders->create(new_order(kBuyer, {{kSku, 1'000}}), "").result();
@@ -72,7 +72,7 @@ TEST_F(RefusalTest, only_what_was_begun_is_undone) {
   });
 }
 
-TEST_F(RefusalTest, a_compensation_that_fails_holds_up_no_other_and_is_repeated_until_it_is_done) {
+TEST_F(RefusalTest, failed_compensation_is_retried_without_blocking_others) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books(kFarUser, kSku);
@@ -89,7 +89,7 @@ TEST_F(RefusalTest, a_compensation_that_fails_holds_up_no_other_and_is_repeated_
   });
 }
 
-TEST_F(RefusalTest, a_refused_order_is_undone_by_the_next_process_when_this_one_ends) {
+TEST_F(RefusalTest, rejected_order_is_compensated_after_restart) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books(kFarUser, kSku);
@@ -103,10 +103,10 @@ TEST_F(RefusalTest, a_refused_order_is_undone_by_the_next_process_when_this_one_
   });
 }
 
-TEST_F(RefusalTest, points_and_shipment_are_begun_side_by_side) {
+TEST_F(RefusalTest, points_and_shipment_run_concurrently) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
-    // Each goes on when the other has arrived; one after the other would wait in vain.
+    // Each call waits for the other to arrive, so sequential calls would hang.
     skerry::Event granting;
     skerry::Event shipping;
     shop.points->grant.before = [&granting, &shipping]() -> Task<> {  // tidy: allow(capture) they outlive the service
@@ -122,7 +122,7 @@ TEST_F(RefusalTest, points_and_shipment_are_begun_side_by_side) {
   });
 }
 
-TEST_F(RefusalTest, a_refused_shipment_ends_a_grant_that_hangs_and_both_are_undone) {
+TEST_F(RefusalTest, rejected_shipment_cancels_hung_grant_and_compensates_both) {
   run([this]() -> Task<> {
     const TestShop shop = co_await open_shop();
     const Books before = co_await shop.books(kFarUser, kSku);
@@ -135,7 +135,7 @@ TEST_F(RefusalTest, a_refused_shipment_ends_a_grant_that_hangs_and_both_are_undo
   });
 }
 
-TEST(Refusal, a_definite_no_is_told_from_an_unknown_outcome) {
+TEST(Refusal, distinguishes_rejection_from_unknown_outcome) {
   EXPECT_TRUE(is_refusal(refusal(kOutOfStock, "none left")));
   EXPECT_TRUE(is_refusal(Error::not_found("no product")));
   EXPECT_TRUE(is_refusal(Error::invalid_argument("no")));

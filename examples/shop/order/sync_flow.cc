@@ -49,7 +49,7 @@ Task<StoredOrder> SyncFlow::place(NewOrder request, std::string idempotency_key)
   StoredOrder order = order_of(order_id, request.user_id, *reservation);
   const Result<> completed = co_await complete(order, std::move(idempotency_key), fingerprint(request)).result();
   if (!completed) {
-    // What is not undone here is left to the recovery, with the attempt.
+    // The attempt hands anything not compensated here to recovery.
     if (is_refusal(completed.error())) co_await undo(attempt, order_id);
     co_return completed.error();
   }

@@ -25,12 +25,12 @@
 
 namespace shop {
 
-/// Any worker. The recovery outlives it.
+/// Thread-safe. The Recovery must outlive this object.
 class SyncFlow {
  public:
   SyncFlow(std::shared_ptr<OrderStore> store, std::shared_ptr<Downstream> downstream, Recovery& recovery);
 
-  /// Places a valid order. Errors as in order.proto. Precondition: nobody places an order with this key meanwhile.
+  /// Places a valid order. Errors as in order.proto. Precondition: no concurrent order uses this key.
   skerry::Task<StoredOrder> place(NewOrder request, std::string idempotency_key);
 
  private:

@@ -63,7 +63,7 @@ TEST_F(PaymentCommands, a_payment_is_charged_once_and_refunded_to_the_cent) {
   });
 }
 
-TEST_F(PaymentCommands, a_balance_that_does_not_cover_it_and_a_wrong_amount_are_refused) {
+TEST_F(PaymentCommands, rejects_insufficient_balance_and_invalid_amount) {
   run([this]() -> Task<> {
     co_await with_payment([this](Asker& asker) -> Task<> {
       // Users from u551 to u575 have next to nothing in the data file.

@@ -39,7 +39,7 @@ Task<std::optional<AccountRow>> find_account(Executor& executor, std::string use
   co_return co_await executor.one<AccountRow>("select user_id, balance_cents from accounts where user_id = ?", user_id);
 }
 
-// What a Charge for an order that has a payment comes to.
+// Result of a Charge for an order that already has a payment.
 Result<> check_repeated_charge(const PaymentRow& existing, const WantedPayment& wanted) {
   if (existing.refunded)
     return fail(Error::aborted("the payment for order {} was already refunded", existing.order_id));

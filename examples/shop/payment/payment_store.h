@@ -31,7 +31,7 @@ struct AccountRow {
 };
 BOOST_DESCRIBE_STRUCT(AccountRow, (), (user_id, balance_cents))
 
-/// What an order has to pay.
+/// A charge request for an order.
 struct WantedPayment {
   std::string order_id;
   std::string user_id;
@@ -40,22 +40,22 @@ struct WantedPayment {
 
 struct PaymentRow {
   std::string order_id;
-  /// Empty where the refund came first.
+  /// Empty if the refund arrived first.
   std::string user_id;
   std::int64_t amount_cents = 0;
   bool refunded = false;
 };
 BOOST_DESCRIBE_STRUCT(PaymentRow, (), (order_id, user_id, amount_cents, refunded))
 
-/// PaymentService.Charge. When it fails it has written nothing.
+/// PaymentService.Charge. Writes nothing on failure.
 skerry::Task<PaymentRow> charge(skerry::sql::Transaction& transaction, WantedPayment wanted);
 /// PaymentService.Refund.
 skerry::Task<PaymentRow> refund(skerry::sql::Transaction& transaction, std::string order_id);
 
-/// Any worker may call it once it is open.
+/// Thread-safe once open.
 class PaymentStore {
  public:
-  /// Opens the database, makes its tables, and fills the accounts from the file when nobody has filled them before.
+  /// Opens the database, creates its tables, and seeds the accounts from the file unless already seeded.
   skerry::Task<> open(std::filesystem::path database, std::filesystem::path seed);
 
   skerry::sql::Database& database() { return *database_; }

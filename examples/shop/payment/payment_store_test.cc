@@ -45,7 +45,7 @@ class PaymentStoreTest : public ShopTest {
   }
 };
 
-TEST_F(PaymentStoreTest, a_charge_takes_the_amount_once_however_often_it_is_repeated) {
+TEST_F(PaymentStoreTest, charge_is_idempotent) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     for (int i = 0; i < 3; ++i) {
@@ -72,7 +72,7 @@ TEST_F(PaymentStoreTest, an_account_is_charged_down_to_its_last_cent_and_no_furt
     EXPECT_EQ(declined.error().detail("reason"), "PAYMENT_DECLINED");
     const std::optional<PaymentRow> recorded = co_await store->find("o2");
     EXPECT_FALSE(recorded);
-    // What was declined may be tried again once there is money.
+    // A declined charge can be retried once funds are available.
     co_await refund_in(store, "o1");
     co_await charge_in(store, {"o2", "bob", 1});
     const std::int64_t balance = co_await balance_of(store, "bob");
@@ -90,7 +90,7 @@ TEST_F(PaymentStoreTest, a_user_without_an_account_is_declined) {
   });
 }
 
-TEST_F(PaymentStoreTest, a_refund_gives_back_once_and_is_final) {
+TEST_F(PaymentStoreTest, refund_is_idempotent_and_final) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     co_await charge_in(store, {"o1", "ann", 400});
@@ -106,7 +106,7 @@ TEST_F(PaymentStoreTest, a_refund_gives_back_once_and_is_final) {
   });
 }
 
-TEST_F(PaymentStoreTest, a_charge_that_comes_after_its_refund_is_refused) {
+TEST_F(PaymentStoreTest, rejects_charge_after_refund) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     const PaymentRow nothing = co_await refund_in(store, "o1");
@@ -119,7 +119,7 @@ TEST_F(PaymentStoreTest, a_charge_that_comes_after_its_refund_is_refused) {
   });
 }
 
-TEST_F(PaymentStoreTest, charges_at_once_from_several_processes_never_overdraw) {
+TEST_F(PaymentStoreTest, concurrent_charges_from_several_processes_never_overdraw) {
   run([this]() -> Task<> {
     std::vector<std::shared_ptr<PaymentStore>> instances;
     instances.push_back(co_await open_store());
@@ -144,7 +144,7 @@ TEST_F(PaymentStoreTest, charges_at_once_from_several_processes_never_overdraw) 
   });
 }
 
-TEST_F(PaymentStoreTest, what_a_restart_finds_is_what_was_there_and_the_accounts_are_filled_once) {
+TEST_F(PaymentStoreTest, restart_preserves_state_and_does_not_reseed) {
   run([this]() -> Task<> {
     auto before = co_await open_store();
     co_await charge_in(before, {"o1", "ann", 400});
@@ -156,7 +156,7 @@ TEST_F(PaymentStoreTest, what_a_restart_finds_is_what_was_there_and_the_accounts
   });
 }
 
-// What payments come to, without a database.
+// In-memory reference model of payments.
 struct PaymentModel {
   struct Entry {
     std::string user_id;
@@ -187,7 +187,7 @@ struct PaymentModel {
   }
 };
 
-TEST_F(PaymentStoreTest, random_charges_and_refunds_come_to_what_a_model_says) {
+TEST_F(PaymentStoreTest, random_charges_and_refunds_match_model) {
   const std::uint64_t seed = std::random_device()();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   run([this, seed]() -> Task<> {

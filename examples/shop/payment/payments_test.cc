@@ -83,7 +83,7 @@ TEST_F(PaymentsTest, a_declined_payment_reaches_the_caller_with_its_reason) {
   });
 }
 
-TEST_F(PaymentsTest, wrong_requests_name_the_field) {
+TEST_F(PaymentsTest, invalid_request_error_names_the_field) {
   run([this]() -> Task<> {
     const OpenPayments open = co_await open_payments();
     const std::string no_order = co_await failure_of(open.client->Charge(charge_request("", "u1", 1)));
@@ -99,7 +99,7 @@ TEST_F(PaymentsTest, wrong_requests_name_the_field) {
   });
 }
 
-TEST_F(PaymentsTest, payments_and_accounts_are_found_by_http) {
+TEST_F(PaymentsTest, gets_payments_and_accounts_over_http) {
   run([this]() -> Task<> {
     const OpenPayments open = co_await open_payments();
     co_await open.client->Charge(charge_request("o1", "u1", 1390));
@@ -133,7 +133,7 @@ TEST_F(PaymentsTest, the_processing_time_can_be_changed_and_is_spent_before_the_
   });
 }
 
-TEST(ServiceConfig, a_processing_time_out_of_range_is_refused) {
+TEST(ServiceConfig, rejects_out_of_range_processing_time) {
   EXPECT_TRUE(skerry::parse_json<ServiceConfig>(R"({"processing_time_ms":60000})"));
   for (const char* wrong : {R"({"processing_time_ms":-1})", R"({"processing_time_ms":60001})"}) {
     const Result<ServiceConfig> parsed = skerry::parse_json<ServiceConfig>(wrong);

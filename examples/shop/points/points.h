@@ -18,7 +18,7 @@
 
 namespace shop {
 
-/// The largest body of POST /api/points.
+/// Maximum body size for POST /api/points.
 inline constexpr std::size_t kMaxGrantBytes = std::size_t{16} << 10;
 
 class Points final : public PointsService {
@@ -32,9 +32,9 @@ class Points final : public PointsService {
   skerry::Task<PointsGrant> Revoke(RevokeRequest request) override;
   skerry::Task<PointsBalance> GetBalance(BalanceRequest request) override;
 
-  /// POST /api/points with {"order_id", "user_id", "amount_cents"}, which can be repeated safely: 201 with the grant
-  /// and its Location. By RequestMode::kSync the status is "granted", after the configured processing time; by kEvents
-  /// it is "accepted", and 503 without an event broker.
+  /// POST /api/points with {"order_id", "user_id", "amount_cents"}; idempotent. Returns 201 with the grant and its
+  /// Location. With RequestMode::kSync the status is "granted", after the configured processing time; with kEvents it
+  /// is "accepted", or the response is 503 without an event broker.
   skerry::Task<skerry::http::Response> post(skerry::http::Request request);
   /// GET /api/points/orders/{order_id}.
   skerry::Task<skerry::http::Response> get_grant(skerry::http::Request request);

@@ -55,7 +55,7 @@ TEST_F(PointsCommands, points_are_granted_once_and_revoked) {
   });
 }
 
-TEST_F(PointsCommands, a_command_without_a_user_is_refused) {
+TEST_F(PointsCommands, rejects_command_without_user) {
   run([this]() -> Task<> {
     co_await with_points([](Asker& asker) -> Task<> {
       co_await asker.send(grant_command("o1", "", 100));

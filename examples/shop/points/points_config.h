@@ -13,7 +13,7 @@ namespace shop {
 struct PointsConfig {
   /// As in ServiceConfig.
   std::int64_t processing_time_ms = 0;
-  /// Of POST /api/points.
+  /// Applies to POST /api/points.
   RequestMode mode = RequestMode::kSync;
 
   skerry::Result<> validate() const { return check_processing_time(processing_time_ms); }

@@ -60,7 +60,7 @@ class PointsByEvents : public ParticipantTest {
   std::shared_ptr<Points> points_;
 };
 
-TEST_F(PointsByEvents, a_request_is_accepted_at_once_and_granted_by_the_services_own_command) {
+TEST_F(PointsByEvents, accepts_immediately_and_grants_via_own_command) {
   run([this]() -> Task<> {
     co_await open_points();
     const std::string answer = co_await posted(kRequest);
@@ -70,7 +70,7 @@ TEST_F(PointsByEvents, a_request_is_accepted_at_once_and_granted_by_the_services
     co_await beside({running(participant_)}, [this] { return until_shown(kGranted); });
     const std::int64_t balance = co_await store_->balance("u1");
     EXPECT_EQ(balance, 13);
-    // Afterwards as before: the same answer to the same request, and no more points.
+    // After the grant, a duplicate request still gets the same response and adds no points.
     const std::string again = co_await posted(kRequest);
     EXPECT_EQ(again, kAccepted);
     const std::int64_t events = co_await waiting_events();
@@ -78,7 +78,7 @@ TEST_F(PointsByEvents, a_request_is_accepted_at_once_and_granted_by_the_services
   });
 }
 
-TEST_F(PointsByEvents, a_repeated_request_has_the_same_answer_and_another_one_for_the_order_is_a_conflict) {
+TEST_F(PointsByEvents, duplicate_gets_same_response_and_different_request_conflicts) {
   run([this]() -> Task<> {
     co_await open_points();
     for (int i = 0; i < 2; ++i) {
@@ -95,7 +95,7 @@ TEST_F(PointsByEvents, a_repeated_request_has_the_same_answer_and_another_one_fo
   });
 }
 
-TEST_F(PointsByEvents, what_was_granted_by_a_call_is_not_granted_again) {
+TEST_F(PointsByEvents, sync_grant_is_not_repeated) {
   run([this]() -> Task<> {
     co_await open_points();
     config_.set({.mode = RequestMode::kSync});
@@ -112,7 +112,7 @@ TEST_F(PointsByEvents, what_was_granted_by_a_call_is_not_granted_again) {
   });
 }
 
-TEST_F(PointsByEvents, a_wrong_request_and_an_unknown_order_are_said_at_once) {
+TEST_F(PointsByEvents, invalid_request_and_unknown_order_fail_immediately) {
   run([this]() -> Task<> {
     co_await open_points();
     const std::string negative = co_await failure_of(post(R"({"order_id":"o1","user_id":"u1","amount_cents":-1})"));
@@ -122,7 +122,7 @@ TEST_F(PointsByEvents, a_wrong_request_and_an_unknown_order_are_said_at_once) {
   });
 }
 
-TEST_F(PointsByEvents, without_a_broker_it_is_refused_and_says_what_to_set) {
+TEST_F(PointsByEvents, fails_with_config_hint_without_broker) {
   run([this]() -> Task<> {
     auto store = std::make_shared<PointsStore>();
     co_await store->open(folder() / "points.db");
@@ -138,7 +138,7 @@ TEST_F(PointsByEvents, without_a_broker_it_is_refused_and_says_what_to_set) {
   });
 }
 
-TEST_F(PointsByEvents, while_the_broker_is_away_requests_are_accepted_and_done_when_it_is_back) {
+TEST_F(PointsByEvents, requests_accepted_during_broker_outage_run_after_recovery) {
   if (!cluster_.is_mock()) GTEST_SKIP() << "takes the brokers down";  // tidy: allow(skip) only mock brokers can be
   run([this]() -> Task<> {
     cluster_.take_down();

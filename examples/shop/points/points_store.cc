@@ -34,7 +34,7 @@ Task<std::optional<GrantRow>> find_grant(Executor& executor, std::string order_i
                                             order_id);
 }
 
-// What a Grant for an order that has one comes to.
+// Result of a Grant for an order that already has a grant.
 Result<> check_repeated_grant(const GrantRow& existing, const std::string& user_id, std::int64_t points) {
   if (existing.revoked) return fail(Error::aborted("the points for order {} were already revoked", existing.order_id));
   if (existing.user_id == user_id && existing.points == points) return {};

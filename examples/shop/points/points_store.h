@@ -23,11 +23,11 @@
 
 namespace shop {
 
-/// What has to be spent for one point.
+/// Amount spent per point earned.
 inline constexpr std::int64_t kCentsPerPoint = 100;
 constexpr std::int64_t points_of(std::int64_t amount_cents) { return amount_cents / kCentsPerPoint; }
 
-/// What an order earns points with; the body of POST /api/points.
+/// A grant request for an order; the body of POST /api/points.
 struct WantedGrant {
   std::string order_id;
   std::string user_id;
@@ -38,24 +38,24 @@ BOOST_DESCRIBE_STRUCT(WantedGrant, (), (order_id, user_id, amount_cents))
 
 struct GrantRow {
   std::string order_id;
-  /// Empty where the revocation came first.
+  /// Empty if the revocation arrived first.
   std::string user_id;
   std::int64_t points = 0;
   bool revoked = false;
 };
 BOOST_DESCRIBE_STRUCT(GrantRow, (), (order_id, user_id, points, revoked))
 
-/// PointsService.Grant. When it fails it has written nothing.
+/// PointsService.Grant. Writes nothing on failure.
 skerry::Task<GrantRow> grant(skerry::sql::Transaction& transaction, WantedGrant wanted);
-/// The grant that the order has, if it has one and `grant` would give it; else fails as `grant` would.
+/// Returns the order's existing grant, if any. Fails as `grant` would if it conflicts with the request.
 skerry::Task<std::optional<GrantRow>> repeated_grant(skerry::sql::Transaction& transaction, WantedGrant wanted);
 /// PointsService.Revoke.
 skerry::Task<GrantRow> revoke(skerry::sql::Transaction& transaction, std::string order_id);
 
-/// Any worker may call it once it is open.
+/// Thread-safe once open.
 class PointsStore {
  public:
-  /// Opens the database and makes its tables.
+  /// Opens the database and creates its tables.
   skerry::Task<> open(std::filesystem::path database);
 
   skerry::sql::Database& database() { return *database_; }

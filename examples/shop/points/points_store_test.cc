@@ -51,7 +51,7 @@ TEST_F(PointsStoreTest, every_whole_unit_of_the_currency_is_a_point) {
   });
 }
 
-TEST_F(PointsStoreTest, an_order_earns_its_points_once_however_often_it_is_repeated) {
+TEST_F(PointsStoreTest, grant_is_idempotent) {
   run([this]() -> Task<> {
     auto first = co_await open_store();
     auto second = co_await open_store();
@@ -65,7 +65,7 @@ TEST_F(PointsStoreTest, an_order_earns_its_points_once_however_often_it_is_repea
   });
 }
 
-TEST_F(PointsStoreTest, points_are_taken_back_once_and_for_good) {
+TEST_F(PointsStoreTest, revoke_is_idempotent_and_final) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     co_await grant_in(store, {"o1", "ann", 500});
@@ -82,7 +82,7 @@ TEST_F(PointsStoreTest, points_are_taken_back_once_and_for_good) {
   });
 }
 
-TEST_F(PointsStoreTest, a_grant_that_comes_after_its_revocation_is_refused) {
+TEST_F(PointsStoreTest, rejects_grant_after_revocation) {
   run([this]() -> Task<> {
     auto store = co_await open_store();
     const GrantRow nothing = co_await revoke_in(store, "o1");
@@ -95,14 +95,14 @@ TEST_F(PointsStoreTest, a_grant_that_comes_after_its_revocation_is_refused) {
   });
 }
 
-TEST_F(PointsStoreTest, grants_and_revocations_in_any_order_leave_the_sum_of_what_was_not_revoked) {
+TEST_F(PointsStoreTest, balance_is_sum_of_unrevoked_grants_in_any_order) {
   const std::uint64_t seed = std::random_device()();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   run([this, seed]() -> Task<> {
     std::vector<std::shared_ptr<PointsStore>> instances;
     instances.push_back(co_await open_store());
     instances.push_back(co_await open_store());
-    // Each order twice of either, all at once: which of them comes first is left to chance.
+    // Every grant and revocation is sent twice, all concurrently and in random order.
     std::vector<std::pair<std::string, bool>> calls;
     for (int i = 0; i < 30; ++i) {
       for (const bool revoking : {false, false, true, true}) {
@@ -117,7 +117,7 @@ TEST_F(PointsStoreTest, grants_and_revocations_in_any_order_leave_the_sum_of_wha
           if (revoking) {
             co_await revoke_in(instances[i % 2], order_id);
           } else {
-            // Late for its revocation it is refused.
+            // Rejected if it arrives after its revocation.
             (void)co_await grant_in(instances[i % 2], {order_id, "ann", 200}).result();
           }
         });

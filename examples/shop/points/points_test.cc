@@ -71,7 +71,7 @@ TEST_F(PointsTest, points_go_from_granted_to_revoked) {
   });
 }
 
-TEST_F(PointsTest, wrong_requests_name_the_field) {
+TEST_F(PointsTest, invalid_request_error_names_the_field) {
   run([this]() -> Task<> {
     const OpenPoints open = co_await open_points();
     const std::string no_order = co_await failure_of(open.client->Grant(grant_request("", "u1", 1)));
@@ -85,7 +85,7 @@ TEST_F(PointsTest, wrong_requests_name_the_field) {
   });
 }
 
-TEST_F(PointsTest, points_are_granted_and_shown_by_http) {
+TEST_F(PointsTest, grants_and_gets_points_over_http) {
   run([this]() -> Task<> {
     const OpenPoints open = co_await open_points();
     for (int i = 0; i < 2; ++i) {

@@ -25,10 +25,10 @@ namespace shop {
 
 using skerry::testing::eventually;
 
-/// Far above what anything that is waited for takes.
+/// Far longer than any expected wait.
 inline constexpr std::chrono::minutes kTestLimit{2};
 
-/// Topics that nobody else uses.
+/// Creates topics unique to the test.
 inline Topics new_topics(skerry::kafka::testing::Cluster& cluster, int partitions = 3) {
   Topics topics;
   for (std::string* topic : {&topics.users, &topics.products, &topics.orders, &topics.inventory_commands,
@@ -39,7 +39,7 @@ inline Topics new_topics(skerry::kafka::testing::Cluster& cluster, int partition
   return topics;
 }
 
-/// Runs body(), a Task<>, beside the others, which are cancelled then.
+/// Runs body(), a Task<>, concurrently with the others, then cancels them.
 inline skerry::Task<> beside(std::vector<std::function<skerry::Task<>()>> others,
                              std::function<skerry::Task<>()> body) {
   skerry::Result<> outcome;
@@ -51,13 +51,13 @@ inline skerry::Task<> beside(std::vector<std::function<skerry::Task<>()>> others
   co_await std::move(outcome);
 }
 
-/// A subscriber of events; notes what it was told as texts.
+/// An event subscriber that records received events as strings.
 class Listener {
  public:
   skerry::Task<> open(std::string brokers) {
     bus_ = co_await skerry::events::Bus::create({.brokers = std::move(brokers), .source = "listener"});
   }
-  /// `text(event, context)` is what is noted of an event. Before run().
+  /// Records `text(event, context)` for each event. Call before run().
   template <class Event, class F>
   void hear(std::string topic, F text) {
     bus_->subscribe<Event>(

@@ -21,7 +21,7 @@
 
 namespace shop {
 
-/// Takes the commands of all four services and answers them.
+/// Consumes and replies to the commands of all four services.
 class Participants {
  public:
   skerry::Task<> open(std::string brokers, Topics topics) {
@@ -38,17 +38,17 @@ class Participants {
   skerry::Task<> run() { return bus_->run(); }
   skerry::events::Bus& bus() { return *bus_; }
 
-  /// Commands of this kind are refused from now on; an empty reason has them done.
+  /// Rejects commands of this type from now on; an empty reason accepts them again.
   void refuse(const std::string& command, std::string reason) {
     std::lock_guard lock(mutex_);
     reasons_[command] = std::move(reason);
   }
-  /// Commands of this kind are taken and not answered.
+  /// Consumes commands of this type without replying.
   void keep_silent_on(const std::string& command) {
     std::lock_guard lock(mutex_);
     silent_.insert(command);
   }
-  /// What came, as "ReserveStock ORDER/reserve", each once; kinds that came side by side in the order of their names.
+  /// Received commands, deduplicated, as "ReserveStock ORDER/reserve"; concurrent types are sorted by name.
   std::vector<std::string> commands(const std::string& order_id) const {
     std::lock_guard lock(mutex_);
     std::vector<std::string> found;
@@ -104,7 +104,7 @@ class Participants {
   std::set<std::string> silent_;
 };
 
-/// The service `order`, for events alone: it could call nobody.
+/// The `order` service in events mode only: it cannot make downstream calls.
 struct EventsShop {
   std::shared_ptr<OrderStore> store;
   std::shared_ptr<ServiceEvents> events;
@@ -121,7 +121,7 @@ struct EventsShop {
 
 class EventsFlowFixture : public ShopTest {
  protected:
-  /// Opens the service on the test's database; a second one is another instance, or the next start.
+  /// Opens the service on the test's database; a second call simulates another instance or a restart.
   skerry::Task<EventsShop> open_orders(std::string brokers, Topics topics = {}) {
     EventsShop shop;
     shop.store = std::make_shared<OrderStore>();
@@ -130,7 +130,7 @@ class EventsFlowFixture : public ShopTest {
     co_await shop.events->open(shop.store->database(), std::move(brokers));
     shop.flow = std::make_shared<EventsFlow>(
         shop.store, shop.events,
-        EventsFlowOptions{.topics = topics, .group = topics.orders});  // as little shared as the topics
+        EventsFlowOptions{.topics = topics, .group = topics.orders});  // unique per test, like the topics
     co_await shop.flow->open();
     const skerry::Live<OrderConfig> config(OrderConfig{.mode = OrderMode::kEvents});
     auto downstream = std::make_shared<Downstream>(Services{}, config);
@@ -138,7 +138,7 @@ class EventsFlowFixture : public ShopTest {
     co_return shop;
   }
 
-  /// Puts the user u1 and the products pear and plum into the service's copy.
+  /// Adds user u1 and the products pear and plum to the service's replica.
   static skerry::Task<> fill_catalogue(EventsShop shop) {
     co_await shop.store->database().transaction([](skerry::sql::Transaction& tx) -> skerry::Task<> {
       co_await tx.execute("insert into known_users values ('u1')");
@@ -148,7 +148,7 @@ class EventsFlowFixture : public ShopTest {
 
   static NewOrder two_pears() { return {.user_id = "u1", .items = {{"pear", 2}}}; }
 
-  /// What runs in the service's process, for beside().
+  /// The service's background tasks, for beside().
   static std::vector<std::function<skerry::Task<>()>> work_of(EventsShop shop) {
     return {[shop] { return shop.events->run(); }, [shop = std::move(shop)] { return shop.flow->run(); }};
   }

@@ -32,7 +32,7 @@ class NotingParticipantTest : public ParticipantTest {
     co_await participant->open(*database_);
     co_return participant;
   }
-  /// Whose charges are done by `work`.
+  /// Opens a participant that handles charges with `work`.
   skerry::Task<std::shared_ptr<Participant>> open_with(
       std::function<skerry::Task<>(skerry::sql::Transaction&, ChargePayment)> work,
       std::function<skerry::Task<>()> prepare = {}) {
@@ -78,7 +78,7 @@ class NotingParticipantTest : public ParticipantTest {
   static skerry::Task<> decline(ChargePayment command) {
     co_await refusal(kPaymentDeclined, "no money for {}", command.order_id());
   }
-  /// What takes its time: until the event is set.
+  /// Slow work: waits until the event is set.
   skerry::Task<> begin_and_wait(skerry::Event& event) {
     ++attempts_;
     co_await event.wait();

@@ -27,14 +27,14 @@
 
 namespace shop {
 
-// Users of the data files: one who can buy, one whose balance covers nothing, one whose country is not served.
+// Seeded users: one who can buy, one with insufficient funds, and one in an unserved country.
 inline constexpr const char* kBuyer = "u1";
 inline constexpr const char* kPoorUser = "u551";
 inline constexpr const char* kFarUser = "u576";
-/// A product of which there is plenty.
+/// A product with ample stock.
 inline constexpr const char* kSku = "SKU-0001";
 
-/// What all services together have of one product and one user.
+/// State of one product and one user across all services.
 struct Books {
   std::int64_t stock = 0;
   std::int64_t balance_cents = 0;
@@ -84,7 +84,7 @@ struct TestShop {
 
 class OrdersFixture : public ShopTest {
  protected:
-  /// Opens the shop on the test's databases, without a broker: a second call is what a restart would be.
+  /// Opens the shop on the test's databases, without a broker; a second call simulates a restart.
   skerry::Task<TestShop> open_shop() {
     TestShop shop;
     auto users = std::make_shared<UserStore>();

@@ -15,7 +15,7 @@
 
 namespace shop {
 
-/// Sends commands and keeps what is answered, as text.
+/// Sends commands and records the replies as text.
 class Asker {
  public:
   skerry::Task<> open(std::string brokers, ParticipantTopics topics) {
@@ -32,13 +32,13 @@ class Asker {
   skerry::Task<> run() { return listener_.run(); }
   skerry::events::DeadLetters& dead_letters() { return bus_->dead_letters(); }
 
-  /// Two commands of one id are one that is delivered twice.
+  /// Reusing an id simulates duplicate delivery.
   template <class Command>
   skerry::Task<> send(const Command& command, std::string id = {}) {
     skerry::events::PublishOptions options{.topic = topics_.commands, .id = std::move(id)};
     return bus_->publish(command, command.order_id(), std::move(options));
   }
-  /// The answers so far, once there are so many.
+  /// Waits for `count` replies and returns all received so far.
   skerry::Task<std::vector<std::string>> answers(std::size_t count) {
     co_await listener_.until_heard(count);
     co_return listener_.heard();
@@ -52,14 +52,14 @@ class Asker {
 
 class ParticipantTest : public ShopTest {
  protected:
-  /// On a database that outlives it; not open yet.
+  /// Returns an unopened participant. The database must outlive it.
   skerry::Task<std::shared_ptr<Participant>> make_participant(skerry::sql::Database& database) {
     events_ = std::make_shared<ServiceEvents>(service_);
     co_await events_->open(database, cluster_.brokers());
     co_return std::make_shared<Participant>(events_, ParticipantOptions{.service = service_, .topics = topics_});
   }
 
-  /// Runs the body, a Task<>, while the participant, which is open, does what the asker sends.
+  /// Runs the body, a Task<>, while the already opened participant handles the asker's commands.
   template <class... Answers>
   skerry::Task<> with_asker(std::shared_ptr<Participant> participant, std::function<skerry::Task<>(Asker&)> body) {
     Asker asker;
@@ -70,7 +70,7 @@ class ParticipantTest : public ShopTest {
   static std::function<skerry::Task<>()> running(std::shared_ptr<Participant> participant) {
     return [participant = std::move(participant)] { return participant->run(); };
   }
-  /// The asker outlives it.
+  /// The asker must outlive the returned function.
   static std::function<skerry::Task<>()> running(Asker& asker) {
     return [&asker] { return asker.run(); };
   }
@@ -85,7 +85,7 @@ class ParticipantTest : public ShopTest {
   const std::string service_ = skerry::kafka::testing::Cluster::unique("service");
   const ParticipantTopics topics_{.commands = cluster_.new_topic("commands", 2),
                                   .answers = cluster_.new_topic("answers", 2)};
-  /// Of the participant that was made last.
+  /// Belongs to the most recently created participant.
   std::shared_ptr<ServiceEvents> events_;
 };
 

@@ -19,18 +19,18 @@ namespace shop {
 
 enum class Fault {
   kNone,
-  kUnreachable,  // UNAVAILABLE, and nothing was done
-  kLostAnswer,   // done, and then UNAVAILABLE
-  kHang,         // done, and then no answer at all
+  kUnreachable,  // UNAVAILABLE without executing
+  kLostAnswer,   // executes, then returns UNAVAILABLE
+  kHang,         // executes, then never responds
 };
 
-/// The network to one method.
+/// Injects network faults into one method.
 struct FaultSwitch {
   std::atomic<Fault> fault = Fault::kNone;
-  /// How often the fault strikes before it is over.
+  /// Number of calls affected before the fault clears.
   std::atomic<int> strikes = 1'000'000;
   std::atomic<int> calls = 0;
-  /// Runs before each call goes on, where it is set.
+  /// Optional hook, run before each call proceeds.
   std::function<skerry::Task<>()> before;
 
   template <class R>

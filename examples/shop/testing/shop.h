@@ -21,7 +21,7 @@ class ShopTest : public ::testing::Test {
   const std::filesystem::path& folder() const { return folder_.path(); }
   static std::filesystem::path data(const char* file) { return std::filesystem::path(SHOP_DATA) / file; }
 
-  /// Runs body(), a Task<>, on a runtime of two workers; its failure is the test's.
+  /// Runs body(), a Task<>, on a two-worker runtime; an error fails the test.
   template <class F>
   static void run(F body, std::source_location where = std::source_location::current()) {
     skerry::Runtime runtime({.workers = 2});
@@ -44,14 +44,14 @@ inline skerry::http::Request http_request(std::string method, std::string target
   return request;
 }
 
-/// What the task fails with, as in "NOT_FOUND: no user u9"; "no failure" where it succeeds.
+/// Returns the task's error, such as "NOT_FOUND: no user u9", or "no failure" on success.
 template <class T>
 skerry::Task<std::string> failure_of(skerry::Task<T> task) {
   skerry::Result<T> result = co_await task.result();
   co_return result ? std::string("no failure") : result.error().to_string();
 }
 
-/// The body of the response, whole.
+/// Reads the entire response body.
 inline skerry::Task<std::string> body_of(skerry::http::Response response) {
   co_return co_await response.body.read_all(std::size_t{1} << 20);
 }

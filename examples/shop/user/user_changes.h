@@ -23,13 +23,13 @@ inline constexpr std::size_t kMaxUserBytes = std::size_t{16} << 10;
 inline constexpr std::size_t kMaxNameBytes = 200;
 inline constexpr std::int32_t kMaxAge = 150;
 
-/// Any worker, once store and events are open.
+/// Thread-safe once the store and events are open.
 class UserChanges {
  public:
   UserChanges(std::shared_ptr<UserStore> store, std::shared_ptr<ServiceEvents> events,
               std::string topic = Topics().users);
 
-  /// Publishes every user as it is, once for a database. Before the first change.
+  /// Publishes every user's current state, once per database. Call before the first change.
   skerry::Task<> publish_all();
 
   /// Replaces name and age of a user. INVALID_ARGUMENT with the detail "field", NOT_FOUND for an unknown user.
@@ -41,7 +41,7 @@ class UserChanges {
   const std::string topic_;
 };
 
-/// PUT /api/users/{id} with {"name", "age"}: the user as it is now.
+/// PUT /api/users/{id} with {"name", "age"}: returns the updated user.
 skerry::Task<skerry::http::Response> put_user(std::shared_ptr<UserChanges> changes, skerry::http::Request request);
 
 }  // namespace shop

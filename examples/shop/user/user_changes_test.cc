@@ -21,7 +21,7 @@ struct OpenUsers {
 
 class UserChangesTest : public ShopTest {
  protected:
-  /// As the program does. Without brokers what is published stays in the database.
+  /// Same setup as the program. Without brokers, published events stay in the database.
   Task<OpenUsers> open_users(std::string brokers = "", std::string topic = Topics().users) {
     std::ofstream(folder() / "users.jsonl") << R"({"user_id":"x1","name":"Xenia","age":30})" << "\n"
                                             << R"({"user_id":"x2","name":"Xaver","age":31})" << "\n";
@@ -55,7 +55,7 @@ TEST_F(UserChangesTest, every_user_is_published_once_for_a_database_and_waits_fo
   });
 }
 
-TEST_F(UserChangesTest, users_of_a_database_of_the_first_version_are_published_too) {
+TEST_F(UserChangesTest, publishes_users_from_v1_database) {
   run([this]() -> Task<> {
     {
       auto old = co_await skerry::sql::Database::open({.path = (folder() / "user.db").string()});
@@ -75,7 +75,7 @@ TEST_F(UserChangesTest, users_of_a_database_of_the_first_version_are_published_t
   });
 }
 
-TEST_F(UserChangesTest, subscribers_hear_of_the_users_and_then_of_each_change_with_its_version) {
+TEST_F(UserChangesTest, subscribers_receive_snapshot_then_versioned_changes) {
   run([this]() -> Task<> {
     Cluster cluster;
     const std::string topic = cluster.new_topic("users", 1);
@@ -96,7 +96,7 @@ TEST_F(UserChangesTest, subscribers_hear_of_the_users_and_then_of_each_change_wi
   });
 }
 
-TEST_F(UserChangesTest, a_put_answers_with_the_user_as_it_is_then) {
+TEST_F(UserChangesTest, put_returns_updated_user) {
   run([this]() -> Task<> {
     const OpenUsers users = co_await open_users();
     http::Response response = co_await put_user(users.changes, put("x2", R"({"name":"Xaverl","age":32})"));
@@ -108,7 +108,7 @@ TEST_F(UserChangesTest, a_put_answers_with_the_user_as_it_is_then) {
   });
 }
 
-TEST_F(UserChangesTest, what_cannot_be_is_refused_and_publishes_nothing) {
+TEST_F(UserChangesTest, invalid_change_is_rejected_and_not_published) {
   run([this]() -> Task<> {
     const OpenUsers users = co_await open_users();
     auto failure = [&users](const char* user_id, std::string body) {

@@ -23,10 +23,10 @@ struct User {
 };
 BOOST_DESCRIBE_STRUCT(User, (), (user_id, name, age))
 
-/// Any worker may call it once it is open.
+/// Thread-safe once open.
 class UserStore {
  public:
-  /// Opens the database, makes its tables, and fills them from the file when nobody has filled them before.
+  /// Opens the database, creates its tables, and seeds them from the file unless already seeded.
   skerry::Task<> open(std::filesystem::path database, std::filesystem::path seed);
 
   /// Precondition: open.

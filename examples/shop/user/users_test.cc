@@ -71,7 +71,7 @@ TEST_F(UsersTest, an_empty_id_is_an_invalid_argument) {
   });
 }
 
-TEST_F(UsersTest, what_the_data_file_says_later_does_not_change_a_filled_database) {
+TEST_F(UsersTest, data_file_changes_do_not_affect_seeded_database) {
   run([this]() -> Task<> {
     co_await open_users();
     const auto other = folder() / "other.jsonl";
@@ -85,7 +85,7 @@ TEST_F(UsersTest, what_the_data_file_says_later_does_not_change_a_filled_databas
   });
 }
 
-TEST_F(UsersTest, a_wrong_line_of_the_data_file_is_named_and_nothing_is_filled) {
+TEST_F(UsersTest, invalid_data_line_is_reported_and_nothing_is_seeded) {
   run([this]() -> Task<> {
     const auto wrong = folder() / "wrong.jsonl";
     std::ofstream(wrong) << R"({"user_id":"x1","name":"Xenia","age":30})" << "\n" << R"({"user_id":"x2"})" << "\n";

@@ -8,7 +8,7 @@ namespace skerry::discovery {
 void DirectoryState::put(const std::string& key, const std::string& value, Change& change) {
   Result<Instance> parsed = parse_instance(key, value);
   if (!parsed) {
-    // What cannot be read is no reason to stop calling an instance that is there.
+    // An unparsable value must not remove an existing instance.
     change.warnings.push_back(fmt::format("ignored: {}", parsed.error().message()));
     return;
   }

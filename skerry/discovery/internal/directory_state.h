@@ -16,7 +16,7 @@
 
 namespace skerry::discovery {
 
-/// The most instances that a directory keeps; the registry's surplus is ignored, with a warning.
+/// Maximum instances per directory; any excess is ignored with a warning.
 inline constexpr std::size_t kMaxInstances = 100'000;
 
 class DirectoryState {
@@ -26,15 +26,15 @@ class DirectoryState {
   explicit DirectoryState(std::chrono::milliseconds grace) : grace_(grace) {}
 
   struct Change {
-    /// The names of the services whose instances are others than before.
+    /// Names of the services whose instances changed.
     std::set<std::string> services;
     /// For the log: what was ignored and why.
     std::vector<std::string> warnings;
-    /// When `expire` has something to do.
+    /// When to call `expire` next.
     std::optional<TimePoint> expire_at;
   };
   Change apply(const etcd::MirrorUpdate& update, TimePoint now);
-  /// Lets the instances go whose grace period is over.
+  /// Removes instances whose grace period has expired.
   Change expire(TimePoint now);
 
   /// The instances of a service, in the order of their ids.

@@ -47,7 +47,7 @@ TEST(DirectoryState, keeps_the_instances_of_each_service) {
   EXPECT_EQ(state.services(), (std::vector<std::string>{"order", "user"}));
 }
 
-TEST(DirectoryState, tells_which_services_changed_and_no_others) {
+TEST(DirectoryState, reports_only_changed_services) {
   DirectoryState state(10s);
   state.apply(listed({directory_entry("order", "a"), directory_entry("user", "b")}), kDirectoryNow);
   EXPECT_EQ(state.apply(changed({directory_entry("order", "c")}), kDirectoryNow).services,
@@ -61,7 +61,7 @@ TEST(DirectoryState, tells_which_services_changed_and_no_others) {
   EXPECT_TRUE(state.apply(changed({}, {directory_entry("user", "b")}), kDirectoryNow).services.empty());
 }
 
-TEST(DirectoryState, a_new_list_takes_away_what_is_not_in_it) {
+TEST(DirectoryState, relist_removes_missing_instances) {
   DirectoryState state(10s);
   state.apply(listed({directory_entry("order", "a"), directory_entry("order", "b")}), kDirectoryNow);
   const auto change = state.apply(listed({directory_entry("order", "b")}), kDirectoryNow);
@@ -70,13 +70,13 @@ TEST(DirectoryState, a_new_list_takes_away_what_is_not_in_it) {
   EXPECT_FALSE(change.expire_at.has_value());
 }
 
-TEST(DirectoryState, a_registry_that_lost_its_data_does_not_empty_it_at_once) {
+TEST(DirectoryState, registry_data_loss_starts_grace_period) {
   DirectoryState state(10s);
   state.apply(listed({directory_entry("order", "a"), directory_entry("order", "b")}), kDirectoryNow);
   const auto lost = state.apply(listed({}, true), kDirectoryNow);
   EXPECT_TRUE(lost.services.empty());
   EXPECT_EQ(lost.expire_at, kDirectoryNow + 10s);
-  // One of the two lives and registers anew.
+  // One of the two is alive and re-registers.
   state.apply(changed({directory_entry("order", "b")}), kDirectoryNow + 2s);
   EXPECT_EQ(state.expire(kDirectoryNow + 9s).expire_at, kDirectoryNow + 10s);
   EXPECT_EQ(ids_of(state, "order"), "ab");
@@ -93,7 +93,7 @@ TEST(DirectoryState, a_second_loss_does_not_lengthen_the_grace_period) {
   EXPECT_EQ(ids_of(state, "order"), "");
 }
 
-TEST(DirectoryState, an_explicit_deletion_counts_at_once_even_in_the_grace_period) {
+TEST(DirectoryState, explicit_deletion_bypasses_grace_period) {
   DirectoryState state(10s);
   state.apply(listed({directory_entry("order", "a")}), kDirectoryNow);
   state.apply(listed({}, true), kDirectoryNow);
@@ -101,7 +101,7 @@ TEST(DirectoryState, an_explicit_deletion_counts_at_once_even_in_the_grace_perio
   EXPECT_EQ(ids_of(state, "order"), "");
 }
 
-TEST(DirectoryState, what_cannot_be_read_is_ignored_with_a_warning_and_the_last_good_value_stays) {
+TEST(DirectoryState, unparsable_value_warns_and_keeps_last_good) {
   DirectoryState state(10s);
   state.apply(listed({directory_entry("order", "a")}), kDirectoryNow);
   etcd::KeyValue broken = directory_entry("order", "a");

@@ -12,13 +12,13 @@ namespace skerry::etcd {
 class LeaseClock {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
-  /// Renewals for each time to live: with three, one may be lost.
+  /// Renewals per TTL: three tolerates one lost renewal.
   static constexpr int kRenewalsPerTtl = 3;
 
   /// `sent` is when the request that granted the lease went out.
   LeaseClock(TimePoint sent, std::chrono::seconds ttl) : sent_(sent), ttl_(ttl) {}
 
-  /// A renewal that was sent then was confirmed.
+  /// Records that the renewal sent at `sent` was acknowledged.
   void renewed(TimePoint sent, std::chrono::seconds ttl) {
     if (sent < sent_) return;
     sent_ = sent;
@@ -27,11 +27,11 @@ class LeaseClock {
 
   /// When the next renewal is due.
   TimePoint renew_at() const { return sent_ + interval(); }
-  /// How long to wait for the answer to a renewal before asking another member.
+  /// Renewal timeout before trying another member.
   std::chrono::milliseconds interval() const {
     return std::chrono::duration_cast<std::chrono::milliseconds>(ttl_) / kRenewalsPerTtl;
   }
-  /// From then on the lease may be gone.
+  /// Earliest time at which the lease may have expired.
   TimePoint expires_at() const { return sent_ + ttl_; }
   bool expired(TimePoint now) const { return now >= expires_at(); }
 

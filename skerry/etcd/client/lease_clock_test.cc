@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 constexpr LeaseClock::TimePoint kLeaseStart{1h};
 
-TEST(LeaseClock, renews_at_a_third_and_expires_at_the_whole) {
+TEST(LeaseClock, renews_at_third_of_ttl_and_expires_at_ttl) {
   const LeaseClock clock(kLeaseStart, 6s);
   EXPECT_EQ(clock.renew_at(), kLeaseStart + 2s);
   EXPECT_EQ(clock.interval(), 2s);
@@ -26,16 +26,14 @@ TEST(LeaseClock, counts_from_when_the_renewal_was_sent) {
   EXPECT_EQ(clock.expires_at(), kLeaseStart + 11s);
 }
 
-TEST(LeaseClock, a_late_answer_to_an_earlier_renewal_does_not_turn_it_back) {
+TEST(LeaseClock, ignores_stale_renewal_response) {
   LeaseClock clock(kLeaseStart, 6s);
   clock.renewed(kLeaseStart + 4s, 6s);
   clock.renewed(kLeaseStart + 2s, 6s);
   EXPECT_EQ(clock.expires_at(), kLeaseStart + 10s);
 }
 
-TEST(LeaseClock, short_leases_are_renewed_within_their_time) {
-  EXPECT_EQ(LeaseClock(kLeaseStart, 1s).interval(), 333ms);
-}
+TEST(LeaseClock, short_leases_are_renewed_within_ttl) { EXPECT_EQ(LeaseClock(kLeaseStart, 1s).interval(), 333ms); }
 
 }  // namespace
 }  // namespace skerry

@@ -21,7 +21,7 @@
 
 namespace skerry::etcd {
 
-/// Makes the call with the token; as it is where that is empty.
+/// Attaches the token to the call, unless the token is empty.
 template <class T>
 Task<T> with_token(const std::string& token, Task<T> call) {
   if (token.empty()) return call;
@@ -34,10 +34,10 @@ class Login {
   Login(const Login&) = delete;
   Login& operator=(const Login&) = delete;
 
-  /// The token, which is asked for over the channel where there is none; empty while the servers know no users. Errors:
-  /// those of the call, INVALID_ARGUMENT for a wrong name or password. Any worker.
+  /// Returns the token, requesting one over the channel if none is cached; empty while authentication is disabled.
+  /// Errors: those of the RPC, INVALID_ARGUMENT for a wrong name or password. Thread-safe.
   Task<std::string> token(std::shared_ptr<grpc::Channel> channel);
-  /// A server refused this one. Nothing when there is a newer one.
+  /// Discards a token that a server rejected. A no-op if a newer one is cached.
   void forget(const std::string& token);
 
  private:
@@ -47,7 +47,7 @@ class Login {
   etcdserverpb::AuthenticateRequest request_;
   // By member, so that a login that hangs on one member does not hold up calls that have moved to another.
   SingleFlight<const grpc::Channel*, std::string> logins_;
-  std::mutex mutex_;  // of the following
+  std::mutex mutex_;  // guards the members below
   std::optional<std::string> token_;
 };
 

@@ -16,7 +16,7 @@ namespace {
 
 using etcd::Login;
 
-/// Knows one password, and gives a new token each time.
+/// Accepts one password and issues a new token each time.
 class FakeAuth final : public etcdserverpb::Auth {
  public:
   bool enabled = true;
@@ -49,7 +49,7 @@ struct LoginFixture {
   }
 };
 
-TEST(EtcdLogin, is_done_once_for_all_calls_that_wait_for_it) {
+TEST(EtcdLogin, concurrent_calls_share_one_login) {
   LoginFixture fixture;
   Login login("alice", "secret");
   std::multiset<std::string> tokens;
@@ -64,7 +64,7 @@ TEST(EtcdLogin, is_done_once_for_all_calls_that_wait_for_it) {
   EXPECT_EQ(tokens, (std::multiset<std::string>{"token 1", "token 1", "token 1"}));
 }
 
-TEST(EtcdLogin, a_refused_token_is_replaced_and_a_newer_one_is_kept) {
+TEST(EtcdLogin, replaces_rejected_token_and_keeps_newer_one) {
   LoginFixture fixture;
   Login login("alice", "secret");
   fixture.run([&]() -> Task<> {
@@ -72,14 +72,14 @@ TEST(EtcdLogin, a_refused_token_is_replaced_and_a_newer_one_is_kept) {
     login.forget(first);
     const std::string second = co_await login.token(fixture.channel);
     EXPECT_NE(second, first);
-    // Another call was refused with the first one, and says so late.
+    // Another call reports the first token's rejection late.
     login.forget(first);
     const std::string still = co_await login.token(fixture.channel);
     EXPECT_EQ(still, second);
   });
 }
 
-TEST(EtcdLogin, gives_no_token_where_servers_know_no_users) {
+TEST(EtcdLogin, returns_empty_token_when_auth_is_disabled) {
   LoginFixture fixture;
   fixture.auth->enabled = false;
   Login login("alice", "secret");
@@ -89,7 +89,7 @@ TEST(EtcdLogin, gives_no_token_where_servers_know_no_users) {
   });
 }
 
-TEST(EtcdLogin, a_wrong_password_is_told) {
+TEST(EtcdLogin, reports_wrong_password) {
   LoginFixture fixture;
   Login login("alice", "guess");
   fixture.run([&]() -> Task<> {

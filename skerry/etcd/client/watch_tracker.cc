@@ -14,7 +14,7 @@ WatchTracker::WatchTracker(const WatchOptions& options) : next_revision_(options
   request_.set_prev_kv(options.previous);
   if (options.without_puts) request_.add_filters(pb::WatchCreateRequest::NOPUT);
   if (options.without_deletes) request_.add_filters(pb::WatchCreateRequest::NODELETE);
-  // Tells how far the store is while nothing happens, so that a break does not fall back behind a compaction.
+  // Progress notifications advance an idle watch, so that a reconnect does not resume at a compacted revision.
   request_.set_progress_notify(true);
   request_.set_fragment(true);
 }
@@ -50,7 +50,7 @@ WatchTracker::Step WatchTracker::accept_created(const pb::WatchResponse& respons
 Result<WatchTracker::Step> WatchTracker::accept_events(pb::WatchResponse response) {
   for (mvccpb::Event& message : *response.mutable_events()) {
     Event event = wire::event(std::move(message));
-    // Whatever the server sends twice was seen.
+    // Skip events that were already delivered.
     if (event.key_value.mod_revision < next_revision_) continue;
     if (fragments_.size() >= kMaxBatchEvents) {
       return fail(
@@ -60,8 +60,8 @@ Result<WatchTracker::Step> WatchTracker::accept_events(pb::WatchResponse respons
   }
   if (response.fragment()) return Step{};
   WatchBatch batch{.revision = 0, .events = std::exchange(fragments_, {})};
-  // The header of a batch from history is ahead of its events, so that their own revision counts; without events it is
-  // a statement that nothing happened so far.
+  // A historical batch's header revision is ahead of its events, so use the event revision. Without events, the header
+  // means that nothing changed up to its revision.
   const bool had_events = response.events_size() > 0 || !batch.events.empty();
   batch.revision = had_events ? (batch.events.empty() ? 0 : batch.events.back().key_value.mod_revision)
                               : response.header().revision();

@@ -17,25 +17,25 @@ class WatchTracker {
  public:
   explicit WatchTracker(const WatchOptions& options);
 
-  /// The first request of a connection. Forgets what was half received on the one before.
+  /// Returns a connection's first request. Discards any partial batch from the previous connection.
   etcdserverpb::WatchRequest begin();
 
   struct Step {
     /// The server has accepted the watch on this connection.
     bool established = false;
-    /// The answering member, or the store, is behind what was seen already: whoever runs the watch has to find out
-    /// which
-    /// (`check_store`) before anything else is taken from this connection.
+    /// Either the responding member or the store is behind a revision already seen. The
+    /// caller must determine which (`check_store`) before reading anything else from
+    /// this connection.
     bool behind = false;
     std::optional<WatchBatch> batch;
   };
   /// Takes one response. Fails when the server has canceled the watch: see watch_canceled in errors.h.
   Result<Step> accept(etcdserverpb::WatchResponse response);
 
-  /// What a linearizable read says about the store after `behind`. Fails when the store went back.
+  /// Checks the header of a linearizable read after `behind`. Fails if the store was rolled back.
   Result<> check_store(const ResponseHeader& header) const;
 
-  /// The revision from which the watch goes on; 0 before the server has accepted one from now on.
+  /// The revision to resume from; 0 until the server accepts a watch that starts at the current revision.
   Revision next_revision() const { return next_revision_; }
 
  private:

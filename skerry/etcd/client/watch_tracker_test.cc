@@ -50,7 +50,7 @@ std::string keys_of(const WatchTracker::Step& step) {
 
 Revision start_of(WatchTracker& tracker) { return tracker.begin().create_request().start_revision(); }
 
-TEST(WatchTracker, asks_for_what_the_options_say) {
+TEST(WatchTracker, request_reflects_options) {
   WatchTracker tracker({.keys = KeyRange::prefix("/a/"), .start_revision = 5, .previous = true, .without_puts = true});
   const auto request = tracker.begin().create_request();
   EXPECT_EQ(request.key(), "/a/");
@@ -63,7 +63,7 @@ TEST(WatchTracker, asks_for_what_the_options_say) {
   EXPECT_EQ(request.filters(0), etcdserverpb::WatchCreateRequest::NOPUT);
 }
 
-TEST(WatchTracker, a_watch_from_now_on_resumes_after_the_revision_at_which_it_was_accepted) {
+TEST(WatchTracker, watch_without_start_revision_resumes_after_creation_revision) {
   WatchTracker tracker({.keys = KeyRange::single("k")});
   EXPECT_EQ(start_of(tracker), 0);
   EXPECT_TRUE(accepted(tracker, watch_created(41)).established);
@@ -88,7 +88,7 @@ TEST(WatchTracker, progress_moves_the_revision_to_resume_from) {
   EXPECT_FALSE(accepted(tracker, watch_events(50, {})).batch.has_value()) << "progress that says nothing new";
 }
 
-TEST(WatchTracker, events_that_were_seen_are_dropped) {
+TEST(WatchTracker, drops_duplicate_events) {
   WatchTracker tracker({.keys = KeyRange::all(), .start_revision = 3});
   accepted(tracker, watch_created(2));
   accepted(tracker, watch_events(4, {{3, "a"}, {4, "b"}}));
@@ -99,7 +99,7 @@ TEST(WatchTracker, events_that_were_seen_are_dropped) {
   EXPECT_EQ(tracker.next_revision(), 6);
 }
 
-TEST(WatchTracker, fragments_of_a_revision_are_given_as_one_batch) {
+TEST(WatchTracker, merges_fragments_into_one_batch) {
   WatchTracker tracker({.keys = KeyRange::all(), .start_revision = 3});
   accepted(tracker, watch_created(2));
   EXPECT_EQ(keys_of(accepted(tracker, watch_events(3, {{3, "a"}}, true))), "-");
@@ -107,7 +107,7 @@ TEST(WatchTracker, fragments_of_a_revision_are_given_as_one_batch) {
   EXPECT_EQ(keys_of(accepted(tracker, watch_events(3, {{3, "c"}}))), "abc");
 }
 
-TEST(WatchTracker, half_a_batch_is_forgotten_with_its_connection_and_asked_for_again) {
+TEST(WatchTracker, partial_batch_is_discarded_and_refetched_on_reconnect) {
   WatchTracker tracker({.keys = KeyRange::all(), .start_revision = 3});
   accepted(tracker, watch_created(2));
   accepted(tracker, watch_events(3, {{3, "a"}}, true));
@@ -137,7 +137,7 @@ TEST(WatchTracker, a_member_that_is_behind_has_to_be_checked) {
   EXPECT_TRUE(etcd::is_history_lost(lost.error()));
 }
 
-TEST(WatchTracker, another_cluster_has_another_history) {
+TEST(WatchTracker, different_cluster_means_lost_history) {
   WatchTracker tracker({.keys = KeyRange::all(), .start_revision = 3});
   accepted(tracker, watch_created(9, 7));
   tracker.begin();

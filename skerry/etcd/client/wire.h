@@ -11,7 +11,7 @@
 namespace skerry::etcd::wire {
 
 ResponseHeader header(const etcdserverpb::ResponseHeader& message);
-/// Takes the strings out of the message.
+/// Moves the strings out of the message.
 KeyValue key_value(mvccpb::KeyValue&& message);
 Event event(mvccpb::Event&& message);
 

@@ -89,7 +89,7 @@ struct FakeStore {
   }
 };
 
-/// One member. `down` refuses calls and cuts streams; `silent` neither answers nor fails.
+/// One member. `down` rejects calls and breaks streams; `silent` makes them hang.
 class FakeMember final : public etcdserverpb::KV,
                          public etcdserverpb::Watch,
                          public etcdserverpb::Lease,
@@ -98,12 +98,12 @@ class FakeMember final : public etcdserverpb::KV,
   explicit FakeMember(FakeStore& store) : store_(store) {}
 
   bool down = false;
-  /// Calls fail before they reach the member, in the way of a refused connection.
+  /// Calls fail before reaching the member, like a refused connection.
   bool unreachable = false;
   bool silent = false;
-  /// The number of the next watch responses after which the stream is cut; counts down, nullopt never.
+  /// Watch responses remaining before the stream breaks; nullopt means never.
   std::optional<int> cut_after;
-  /// The newest revision that this member knows; nullopt all.
+  /// The latest revision this member has; nullopt means up to date.
   std::optional<Revision> behind_at;
   /// Runs before each call and each step of a stream, and may delay or fail it. May be empty.
   std::function<Task<>()> before_call;
@@ -123,7 +123,7 @@ class FakeMember final : public etcdserverpb::KV,
     }
     etcdserverpb::RangeResponse response;
     fill(*response.mutable_header());
-    // Reads are linearizable: a member that is behind waits until it is not.
+    // Reads are linearizable: a lagging member waits until it has caught up.
     response.mutable_header()->set_revision(store_.revision);
     const KeyRange range{request.key(), request.range_end()};
     std::int64_t count = 0;
@@ -249,7 +249,7 @@ class FakeMember final : public etcdserverpb::KV,
     header.set_member_id(1);
     header.set_revision(known());
   }
-  // One response for each revision that the range has events of.
+  // One response per revision with events in the range.
   std::vector<etcdserverpb::WatchResponse> pending(const KeyRange& range, Revision& next) const {
     std::vector<etcdserverpb::WatchResponse> responses;
     for (const mvccpb::Event& event : store_.history) {
@@ -267,7 +267,7 @@ class FakeMember final : public etcdserverpb::KV,
   FakeStore& store_;
 };
 
-/// Stands where a connection would be.
+/// Simulates the connection.
 inline grpc::ClientInterceptor fake_connection(std::shared_ptr<const FakeMember> member) {
   return grpc::ClientInterceptor([member = std::move(member)](grpc::ClientCall&, grpc::ClientNext next) -> Task<> {
     if (member->unreachable) co_await http::mark_retry_safe(Error::unavailable("connection refused"));

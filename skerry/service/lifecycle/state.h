@@ -94,7 +94,7 @@ class ServiceState {
   discovery::Instance instance() const;
   void add_grpc_routes();
 
-  SignalSet signals_;  // first: before any thread
+  SignalSet signals_;  // declared first: must be constructed before any thread starts
   const std::string name_;
   ServiceOptions options_;
   std::optional<CommandLineAnswer> answer_;

@@ -57,7 +57,7 @@ double count_open_descriptors() {
     if (entry->d_name[0] != '.') ++count;
   }
   ::closedir(directory);
-  return count - 1;  // The one that reads the directory.
+  return count - 1;  // Exclude the descriptor used to read the directory.
 }
 
 void append(std::vector<MetricSnapshot>& snapshots, MetricType type, const char* name, const char* help, double value) {

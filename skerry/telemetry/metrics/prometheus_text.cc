@@ -23,7 +23,7 @@ void set_histogram(prometheus::ClientMetric::Histogram& histogram, const MetricS
   std::uint64_t total = 0;
   for (std::size_t i = 0; i < sample.bucket_counts.size(); ++i) {
     total += sample.bucket_counts[i];
-    // The serializer adds the bucket of infinity from the total.
+    // The serializer derives the +Inf bucket from the total.
     if (i < snapshot.bounds.size()) histogram.bucket.push_back({total, snapshot.bounds[i]});
   }
   histogram.sample_count = total;

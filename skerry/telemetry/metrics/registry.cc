@@ -22,7 +22,7 @@ bool is_metric_name(std::string_view name) {
          std::all_of(name.begin(), name.end(), [&](char c) { return is_first(c) || is_digit(c); });
 }
 
-// Names with two leading underscores are Prometheus's own, and "le" is the label of a histogram's buckets.
+// Prometheus reserves names with two leading underscores, and "le" for histogram buckets.
 bool is_label_name(std::string_view name) {
   return !name.empty() && is_letter(name[0]) && !name.starts_with("__") && name != "le" &&
          std::all_of(name.begin(), name.end(), [](char c) { return is_letter(c) || is_digit(c); });

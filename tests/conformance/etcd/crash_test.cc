@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The server is killed under load, again and again on the same data: what it acknowledged is there afterwards, each
-// revision once and whole, with its leases, and the history can be watched.
+// Repeatedly kills the server under load, reusing its data. Acknowledged writes and leases must survive, each revision
+// exactly once and complete, and the history must remain watchable.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -28,7 +28,7 @@ namespace {
 using disk::TemporaryDirectory;
 
 constexpr int kKills = 8;
-/// The environment variable that says how many instead.
+/// Environment variable that overrides the number of kills.
 constexpr const char* kKillsVariable = "SKERRY_ETCD_KILLS";
 constexpr int kWriters = 12;
 constexpr int kKeysPerWriter = 5;
@@ -37,19 +37,19 @@ constexpr std::int64_t kLeaseSeconds = 1'000'000;
 constexpr int kMinAcknowledged = 20;
 constexpr int kMaxAcknowledged = 400;
 constexpr std::chrono::seconds kLimit{60};
-/// Revisions whose history is looked at in the end: compaction leaves more.
+/// Number of revisions checked at the end; compaction retains more.
 constexpr std::int64_t kHistory = 40'000;
 /// Each key is written with its copy in one transaction.
 constexpr const char* kCopy = "copy/";
 
-/// A key's value; nullopt: deleted or never there.
+/// A key's value; nullopt if deleted or never written.
 using State = std::optional<std::string>;
-/// What the server has, by key.
+/// Server state, by key.
 using Found = std::map<std::string, mvccpb::KeyValue>;
 
 struct Key {
   State acknowledged;
-  /// What a write would have made of it whose answer never came: it may have been done or not.
+  /// State after an unacknowledged write, which may or may not have been applied.
   std::optional<State> in_doubt;
 };
 
@@ -58,15 +58,15 @@ struct Change {
   State value;
 };
 
-/// What the clients know.
+/// State observed by the clients.
 struct Knowledge {
   std::map<std::string, Key> keys;
-  std::map<std::int64_t, Change> changes;  // by their revision, as the answers told it
-  std::map<std::int64_t, bool> leases;     // by id; true once the answer came
+  std::map<std::int64_t, Change> changes;  // by the revision in the response
+  std::map<std::int64_t, bool> leases;     // by id; true once acknowledged
   int writes = 0;
 };
 
-/// One process's life: writers write until their server is gone.
+/// Load for one server lifetime: writers run until the server dies.
 class Load {
  public:
   Load(ServerProcess& server, Knowledge& knowledge, int kill_after)
@@ -80,7 +80,7 @@ class Load {
   }
 
  private:
-  // A connection of its own: a kill meets all of them at different points.
+  // Each writer has its own connection, so a kill interrupts them at different points.
   Task<> write(int writer) {
     const std::shared_ptr<grpc::Channel> channel = grpc::Channel::create(server_.endpoint());
     auto kv = grpc::make_client<etcdserverpb::KV>(channel);
@@ -96,7 +96,7 @@ class Load {
       const int number = ++knowledge_.writes;
       const std::string name = fmt::format("w{}/{}", writer, number % kKeysPerWriter);
       Key& key = knowledge_.keys[name];
-      // A key is in doubt only for writes that were under way, so one more of these does not multiply the doubts.
+      // Only in-flight writes leave a key in doubt, so another write does not add more possible states.
       const State wanted = key.acknowledged && number % 4 == 0 ? State() : State(fmt::format("v{}", number));
       key.in_doubt = wanted;
       Result<std::int64_t> revision = co_await change(*kv, name, wanted, lease).result();
@@ -141,7 +141,7 @@ State state_of(const Found& found, const std::string& key) {
   return at == found.end() ? State() : State(at->second.value());
 }
 
-/// Compares the keys that the server has with what the clients know, and resolves the doubts.
+/// Compares the server's keys with the clients' view and resolves in-doubt writes.
 void check_keys(const Found& found, Knowledge& knowledge) {
   for (auto& [name, key] : knowledge.keys) {
     const State now = state_of(found, name);
@@ -162,7 +162,7 @@ void check_keys(const Found& found, Knowledge& knowledge) {
             std::ssize(found));
 }
 
-/// Every acknowledged lease is there, and has the keys that say so.
+/// Checks that every acknowledged lease exists and lists the keys that reference it.
 Task<> check_leases(std::shared_ptr<grpc::Channel> channel, const Found* found, const Knowledge* knowledge) {
   auto client = grpc::make_client<etcdserverpb::Lease>(channel);
   std::set<std::int64_t> ids;
@@ -194,7 +194,7 @@ Task<> check_state(std::string endpoint, Knowledge* knowledge) {
   EXPECT_GE(response.header().revision(), last);
 }
 
-/// The history by a watch: every acknowledged change once and in order.
+/// Checks that a watch replays every acknowledged change once, in order.
 Task<> check_history(std::string endpoint, const Knowledge* knowledge) {
   auto watch = grpc::make_client<etcdserverpb::Watch>(grpc::Channel::create(endpoint));
   auto requests = grpc::make_pipe<etcdserverpb::WatchRequest>();
@@ -245,7 +245,7 @@ TEST(EtcdCrash, every_acknowledged_write_and_lease_survives_kills_under_load) {
   std::uniform_int_distribution<int> kill_after(kMinAcknowledged, kMaxAcknowledged);
   for (int kill = 0; kill < kills; ++kill) {
     ServerProcess server("etcd", directory.path());
-    // One worker: what the writers know is theirs together.
+    // Single worker, because the writers share state.
     Runtime runtime({.workers = 1});
     const Result<> ended = runtime.run([&]() -> Task<> {
       co_await with_timeout(kLimit, check_state(server.endpoint(), &knowledge));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Clients read, write, compare and delete the same few keys at once, while the server is killed now and then. What they
-// were told must fit one register for each key.
+// Clients concurrently read, write, compare and delete a few keys while the server is periodically killed. The
+// responses must be consistent with one register per key.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -24,26 +24,26 @@ using Operation = RegisterOperation;
 
 // ---- the checker itself
 
-TEST(RegisterHistory, operations_one_after_the_other_see_the_last_write) {
+TEST(RegisterHistory, sequential_operations_see_last_write) {
   EXPECT_TRUE(is_linearizable({{.begin = 1, .end = 2, .writes = 7}, {.begin = 3, .end = 4, .sees = 7}}));
   EXPECT_FALSE(is_linearizable({{.begin = 1, .end = 2, .writes = 7}, {.begin = 3, .end = 4, .sees = 0}}));
   EXPECT_FALSE(is_linearizable({{.begin = 1, .end = 2, .sees = 7}, {.begin = 3, .end = 4, .writes = 7}}));
 }
 
-TEST(RegisterHistory, operations_at_the_same_time_may_have_either_order_but_one_for_all) {
+TEST(RegisterHistory, concurrent_operations_need_one_consistent_order) {
   const Operation write{.begin = 1, .end = 9, .writes = 7};
   EXPECT_TRUE(is_linearizable({write, {.begin = 2, .end = 3, .sees = 0}, {.begin = 4, .end = 5, .sees = 7}}));
   EXPECT_FALSE(is_linearizable({write, {.begin = 2, .end = 3, .sees = 7}, {.begin = 4, .end = 5, .sees = 0}}));
 }
 
-TEST(RegisterHistory, what_was_never_answered_may_be_done_late_or_not_at_all) {
+TEST(RegisterHistory, unacknowledged_operation_may_apply_late_or_never) {
   const Operation write{.begin = 1, .writes = 7};
   EXPECT_TRUE(is_linearizable({write, {.begin = 2, .end = 3, .sees = 0}, {.begin = 4, .end = 5, .sees = 7}}));
   EXPECT_TRUE(is_linearizable({write, {.begin = 4, .end = 5, .sees = 0}}));
   EXPECT_FALSE(is_linearizable({write, {.begin = 2, .end = 3, .sees = 7}, {.begin = 4, .end = 5, .sees = 0}}));
 }
 
-TEST(RegisterHistory, of_two_comparisons_with_one_value_one_succeeds) {
+TEST(RegisterHistory, only_one_of_two_competing_comparisons_succeeds) {
   const Operation one{.begin = 1, .end = 9, .sees = 0, .writes = 7};
   EXPECT_FALSE(is_linearizable({one, {.begin = 1, .end = 9, .sees = 0, .writes = 8}}));
   EXPECT_TRUE(is_linearizable({one, {.begin = 1, .end = 9, .misses = 0}}));
@@ -61,7 +61,7 @@ class Clients {
  public:
   explicit Clients(std::uint32_t seed) : random_(seed) {}
 
-  /// Some hundred operations of all clients; in the end the server is killed under them.
+  /// Runs a few hundred operations across all clients, then kills the server mid-flight.
   Task<> round(ServerProcess& server) {
     left_ = kOperationsOfARound;
     co_await with_scope([&](Scope& scope) -> Task<> {
@@ -82,7 +82,7 @@ class Clients {
       const std::string key = fmt::format("r{}", &history - histories_.data());
       const std::size_t at = history.size();
       history.push_back({.begin = now()});
-      // Until the answer is there, it may have done all that it asks for.
+      // Until the response arrives, assume that the operation may have been fully applied.
       const auto kind = random_() % 4;
       const int written = kind == 1 ? 0 : ++last_value_;
       const int expected = last_seen_[key];
@@ -142,7 +142,7 @@ class Clients {
   std::array<std::vector<Operation>, kKeys> histories_;
 };
 
-TEST(EtcdLinearizability, each_key_is_one_register_for_all_clients_and_through_kills) {
+TEST(EtcdLinearizability, keys_are_linearizable_across_clients_and_kills) {
   disk::TemporaryDirectory directory;
   const auto seed = static_cast<std::uint32_t>(::testing::UnitTest::GetInstance()->random_seed());
   SCOPED_TRACE(seed);

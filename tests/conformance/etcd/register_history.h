@@ -18,16 +18,16 @@
 
 namespace skerry::conformance {
 
-/// The end of an operation whose answer never came.
+/// End time of an operation that got no response.
 inline constexpr std::int64_t kNeverAnswered = std::numeric_limits<std::int64_t>::max();
 
 /// Values are numbers that no two writes share; 0 is a register that was never written or was deleted.
 struct RegisterOperation {
   std::int64_t begin = 0;
   std::int64_t end = kNeverAnswered;
-  /// The value that was there before: what a read gave, or a comparison that succeeded was with.
+  /// The observed value: the result of a read, or the operand of a successful comparison.
   std::optional<int> sees = {};
-  /// The value that was not there: of a comparison that failed.
+  /// The operand of a failed comparison: a value the register did not hold.
   std::optional<int> misses = {};
   std::optional<int> writes = {};
 };
@@ -41,8 +41,8 @@ class RegisterSearch {
     done_.assign(history_.size(), '0');
   }
 
-  /// From the operations that are done and the value they have left, to the end. Memory and time are bounded by the
-  /// number of operations that overlap.
+  /// Searches for a full linearization, given the operations placed so far and their resulting value. Memory and time
+  /// are bounded by the number of overlapping operations.
   bool run(int value) {
     const auto open = [&](std::size_t i) { return done_[i] == '0'; };
     std::int64_t earliest_end = kNeverAnswered;
@@ -65,8 +65,8 @@ class RegisterSearch {
 
  private:
   std::vector<RegisterOperation> history_;
-  std::string done_;       // '1' for each operation that has its place
-  std::size_t first_ = 0;  // all before are done
+  std::string done_;       // '1' for each linearized operation
+  std::size_t first_ = 0;  // all earlier operations are linearized
   std::unordered_set<std::string> seen_;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Our client and a server of grpc++.
+// Our client against a grpc++ server.
 #include "skerry/grpc/client.h"
 
 #include <gtest/gtest.h>
@@ -48,7 +48,7 @@ Task<bool> peer_reaches(std::function<bool()> condition) {
   co_return true;
 }
 
-TEST(GrpcConformanceClient, unary_call_gives_the_response) {
+TEST(GrpcConformanceClient, unary_call_returns_response) {
   run_against_peer([](std::shared_ptr<EchoService> client, PeerServer&) -> Task<> {
     for (const std::size_t size : {0, 1, 100, 70'000, 3'000'000}) {
       const std::string text(size, 'x');
@@ -89,7 +89,7 @@ TEST(GrpcConformanceClient, client_stream_is_collected) {
   });
 }
 
-TEST(GrpcConformanceClient, conversation_plays_ping_pong_and_ends) {
+TEST(GrpcConformanceClient, bidi_stream_ping_pongs_and_ends) {
   run_against_peer([](std::shared_ptr<EchoService> client, PeerServer&) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       auto chat = open(scope, *client, &EchoService::Chat);
@@ -137,7 +137,7 @@ TEST(GrpcConformanceClient, error_of_a_stream_comes_after_its_messages) {
   });
 }
 
-TEST(GrpcConformanceClient, method_that_the_server_does_not_have_is_unimplemented) {
+TEST(GrpcConformanceClient, unknown_method_returns_unimplemented) {
   run_against_peer([](std::shared_ptr<EchoService> client, PeerServer&) -> Task<> {
     Result<EchoResponse> outcome = co_await client->Missing(peer_request("m")).result();
     EXPECT_FALSE(outcome);
@@ -215,7 +215,7 @@ TEST(GrpcConformanceClient, many_calls_share_a_connection) {
   });
 }
 
-TEST(GrpcConformanceClient, calls_under_way_end_well_when_the_server_stops_and_later_ones_are_unavailable) {
+TEST(GrpcConformanceClient, shutdown_completes_in_flight_calls_and_later_calls_are_unavailable) {
   run_against_peer([](std::shared_ptr<EchoService> client, PeerServer& server) -> Task<> {
     EchoRequest slow = peer_request("slow");
     slow.set_delay_ms(100);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The ends of gRPC's interoperability tests that grpc++ has in its own tree, which no package brings. Used as ours are
-// (interop.cc):
+// A grpc++ client and server for the gRPC interop tests; those in the grpc++ source tree are not packaged. Same usage
+// as ours (interop.cc):
 //
 //   grpc_cpp_interop server [CERTIFICATE KEY]
 //   grpc_cpp_interop client PORT [AUTHORITY]
@@ -310,7 +310,7 @@ int call(const std::string& target, const std::string& authority) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  // For sigwait, and so in all threads.
+  // sigwait requires the signals to be blocked in all threads.
   sigset_t signals;
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Our ends of gRPC's interoperability tests as a program:
+// Our client and server for the gRPC interop tests:
 //
 //   grpc_interop server [CERTIFICATE KEY]    says "listening on PORT" and ends with SIGTERM; with health and reflection
 //   grpc_interop client PORT [AUTHORITY]     runs every case against the server, over TLS where an authority is given,
@@ -47,7 +47,7 @@ Task<> serve(SignalSet* signals, http::ServerOptions options) {
 Task<> run_cases(std::string target, grpc::ChannelOptions options) {
   int failed = 0;
   for (const InteropCase& one : interop_cases()) {
-    // A channel of its own, as each case of the others' clients has.
+    // One channel per case, as in the other implementations' clients.
     const Result<> outcome = co_await with_timeout(20s, one.run(grpc::Channel::create(target, options))).result();
     fmt::print("{}: {}\n", one.name, outcome ? "ok" : outcome.error().to_string());
     failed += outcome ? 0 : 1;

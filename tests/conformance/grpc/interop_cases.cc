@@ -165,7 +165,7 @@ Task<> cancel_after_first_response(ChannelPointer channel) {
   co_await empty_unary(channel);
 }
 
-/// A call of each kind that the test asks to end with this status.
+/// Makes a call of each kind, asking the server to return this status.
 Task<> expect_status(ChannelPointer channel, std::string message) {
   const auto client = grpc::make_client<TestService>(channel);
   const Error expected = Error::unknown("{}", message);

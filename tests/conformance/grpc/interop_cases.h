@@ -14,7 +14,7 @@ namespace skerry::conformance {
 
 struct InteropCase {
   std::string_view name;
-  /// Fails with what the server did otherwise than it should.
+  /// Fails with a description of the server's unexpected behaviour.
   Task<> (*run)(std::shared_ptr<grpc::Channel> channel);
 };
 

@@ -11,7 +11,7 @@
 namespace skerry::testing {
 namespace {
 
-/// How often a waiting method of grpc++'s synchronous API looks whether its call was cancelled.
+/// How often a blocked handler in the synchronous grpc++ API polls for cancellation.
 constexpr auto kLookInterval = std::chrono::milliseconds(2);
 
 std::optional<std::string> metadata_value(const ::grpc::ServerContext& context, const char* key) {

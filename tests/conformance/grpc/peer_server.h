@@ -36,7 +36,7 @@ class PeerEcho final : public peer::EchoService::Service {
   std::atomic<int> cancelled_{0};
 };
 
-/// Listens on a free port of loopback until it goes.
+/// Listens on a free loopback port until destroyed.
 class PeerServer {
  public:
   PeerServer();
@@ -46,7 +46,7 @@ class PeerServer {
 
   std::string target() const { return "127.0.0.1:" + std::to_string(port_); }
   const PeerEcho& echo() const { return echo_; }
-  /// Stops as grpc++ does: a GOAWAY, then the calls under way, which are cancelled after `limit`.
+  /// grpc++ shutdown: sends GOAWAY, drains in-flight calls, and cancels them after `limit`.
   void stop(std::chrono::milliseconds limit);
 
  private:

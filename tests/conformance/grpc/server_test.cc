@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Our server and a client of grpc++, which blocks a thread of its own.
+// Our server against a blocking grpc++ client on its own thread.
 #include "skerry/grpc/server.h"
 
 #include <grpcpp/grpcpp.h>
@@ -53,7 +53,7 @@ EchoRequest stub_request(std::string text) {
   return request;
 }
 
-/// Waits for what our server does, which runs on another thread, by calls that change nothing.
+/// Polls with side-effect-free calls until our server, on another thread, meets the condition.
 bool server_reaches(PeerStub& stub, const std::function<bool()>& condition) {
   const auto give_up = std::chrono::steady_clock::now() + 10s;
   while (!condition()) {
@@ -65,7 +65,7 @@ bool server_reaches(PeerStub& stub, const std::function<bool()>& condition) {
   return true;
 }
 
-TEST(GrpcConformanceServer, unary_call_gives_the_response) {
+TEST(GrpcConformanceServer, unary_call_returns_response) {
   run_peer_client([](PeerStub& stub, testing::EchoImplementation&) {
     for (const std::size_t size : {0, 1, 100, 70'000, 3'000'000}) {
       PeerContext context;
@@ -104,7 +104,7 @@ TEST(GrpcConformanceServer, client_stream_is_collected) {
   });
 }
 
-TEST(GrpcConformanceServer, conversation_plays_ping_pong_and_ends) {
+TEST(GrpcConformanceServer, bidi_stream_ping_pongs_and_ends) {
   run_peer_client([](PeerStub& stub, testing::EchoImplementation&) {
     PeerContext context;
     const auto stream = stub.Chat(&context);
@@ -136,7 +136,7 @@ TEST(GrpcConformanceServer, every_code_comes_with_its_message_and_details) {
   });
 }
 
-TEST(GrpcConformanceServer, panic_is_internal_and_the_server_goes_on) {
+TEST(GrpcConformanceServer, panic_returns_internal_and_server_survives) {
   run_peer_client([](PeerStub& stub, testing::EchoImplementation&) {
     EchoRequest request = stub_request("m");
     request.set_panic(true);
@@ -148,7 +148,7 @@ TEST(GrpcConformanceServer, panic_is_internal_and_the_server_goes_on) {
   });
 }
 
-TEST(GrpcConformanceServer, method_that_is_not_implemented_says_so) {
+TEST(GrpcConformanceServer, missing_method_returns_unimplemented) {
   run_peer_client([](PeerStub& stub, testing::EchoImplementation&) {
     PeerContext context;
     EchoResponse response;

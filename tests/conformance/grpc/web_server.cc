@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// web_server FOLDER: the test service for the clients of browsers, and the folder's files under /files. Says "listening
-// on PORT" and ends with SIGTERM.
+// web_server FOLDER: serves the test service to browser clients, and the folder's files under /files. Prints "listening
+// on PORT" and exits on SIGTERM.
 #include <fmt/format.h>
 
 #include <csignal>

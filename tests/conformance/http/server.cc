@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A server of a few routes for clients that others wrote. It listens on a port without encryption and on one with TLS,
-// says so on its standard output ("listening on PORT TLS_PORT"), and ends with SIGTERM.
+// A small server for third-party clients. Listens on a plaintext port and a TLS port, prints "listening on PORT
+// TLS_PORT" to stdout, and exits on SIGTERM.
 //
 //   http_conformance_server FOLDER CERTIFICATE KEY
 #include "skerry/http/server.h"
@@ -24,7 +24,7 @@ namespace {
 using namespace std::chrono_literals;
 
 Task<http::Response> hello(http::Request request) {
-  // Reading it to the end, as most handlers do, leaves the client the time for its faults.
+  // Drain the body, as most handlers do, to give the client time to send its protocol violations.
   while (co_await request.body.read()) {
   }
   co_return http::text("hello world\n");
@@ -44,7 +44,7 @@ Task<http::Response> count(http::Request) {
 }
 
 Task<> serve(SignalSet* signals, const http::Routes* routes, std::shared_ptr<net::TlsServer> tls) {
-  // Slow clients are to be seen off while a test waits.
+  // Short timeouts, so that slow clients are disconnected during the test.
   http::ServerOptions options{.header_timeout = 3s, .body_timeout = 3s, .write_timeout = 3s};
   http::Server plain(routes->handler(), options);
   options.tls = std::move(tls);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The broker is killed under load, again and again on the same data: every record that it acknowledged is there
-// afterwards at the offset that it told, and an idempotent producer that sends again what was never answered has
-// written it once.
+// Repeatedly kills the broker under load, reusing its data. Every acknowledged record must survive at
+// its reported offset, and unacknowledged records resent by an idempotent producer must be written
+// exactly once.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -40,14 +40,14 @@ struct Writer {
   std::int32_t partition = 0;
   std::int64_t producer_id = kNoProducerId;
   Batch next;
-  /// Sent and not answered.
+  /// Sent but not acknowledged.
   bool in_doubt = false;
 };
 
-/// What the clients know.
+/// State observed by the clients.
 struct Knowledge {
   std::vector<Writer> writers;
-  /// Acknowledged values by their place.
+  /// Acknowledged values by partition and offset.
   std::map<std::pair<std::int32_t, std::int64_t>, std::string> acknowledged;
   int batches = 0;
 };
@@ -71,7 +71,7 @@ void make_next(Writer& writer, Knowledge& knowledge) {
   for (int i = 0; i <= number % 4; ++i) writer.next.values.push_back(fmt::format("batch {} record {}", number, i));
 }
 
-/// One process's life: writers write until their broker is gone.
+/// Load for one broker lifetime: writers run until the broker dies.
 class Load {
  public:
   Load(ServerProcess& server, Knowledge& knowledge, int kill_after)
@@ -131,7 +131,7 @@ Task<std::vector<std::string>> read_all(TestClient& client, std::int32_t partiti
   }
 }
 
-/// Compares what the broker has with what the clients know.
+/// Compares the broker's records with the clients' view.
 Task<> check(std::string endpoint, const Knowledge* knowledge) {
   auto client = co_await connect(endpoint);
   std::set<std::string> expected;
@@ -161,7 +161,7 @@ TEST(KafkaCrash, every_acknowledged_record_survives_kills_under_load_and_none_is
   std::uniform_int_distribution<int> kill_after(kMinAcknowledged, kMaxAcknowledged);
   for (int kill = 0; kill < kKills; ++kill) {
     ServerProcess server("kafka", directory.path());
-    // One worker: what the writers know is theirs together.
+    // Single worker, because the writers share state.
     Runtime runtime({.workers = 1});
     const Result<> ended = runtime.run([&]() -> Task<> {
       if (kill == 0) co_await prepare(server.endpoint(), knowledge);

@@ -54,9 +54,9 @@ Task<> enable_authentication(std::shared_ptr<grpc::Channel> channel) {
 
 SKERRY_REGISTRY_SUITE(RegistryAuth);
 
-TEST_P(RegistryAuth, a_client_does_what_its_user_may) {
+TEST_P(RegistryAuth, enforces_user_permissions) {
   run([this](ClientPtr anybody) -> Task<> {
-    // A user is no harm where nobody asks for one.
+    // Credentials are harmless while authentication is disabled.
     ClientPtr alice = connect({}, as("alice", "a"));
     co_await alice->put("a/1", "before");
     co_await enable_authentication(grpc::Channel::create(server->endpoint()));
@@ -90,7 +90,7 @@ TEST_P(RegistryAuth, calls_watches_and_leases_outlive_the_token) {
           co_await eventually([&] { return established; });
           co_await etcd::with_session(alice, {.ttl = 10s}, [&](etcd::Session& session) -> Task<> {
             co_await alice->put("a/1", "first", {.lease = session.lease()});
-            // Tokens are gone with the process.
+            // A restart invalidates tokens.
             server->kill();
             server->start();
             // A write is not repeated when the connection breaks; a read is.
@@ -104,7 +104,7 @@ TEST_P(RegistryAuth, calls_watches_and_leases_outlive_the_token) {
   });
 }
 
-TEST_P(RegistryAuth, a_lock_of_other_keys_is_denied) {
+TEST_P(RegistryAuth, lock_outside_permitted_keys_is_denied) {
   run([this](ClientPtr) -> Task<> {
     co_await enable_authentication(grpc::Channel::create(server->endpoint()));
     ClientPtr alice = connect({}, as("alice", "a"));
@@ -119,7 +119,7 @@ TEST_P(RegistryAuth, a_lock_of_other_keys_is_denied) {
   });
 }
 
-TEST_P(RegistryAuth, over_tls_a_certificate_says_who_the_client_is) {
+TEST_P(RegistryAuth, tls_certificate_identifies_client) {
   const skerry::testing::CertificateAuthority authority;
   const disk::TemporaryDirectory directory;
   const net::TlsCertificate own = authority.issue({.common_name = "registry"});
@@ -144,7 +144,7 @@ TEST_P(RegistryAuth, over_tls_a_certificate_says_who_the_client_is) {
     co_await alice->put("a/1", "x");
     const auto denied = co_await alice->put("b/1", "x").result();
     EXPECT_EQ(denied.error().code(), Code::kPermissionDenied) << denied.error().to_string();
-    // A password says more than a certificate.
+    // A password takes precedence over a certificate.
     ClientPtr root = co_await etcd::connect({.endpoints = {url}, .tls = client_with("alice"), .user = "root:r"});
     co_await root->put("b/1", "x");
   });

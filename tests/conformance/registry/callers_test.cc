@@ -26,7 +26,7 @@ class OrderCaller {
   Directory& directory() { return *directory_; }
   std::size_t known() { return orders_.get()->size(); }
 
-  // Calls the service and notes who answered.
+  // Calls the service and records which instance responded.
   Task<> call() {
     Result<http::Response> response = co_await with_timeout(2s, caller_.get("http://order/who")).result();
     if (!response) {
@@ -59,7 +59,7 @@ void start_order(ChildProcess& process, const ServerProcess& registry, const std
   process.start({SKERRY_REGISTRY_INSTANCE, registry.endpoint(), "order", id}, "/dev/null");
 }
 
-TEST_P(RegistryCallers, follow_instances_that_come_and_stop_without_a_failed_call) {
+TEST_P(RegistryCallers, follow_instance_starts_and_stops_without_failures) {
   run([this](ClientPtr client) -> Task<> {
     OrderCaller order(client);
     ChildProcess a;
@@ -78,7 +78,7 @@ TEST_P(RegistryCallers, follow_instances_that_come_and_stop_without_a_failed_cal
   });
 }
 
-TEST_P(RegistryCallers, go_on_when_an_instance_is_killed_which_leaves_with_its_lease) {
+TEST_P(RegistryCallers, survive_killed_instance_until_its_lease_expires) {
   run([this](ClientPtr client) -> Task<> {
     OrderCaller order(client);
     ChildProcess a;
@@ -93,15 +93,15 @@ TEST_P(RegistryCallers, go_on_when_an_instance_is_killed_which_leaves_with_its_l
                       const auto killed = std::chrono::steady_clock::now();
                       EXPECT_EQ(order.known(), 2U) << "nobody has said goodbye";
                       co_await order.call_until({"b"});
-                      // Two seconds of lease, and what a server takes to notice that it is over.
+                      // The two-second TTL, plus the time the server needs to detect expiry.
                       EXPECT_LT(std::chrono::steady_clock::now() - killed, 10s);
-                      // The one call that found the connection broken after it was sent; connecting anew goes to b.
+                      // One call may find the connection broken after sending; the reconnect goes to b.
                       EXPECT_LE(order.failures.size(), 1U);
                     });
   });
 }
 
-TEST_P(RegistryCallers, go_on_while_the_registry_is_away) {
+TEST_P(RegistryCallers, survive_registry_outage) {
   run([this](ClientPtr client) -> Task<> {
     OrderCaller order(client);
     ChildProcess a;

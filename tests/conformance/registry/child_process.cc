@@ -16,7 +16,7 @@
 namespace skerry::conformance {
 namespace {
 
-// Runs in the child: becomes the program, or ends.
+// Runs in the child: execs the program or exits.
 [[noreturn]] void become(const std::vector<char*>& arguments, const std::string& log_path) {
   // The process does not outlive a test that crashes.
   prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -18,7 +18,7 @@ namespace skerry::conformance {
 class ChildProcess {
  public:
   ChildProcess() = default;
-  /// Kills the process where it runs.
+  /// Kills the process if it is running.
   ~ChildProcess() { kill(); }
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
@@ -32,7 +32,7 @@ class ChildProcess {
   void ask_to_stop();
   /// SIGSTOP, and waits until the process has stopped. Precondition: running.
   void freeze();
-  /// Waits for the end; true when it came. Precondition: running.
+  /// Returns true if the process exits within the timeout. Precondition: running.
   bool ends_within(int milliseconds);
   bool is_running() const { return pid_ > 0; }
 

@@ -59,7 +59,7 @@ TEST_P(RegistryConfig, a_change_takes_effect_within_a_second_and_a_deletion_fall
   });
 }
 
-TEST_P(RegistryConfig, what_was_there_before_is_in_force_when_it_is_loaded) {
+TEST_P(RegistryConfig, existing_document_is_applied_on_load) {
   run([](ClientPtr client) -> Task<> {
     co_await client->put(kOrderPath, R"({"max_items":20})");
     const auto configuration = order_configuration();
@@ -72,7 +72,7 @@ TEST_P(RegistryConfig, what_was_there_before_is_in_force_when_it_is_loaded) {
   });
 }
 
-TEST_P(RegistryConfig, a_document_that_does_not_fit_is_refused_whole_and_the_last_good_one_stays) {
+TEST_P(RegistryConfig, invalid_document_is_rejected_and_last_good_is_kept) {
   run([](ClientPtr client) -> Task<> {
     const auto configuration = order_configuration();
     config::RegistrySource source(client, kOrderKey, *configuration);
@@ -101,7 +101,7 @@ TEST_P(RegistryConfig, a_document_that_does_not_fit_is_refused_whole_and_the_las
   });
 }
 
-TEST_P(RegistryConfig, stays_in_force_while_the_registry_is_away_and_is_followed_again_after) {
+TEST_P(RegistryConfig, persists_during_registry_outage_and_resumes_updates) {
   run([this](ClientPtr client) -> Task<> {
     const auto configuration = order_configuration();
     int failures = 0;

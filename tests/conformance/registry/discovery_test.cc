@@ -35,7 +35,7 @@ TEST_P(RegistryDiscovery, instances_come_and_go) {
                             co_await beside(
                                 [&] { return second.run(Live<Instance>(instance_named("b"))); },
                                 [&]() -> Task<> { co_await eventually([&] { return orders.get()->size() == 2; }); });
-                            // The second one has deregistered on its way out, long before its lease would have ended.
+                            // The second instance deregistered on shutdown, long before its lease would expire.
                             const auto stopped = std::chrono::steady_clock::now();
                             co_await eventually([&] { return orders.get()->size() == 1; });
                             EXPECT_LT(std::chrono::steady_clock::now() - stopped, 1s);
@@ -45,13 +45,13 @@ TEST_P(RegistryDiscovery, instances_come_and_go) {
   });
 }
 
-TEST_P(RegistryDiscovery, an_instance_whose_process_died_leaves_with_its_lease) {
+TEST_P(RegistryDiscovery, dead_instance_is_removed_on_lease_expiry) {
   run([](ClientPtr client) -> Task<> {
     Directory directory(client);
     const Live<Endpoints> orders = directory.endpoints("order");
     co_await beside([&] { return directory.run(); },
                     [&]() -> Task<> {
-                      // What a killed process leaves behind: a lease that nobody renews.
+                      // Simulates a killed process: a lease that is never renewed.
                       const etcd::Lease lease = co_await client->grant(2s);
                       const Instance dead = instance_named("dead");
                       co_await client->put(discovery::instance_key(dead), to_json(dead), {.lease = lease.id});
@@ -61,13 +61,13 @@ TEST_P(RegistryDiscovery, an_instance_whose_process_died_leaves_with_its_lease) 
   });
 }
 
-TEST_P(RegistryDiscovery, registrations_return_after_the_registry_lost_its_data_and_nobody_sees_a_gap) {
+TEST_P(RegistryDiscovery, registrations_recover_from_data_loss_without_gap) {
   run([this](ClientPtr client) -> Task<> {
     Directory directory(client);
     Registrar registrar(client, {.session = {.ttl = 3s}});
     const Live<Endpoints> orders = directory.endpoints("order");
     std::size_t fewest = 1;
-    // So that the store has been further than the new one will be.
+    // Advance the revision beyond any that the new store will reach.
     for (int i = 0; i < 20; ++i) co_await client->put("filler", "x");
     co_await beside([&] { return directory.run(); },
                     [&]() -> Task<> {
@@ -112,7 +112,7 @@ TEST_P(RegistryDiscovery, registrations_outlive_a_restart_of_the_registry) {
   });
 }
 
-TEST_P(RegistryDiscovery, an_instance_whose_lease_was_revoked_registers_anew) {
+TEST_P(RegistryDiscovery, instance_reregisters_after_lease_revocation) {
   run([](ClientPtr client) -> Task<> {
     const std::string key = discovery::instance_key(instance_named("a"));
     std::vector<std::string> losses;

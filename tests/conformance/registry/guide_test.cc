@@ -66,7 +66,7 @@ TEST_P(EtcdGuide, following_keys) {
   });
 }
 
-TEST_P(EtcdGuide, what_lives_as_long_as_its_owner) {
+TEST_P(EtcdGuide, keys_expire_with_their_owner) {
   run([](ClientPtr client) -> Task<> {
     std::optional<etcd::KeyValue> present;
     co_await etcd::with_session(client, {.ttl = 5s}, [&](etcd::Session& session) -> Task<> {
@@ -84,7 +84,7 @@ Task<> sweep(etcd::Revision token) {
   co_return;
 }
 
-TEST_P(EtcdGuide, one_at_a_time) {
+TEST_P(EtcdGuide, mutual_exclusion) {
   run([](ClientPtr client) -> Task<> {
     co_await etcd::with_lock(client, {.name = "/shop/sweeper", .value = "shop-1"},
                              [&](etcd::LockHeld held) -> Task<> { co_await sweep(held.token); });

@@ -35,7 +35,7 @@ Task<> serve(SignalSet& signals, std::string registry, discovery::Instance insta
     co_await signals.next();
     scope.cancel();
   }).result();
-  // Callers that have not heard of it yet are still answered.
+  // Keep serving callers that have not seen the deregistration yet.
   co_await server.stop(1s);
 }
 

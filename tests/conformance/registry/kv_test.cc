@@ -48,7 +48,7 @@ TEST_P(RegistryKv, counts_revisions_and_versions) {
   });
 }
 
-TEST_P(RegistryKv, ranges_are_cut_sorted_and_counted) {
+TEST_P(RegistryKv, ranges_are_limited_sorted_and_counted) {
   run([](ClientPtr client) -> Task<> {
     for (const char* key : {"/a/2", "/a/1", "/a/3", "/b/1"}) co_await client->put(key, std::string(key) + "v");
     const KeyRange prefix = KeyRange::prefix("/a/");
@@ -172,7 +172,7 @@ TEST_P(RegistryKv, transactions_nest) {
   });
 }
 
-TEST_P(RegistryKv, many_calls_at_once_get_their_own_answers) {
+TEST_P(RegistryKv, concurrent_calls_get_matching_responses) {
   run([](ClientPtr client) -> Task<> {
     co_await with_scope([&](Scope& scope) -> Task<> {
       for (int task = 0; task < 16; ++task) {
@@ -192,7 +192,7 @@ TEST_P(RegistryKv, many_calls_at_once_get_their_own_answers) {
   });
 }
 
-TEST_P(RegistryKv, values_of_any_bytes_and_of_a_megabyte_come_back) {
+TEST_P(RegistryKv, binary_and_megabyte_values_round_trip) {
   run([](ClientPtr client) -> Task<> {
     std::string bytes;
     for (int i = 0; i < 1'000'000; ++i) bytes += static_cast<char>(i * 7);
@@ -206,7 +206,7 @@ TEST_P(RegistryKv, values_of_any_bytes_and_of_a_megabyte_come_back) {
   });
 }
 
-TEST_P(RegistryKv, the_member_says_who_it_is) {
+TEST_P(RegistryKv, member_reports_its_identity) {
   run([](ClientPtr client) -> Task<> {
     const etcd::MemberStatus status = co_await client->status();
     EXPECT_FALSE(status.version.empty());

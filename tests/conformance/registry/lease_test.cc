@@ -19,7 +19,7 @@ SKERRY_REGISTRY_SUITE(RegistryLease);
 // The shortest time to live that a server with etcd's defaults grants.
 constexpr auto kShortTtl = 2s;
 
-TEST_P(RegistryLease, keeps_its_keys_and_takes_them_along_when_it_is_revoked) {
+TEST_P(RegistryLease, tracks_keys_and_deletes_them_on_revoke) {
   run([](ClientPtr client) -> Task<> {
     const Lease lease = co_await client->grant(60s);
     EXPECT_GE(lease.ttl, 60s);
@@ -44,7 +44,7 @@ TEST_P(RegistryLease, keeps_its_keys_and_takes_them_along_when_it_is_revoked) {
   });
 }
 
-TEST_P(RegistryLease, ids_may_be_chosen_and_are_given_once) {
+TEST_P(RegistryLease, ids_can_be_chosen_and_are_unique) {
   run([](ClientPtr client) -> Task<> {
     const Lease lease = co_await client->grant(60s, 4711);
     EXPECT_EQ(lease.id, 4711);
@@ -53,7 +53,7 @@ TEST_P(RegistryLease, ids_may_be_chosen_and_are_given_once) {
   });
 }
 
-TEST_P(RegistryLease, ends_by_itself_when_nobody_renews_it) {
+TEST_P(RegistryLease, expires_without_renewal) {
   run([](ClientPtr client) -> Task<> {
     const Lease lease = co_await client->grant(1s);
     co_await client->put("k", "v", {.lease = lease.id});
@@ -73,7 +73,7 @@ TEST_P(RegistryLease, ends_by_itself_when_nobody_renews_it) {
   });
 }
 
-TEST_P(RegistryLease, lives_beyond_its_time_while_it_is_renewed) {
+TEST_P(RegistryLease, outlives_ttl_while_renewed) {
   run([](ClientPtr client) -> Task<> {
     co_await etcd::with_session(client, {.ttl = kShortTtl}, [&](Session& session) -> Task<> {
       co_await client->put("k", "v", {.lease = session.lease()});
@@ -96,7 +96,7 @@ TEST_P(RegistryLease, a_session_ends_when_its_lease_is_revoked_by_another) {
   });
 }
 
-TEST_P(RegistryLease, survives_the_death_and_return_of_the_server) {
+TEST_P(RegistryLease, survives_server_restart) {
   run([this](ClientPtr client) -> Task<> {
     co_await etcd::with_session(client, {.ttl = 10s}, [&](Session& session) -> Task<> {
       co_await client->put("k", "v", {.lease = session.lease()});

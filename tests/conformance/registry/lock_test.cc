@@ -13,7 +13,7 @@ using ClientPtr = std::shared_ptr<etcd::Client>;
 
 SKERRY_REGISTRY_SUITE(RegistryLock);
 
-TEST_P(RegistryLock, one_at_a_time_holds_it_and_tokens_grow) {
+TEST_P(RegistryLock, is_exclusive_and_tokens_increase) {
   run([](ClientPtr client) -> Task<> {
     int inside = 0;
     int most = 0;
@@ -39,7 +39,7 @@ TEST_P(RegistryLock, one_at_a_time_holds_it_and_tokens_grow) {
   });
 }
 
-TEST_P(RegistryLock, tells_who_holds_it) {
+TEST_P(RegistryLock, reports_holder) {
   run([](ClientPtr client) -> Task<> {
     const auto nobody = co_await etcd::lock_holder(client, "/elections/a");
     EXPECT_FALSE(nobody.has_value());
@@ -55,7 +55,7 @@ TEST_P(RegistryLock, tells_who_holds_it) {
   });
 }
 
-TEST_P(RegistryLock, followers_learn_who_leads_and_what_the_leader_says) {
+TEST_P(RegistryLock, followers_observe_leader_and_its_value) {
   run([](ClientPtr client) -> Task<> {
     std::vector<std::string> leaders;
     co_await beside(
@@ -84,7 +84,7 @@ TEST_P(RegistryLock, followers_learn_who_leads_and_what_the_leader_says) {
 
 TEST_P(RegistryLock, goes_to_the_next_when_its_holder_dies) {
   run([](ClientPtr client) -> Task<> {
-    // A dead holder: the key of a lease that nobody renews.
+    // Simulates a dead holder: a key whose lease is never renewed.
     const etcd::Lease dead = co_await client->grant(2s);
     co_await client->put(fmt::format("/locks/a/{:x}", dead.id), "", {.lease = dead.id});
     co_await etcd::with_lock(client, {.name = "/locks/a"}, [](LockHeld) -> Task<> { co_return; });
@@ -102,7 +102,7 @@ TEST_P(RegistryLock, a_holder_whose_lease_is_revoked_is_stopped) {
   });
 }
 
-TEST_P(RegistryLock, whoever_gives_up_waiting_leaves_the_queue) {
+TEST_P(RegistryLock, cancelled_waiter_leaves_queue) {
   run([](ClientPtr client) -> Task<> {
     co_await etcd::with_lock(client, {.name = "/locks/a"}, [&](LockHeld) -> Task<> {
       const auto impatient = co_await with_timeout(200ms, etcd::with_lock(client, {.name = "/locks/a"},

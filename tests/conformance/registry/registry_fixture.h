@@ -44,7 +44,7 @@ class RegistryTest : public ::testing::TestWithParam<ServerKind> {
     return *std::move(client);
   }
 
-  /// Runs body(client) as a task. What the body does not end itself ends with it.
+  /// Runs body(client) as a task. Anything it leaves running is stopped when it returns.
   template <class Body>
   void run(Body body) {
     if (HasFatalFailure()) return;
@@ -56,7 +56,7 @@ class RegistryTest : public ::testing::TestWithParam<ServerKind> {
     EXPECT_TRUE(ended.has_value()) << ended.error().to_string();
   }
 
-  /// Runs `background()` beside `script()` and ends it when the script has ended. A failure of either is one here.
+  /// Runs `background()` concurrently with `script()`, then cancels it. Fails if either fails.
   template <class Background, class Script>
   static Task<> beside(Background background, Script script) {
     bool done = false;
@@ -78,7 +78,7 @@ inline std::string server_name(const ::testing::TestParamInfo<ServerKind>& info)
 }
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the argument is a class name
-/// A suite of its own name over every server whose program is there.
+/// Defines a named suite, parameterized over every available server binary.
 #define SKERRY_REGISTRY_SUITE(name)    \
   class name : public RegistryTest {}; \
   INSTANTIATE_TEST_SUITE_P(Server, name, ::testing::ValuesIn(ServerProcess::available()), server_name)

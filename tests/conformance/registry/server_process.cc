@@ -57,7 +57,7 @@ const char* program_of(ServerKind kind) {
   return "";
 }
 
-// Takes the port among all test programs that run at the same time, for as long as this one runs.
+// Reserves the port against concurrent test programs until this process exits.
 bool hold_port(std::uint16_t port) {
   static std::vector<UniqueFd> held;
   const std::filesystem::path folder = std::filesystem::temp_directory_path() / "skerry-test-ports";
@@ -68,8 +68,8 @@ bool hold_port(std::uint16_t port) {
   return true;
 }
 
-// The system itself gives ports from 32768 on to whoever asks for any and to every outgoing connection, so that one of
-// those could be taken again before the server has it.
+// The kernel assigns ephemeral ports from 32768 up to port-0 binds and outgoing connections, so such a port could be
+// reused before the server binds it.
 std::uint16_t free_port() {
   for (int tries = 0; tries < kPortTries; ++tries) {
     const auto port = static_cast<std::uint16_t>(kFirstPort + random_below(kPortCount));

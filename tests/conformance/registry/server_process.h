@@ -23,7 +23,7 @@ enum class ServerKind : std::uint8_t {
   kNewestEtcd,  ///< The newest one, which `./dev conformance` builds.
 };
 
-/// Names of PEM files. With them the server speaks TLS, to clients with a certificate of the authority alone.
+/// PEM file paths. If set, the server uses TLS and requires client certificates signed by the CA.
 struct ServerTls {
   std::string certificate = {};
   std::string key = {};
@@ -38,7 +38,7 @@ class ServerProcess {
   ServerProcess(const ServerProcess&) = delete;
   ServerProcess& operator=(const ServerProcess&) = delete;
 
-  /// Those whose program is there.
+  /// Returns the server kinds whose binary exists.
   static std::vector<ServerKind> available();
 
   /// Starts the process and waits until its port accepts connections. Fails the running test otherwise.
@@ -68,7 +68,7 @@ class ServerProcess {
 /// The path of the server's program, which may not exist.
 const char* program_of(ServerKind kind);
 
-/// A port of the loopback that nobody listens on at the moment.
+/// Returns a currently unused loopback port.
 std::uint16_t free_port();
 
 }  // namespace skerry::conformance

@@ -39,7 +39,7 @@ Task<> collect(std::string& into, WatchBatch batch) {
   co_return;
 }
 
-TEST_P(RegistryWatch, replays_history_and_goes_on_with_what_happens) {
+TEST_P(RegistryWatch, replays_history_then_streams_live_events) {
   run([](ClientPtr client) -> Task<> {
     const auto first = co_await client->put("/w/a", "1");
     co_await client->put("/w/a", "2");
@@ -90,7 +90,7 @@ TEST_P(RegistryWatch, the_events_of_a_transaction_come_in_one_batch) {
   });
 }
 
-TEST_P(RegistryWatch, filters_leave_out_what_is_not_wanted) {
+TEST_P(RegistryWatch, filters_exclude_events) {
   run([](ClientPtr client) -> Task<> {
     const auto first = co_await client->put("k", "1");
     co_await client->remove("k");
@@ -115,9 +115,9 @@ TEST_P(RegistryWatch, filters_leave_out_what_is_not_wanted) {
   });
 }
 
-// A writer that writes all the time, a server that is killed and comes back, again and again: the watch sees each
-// revision once, in order, and all that was acknowledged.
-TEST_P(RegistryWatch, loses_nothing_and_repeats_nothing_over_the_death_of_the_server) {
+// With continuous writes and repeated server kills and restarts, the watch must see each revision once, in order,
+// including every acknowledged write.
+TEST_P(RegistryWatch, has_no_loss_or_duplicates_across_server_kills) {
   run([this](ClientPtr client) -> Task<> {
     const auto base = co_await client->put("/w", "start");
     std::vector<Revision> seen;
@@ -142,7 +142,7 @@ TEST_P(RegistryWatch, loses_nothing_and_repeats_nothing_over_the_death_of_the_se
               const auto put = co_await client->put("/w", fmt::format("{}", i)).result();
               if (put) acknowledged.push_back(put->header.revision);
             }
-            // A watch that still waits to connect again has no connection to lose.
+            // Wait for the watch to reconnect, or the kill has no connection to break.
             co_await eventually([&] { return !seen.empty() && seen.back() > before; });
             server->kill();
             server->start();
@@ -195,7 +195,7 @@ TEST_P(RegistryWatch, a_watch_can_begin_exactly_at_the_compacted_revision) {
   });
 }
 
-TEST_P(RegistryWatch, a_huge_change_comes_whole) {
+TEST_P(RegistryWatch, large_revision_arrives_complete) {
   run([](ClientPtr client) -> Task<> {
     // More bytes in one revision than a message holds: the server sends it in fragments.
     const etcd::Lease lease = co_await client->grant(60s);
@@ -222,7 +222,7 @@ TEST_P(RegistryWatch, a_huge_change_comes_whole) {
   });
 }
 
-TEST_P(RegistryWatch, a_mirror_lists_anew_after_a_compaction_that_it_slept_through) {
+TEST_P(RegistryWatch, mirror_relists_after_missed_compaction) {
   run([](ClientPtr client) -> Task<> {
     std::map<std::string, std::string> copy;
     int lists = 0;
@@ -237,7 +237,7 @@ TEST_P(RegistryWatch, a_mirror_lists_anew_after_a_compaction_that_it_slept_throu
             ++lists;
             copy.clear();
             for (const etcd::KeyValue& found : update.key_values) copy[found.key] = found.value;
-            // It watches only when its receiver is done with the list.
+            // The mirror starts watching only after its receiver has handled the list.
             listed.set();
             co_await compacted.wait();
           });
@@ -254,7 +254,7 @@ TEST_P(RegistryWatch, a_mirror_lists_anew_after_a_compaction_that_it_slept_throu
   });
 }
 
-TEST_P(RegistryWatch, calls_and_watches_find_the_endpoint_that_lives) {
+TEST_P(RegistryWatch, calls_and_watches_fail_over_to_live_endpoint) {
   run([this](ClientPtr writer) -> Task<> {
     const std::string dead = fmt::format("127.0.0.1:{}", free_port());
     ClientPtr client = connect({dead, server->endpoint()});
@@ -270,7 +270,7 @@ TEST_P(RegistryWatch, calls_and_watches_find_the_endpoint_that_lives) {
         [&]() -> Task<> { co_await eventually([&] { return seen == "+k=1 "; }); });
     const auto found = co_await client->get("k");
     EXPECT_EQ(found->value, "1");
-    // Nothing was sent to the dead endpoint, so that a write may be repeated on the other as well.
+    // Nothing was sent to the dead endpoint, so even a write can be retried on the other.
     ClientPtr other = connect({dead, server->endpoint()});
     co_await other->put("k", "2");
   });
@@ -278,7 +278,7 @@ TEST_P(RegistryWatch, calls_and_watches_find_the_endpoint_that_lives) {
 
 TEST_P(RegistryWatch, a_client_may_start_before_the_server) {
   server->kill();
-  // Killed while it made its data directory, etcd may come back as a member of no cluster.
+  // If killed while creating its data directory, etcd may restart without cluster membership.
   server->wipe();
   run([this](ClientPtr client) -> Task<> {
     std::string seen;
@@ -297,7 +297,7 @@ TEST_P(RegistryWatch, a_client_may_start_before_the_server) {
           co_await eventually([&] { return failures > 0; });
           server->start();
           co_await eventually([&] { return server->is_running(); });
-          // The first write may come before the list, and is then no event.
+          // The first write may precede the list, in which case it produces no event.
           while (seen.empty()) {
             (void)co_await client->put("k", "v").result();
             co_await sleep(50ms);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Both ends of WebSocket for the ends that others wrote.
+// A WebSocket client and server for testing against third-party implementations.
 //
 //   websocket_peer serve          says "listening on PORT" and ends with SIGTERM; /echo, /events and a page at /
 //   websocket_peer call URL       says things to an echo, and fails when they do not come back
@@ -33,7 +33,7 @@ Task<> echo(http::WebSocket& socket) {
   }
 }
 
-/// Three events to a client, and the next three when it comes back.
+/// Sends three events, and the next three when the client reconnects.
 Task<http::Response> count(http::Request request) {
   co_return http::event_stream(request, [](http::EventWriter events) -> Task<> {
     const int seen = events.last_event_id().empty() ? 0 : std::stoi(events.last_event_id());
@@ -70,7 +70,7 @@ Task<> call(std::string url, WebSocketCompression compression) {
   std::string text = "grüße ";
   while (text.size() < 900'000) text += text;
   for (const std::size_t size : {0, 1, 8, 125, 126, 600, 65'536, 900'000}) {
-    // Whole characters of two bytes, but for those of the longest text.
+    // Only sizes 0 and 1 are sent as text; longer prefixes could split a two-byte character.
     const http::WebSocketMessage sent{.data = text.substr(0, size), .is_text = size == 0 || size == 1};
     co_await (sent.is_text ? socket.send(sent.data) : socket.send_binary(sent.data));
     const std::optional<http::WebSocketMessage> received = co_await socket.receive();
