@@ -37,7 +37,8 @@ TEST(GrpcHttpCall, rejects_malformed_timeout_and_unknown_encoding) {
   const http::Headers timeout = headers_of({{"grpc-timeout", "soon"}});
   EXPECT_EQ(read_request_info(timeout).problem, Error::internal("malformed grpc-timeout"));
   const http::Headers encoding = headers_of({{"grpc-encoding", "snappy"}});
-  EXPECT_EQ(read_request_info(encoding).problem, Error::unimplemented(, kAcceptEncoding));
+  EXPECT_EQ(read_request_info(encoding).problem,
+            Error::unimplemented("unsupported grpc-encoding; use one of {}", kAcceptEncoding));
 }
 
 TEST(GrpcHttpCall, callers_span_is_read_from_traceparent) {
