@@ -13,15 +13,15 @@
 
 namespace skerry::http::internal {
 
-/// Returns the first line without its CRLF, or nullopt if it is incomplete. `scanned` records the search position so
-/// that slowly arriving input is not rescanned; it is reset when a line is found. Fails with InvalidArgument (400) for
-/// a bare LF, and with limit.status if the line exceeds limit.bytes.
 struct LineLimit {
   std::size_t bytes;
   int status;
   /// The option that sets it.
   std::string_view name;
 };
+/// Returns the first line without its CRLF, or nullopt if it is incomplete. `scanned` records the search position so
+/// that slowly arriving input is not rescanned; it is reset when a line is found. Fails with InvalidArgument (400) for
+/// a bare LF, and with limit.status if the line exceeds limit.bytes.
 Result<std::optional<std::string_view>> find_line(std::string_view input, std::size_t& scanned, const LineLimit& limit);
 
 struct FieldLine {
