@@ -51,7 +51,7 @@ service Items {
 })";
 
 /// Returns the breaking changes caused by the given (from, to) replacements.
-std::vector<std::string> broken_by(std::vector<std::pair<std::string, std::string>> replacements) {
+std::vector<std::string> broken_by(const std::vector<std::pair<std::string, std::string>>& replacements) {
   std::string now(kBefore);
   for (const auto& [from, to] : replacements) {
     const std::size_t at = now.find(from);

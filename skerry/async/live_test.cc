@@ -19,6 +19,7 @@ using async_test::until_waiting;
 
 TEST(Live, snapshot_is_immutable) {
   Live<std::string> live("one");
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the copy is under test.
   Live<std::string> copy = live;
   auto before = live.get();
   copy.set("two");

@@ -79,6 +79,7 @@ TEST(Sleep, the_longest_sleep_does_not_overflow_and_does_not_keep_the_worker_bus
 int open_timer_descriptors() {
   int count = 0;
   DIR* folder = ::opendir("/proc/self/fd");
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): only this thread reads the stream.
   while (const dirent* entry = ::readdir(folder)) {
     std::array<char, PATH_MAX> target{};
     const std::string path = std::string("/proc/self/fd/") + entry->d_name;

@@ -219,7 +219,9 @@ TEST(Timeout, panic_propagates_and_clears_the_deadline) {
   Result<> result = run_on(1, [&]() -> Task<> {
     try {
       co_await with_timeout(2ms, bug());
+      ADD_FAILURE() << "expected a panic";
     } catch (const Panic&) {
+      SUCCEED();
     }
     co_await sleep(5ms);
     EXPECT_FALSE(time_left().has_value());

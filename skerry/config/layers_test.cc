@@ -270,8 +270,10 @@ TEST(Layers, invalid_variable_error_names_the_field) {
 }
 
 TEST(Layers, the_process_environment_is_read_by_its_prefix) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): this test has one thread.
   ASSERT_EQ(setenv("SKERRY_CONFIG_ZZ_TEST", "a=b", 1), 0);
   const auto variables = config::process_environment();
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): this test has one thread.
   unsetenv("SKERRY_CONFIG_ZZ_TEST");
   EXPECT_NE(std::find(variables.begin(), variables.end(), config::EnvironmentVariable("SKERRY_CONFIG_ZZ_TEST", "a=b")),
             variables.end());

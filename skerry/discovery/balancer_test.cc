@@ -12,7 +12,6 @@
 namespace skerry {
 namespace {
 
-using discovery::BalancerOptions;
 using discovery::Endpoints;
 using discovery::Instance;
 using discovery::PowerOfTwoBalancer;
@@ -55,6 +54,7 @@ struct Balanced {
   }
 
   std::chrono::steady_clock::time_point now{1h};
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937_64 engine{42};
   Endpoints endpoints;
   std::vector<EndpointState> states;

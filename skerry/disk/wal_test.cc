@@ -221,6 +221,7 @@ TEST(Wal, entries_replayed_from_page_cache_survive_power_failure) {
 // A power failure at any point must leave every acknowledged entry, in order, followed by at most those of the
 // in-flight append. Appends are atomic.
 TEST(Wal, a_crash_at_any_change_loses_no_acknowledged_entry) {
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937 random(7);
   for (int crash_at = 0; crash_at < 120; ++crash_at) {
     for (std::uint32_t seed = 0; seed < 12; ++seed) {

@@ -13,7 +13,7 @@ Task<RangeResult> list_until_answered(std::shared_ptr<Client> client, MirrorOpti
   for (;;) {
     Result<RangeResult> listed = co_await client->list(options.keys).result();
     if (listed) co_return *std::move(listed);
-    if (!is_transient(listed.error()) && !is_history_lost(listed.error())) co_await std::move(listed).error();
+    if (!is_transient(listed.error()) && !is_history_lost(listed.error())) co_await listed.error();
     if (options.on_connection) options.on_connection(fail(std::move(listed)));
     co_await sleep(backoff.next());
   }
@@ -42,7 +42,7 @@ Task<> mirror(std::shared_ptr<Client> client, MirrorOptions options, MirrorHandl
                                                    .events = std::move(batch.events)});
                                  })
                          .result();
-    if (!is_history_lost(ended.error())) co_await std::move(ended);
+    if (!is_history_lost(ended.error())) co_await ended.error();
     after_loss = !is_compacted(ended.error());
     if (options.on_connection) options.on_connection(ended);
   }

@@ -12,7 +12,7 @@ using testing::Bench;
 
 class InboxTest : public testing::EventsTest {
  protected:
-  static Task<bool> claim(Bench& bench, std::string group, std::string source, std::string id) {
+  static Task<bool> claim(Bench& bench, const std::string& group, const std::string& source, const std::string& id) {
     return bench.database.transaction(
         [&bench, group, source, id](sql::Transaction& tx) { return bench.store.inbox.claim(tx, group, source, id); });
   }

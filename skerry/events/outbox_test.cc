@@ -41,7 +41,7 @@ TEST_F(OutboxTest, relays_committed_events_immediately_and_deletes_them) {
       for (int i = 0; i < 5; ++i) {
         co_await user.publish(std::to_string(i), "k");
         // The sweep runs hourly, so only the commit can have woken the relay.
-        co_await eventually([&] { return kafka.records.size() == static_cast<std::size_t>(i + 1); },
+        co_await eventually([&] { return kafka.records.size() == static_cast<std::size_t>(i) + 1; },
                             {.poll_interval = 0ms});
       }
       co_await until_empty(user);

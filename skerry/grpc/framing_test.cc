@@ -59,7 +59,7 @@ TEST(GrpcFraming, frame_has_no_trailing_bytes_for_any_size_or_offset) {
 }
 
 TEST(GrpcFraming, reassembles_messages_for_any_chunking) {
-  const std::vector<std::string> sent{"first", "", std::string(kTestLimit, 'x'), "\0\0\0", "last"};
+  const std::vector<std::string> sent{"first", "", std::string(kTestLimit, 'x'), std::string(3, '\0'), "last"};
   std::string stream;
   for (const std::string& message : sent) append_frame(stream, false, message);
   for (std::size_t step = 1; step <= stream.size(); ++step) EXPECT_EQ(deframe_in_steps(stream, step), sent) << step;

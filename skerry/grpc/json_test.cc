@@ -79,8 +79,8 @@ TEST(GrpcJson, rejects_field_mask_with_excessive_expansion) {
   }
   const std::string prefix(40'000, 'a');
   for (const std::string& text :
-       {"\"" + prefix + "(" + names + ")\"", "'" + prefix + "(" + names + ")'",
-        "\"" + prefix + "\\u0028" + names + "\\u0029\"", "\"" + open + std::string(20'000, ')') + "\""}) {
+       {fmt::format("\"{}({})\"", prefix, names), fmt::format("'{}({})'", prefix, names),
+        fmt::format(R"("{}\u0028{}\u0029")", prefix, names), "\"" + open + std::string(20'000, ')') + "\""}) {
     EXPECT_FALSE(message_from_json(text, mask)) << text.substr(0, 10);
   }
 }

@@ -95,7 +95,7 @@ TEST(GrpcLocal, method_runs_when_awaited_and_sees_metadata) {
 TEST(GrpcLocal, method_that_throws_before_there_is_a_task_fails_the_call) {
   run_local_test([]() -> Task<> {
     const std::shared_ptr<EchoService> client =
-        client_of([](EchoRequest) -> Task<EchoResponse> { throw std::runtime_error("no task"); });
+        client_of([](const EchoRequest&) -> Task<EchoResponse> { throw std::runtime_error("no task"); });
     const Result<EchoResponse> response = co_await client->Echo(EchoRequest()).result();
     EXPECT_FALSE(response);
     if (!response) EXPECT_EQ(response.error().code(), Code::kInternal);

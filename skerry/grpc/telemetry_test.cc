@@ -118,10 +118,11 @@ TEST_P(GrpcTelemetry, calls_are_counted_by_method_and_code) {
   const std::string labels = R"({grpc_type="unary",grpc_service="skerry.testing.EchoService",grpc_method="Echo")";
   for (const std::string side : {"grpc_server", "grpc_client"}) {
     if (side == "grpc_client" && !is_remote()) continue;
-    EXPECT_NE(text.find(side + "_started_total" + labels + "} 3"), std::string::npos) << text;
-    EXPECT_NE(text.find(side + "_handled_total" + labels + R"(,grpc_code="OK"} 2)"), std::string::npos);
-    EXPECT_NE(text.find(side + "_handled_total" + labels + R"(,grpc_code="NotFound"} 1)"), std::string::npos);
-    EXPECT_NE(text.find(side + "_handling_seconds_count" + labels + "} 3"), std::string::npos);
+    EXPECT_NE(text.find(fmt::format("{}_started_total{}", side, labels) + "} 3"), std::string::npos) << text;
+    EXPECT_NE(text.find(fmt::format("{}_handled_total{}", side, labels) + R"(,grpc_code="OK"} 2)"), std::string::npos);
+    EXPECT_NE(text.find(fmt::format("{}_handled_total{}", side, labels) + R"(,grpc_code="NotFound"} 1)"),
+              std::string::npos);
+    EXPECT_NE(text.find(fmt::format("{}_handling_seconds_count{}", side, labels) + "} 3"), std::string::npos);
   }
 }
 

@@ -11,7 +11,6 @@ namespace {
 
 using skerry::testing::eventually;
 using testing::any_port;
-using testing::PatternReader;
 using testing::RawListener;
 using testing::run_limited;
 using testing::run_served;

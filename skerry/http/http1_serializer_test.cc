@@ -39,7 +39,7 @@ TEST(Http1Serializer, framing_fields_of_the_caller_are_never_written) {
 
 TEST(Http1Serializer, rejects_splittable_or_ambiguous_requests) {
   std::string output;
-  const auto written = [&](RequestHead head) { return write_request_head(output, head, {}).has_value(); };
+  const auto written = [&](const RequestHead& head) { return write_request_head(output, head, {}).has_value(); };
   EXPECT_FALSE(written({.method = "GET /x HTTP/1.1\r\n", .authority = "a"}));
   EXPECT_FALSE(written({.method = "", .authority = "a"}));
   EXPECT_FALSE(written({.target = "/a b", .authority = "a"}));

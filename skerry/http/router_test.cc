@@ -35,7 +35,7 @@ std::string found(const TextRouter& router, std::string_view method, std::string
   }
   std::string text = *match.value;
   EXPECT_TRUE(text.ends_with(match.pattern));
-  for (const auto& [name, value] : match.parameters) text += " " + name + "=" + value;
+  for (const auto& [name, value] : match.parameters) text += fmt::format(" {}={}", name, value);
   return text;
 }
 

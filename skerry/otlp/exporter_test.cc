@@ -16,7 +16,6 @@ namespace skerry::otlp {
 namespace {
 
 using namespace std::chrono_literals;
-using telemetry::AttachTelemetry;
 using telemetry::Span;
 using telemetry::Telemetry;
 

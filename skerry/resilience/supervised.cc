@@ -16,7 +16,7 @@ Task<> Restarts::after_failure(Error error, std::string origin) {
     restarts_ = 0;
     backoff_.reset();
   }
-  if (restarts_++ == supervision_.max_restarts) co_await std::move(error);
+  if (restarts_++ == supervision_.max_restarts) co_await error;
   const std::chrono::nanoseconds delay = backoff_.next();
   Runtime::current().report(
       fmt::format("supervised task {} failed and will restart in {} ms: {}\n{}", Fiber::current()->name(),

@@ -26,7 +26,7 @@ struct Calls {
 // Alternates between an error and a panic for the configured number of runs, then succeeds.
 Task<> fail_first(Calls* calls, std::string text) {
   EXPECT_EQ(text, "kept") << "each run has its own copy";
-  const std::string moved = std::move(text);
+  text.clear();
   const int call = ++calls->count;
   if (call > calls->failures) {
     calls->done.set();

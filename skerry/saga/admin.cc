@@ -40,12 +40,13 @@ Progress progress_of(const internal::SagaRow& row) { return parse_json<Progress>
 
 Task<State> change(Runner& runner, std::string id, const char* nothing,
                    std::function<Task<bool>(sql::Transaction&)> act) {
-  return runner.shared().database().transaction([&runner, id, nothing, act](sql::Transaction& tx) -> Task<State> {
-    const bool changed = co_await act(tx);
-    const auto state = co_await runner.state(tx, id);
-    if (!changed) co_return Error::failed_precondition("saga \"{}\": {}", id, nothing);
-    co_return state.value_or(State::kRunning);
-  });
+  return runner.shared().database().transaction(
+      [&runner, id = std::move(id), nothing, act = std::move(act)](sql::Transaction& tx) -> Task<State> {
+        const bool changed = co_await act(tx);
+        const auto state = co_await runner.state(tx, id);
+        if (!changed) co_return Error::failed_precondition("saga \"{}\": {}", id, nothing);
+        co_return state.value_or(State::kRunning);
+      });
 }
 
 constexpr std::string_view kDefaultReason = "compensated by an operator";
@@ -113,7 +114,7 @@ Task<std::vector<SagaSummary>> list_sagas(Runner& runner, ListOptions options) {
                             .offset = std::max<std::int64_t>(options.offset, 0)};
   if (options.state) query.state = state_name(*options.state);
   std::vector<SagaSummary> sagas;
-  const auto rows = co_await internal::list_rows(runner.shared().database(), std::move(query));
+  const auto rows = co_await internal::list_rows(runner.shared().database(), query);
   for (const internal::SagaRow& row : rows) sagas.push_back(summary_of(runner, row, progress_of(row)));
   co_return sagas;
 }
@@ -133,13 +134,15 @@ Task<SagaDetails> show_saga(Runner& runner, std::string id) {
 }
 
 Task<State> retry_saga(Runner& runner, std::string id) {
-  return change(runner, id, "no step is stuck or waiting for a retry",
-                [&runner, id](sql::Transaction& tx) { return runner.retry(tx, id); });
+  auto retry = [&runner, id](sql::Transaction& tx) { return runner.retry(tx, id); };
+  return change(runner, std::move(id), "no step is stuck or waiting for a retry", std::move(retry));
 }
 
 Task<State> compensate_saga(Runner& runner, std::string id, std::string reason) {
-  return change(runner, id, "already cancelled",
-                [&runner, id, reason](sql::Transaction& tx) { return runner.cancel(tx, id, reason); });
+  auto cancel = [&runner, id, reason = std::move(reason)](sql::Transaction& tx) {
+    return runner.cancel(tx, id, reason);
+  };
+  return change(runner, std::move(id), "already cancelled", std::move(cancel));
 }
 
 Result<> add_admin_routes(http::Routes& routes, Runner& runner) {

@@ -22,12 +22,13 @@ class SagaBarrier : public RunnerTest {
   }
   /// Runs work that returns `reply` through the barrier, and counts its executions.
   Task<Reply> once(std::string key, Reply reply = Reply::done()) {
-    return db_->transaction([this, key, reply](sql::Transaction& tx) -> Task<Reply> {
-      co_return co_await barrier_->once(tx, key, [&]() -> Task<Reply> {
-        ++works_;
-        co_return reply;
-      });
-    });
+    return db_->transaction(
+        [this, key = std::move(key), reply = std::move(reply)](sql::Transaction& tx) -> Task<Reply> {
+          co_return co_await barrier_->once(tx, key, [&]() -> Task<Reply> {
+            ++works_;
+            co_return reply;
+          });
+        });
   }
   Task<> expect(std::string key, Reply expected, int works, Reply answer = Reply::done()) {
     const Reply got = co_await once(key, answer);

@@ -44,7 +44,7 @@ struct Logistics {
 
 Event charge_command(std::string work) { return {"Charge", std::move(work), ""}; }
 Event refund_command(std::string work) { return {"Refund", std::move(work), ""}; }
-Event charged(std::string work, saga::Reply reply) {
+Event charged(std::string work, const saga::Reply& reply) {
   return {reply == saga::Reply::done() ? "Charged" : "ChargeRefused", std::move(work), reply.reason};
 }
 

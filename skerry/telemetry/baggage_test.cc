@@ -45,9 +45,7 @@ TEST(Baggage, propagates_properties_unchanged) {
 
 TEST(Baggage, rejects_header_with_malformed_member) {
   for (const char* header : {"key", "=value", "a key=1", "key=a b", "key=\"x\"", "key=1;", "key=1;=2", "key=1;a b",
-                             "good=1,b\xC3\xA4"
-                             "d=2",
-                             "key=a\\b"}) {
+                             "good=1,b\303\244d=2", "key=a\\b"}) {
     EXPECT_FALSE(Baggage::parse(header).has_value()) << header;
   }
 }

@@ -84,6 +84,7 @@ TEST(BoltFile, rejects_non_database_files) {
 
 TEST(BoltFile, reading_corrupt_file_always_terminates) {
   const std::string whole = write({bucket_of("a", numbered(600, 20)), bucket_of("b", numbered(9, 2000))});
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937 random(1);
   int refused = 0;
   for (int i = 0; i < 3000; ++i) {

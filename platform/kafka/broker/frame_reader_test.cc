@@ -75,6 +75,7 @@ TEST(FrameReader, reads_frames_of_any_size_and_chunking) {
 
 TEST(FrameReader, rejects_invalid_lengths) {
   run_on_a_worker([]() -> Task<> {
+    // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
     std::mt19937_64 random(1);
     for (const std::int32_t length : {-1, 1001, 0x7fffffff}) {
       std::string bytes;
@@ -89,6 +90,7 @@ TEST(FrameReader, rejects_invalid_lengths) {
 
 TEST(FrameReader, does_not_return_truncated_frame) {
   run_on_a_worker([]() -> Task<> {
+    // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
     std::mt19937_64 random(1);
     ArrivingStream stream(with_length("frame").substr(0, 7), random);
     FrameReader reader(stream);

@@ -84,6 +84,7 @@ TEST(ProducerState, resets_on_new_epoch_and_rejects_stale_epoch) {
 }
 
 TEST(ProducerState, matches_reference_model) {
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937 random(7);
   for (int run = 0; run < 200; ++run) {
     ProducerState state;

@@ -35,6 +35,7 @@ TEST(ChooseRewriting, merges_many_small_live_segments) {
 }
 
 TEST(ChooseRewriting, converges_with_little_dead_data) {
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937 random(5);
   for (int run = 0; run < 300; ++run) {
     std::vector<SegmentUse> uses;

@@ -23,7 +23,7 @@ TEST(KafkaHeader, a_classic_request_has_the_bytes_of_the_protocol_guide) {
 }
 
 TEST(KafkaHeader, classic_and_flexible_headers_round_trip) {
-  for (const std::int16_t version : {3, 4}) {
+  for (const std::int16_t version : {std::int16_t{3}, std::int16_t{4}}) {
     const std::string frame = without_length(request_frame(HeartbeatRequest{.group_id = "g"}, version, 5, "me"));
     const Result<RequestHead> head = read_request_head(frame);
     ASSERT_TRUE(head) << head.error().to_string();

@@ -22,7 +22,7 @@ struct FrameAllocator {
   template <class U>
   FrameAllocator(const FrameAllocator<U>&) noexcept {}
   T* allocate(std::size_t count) { return static_cast<T*>(allocate_frame(count * sizeof(T))); }
-  void deallocate(T* memory, std::size_t count) noexcept { free_frame(memory, count * sizeof(T)); }
+  void deallocate(T* memory, std::size_t count) noexcept { free_frame(static_cast<void*>(memory), count * sizeof(T)); }
   friend bool operator==(FrameAllocator, FrameAllocator) { return true; }
 };
 

@@ -147,6 +147,7 @@ TEST(TimerWheel, holds_a_million_deadlines_and_wakes_for_uncancelled_ones) {
   };
   TimerWheel wheel;
   std::size_t expired_in_time = 0;
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937_64 random(1);
   std::vector<CountedTimer> timers(kTimers);
   for (CountedTimer& timer : timers) {

@@ -22,10 +22,11 @@ MirrorUpdate listed(std::vector<etcd::KeyValue> found, bool after_loss = false) 
   return {.kind = MirrorUpdate::Kind::kAll, .after_loss = after_loss, .key_values = std::move(found), .events = {}};
 }
 
-MirrorUpdate changed(std::vector<etcd::KeyValue> put, std::vector<etcd::KeyValue> deleted = {}) {
+MirrorUpdate changed(const std::vector<etcd::KeyValue>& put, const std::vector<etcd::KeyValue>& deleted = {}) {
   MirrorUpdate update{.kind = MirrorUpdate::Kind::kChanges, .key_values = {}, .events = {}};
-  for (etcd::KeyValue& entry : put) update.events.push_back({.type = etcd::Event::Type::kPut, .key_value = entry});
-  for (etcd::KeyValue& entry : deleted) {
+  for (const etcd::KeyValue& entry : put)
+    update.events.push_back({.type = etcd::Event::Type::kPut, .key_value = entry});
+  for (const etcd::KeyValue& entry : deleted) {
     update.events.push_back({.type = etcd::Event::Type::kDelete, .key_value = {.key = entry.key}});
   }
   return update;

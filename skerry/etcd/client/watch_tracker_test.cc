@@ -22,7 +22,7 @@ pb_WatchResponse watch_created(Revision revision, std::uint64_t cluster = 7) {
   return response;
 }
 
-pb_WatchResponse watch_events(Revision header, std::vector<std::pair<Revision, std::string>> puts,
+pb_WatchResponse watch_events(Revision header, const std::vector<std::pair<Revision, std::string>>& puts,
                               bool fragment = false) {
   pb_WatchResponse response;
   response.mutable_header()->set_revision(header);

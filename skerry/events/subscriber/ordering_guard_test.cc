@@ -24,12 +24,13 @@ kafka::Record record(std::int64_t offset, std::int32_t partition = 0) {
 
 class OrderingGuardTest : public testing::EventsTest {
  protected:
-  static Task<bool> park(Bench& bench, AggregateKey aggregate, std::int64_t sequence, kafka::Record record) {
+  static Task<bool> park(Bench& bench, const AggregateKey& aggregate, std::int64_t sequence,
+                         const kafka::Record& record) {
     return bench.database.transaction([&bench, aggregate, sequence, record](sql::Transaction& tx) {
       return bench.store.ordering.park(tx, aggregate, sequence, record);
     });
   }
-  static Task<> set(Bench& bench, AggregateKey aggregate, std::int64_t sequence) {
+  static Task<> set(Bench& bench, const AggregateKey& aggregate, std::int64_t sequence) {
     return bench.database.transaction([&bench, aggregate, sequence](sql::Transaction& tx) {
       return bench.store.ordering.set_position(tx, aggregate, {.sequence = sequence});
     });

@@ -178,8 +178,9 @@ Task<> send_half(http::BodyWriter writer, Event& received) {
 }
 
 Task<http::Response> give_half(Event& received) {
-  co_return http::Response::stream(200, peer_fields({{"content-type", "application/grpc"}}),
-                                   [&received](http::BodyWriter writer) { return send_half(writer, received); });
+  co_return http::Response::stream(
+      200, peer_fields({{"content-type", "application/grpc"}}),
+      [&received](http::BodyWriter writer) { return send_half(std::move(writer), received); });
 }
 
 TEST(GrpcClientWire, stream_that_is_reset_fails_after_its_messages) {

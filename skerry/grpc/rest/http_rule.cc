@@ -36,9 +36,9 @@ std::vector<std::pair<int, std::string>> fields_of(const std::string& message) {
 }
 
 void read_custom_pattern(const std::string& message, HttpRule& rule) {
-  for (auto& [number, value] : fields_of(message)) {
-    if (number == 1) rule.method = std::move(value);
-    if (number == 2) rule.path = std::move(value);
+  for (const auto& [number, value] : fields_of(message)) {
+    if (number == 1) rule.method = value;
+    if (number == 2) rule.path = value;
   }
 }
 
@@ -47,15 +47,15 @@ void read_rule(const std::string& message, std::vector<HttpRule>& rules) {
   constexpr std::array<std::string_view, 5> kMethods{"GET", "PUT", "POST", "DELETE", "PATCH"};
   const std::size_t own = rules.size();
   rules.emplace_back();
-  for (auto& [number, value] : fields_of(message)) {
+  for (const auto& [number, value] : fields_of(message)) {
     if (number >= kFirstMethod && number < kFirstMethod + static_cast<int>(kMethods.size())) {
       rules[own].method = kMethods[static_cast<std::size_t>(number - kFirstMethod)];
-      rules[own].path = std::move(value);
+      rules[own].path = value;
     }
-    if (number == 7) rules[own].body = std::move(value);
+    if (number == 7) rules[own].body = value;
     if (number == 8) read_custom_pattern(value, rules[own]);
     if (number == 11) read_rule(value, rules);
-    if (number == 12) rules[own].response_body = std::move(value);
+    if (number == 12) rules[own].response_body = value;
   }
 }
 

@@ -10,7 +10,6 @@ namespace {
 
 using testing::any_port;
 using testing::PatternReader;
-using testing::RawConnection;
 using testing::RawListener;
 using testing::run_limited;
 using namespace std::chrono_literals;

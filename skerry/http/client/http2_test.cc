@@ -278,11 +278,13 @@ TEST(ClientHttp2, drains_connection_after_many_cancellations) {
       },
       [&](testing::Served served) -> Task<> {
         Client client({.protocol = Protocol::kHttp2});
+        // NOLINTNEXTLINE(cppcoreguidelines-slicing): open() takes only the head.
         Exchange honest = co_await client.open(served.request("GET", "/honest"), true);
         for (int round = 0; round < 40; ++round) {
           std::vector<Exchange> given_up;
           const std::size_t before = served.server.counters().requests;
           for (int i = 0; i < 40; ++i) {
+            // NOLINTNEXTLINE(cppcoreguidelines-slicing): open() takes only the head.
             given_up.push_back(co_await client.open(served.request("GET", "/given_up"), true));
           }
           co_await eventually([&] { return served.server.counters().requests >= before + 40; });

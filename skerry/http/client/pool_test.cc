@@ -158,7 +158,7 @@ TEST(ClientPool, backs_off_from_failing_endpoint) {
 }
 
 // Responds with the server's name.
-Handler named_handler(std::string name) {
+Handler named_handler(const std::string& name) {
   return Handler([name](Request) -> Task<Response> {
     return [](std::string who) -> Task<Response> { co_return text(who); }(name);
   });

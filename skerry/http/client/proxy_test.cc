@@ -29,7 +29,7 @@ TEST(ClientProxy, sends_http_request_to_proxy_with_absolute_uri) {
         auto connection = co_await proxy->accept();
         for (const std::string host : {"example.org", "other.org:81"}) {
           const std::string head = co_await connection->receive_through("\r\n\r\n");
-          EXPECT_TRUE(head.starts_with("GET http://" + host + "/a?b HTTP/1.1\r\nhost: " + host + "\r\n")) << head;
+          EXPECT_TRUE(head.starts_with(fmt::format("GET http://{0}/a?b HTTP/1.1\r\nhost: {0}\r\n", host))) << head;
           EXPECT_NE(head.find("proxy-authorization: Basic eA==\r\n"), std::string::npos) << head;
           co_await connection->send("HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nhi");
         }

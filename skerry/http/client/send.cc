@@ -98,6 +98,7 @@ Error after_attempt(Error error) {
 }
 
 Request copy_of(const Request& request) {
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): copies only the head.
   return Request(RequestHead(request), Body(request.body.bytes(), request.body.trailers()));
 }
 

@@ -12,7 +12,7 @@ namespace {
 
 /// Calls `call` for each list member, including empty ones, since some lists forbid them.
 template <class F>
-void for_each_member(std::string_view list, F&& call) {
+void for_each_member(std::string_view list, const F& call) {
   while (true) {
     const std::size_t comma = list.find(',');
     call(trim(list.substr(0, comma)));

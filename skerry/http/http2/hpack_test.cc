@@ -331,6 +331,7 @@ TEST(Hpack, interoperates_with_nghttp2) {
 }
 
 TEST(Hpack, rejects_same_blocks_as_nghttp2) {
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937 random(1);
   int refused = 0;
   for (int round = 0; round < 20'000; ++round) {

@@ -12,7 +12,6 @@ namespace {
 using testing::eventually;
 using testing::PatternReader;
 using testing::RawConnection;
-using testing::RawHttp2;
 using testing::run_served;
 using testing::Served;
 using namespace std::chrono_literals;

@@ -12,7 +12,6 @@ namespace skerry::http {
 namespace {
 
 using namespace skerry::http::testing;
-using internal::WebSocketFrame;
 
 Task<> receive_all(WebSocket& socket) {
   while (co_await socket.receive()) {

@@ -26,7 +26,7 @@ std::string read(const std::string& input, WebSocketReader::Rules rules = {}) {
   return text;
 }
 
-std::string close_frame(std::string payload) {
+std::string close_frame(const std::string& payload) {
   return client_frame({.opcode = WebSocketOpcode::kClose, .payload = payload});
 }
 

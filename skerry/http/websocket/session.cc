@@ -80,7 +80,7 @@ void WebSocketSession::write_close(const WebSocketClose& close) {
   write({.opcode = WebSocketOpcode::kClose, .payload = payload});
 }
 
-void WebSocketSession::begin_close(WebSocketClose close) {
+void WebSocketSession::begin_close(const WebSocketClose& close) {
   if (closed_ || close_sent_) return;
   close_sent_ = true;
   if (connection_ != nullptr) {

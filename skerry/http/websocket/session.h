@@ -40,7 +40,7 @@ class WebSocketSession final : public ConnectionProtocol {
   Task<> send(WebSocketOpcode opcode, std::string data);
   /// Sends a close frame and drops further messages. The session ends when the peer replies, or after
   /// `close_timeout`.
-  void begin_close(WebSocketClose close);
+  void begin_close(const WebSocketClose& close);
   /// The close reason; null while open.
   const WebSocketClose* closed() const { return closed_ ? &*closed_ : nullptr; }
   /// Set with `closed`, and when the connection is lost, though there may be messages left to receive.

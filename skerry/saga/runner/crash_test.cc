@@ -109,6 +109,7 @@ class SagaCrash : public RunnerTest {
 };
 
 TEST_F(SagaCrash, processes_killed_at_random_moments_leave_every_saga_done_once_or_undone) {
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937_64 random(17);
   pid_t children[2] = {spawn(), spawn()};
   for (std::int64_t effects = 8; effects < kSagas * 3; effects += 8 + static_cast<std::int64_t>(random() % 16)) {

@@ -23,6 +23,7 @@ SagaMetrics& RunnerState::metrics() {
   return *metrics_;
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): try_emplace moves it.
 Result<> RunnerState::add(AnyDefinition definition) {
   if (Result<> valid = definition.plan.validate(); !valid) return valid;
   std::pair<std::string, int> key(definition.plan.name, definition.plan.version);

@@ -60,7 +60,7 @@ Task<std::optional<SagaRow>> find_row(sql::Executor& executor, std::string id) {
   return executor.one<SagaRow>("select * from skerry_saga where id = ?", std::move(id));
 }
 
-Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, ListQuery query) {
+Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, const ListQuery& query) {
   return executor.query<SagaRow>(
       "select * from skerry_saga where (? is null or state = ?) and (? is null or definition = ?) "
       "order by created_ms desc limit ? offset ?",

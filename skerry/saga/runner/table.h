@@ -76,7 +76,7 @@ Task<> insert_row(sql::Transaction& tx, SagaRow row);
 /// Writes the mutable columns: all except id, definition, version, created_ms and the trace.
 Task<> update_row(sql::Transaction& tx, SagaRow row);
 Task<std::optional<SagaRow>> find_row(sql::Executor& executor, std::string id);
-Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, ListQuery query);
+Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, const ListQuery& query);
 
 /// Returns the IDs of due rows that are unleased or leased to the owner, and of rows whose foreign lease has expired.
 Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query);

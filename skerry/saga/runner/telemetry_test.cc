@@ -21,7 +21,7 @@ class RunnerTelemetry : public RunnerTest {
   }
   /// Runs body(db, runner) with the telemetry.
   template <class F>
-  void run_observed(Definition<Order> definition, F body) {
+  void run_observed(const Definition<Order>& definition, F body) {
     telemetry_.spans().open();
     run([&]() -> Task<> {
       const telemetry::AttachTelemetry attached(telemetry_);
@@ -42,7 +42,7 @@ class RunnerTelemetry : public RunnerTest {
     EXPECT_NE(found, spans_.end()) << name;
     return found == spans_.end() ? nullptr : found->get();
   }
-  double metric(std::string_view name, std::vector<std::string> labels) {
+  double metric(std::string_view name, const std::vector<std::string>& labels) {
     for (const telemetry::MetricSnapshot& snapshot : telemetry_.metrics().snapshot()) {
       if (snapshot.name != name) continue;
       for (const auto& sample : snapshot.samples) {

@@ -147,7 +147,7 @@ SimpleRequest simple_request(int size, int response_size) {
   return request;
 }
 
-StreamingOutputCallRequest output_request(int size, std::vector<int> response_sizes) {
+StreamingOutputCallRequest output_request(int size, const std::vector<int>& response_sizes) {
   StreamingOutputCallRequest request;
   request.mutable_payload()->set_body(std::string(static_cast<std::size_t>(size), '\0'));
   for (const int response_size : response_sizes) request.add_response_parameters()->set_size(response_size);
