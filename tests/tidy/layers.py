@@ -6,8 +6,8 @@ import re
 from tree import Problem
 
 STACK = ["base", "disk", "async", "telemetry", "resilience", "net", "http", "grpc"]
-CLIENTS = ["otlp", "etcd", "kafka", "amqp", "sql"]
-MIDDLE = ["discovery", "config", "events"]
+CLIENTS = ["otlp", "etcd", "kafka", "amqp", "sql", "redis", "auth"]
+MIDDLE = ["discovery", "config", "events", "cache"]
 
 
 def allowed_below():
@@ -18,8 +18,9 @@ def allowed_below():
     for name in MIDDLE:
         allowed[name] = set(STACK) | set(CLIENTS)
     allowed["saga"] = set(STACK) | set(CLIENTS) | {"events"}
+    allowed["queue"] = set(STACK) | set(CLIENTS) | {"events"}
     allowed["process"] = set(STACK) | set(CLIENTS)
-    allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "process"}
+    allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "queue", "process"}
     allowed["testing"] = set(STACK)
     allowed["sim"] = {"base", "disk", "async", "net"}
     return allowed
