@@ -1,0 +1,3 @@
+skerry_library(auth
+  SRCS identity.cc
+  DEPS skerry::base)
