@@ -33,6 +33,8 @@ const std::string& Service::kafka() const { return state_->options().kafka; }
 const std::map<std::string, std::string>& Service::kafka_properties() const {
   return state_->options().kafka_properties;
 }
+const std::string& Service::redis() const { return state_->options().redis; }
+const std::string& Service::amqp() const { return state_->options().amqp; }
 telemetry::Telemetry& Service::telemetry() { return state_->telemetry(); }
 
 http::Routes& Service::routes() { return state_->routes(); }

@@ -23,6 +23,7 @@
 #include <concepts>
 #include <filesystem>
 #include <functional>
+#include <initializer_list>
 #include <map>
 #include <memory>
 #include <string>
@@ -46,6 +47,18 @@
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry {
+
+namespace queue {
+class Broker;
+template <class T>
+class Queue;
+}  // namespace queue
+
+namespace sql {
+class Database;
+struct DatabaseOptions;
+struct Migration;
+}  // namespace sql
 
 namespace internal {
 class ServiceState;
@@ -76,6 +89,34 @@ class Service {
   const std::string& kafka() const;
   /// The client properties for that broker, for events::BusOptions::properties (--kafka-config, --kafka-property).
   const std::map<std::string, std::string>& kafka_properties() const;
+  /// The URL of Redis (--redis), or empty. It may hold a password, so do not log it.
+  const std::string& redis() const;
+  /// The URL of RabbitMQ (--amqp), or empty. It may hold a password, so do not log it.
+  const std::string& amqp() const;
+
+  /// Returns the service's database: {name}.db in the data directory, or the schema {name} on the PostgreSQL server
+  /// that --database names. Include skerry/sql/database.h. Make the first call, and any call with migrations, before
+  /// run(). The database is open and migrated from the first on_start hook until after the last on_stop hook.
+  sql::Database& database();
+  /// Also adds migrations. Each script's version is its position in the list, from 1, so only append to the list.
+  sql::Database& database(std::initializer_list<std::string_view> scripts);
+  sql::Database& database(std::vector<sql::Migration> migrations);
+  /// The location and limits of that database. Change them before the first call of database().
+  sql::DatabaseOptions& database_options();
+
+  /// Returns a work queue for tasks of type T, on RabbitMQ if --amqp is set and otherwise on the Kafka broker. Include
+  /// skerry/queue/queue.h (docs/queues.md). Call before run() or in on_start.
+  template <class T>
+  queue::Queue<T> queue(std::string name, typename queue::Queue<T>::Options options = {}) {
+    return queue::Queue<T>(queue_broker(), std::move(name), options);
+  }
+  /// Handles the tasks of the queue in the background until the service stops.
+  template <class T>
+  void work(const queue::Queue<T>& tasks, typename queue::Queue<T>::Handler handler,
+            typename queue::Queue<T>::WorkOptions options = {}) {
+    background("queue " + tasks.name(),
+               [tasks, handler = std::move(handler), options] { return tasks.work(handler, options); });
+  }
 
   /// Serves a generated interface over gRPC, gRPC-Web, Connect and JSON. Call before client<S>().
   template <grpc::Service S>
@@ -175,9 +216,11 @@ class Service {
                       config::Reporter& reporter);
   void follow_config(config::ConfigKey key, internal::ConfigurationApply apply);
   void refuse(Error error);
+  std::shared_ptr<queue::Broker> queue_broker();
 
   std::unique_ptr<internal::ServiceState> state_;
   grpc::ClientInterceptors client_interceptors_;
+  std::shared_ptr<queue::Broker> queue_broker_;
 };
 
 }  // namespace skerry

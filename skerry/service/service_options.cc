@@ -38,6 +38,9 @@ struct OptionTexts {
   std::string etcd_cert;
   std::string etcd_key;
   std::string kafka_config;
+  std::string database;
+  std::string redis;
+  std::string amqp;
   std::vector<std::string> kafka_properties;
 };
 
@@ -74,6 +77,10 @@ constexpr OptionName kOptions[] = {
     {"--drain-delay", "SKERRY_DRAIN_DELAY", "How long to keep serving after SIGTERM while /ready fails, such as 5s",
      &OptionTexts::drain_delay},
     {"--kafka-config", "SKERRY_KAFKA_CONFIG", "File of Kafka client properties", &OptionTexts::kafka_config},
+    {"--database", "SKERRY_DATABASE", "SQLite file or postgres:// URL; default: a file in the data directory",
+     &OptionTexts::database},
+    {"--redis", "SKERRY_REDIS", "URL of Redis, or 'none'", &OptionTexts::redis},
+    {"--amqp", "SKERRY_AMQP", "URL of RabbitMQ for work queues, or 'none'", &OptionTexts::amqp},
 };
 
 Result<net::HostPort> address_option(std::string_view option, const std::string& text) {
@@ -130,6 +137,9 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
   options.etcd = url_option(texts.etcd);
   options.etcd_user = texts.etcd_user;
   options.kafka = url_option(texts.kafka);
+  options.database = texts.database;
+  options.redis = url_option(texts.redis);
+  options.amqp = url_option(texts.amqp);
   options.otlp = url_option(texts.otlp);
   options.instance = texts.instance.empty() ? service + "-" + random_id().substr(0, 8) : texts.instance;
   options.tls = {.cert = texts.tls_cert, .key = texts.tls_key, .client_ca = texts.tls_client_ca, .ca = texts.tls_ca};

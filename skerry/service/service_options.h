@@ -24,6 +24,9 @@
 //   --kafka ADDRS    SKERRY_KAFKA                   127.0.0.1:9092; "none": no event broker
 //   --kafka-config FILE   SKERRY_KAFKA_CONFIG       Kafka client properties; see skerry/kafka/properties.h
 //   --kafka-property K=V  SKERRY_KAFKA_PROPERTIES   repeatable; overrides the file
+//   --database URL   SKERRY_DATABASE                {data}/{service}.db; another SQLite file, or postgres://...
+//   --redis URL      SKERRY_REDIS                   none
+//   --amqp URL       SKERRY_AMQP                    none: work queues use the event broker
 //
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from
 // `skerry.yaml`.
@@ -76,6 +79,12 @@ struct ServiceOptions {
   /// How long to keep serving at shutdown after /ready starts to fail. Default: 100 ms with a registry, otherwise 0.
   std::optional<std::chrono::milliseconds> drain_delay = {};
   LogFormat log_format = LogFormat::kJson;
+  /// An SQLite file or a PostgreSQL URL. Empty: a file in `data`. This and the next two URLs may contain passwords.
+  std::string database = {};
+  /// Empty: no Redis.
+  std::string redis = {};
+  /// Empty: no RabbitMQ.
+  std::string amqp = {};
 };
 
 /// The output of --help or --version, which the program prints instead of serving.

@@ -25,6 +25,7 @@ class ProjectFiles(unittest.TestCase):
         pathlib.Path(self.folder, "secret").write_bytes("pässword\r\n".encode("utf-16"))
         text = """
 x-shared: &shared {limit: 5}
+platform: {database: "postgres://u:${PASSWORD}@127.0.0.1/a", redis: "rediss://127.0.0.1", amqp: "amqp://127.0.0.1"}
 gateway:
 services:
   - name: hello
@@ -32,6 +33,7 @@ services:
     instances: ${COUNT:-1}
     env:
       VERSION: 1.10
+      SKERRY_AMQP: none
       DATABASE: file:x.db
       LOGIN: me:${PASSWORD}
       FROM_FILE: ${file:FOLDER/secret}
@@ -52,6 +54,9 @@ services:
             self.assertEqual(json.loads(got["SKERRY_SERVICE_CONFIG"]),
                              {"limit": 5, "template": "Dear ${customer}", "password": password})
             self.assertEqual([environment("patterns")[name] for name in ("A", "PASSWORD")], ["b=c", password])
+            self.assertEqual([got[name] for name in ("SKERRY_DATABASE", "SKERRY_REDIS", "SKERRY_AMQP")],
+                             [f"postgres://u:{password}@127.0.0.1/a", "rediss://127.0.0.1", "none"])
+            self.assertEqual(environment("patterns")["SKERRY_AMQP"], "amqp://127.0.0.1")
             self.assertIn("customer is not set", running.output())
             self.assertNotIn(password, running.output())
 
@@ -65,7 +70,7 @@ services:
         with project("services: [{name: hello, program: hello}]") as running:
             file = pathlib.Path(self.folder, "skerry.yaml")
             file.write_text(json.dumps({
-                "platform": {"etcd": running.endpoints["etcd"]},
+                "platform": {"etcd": running.endpoints["etcd"], "database": "file:missing"},
                 "gateway": {"routes": [{"path_prefix": "/", "service": "hello"}]},
                 "services": [{"name": "hello", "program": "hello", "env": {"A": "${file:missing}"}}]}))
             log = pathlib.Path(self.folder, "log")

@@ -162,6 +162,9 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   set_default("SKERRY_ETCD_CERT", settings.etcd_tls.cert);
   set_default("SKERRY_ETCD_KEY", settings.etcd_tls.key);
   set_default("SKERRY_KAFKA", endpoints.kafka);
+  set_default("SKERRY_DATABASE", settings.project.platform.database.value_or(""));
+  set_default("SKERRY_REDIS", settings.project.platform.redis.value_or(""));
+  set_default("SKERRY_AMQP", settings.project.platform.amqp.value_or(""));
   if (service.config.is_object()) set_default("SKERRY_SERVICE_CONFIG", json_text(service.config));
   // The merged properties include the service's own.
   options.environment.erase(kafka::kPropertiesVariable);

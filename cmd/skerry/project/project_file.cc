@@ -227,6 +227,19 @@ class ProjectReader {
       *brokers.value = std::move(addresses);
     }
     read_addresses(brokers);
+    read_service_url(section["database"], "postgres", use);
+    read_service_url(section["redis"], "redis", use);
+    read_service_url(section["amqp"], "amqp", use);
+  }
+
+  /// Checks only how the scheme begins; the clients know its variants, such as rediss://. Never quotes the URL.
+  void read_service_url(const Setting& url, std::string_view scheme, ProjectUse use) {
+    if (url.value != nullptr && use == ProjectUse::kGateway) *url.value = nullptr;
+    if (url.is_unset()) return;
+    expand_secret(url);
+    const std::string text = url.text();
+    if (url.is_text() && (text.empty() || (text.starts_with(scheme) && text.contains("://")))) return;
+    refuse(url, fmt::format("expected a URL such as {}://user:password@host", scheme));
   }
 
   void read_kafka_properties(const Setting& properties) {

@@ -36,8 +36,12 @@ struct PlatformEntry {
   std::optional<std::string> kafka;
   /// librdkafka client properties. They may hold passwords: never print them.
   std::map<std::string, std::string> kafka_properties = {};
+  /// The URLs of PostgreSQL, Redis and RabbitMQ for every service. They may hold passwords too.
+  std::optional<std::string> database = {};
+  std::optional<std::string> redis = {};
+  std::optional<std::string> amqp = {};
 };
-BOOST_DESCRIBE_STRUCT(PlatformEntry, (), (etcd, kafka))
+BOOST_DESCRIBE_STRUCT(PlatformEntry, (), (etcd, kafka, database, redis, amqp))
 
 enum class RouteProtocol : std::uint8_t { kHttp1, kHttp2 };
 BOOST_DESCRIBE_ENUM(RouteProtocol, kHttp1, kHttp2)
@@ -113,7 +117,7 @@ BOOST_DESCRIBE_STRUCT(ProjectFile, (), (platform, gateway, services))
 /// hand, so they are typos.
 Result<ProjectFile> parse_project_file(const std::string& text);
 
-/// kGateway skips `services` and `platform.kafka`, so that a gateway on its own does not need their secrets.
+/// kGateway skips `services` and the servers that only they use, so that a gateway does not need their secrets.
 enum class ProjectUse : std::uint8_t { kEverything, kGateway };
 
 /// Reads and parses the file. NOT_FOUND says which file is missing.
