@@ -17,6 +17,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/http/server/connection.h"
 #include "skerry/net/listener.h"
+#include "skerry/net/proxy_protocol.h"
 #include "skerry/resilience/backoff.h"
 
 namespace skerry::http {
@@ -188,6 +189,9 @@ void Server::Impl::start_connection(ServerWorker* worker, std::unique_ptr<net::S
     worker->refused_connections.add();
     worker->telemetry->count_limit("max_connections");
     return;
+  }
+  if (options_.expects_proxy_header && options_.expects_proxy_header(stream->peer_address())) {
+    stream = net::accept_proxied(std::move(stream));
   }
   if (options_.tls) stream = options_.tls->accept(std::move(stream));
   go_named(

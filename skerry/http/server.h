@@ -16,6 +16,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "skerry/http/http1_limits.h"
@@ -63,6 +64,9 @@ struct ServerOptions {
   std::size_t max_buffered_bytes = 512 * 1024 * 1024;
   /// The output buffered per connection or stream before a writing handler has to wait.
   std::size_t write_buffer_bytes = 64 * 1024;
+  /// Returns whether a peer is a trusted load balancer. Its connections must start with a PROXY protocol header, whose
+  /// addresses appear in Request::connection. Other peers are served directly. Called on all workers.
+  std::function<bool(const net::Address&)> expects_proxy_header = nullptr;
 };
 
 /// A snapshot of a server's statistics.
