@@ -1,8 +1,8 @@
 skerry_library(http
   SRCS access_log.cc body.cc chunked_decoder.cc client.cc compress.cc conditional.cc cookie.cc cors.cc files.cc head.cc
-       headers.cc http1_parser.cc http1_serializer.cc http_error.cc json_client.cc limit.cc media_type.cc message.cc
-       middleware.cc multipart.cc multipart_parser.cc proxy.cc range.cc resolver.cc response_error.cc router.cc
-       routes.cc server.cc server_sent_events.cc tunnel.cc typed.cc uri.cc websocket.cc client/deadline.cc
+       headers.cc http1_parser.cc http1_serializer.cc http_error.cc interim.cc json_client.cc limit.cc media_type.cc
+       message.cc middleware.cc multipart.cc multipart_parser.cc proxy.cc range.cc resolver.cc response_error.cc
+       router.cc routes.cc server.cc server_sent_events.cc tunnel.cc typed.cc uri.cc websocket.cc client/deadline.cc
        client/decoding.cc client/endpoint_pool.cc client/exchange.cc client/http1.cc client/http2.cc client/pool.cc
        client/proxy_tunnel.cc client/redirect.cc client/retry.cc client/send.cc client/upgrade.cc
        compression/content_coding.cc files/reader.cc files/tree.cc http1/framing.cc http2/frame_queue.cc http2/hpack.cc

@@ -16,6 +16,7 @@ struct StatusRow {
 constexpr StatusRow kStatusRows[] = {
     {100, "Continue"},
     {101, "Switching Protocols"},
+    {102, "Processing"},
     {103, "Early Hints"},
     {200, "OK"},
     {201, "Created"},

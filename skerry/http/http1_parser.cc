@@ -314,6 +314,7 @@ Result<bool> ResponseParser::finish_head() {
       return fail(http_error(400, "more than {} interim responses", limits_.max_interim_responses));
     }
     got_continue_ = got_continue_ || head_.status == 100;
+    if (on_interim_) on_interim_(take_head());
     return true;
   }
   set_keep_alive(internal::wants_keep_alive(head_.headers, http10));

@@ -23,6 +23,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -166,6 +167,8 @@ class ResponseParser final : public internal::Http1Parser {
   ResponseHead take_head() { return std::move(head_); }
   /// Whether an interim "100 Continue" has been read since `expect_response_to`.
   bool got_continue() const { return got_continue_; }
+  /// Passes interim responses to `callback` instead of skipping them.
+  void on_interim(std::function<void(ResponseHead)> callback) { on_interim_ = std::move(callback); }
   /// Call this when the peer closes the connection. Returns true if that completes a close-delimited body (equivalent
   /// to kEnd), and false between messages. Fails with DATA_LOSS in the middle of a message.
   Result<bool> finish();
@@ -180,6 +183,7 @@ class ResponseParser final : public internal::Http1Parser {
   bool answers_head_ = false;
   bool got_continue_ = false;
   std::size_t interim_responses_ = 0;
+  std::function<void(ResponseHead)> on_interim_;
 };
 
 }  // namespace skerry::http

@@ -121,6 +121,12 @@ void write_switching_protocols(std::string& output, const Headers& headers) {
   output.append("\r\n");
 }
 
+void write_interim_response(std::string& output, const ResponseHead& head) {
+  append_status_line(output, head.status);
+  append_fields(output, head.headers);
+  output.append("\r\n");
+}
+
 void write_continue(std::string& output) { output.append("HTTP/1.1 100 Continue\r\n\r\n"); }
 
 void write_chunk(std::string& output, std::string_view data) {

@@ -61,6 +61,9 @@ Result<> write_response_head(std::string& output, const ResponseHead& head, cons
 /// Appends a 101 response, after which the connection uses the protocol in the Upgrade header.
 void write_switching_protocols(std::string& output, const Headers& headers);
 
+/// Appends an interim response, such as 103 Early Hints. Precondition: the status is 102 to 199.
+void write_interim_response(std::string& output, const ResponseHead& head);
+
 /// Appends "100 Continue".
 void write_continue(std::string& output);
 

@@ -14,6 +14,19 @@ void ClientExchange::end_observation() {
   if (const std::shared_ptr<ExchangeObserver> observer = std::exchange(observer_, nullptr)) observer->on_over();
 }
 
+void ClientExchange::on_interim(ResponseHead head) {
+  if (!interim_budget_.admit(head)) return;
+  interim_.push_back(std::move(head));
+  head_arrived_.notify();
+}
+
+void ClientExchange::deliver_interim() {
+  const std::vector<ResponseHead> heads = std::exchange(interim_, {});
+  const InterimObserver::Callback* callback = TaskLocal<InterimObserver::Callback>::find();
+  if (callback == nullptr) return;
+  for (const ResponseHead& head : heads) (*callback)(head);
+}
+
 void ClientExchange::on_head(ResponseHead head) {
   head_seen_ = true;
   report(nullptr, head.status);
@@ -68,7 +81,11 @@ void ClientExchange::send_whole(std::string bytes, Headers trailers) {
 }
 
 Task<ResponseHead> ClientExchange::head() {
-  while (!head_ && !error_) co_await head_arrived_.wait("response");
+  while (true) {
+    if (!interim_.empty()) deliver_interim();
+    if (head_ || error_) break;
+    co_await head_arrived_.wait("response");
+  }
   if (!head_) co_return Error(*error_);
   co_return std::move(*head_);
 }

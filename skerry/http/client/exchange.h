@@ -7,11 +7,13 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "skerry/base/clock.h"
 #include "skerry/http/head.h"
 #include "skerry/http/transport/connection.h"
 #include "skerry/http/transport/inbound.h"
+#include "skerry/http/transport/interim_budget.h"
 
 namespace skerry::http::internal {
 
@@ -65,6 +67,7 @@ class ClientExchange final : public InboundSource, public std::enable_shared_fro
   void attach(ClientProtocol* protocol) { protocol_ = protocol; }
   /// Opaque data for the protocol's use.
   void* context = nullptr;
+  void on_interim(ResponseHead head);
   void on_head(ResponseHead head);
   Inbound& inbound() { return inbound_; }
   bool has_head() const { return head_seen_; }
@@ -107,12 +110,16 @@ class ClientExchange final : public InboundSource, public std::enable_shared_fro
   void report(const Error* error, int status);
   void end_observation();
   void stop_sender();
+  /// Passes the queued interim responses to the running task's InterimObserver.
+  void deliver_interim();
 
   ClientProtocol* protocol_ = nullptr;
   Inbound inbound_;
   std::shared_ptr<ExchangeObserver> observer_;
   std::chrono::steady_clock::time_point began_at_;
   bool reported_ = false;
+  std::vector<ResponseHead> interim_;
+  InterimBudget interim_budget_;
   std::optional<ResponseHead> head_;
   std::optional<Error> error_;
   bool head_seen_ = false;

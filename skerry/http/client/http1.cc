@@ -18,6 +18,7 @@ class Http1Client final : public ClientProtocol {
  public:
   Http1Client(Connection& connection, ClientConnectionEvents& events, const ClientSettings& settings)
       : connection_(connection), events_(events), settings_(settings), parser_(settings.http1) {
+    parser_.on_interim([this](ResponseHead head) { exchange_->on_interim(std::move(head)); });
     set_idle_deadline();
   }
 

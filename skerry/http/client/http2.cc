@@ -70,6 +70,7 @@ class Http2Client final : public ClientProtocol, public Http2Events {
   void consumed(ClientExchange& exchange, std::size_t bytes) override;
   void cancel(ClientExchange& exchange) override;
 
+  void on_interim(Http2Stream& stream) override;
   void on_head(Http2Stream& stream) override;
   void on_data(Http2Stream& stream, std::string_view data) override;
   void on_end(Http2Stream& stream) override;
@@ -159,6 +160,10 @@ void Http2Client::on_bytes(std::string_view bytes) {
   if (!received) return connection_.close_after_flush();
   close_if_done();
   connection_.schedule_flush();
+}
+
+void Http2Client::on_interim(Http2Stream& stream) {
+  if (HeldExchange* exchange = exchange_of(stream)) (*exchange)->on_interim(stream.take_response());
 }
 
 void Http2Client::on_head(Http2Stream& stream) {

@@ -88,14 +88,6 @@ void Http2FrameQueue::add_request(std::int32_t stream, const RequestHead& head, 
   ++frame_count_;
 }
 
-void Http2FrameQueue::add_interim_response(std::int32_t stream, std::string_view status) {
-  append_headers(bytes_, stream, false, [&](std::string& out) {
-    encoder_.begin(out);
-    encoder_.add(out, ":status", status);
-  });
-  ++frame_count_;
-}
-
 void Http2FrameQueue::add_goaway(std::int32_t last_stream, Http2Error code) {
   append_frame_header(bytes_, {.length = 8, .type = FrameType::kGoaway});
   append_number(bytes_, static_cast<std::uint32_t>(last_stream), 4);

@@ -26,7 +26,6 @@ class Http2FrameQueue {
   void add_request(std::int32_t stream, const RequestHead& head, bool ends_stream, bool with_length);
   void add_response(std::int32_t stream, const ResponseHead& head, bool ends_stream,
                     std::optional<std::uint64_t> length);
-  void add_interim_response(std::int32_t stream, std::string_view status);
   void add_settings_acknowledgement();
   void add_ping(std::uint8_t flags, std::string_view payload);
   void add_reset(std::int32_t stream, Http2Error code);

@@ -116,9 +116,13 @@ Result<> Http2Session::begin_response(Http2Stream& stream, const ResponseHead& h
   return submit_response(stream, head, false, content_length);
 }
 
+void Http2Session::send_interim(Http2Stream& stream, const ResponseHead& head) {
+  if (!stream.head_sent_ && !stream.reset_) frames_.add_response(stream.id_, head, false, std::nullopt);
+}
+
 void Http2Session::send_continue(Http2Stream& stream) {
   stream.expects_continue_ = false;
-  if (!stream.head_sent_ && !stream.reset_) frames_.add_interim_response(stream.id_, "100");
+  send_interim(stream, {.status = 100});
 }
 
 Result<Http2Stream*> Http2Session::request(const RequestHead& head, bool end) {
@@ -734,6 +738,7 @@ void Http2Session::finish_block(Http2Stream& stream, bool ends_stream) {
     if (stream.status_ == 0) return fault(stream, Http2Error::kProtocolError);
     if (stream.status_ < 200) {
       if (ends_stream) return fault(stream, Http2Error::kProtocolError);
+      events_.on_interim(stream);
       stream.head_.headers.clear();
       stream.status_ = 0;
       return;

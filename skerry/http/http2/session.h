@@ -113,6 +113,8 @@ class Http2Events {
  public:
   /// A complete head: of a request on the server's side, of a final response on the client's.
   virtual void on_head(Http2Stream& stream) = 0;
+  /// An interim response has arrived. The owner may take it with `take_response`.
+  virtual void on_interim(Http2Stream& stream) { (void)stream; }
   /// A part of the body. `consume` opens the window again.
   virtual void on_data(Http2Stream& stream, std::string_view data) = 0;
   /// The peer's message is complete, with its trailers.
@@ -175,6 +177,8 @@ class Http2Session {
   /// Begins a response; `write` and `end` follow.
   Result<> begin_response(Http2Stream& stream, const ResponseHead& head,
                           std::optional<std::uint64_t> content_length = std::nullopt);
+  /// Sends a 1xx response, unless the final one has begun.
+  void send_interim(Http2Stream& stream, const ResponseHead& head);
   /// Sends an interim "100".
   void send_continue(Http2Stream& stream);
 

@@ -249,6 +249,7 @@ Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* re
   RequestRecord record(*worker->telemetry, *request);
   Response response;
   try {
+    TaskLocal<RunningHandler> running({.exchange = exchange});
     skerry::internal::ResultInPlace<Response> handled(start_handling(*worker->handler, *request));
     const bool answered = co_await handled;
     if (answered) {

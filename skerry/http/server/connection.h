@@ -17,6 +17,7 @@
 #include "skerry/http/server.h"
 #include "skerry/http/server/telemetry.h"
 #include "skerry/http/transport/connection.h"
+#include "skerry/http/transport/interim_budget.h"
 
 namespace skerry::http::internal {
 
@@ -73,6 +74,8 @@ class ServerSink;
 class ServerExchange {
  public:
   virtual ~ServerExchange() = default;
+  /// Sends a 1xx response ahead of the final one. Returns false if the client cannot receive it.
+  virtual bool send_interim(const ResponseHead& head) = 0;
   /// Sends a complete response and consumes it.
   virtual void respond(Response& response) = 0;
   /// Starts a response whose body follows via `push_chunk`. Returns false if it is already complete (HEAD).
@@ -92,6 +95,12 @@ class ServerExchange {
 
   /// The sink of a streaming response. Notify it when there is room and when the exchange ends.
   std::shared_ptr<ServerSink> sink;
+};
+
+/// The task-local state of a request until its handler returns.
+struct RunningHandler {
+  ServerExchange* exchange;
+  InterimBudget budget = {};
 };
 
 /// Receives a producer's output. Outlives the exchange if the application keeps the BodyWriter.

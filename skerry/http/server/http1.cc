@@ -278,6 +278,13 @@ void Http1Server::write_head(Response& response, const Http1ResponseOptions& opt
   (void)write_response_head(connection_.output(), response, changed);
 }
 
+bool Http1Server::send_interim(const ResponseHead& head) {
+  if (to_http10_ || connection_.is_closing()) return false;
+  write_interim_response(connection_.output(), head);
+  connection_.schedule_flush();
+  return true;
+}
+
 void Http1Server::respond(Response& response) {
   const Http1ResponseOptions options = response_options(response);
   write_head(response, options);

@@ -35,6 +35,7 @@ class Http1Server final : public ConnectionProtocol, public ServerExchange, publ
   void drain() override;
   void on_closed() override;
 
+  bool send_interim(const ResponseHead& head) override;
   void respond(Response& response) override;
   bool begin_stream(Response& response) override;
   void push_chunk(std::string chunk) override;

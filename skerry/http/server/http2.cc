@@ -245,6 +245,13 @@ void Http2Exchange::close() {
   std::exchange(inbound_, nullptr)->detach(Error::unavailable("the client disconnected or reset the stream"));
 }
 
+bool Http2Exchange::send_interim(const ResponseHead& head) {
+  if (stream_ == nullptr) return false;
+  server_->session_.send_interim(*stream_, head);
+  server_->connection_.schedule_flush();
+  return true;
+}
+
 void Http2Exchange::respond(Response& response) {
   if (stream_ == nullptr) return;
   std::optional<std::uint64_t> length;

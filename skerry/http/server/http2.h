@@ -26,6 +26,7 @@ class Http2Exchange final : public ServerExchange, public InboundSource {
  public:
   Http2Exchange(Http2Server& server, Http2Stream& stream) : server_(&server), stream_(&stream) {}
 
+  bool send_interim(const ResponseHead& head) override;
   void respond(Response& response) override;
   bool begin_stream(Response& response) override;
   void push_chunk(std::string chunk) override;
