@@ -96,11 +96,10 @@ if(SKERRY_SANITIZE STREQUAL "thread")
 endif()
 
 # The test program of a folder: PREFIX names the ctest entries, so that two folders may have tests of the same name.
+# With ONE_PROCESS the whole program is one entry, called NAME, so that its cases can share a server that starts slowly.
 function(skerry_test name)
-  cmake_parse_arguments(arg "" "TIMEOUT" "SRCS;DEPS" ${ARGN})
+  cmake_parse_arguments(arg "ONE_PROCESS" "TIMEOUT" "SRCS;DEPS" ${ARGN})
   add_executable(${name} ${arg_SRCS})
-  # `./dev test NAME` looks up test names in these sources, to build only the programs that contain them.
-  file(APPEND ${CMAKE_BINARY_DIR}/test_programs.txt "${name};${CMAKE_CURRENT_SOURCE_DIR};${arg_SRCS}\n")
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   target_link_libraries(${name} PRIVATE ${arg_DEPS} GTest::gtest GTest::gtest_main)
   target_compile_options(${name} PRIVATE ${SKERRY_TEST_OPTIONS})
@@ -109,6 +108,13 @@ function(skerry_test name)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 120)
   endif()
+  if(arg_ONE_PROCESS)
+    add_test(NAME ${name} COMMAND ${name})
+    set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT})
+    return()
+  endif()
+  # `./dev test NAME` looks up test names in these sources, to build only the programs that contain them.
+  file(APPEND ${CMAKE_BINARY_DIR}/test_programs.txt "${name};${CMAKE_CURRENT_SOURCE_DIR};${arg_SRCS}\n")
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT ${arg_TIMEOUT})
 endfunction()
 

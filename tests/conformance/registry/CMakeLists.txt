@@ -7,10 +7,10 @@ skerry_use_pch(registry_instance)
 
 skerry_test(etcd_registry_test
   SRCS
-    auth_test.cc callers_test.cc child_process.cc config_test.cc discovery_test.cc guide_test.cc
+    auth_test.cc callers_test.cc config_test.cc discovery_test.cc guide_test.cc
     kv_test.cc lease_test.cc lock_test.cc
     server_process.cc watch_test.cc cluster.cc cluster_test.cc
-  DEPS skerry::config skerry::disk skerry::discovery skerry::etcd skerry::testing
+  DEPS skerry::config skerry::disk skerry::discovery skerry::etcd skerry::testing skerry::test_support
   TIMEOUT 180)
 target_compile_definitions(etcd_registry_test PRIVATE
   SKERRY_PROGRAM="$<TARGET_FILE:skerry>"

@@ -13,7 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "tests/conformance/registry/child_process.h"
+#include "tests/support/child_process.h"
+#include "tests/support/ports.h"
 
 namespace skerry::conformance {
 
@@ -54,8 +55,6 @@ class ServerProcess {
 
  private:
   std::vector<std::string> command() const;
-  bool accepts_connections() const;
-  void stop_waiting(const std::string& why);
 
   const ServerKind kind_;
   const ServerTls tls_;
@@ -67,8 +66,5 @@ class ServerProcess {
 
 /// The path of the server's program, which may not exist.
 const char* program_of(ServerKind kind);
-
-/// Returns a currently unused loopback port.
-std::uint16_t free_port();
 
 }  // namespace skerry::conformance
