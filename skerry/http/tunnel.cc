@@ -90,9 +90,11 @@ class TunnelUpgrade final : public internal::Upgrade {
 }  // namespace
 
 Task<Response> open_tunnel(RequestHead head, TunnelOptions options) {
-  internal::UpgradeAnswer answer = co_await internal::request_upgrade(
-      std::move(head),
-      {.resolver = options.resolver.get(), .tls = options.tls.get(), .connect_timeout = options.connect_timeout});
+  internal::UpgradeAnswer answer =
+      co_await internal::request_upgrade(std::move(head), {.resolver = options.resolver.get(),
+                                                           .tls = options.tls.get(),
+                                                           .connect_timeout = options.connect_timeout,
+                                                           .endpoint = options.endpoint});
   Response response = std::move(answer.response);
   if (response.status != 101) co_return std::move(response);
   response.upgrade = std::make_shared<TunnelUpgrade>(std::move(answer), std::move(options));

@@ -10,6 +10,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 
 #include "skerry/http/message.h"
 #include "skerry/http/resolver.h"
@@ -18,7 +19,7 @@
 namespace skerry::http {
 
 struct TunnelOptions {
-  /// Resolves the request's authority to endpoints. Must not be null.
+  /// Resolves the request's authority to endpoints. Must not be null unless `endpoint` is set.
   std::shared_ptr<Resolver> resolver;
   /// Used if the request's scheme is https.
   std::shared_ptr<net::TlsClient> tls = nullptr;
@@ -28,6 +29,9 @@ struct TunnelOptions {
   std::chrono::milliseconds max_silence{300'000};
   /// An object to keep alive until the tunnel closes.
   std::shared_ptr<const void> keep = nullptr;
+  /// For callers that pick their own endpoint. A failure to connect to it within `connect_timeout` is retry-safe (see
+  /// is_retry_safe).
+  std::optional<net::HostPort> endpoint = std::nullopt;
 };
 
 /// Sends the request, which has an Upgrade header, upstream and returns the response for an HTTP/1.1 handler to return:

@@ -8,6 +8,7 @@
 #include "skerry/http/client/proxy_tunnel.h"
 #include "skerry/http/http1_parser.h"
 #include "skerry/http/http1_serializer.h"
+#include "skerry/http/http_error.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::http::internal {
@@ -55,6 +56,13 @@ Task<std::unique_ptr<net::Stream>> connect_to(net::HostPort address, Way way) {
 /// Tries the endpoints in turn, beginning at a random one.
 Task<std::unique_ptr<net::Stream>> connect_to_one(const RequestHead* head, UpgradeRoute route) {
   const Way way = co_await way_to(*head, route);
+  if (route.endpoint) {
+    auto stream = co_await with_timeout(route.connect_timeout, connect_to(*route.endpoint, way)).result();
+    if (stream) co_return *std::move(stream);
+    co_return mark_retry_safe(
+        Error::unavailable("cannot connect to {}: {}", route.endpoint->to_string(), stream.error().message())
+            .caused_by(stream.error()));
+  }
   AuthorityResolver names;
   // The proxy resolves names.
   Resolver* resolver = route.resolver != nullptr && way.proxy == nullptr ? route.resolver : &names;

@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "skerry/async/task.h"
@@ -25,6 +26,8 @@ struct UpgradeRoute {
   const ProxyOptions* proxies = nullptr;
   /// The connect timeout per endpoint, including TLS. The last endpoint uses the caller's deadline.
   std::chrono::milliseconds connect_timeout{3'000};
+  /// See TunnelOptions::endpoint.
+  std::optional<net::HostPort> endpoint = std::nullopt;
 };
 
 /// The maximum body size of a response that rejects an upgrade, in bytes.
