@@ -37,7 +37,9 @@ class OutlierState {
 
   /// Records an outcome and returns true if it ejected the instance. Never ejects if `may_eject` is false.
   bool record(TimePoint now, CallOutcome outcome, const OutlierPolicy& policy, bool may_eject = true);
-  bool ejected(TimePoint now) const { return now < ejected_until_.load(std::memory_order_relaxed); }
+  bool ejected(TimePoint now) const { return now < ejected_until(); }
+  /// The end of the latest ejection.
+  TimePoint ejected_until() const { return ejected_until_.load(std::memory_order_relaxed); }
   /// The number of ejections since the last sustained recovery.
   std::uint32_t ejections() const;
 
