@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "cmd/skerry/project/project_routes.h"
-#include "cmd/skerry/project/references.h"
 #include "cmd/skerry/this_program.h"
 
+#include "skerry/config/internal/references.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/http/internal/characters.h"
@@ -63,6 +63,9 @@ void add_warnings(ProjectFile& project) {
 }
 
 namespace json = boost::json;
+using config::internal::expand_references;
+using config::internal::kFileReference;
+using config::internal::read_secret;
 
 /// What to write instead of a key from nginx, Traefik, Envoy, Spring, Kong or Compose.
 std::string_view advice_on_key(std::string_view key) {

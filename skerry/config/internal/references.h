@@ -12,7 +12,7 @@
 
 #include "skerry/base/result.h"
 
-namespace skerry::cmd {
+namespace skerry::config::internal {
 
 inline constexpr std::string_view kFileReference = "file:";
 
@@ -24,4 +24,4 @@ Result<std::string> read_secret(const std::filesystem::path& path);
 Result<std::string> expand_references(std::string_view text, const std::filesystem::path& folder,
                                       std::vector<std::string>* kept);
 
-}  // namespace skerry::cmd
+}  // namespace skerry::config::internal

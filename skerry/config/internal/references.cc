@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cmd/skerry/project/references.h"
+#include "skerry/config/internal/references.h"
 
-#include <optional>
+#include <cstdlib>
 #include <utility>
 
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
-#include "skerry/process/options.h"
 
-namespace skerry::cmd {
+namespace skerry::config::internal {
 namespace {
 
 /// `reference` reaches from "${" to the first "}", or to the end of the value.
@@ -30,8 +29,8 @@ Result<std::string> resolve_reference(std::string_view reference, const std::fil
   if (name.empty() || (!rest.empty() && !rest.starts_with(":-") && !rest.starts_with(":?"))) {
     return unresolved("expected ${NAME}, ${NAME:-default}, ${NAME:?message} or ${file:PATH}, or $${ for a literal ${");
   }
-  const std::optional<std::string> value = process_variable(name);
-  if (value && (rest.empty() || !value->empty())) return *value;
+  const char* value = std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe): the library never sets a variable
+  if (value != nullptr && (rest.empty() || *value != '\0')) return value;
   if (rest.empty()) return unresolved(fmt::format("the environment variable {} is not set", name));
   if (rest.starts_with(":-")) return std::string(rest.substr(2));
   return fail(Error::invalid_argument("the environment variable {} is empty or not set: {}", name, rest.substr(2)));
@@ -40,7 +39,7 @@ Result<std::string> resolve_reference(std::string_view reference, const std::fil
 }  // namespace
 
 Result<std::string> read_secret(const std::filesystem::path& path) {
-  Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
+  Result<std::string> text = read_small_file(path, kMaxYamlBytes);
   if (text) text = decode_saved_text(*text);
   while (text && text->ends_with('\n')) text->pop_back();
   return text;
@@ -70,4 +69,4 @@ Result<std::string> expand_references(std::string_view text, const std::filesyst
   return expanded;
 }
 
-}  // namespace skerry::cmd
+}  // namespace skerry::config::internal
