@@ -1,13 +1,24 @@
 skerry_library(platform_gateway
-  SRCS gateway.cc route_table.cc trusted_proxies.cc forwarding/forwarded_head.cc forwarding/forwarder.cc
-       forwarding/request_pump.cc openapi/api_document.cc routing/path.cc
+  SRCS gateway.cc gateway_options.cc route.cc route_table.cc settings.cc trusted_proxies.cc
+       chain/arrival.cc chain/chain.cc chain/features.cc chain/request_context.cc chain/setup.cc chain/stage.cc
+       edge/listener.cc
+       forwarding/forward_stage.cc forwarding/forwarded_head.cc forwarding/forwarder.cc forwarding/request_pump.cc
        load_balancing/upstream_clients.cc
-  DEPS skerry::async skerry::base skerry::http skerry::net skerry::telemetry
+       openapi/api_document.cc openapi/openapi_stage.cc
+       routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
+       routing/target_template.cc routing/upstream.cc
+       settings/fields.cc
+  DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::grpc
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
         forwarding/forwarded_head_test.cc forwarding/grpc_test.cc forwarding/retry_test.cc forwarding/stream_test.cc
         forwarding/websocket_test.cc openapi/api_document_test.cc routing/path_test.cc telemetry/telemetry_test.cc
-  TEST_DEPS skerry::grpc skerry::grpc_testing)
+  TEST_DEPS skerry::grpc skerry::grpc_testing skerry::platform_gateway_testing)
+
+if(SKERRY_BUILD_TESTS)
+  skerry_library(platform_gateway_testing SRCS testing/gateway_fixture.cc
+    DEPS skerry::platform_gateway skerry::testing GTest::gtest)
+endif()
 
 skerry_fuzzer(gateway_path SRC routing/path_fuzzer.cc DEPS skerry::platform_gateway
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_path)

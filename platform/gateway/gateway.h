@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The API gateway: the single address that outside clients see. It accepts HTTP/1.1, HTTP/2 and gRPC on one port,
-// routes each request by path and method, and streams it to an upstream over pooled connections. Each WebSocket gets
-// its own connection. The gateway never buffers a whole streamed body, and requests never query the registry: the
-// resolver updates the instance list in the background, and a service without instances returns 503 until one appears.
+// passes each request through its route's stages (chain/features.cc), and streams it to an upstream over pooled
+// connections. Each WebSocket gets its own connection. The gateway never buffers a whole streamed body, and requests
+// never query the registry: the resolver updates the instance list in the background, and a service without instances
+// returns 503 until one appears.
 //
 //   std::unique_ptr<Gateway> gateway = co_await Gateway::make(
 //       {.routes = {{.path_prefix = "/api/orders", .service = "order"}},
@@ -23,49 +24,26 @@
 #pragma once
 
 #include <chrono>
-#include <cstddef>
 #include <memory>
+#include <mutex>
 #include <vector>
 
-#include "platform/gateway/forwarder_limits.h"
+#include "platform/gateway/gateway_options.h"
+#include "platform/gateway/mechanism_state.h"
 #include "platform/gateway/route_table.h"
-#include "platform/gateway/trusted_proxies.h"
 #include "skerry/async/live.h"
-#include "skerry/http/resolver.h"
 #include "skerry/http/server.h"
 #include "skerry/net/address.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::gateway {
 
-class Forwarder;
-struct Forwarding;
-class GatewayMetrics;
-
-struct GatewayOptions {
-  std::vector<Route> routes;
-  /// Maps a service name to its instances. Required.
-  std::shared_ptr<http::Resolver> resolver;
-  /// Picks the instance for each request (see load_balancing/). Defaults to http::PowerOfTwoBalancer.
-  std::shared_ptr<http::Balancer> balancer = nullptr;
-  /// If set, services are called over TLS and verified by service name. If null, calls are unencrypted.
-  std::shared_ptr<net::TlsClient> upstream_tls = nullptr;
-  ForwarderLimits limits = {};
-  /// The limits of the client-facing server. A body over max_body_bytes is rejected with 413.
-  http::ServerOptions server = {};
-  /// Trusts and extends incoming X-Forwarded-* and Forwarded headers. Set it only behind a trusted proxy.
-  bool trust_forwarded = false;
-  /// Serves GET /openapi.json by fetching every service's OpenAPI document and merging the parts that the routes
-  /// expose. A route that covers this path takes precedence.
-  bool openapi = false;
-  /// Like `trust_forwarded`, but only for these peers. Services then find the client's address in X-Real-IP.
-  TrustedProxies trusted_proxies = {};
-};
+class Chain;
 
 class Gateway {
  public:
   /// Creates a gateway; call it inside a task. Spans, metrics and logs go to that task's Telemetry, which must outlive
-  /// the gateway. Fails with INVALID_ARGUMENT like RouteTable::make().
+  /// the gateway. Fails with INVALID_ARGUMENT for an invalid route or setting.
   static Result<std::unique_ptr<Gateway>> make(GatewayOptions options);
   /// The gateway must be stopped or must never have listened. Destroy it inside a task or after the runtime has ended.
   ~Gateway();
@@ -78,26 +56,31 @@ class Gateway {
   /// Stops accepting requests and waits for those in flight. After `limit`, cancels the rest, both here and upstream.
   Task<> stop(std::chrono::nanoseconds limit);
 
-  /// Replaces the routes for new requests, without affecting connections or requests in flight. Thread-safe. If
-  /// RouteTable::make() rejects the routes, fails with INVALID_ARGUMENT and changes nothing.
+  /// Replaces the configuration for new requests, except for `server`. Connections and requests in flight are not
+  /// affected. Fails like make() and then changes nothing. Call it inside a task, on any worker.
+  Result<> reconfigure(GatewayOptions options);
+  /// Like reconfigure(), for the routes alone.
   Result<> set_routes(std::vector<Route> routes);
+  bool uses_tls() const;
+
+  /// The state of breakers, limits and other mechanisms, sorted by kind and name. Thread-safe.
+  std::vector<MechanismState> states() const;
+  /// Fails with NOT_FOUND if no mechanism has this switch. Thread-safe.
+  Result<> set_switch(const SwitchRequest& request);
 
   /// Handles one request. This is the handler that listen() serves. All workers may call it concurrently.
   Task<http::Response> handle(http::Request request);
 
  private:
-  Gateway(GatewayOptions options, RouteTable table, telemetry::Metrics& metrics);
-  struct Passage;
-  Task<http::Response> answer(http::Request request, std::shared_ptr<Passage> passage);
-  Task<http::Response> describe(std::string via, std::shared_ptr<Passage> passage);
-  Task<std::string> read_description(Forwarding forwarding);
+  Gateway(std::unique_ptr<const Chain> first, telemetry::Metrics& metrics);
+  std::shared_ptr<const Chain> chain() const;
 
-  const bool trust_forwarded_;
-  const TrustedProxies trusted_proxies_;
-  const bool openapi_;
-  const std::unique_ptr<const GatewayMetrics> metrics_;
-  const Live<RouteTable> table_;
-  const std::unique_ptr<Forwarder> forwarder_;
+  telemetry::Metrics& metrics_;
+  std::mutex reconfiguring_;
+  const Live<std::unique_ptr<const Chain>> chain_;
+  /// For the components' background tasks. `stopped_` is null until they start.
+  const std::shared_ptr<Event> stopping_ = std::make_shared<Event>();
+  std::shared_ptr<Event> stopped_;
   http::Server server_;
 };
 

@@ -7,50 +7,16 @@
 #include <utility>
 
 #include "platform/gateway/routing/path.h"
+#include "platform/gateway/routing/route_tree.h"
+#include "platform/gateway/routing/upstream.h"
+#include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-/// CONNECT opens a tunnel, and TRACE echoes headers that the client must not see (RFC 9110 section 9.3).
-bool is_never_routed(std::string_view method) { return method == "CONNECT" || method == "TRACE"; }
-
-bool allows(const Route& route, std::string_view method) {
-  if (route.methods.empty()) return true;
-  return std::ranges::any_of(route.methods, [&](const std::string& allowed) {
-    return allowed == method || (method == "HEAD" && allowed == "GET");
-  });
-}
-
-bool overlap(const Route& a, const Route& b) {
-  if (a.methods.empty() || b.methods.empty()) return true;
-  return std::ranges::any_of(
-      a.methods, [&](const std::string& method) { return std::ranges::find(b.methods, method) != b.methods.end(); });
-}
-
-/// Refuses the pattern syntax of other proxies and frameworks, which would only ever match literally.
-Result<> check_literal(std::string_view prefix) {
-  struct Syntax {
-    std::string_view name;
-    std::size_t at;
-  };
-  const std::size_t last = prefix.size() - 1;
-  const std::size_t none = std::string_view::npos;
-  const Syntax found[] = {
-      {"a regular expression", std::min({prefix.find_first_of("^|\\"), prefix.find("/("), prefix.find(".+"),
-                                         prefix.find(".*"), prefix.ends_with('$') ? last : none})},
-      {"a wildcard", prefix.find('*')},
-      {"a path variable or pattern", std::min(prefix.find_first_of("{}<>[]"), prefix.find("/:"))},
-      {"a query or fragment", prefix.find_first_of("?#")},
-      {"a space or separator", std::min({prefix.find_first_of(" \"`"), prefix.find(",/"),
-                                         prefix.ends_with(';') || prefix.ends_with(',') ? last : none})}};
-  const Syntax first = std::ranges::min(found, {}, &Syntax::at);
-  if (first.at == none) return {};
-  return fail(Error::invalid_argument(
-      "the prefix has {}, but is compared literally and already covers every path below it; write \"{}\", or "
-      "percent-encode a character that is meant literally",
-      first.name, prefix.substr(0, std::max<std::size_t>(first.at, 1))));
-}
+/// The limit of DNS. It bounds the search for a wildcard host.
+constexpr std::size_t kMaxHostNameBytes = 255;
 
 Result<> normalize_method(std::string& method) {
   for (char& c : method) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
@@ -65,137 +31,172 @@ Result<> normalize_method(std::string& method) {
   return {};
 }
 
-/// The messages do not quote the URL: it may hold a password.
-Result<> normalize_url(std::string& url) {
-  const Result<http::Uri> uri = http::Uri::parse(url);
-  if (!uri) {
-    return fail(Error::invalid_argument(
-        "url: expected one http://host:port or https://host:port without credentials, also for WebSockets and gRPC"));
-  }
-  if (uri->target() != "/") {
-    return fail(Error::invalid_argument("url: remove the path and query; the request's path is forwarded unchanged"));
-  }
-  url = uri->scheme + "://" + uri->authority();
-  return {};
-}
-
-/// Changes the prefix only on success.
-Result<> normalize(Route& route) {
-  const auto refuse = [](std::string_view why) { return fail(Error::invalid_argument("{}", why)); };
-  if (!route.url.empty()) {
-    if (!route.service.empty()) return refuse("set either a service or a url, not both");
-    if (Result<> url = normalize_url(route.url); !url) return url;
-  } else if (!http::is_valid_authority(route.service)) {
-    return refuse("the service name is missing or invalid");
-  }
-  if (route.deadline && route.deadline->count() <= 0) return refuse("the deadline must be positive");
+Result<> normalize_conditions(Route& route) {
   for (std::string& method : route.methods) {
     if (Result<> valid = normalize_method(method); !valid) return valid;
   }
-  if (Result<> literal = check_literal(route.path_prefix); !literal) return literal;
-  Result<std::string> prefix = canonical_path(route.path_prefix);
-  if (!prefix) return fail(std::move(prefix));
-  if (is_internal_path(*prefix))
-    return refuse("this is an admin path, which the gateway never forwards; remove the route");
-  if (prefix->size() > 1 && prefix->ends_with('/')) prefix->pop_back();
-  route.path_prefix = *std::move(prefix);
+  for (const std::string_view host : route.hosts) {
+    const std::string_view name = host.substr(host.starts_with("*.") ? 2 : 0);
+    if (!http::is_valid_authority(name) || name.contains('*') || name.starts_with('.') || host_name(name) != name) {
+      return fail(Error::invalid_argument(
+          "hosts: expected names without scheme and port, such as shop.example or *.shop.example"));
+    }
+  }
+  for (auto& [written, value] : std::exchange(route.match_headers, {})) {
+    std::string name = written;
+    std::ranges::transform(name, name.begin(), http::internal::to_lower);
+    if (name == "host") return fail(Error::invalid_argument("match_headers: use hosts to match the host"));
+    if (!http::is_valid_field_name(name))
+      return fail(Error::invalid_argument("match_headers: \"{}\" is not a header name", written));
+    route.match_headers.emplace(std::move(name), std::move(value));
+  }
   return {};
 }
 
-/// The number of segments in the routes' prefix; -1 for no routes.
-std::ptrdiff_t depth_of(const std::vector<Route>* routes) {
-  if (routes == nullptr) return -1;
-  const std::string& prefix = routes->front().path_prefix;
-  return prefix == "/" ? 0 : std::ranges::count(prefix, '/');
+Result<PathPattern> normalize_route(Route& route) {
+  // A feature may respond in place of an upstream, which the chain checks.
+  if (!route.upstream().empty() || route.settings.empty()) {
+    if (Result<> valid = normalize_upstream(route); !valid) return fail(std::move(valid));
+  }
+  if (route.deadline && route.deadline->count() <= 0)
+    return fail(Error::invalid_argument("the deadline must be positive"));
+  if (Result<> valid = normalize_conditions(route); !valid) return fail(std::move(valid));
+  Result<PathPattern> pattern = PathPattern::of(route);
+  if (!pattern) return pattern;
+  std::string& text = route.path.empty() ? route.path_prefix : route.path;
+  text = *canonical_path(text);
+  if (text.size() > 1 && text.ends_with('/')) text.pop_back();
+  route.id = route.name.empty() ? route.conditions() : route.name;
+  if (route.name.empty()) route.name = text;
+  return pattern;
+}
+
+RouteTable::Match match_of(const RouteTree::Lookup& lookup) {
+  using enum RouteTable::Outcome;
+  if (lookup.found == nullptr) {
+    return {.outcome = lookup.allow.empty() ? kNotFound : kMethodNotAllowed,
+            .allow = {lookup.allow.begin(), lookup.allow.end()}};
+  }
+  RouteTable::Match match{.outcome = kFound, .route = lookup.found->route};
+  if (match.route->path.empty()) return match;
+  const auto capture = [&](const std::string& name, std::string_view value) {
+    if (!name.empty()) match.parameters.emplace_back(name, http::percent_decode(value).value_or(""));
+  };
+  std::string_view rest = lookup.key;
+  for (const PathPattern::Segment& segment : lookup.found->pattern.segments) {
+    const std::string_view value = take_segment(rest);
+    if (segment.is_variable) capture(segment.text, value);
+  }
+  capture(lookup.found->pattern.rest_name, rest.substr(rest.empty() ? 0 : 1));
+  return match;
+}
+
+/// Whether another reading of a path leaves the route `found`.
+bool leaves_route(const RouteTree::Entry& found, const RouteTree::Lookup& reading) {
+  if (is_internal_path(reading.key) || !reading.ambiguity.empty() || !reading.allow.empty()) return true;
+  if (!found.route->pattern().contains(';')) return reading.found != &found;
+  // No reading keeps the route's own semicolon.
+  return reading.found != nullptr && reading.found->pattern.segments.size() > found.pattern.segments.size();
 }
 
 }  // namespace
+
+struct RouteTable::Index {
+  Result<> add(Route& route) {
+    const bool is_named = !route.name.empty() && !route.optional;
+    Result<PathPattern> pattern = normalize_route(route);
+    if (!pattern) return fail(std::move(pattern));
+    if (is_named && !names.insert(route.name).second)
+      return fail(Error::invalid_argument("another route has the name {}", route.name));
+    has_patterns = has_patterns || !route.path.empty();
+    if (route.hosts.empty()) return any_host.add({&route, *std::move(pattern)});
+    bool is_used = false;
+    Result<> added;
+    for (const std::string& host : route.hosts) {
+      added = by_host[host.substr(host.starts_with('*') ? 1 : 0)].add({&route, *pattern});
+      if (!added && !route.optional) return added;
+      is_used = is_used || added.has_value();
+    }
+    return is_used ? Result<>() : added;
+  }
+
+  RouteTree::Lookup find(std::string_view method, std::string_view key, const http::RequestHead& request) const {
+    RouteTree::Lookup lookup{.method = method, .key = key, .request = &request};
+    if (is_internal_path(key)) return lookup;
+    std::string_view host = by_host.empty() ? "" : host_name(request.authority);
+    host.remove_prefix(host.size() - std::min(host.size(), kMaxHostNameBytes));
+    for (; !host.empty(); host.remove_prefix(std::min(host.find('.', 1), host.size()))) {
+      const auto tree = by_host.find(host);
+      if (tree != by_host.end() && tree->second.find(lookup)) return lookup;
+    }
+    any_host.find(lookup);
+    return lookup;
+  }
+
+  /// Never reallocated: the trees point into it.
+  std::vector<Route> routes;
+  std::set<std::string> names;
+  /// The key of "*.shop.example" is ".shop.example".
+  std::unordered_map<std::string, RouteTree, IgnoringCase, IgnoringCase> by_host;
+  RouteTree any_host;
+  bool has_patterns = false;
+};
+
+RouteTable::RouteTable() : index_(std::make_shared<Index>()) {}
 
 Result<RouteTable> RouteTable::make(std::vector<Route> routes) {
   if (routes.size() > kMaxRoutes) {
     return fail(Error::invalid_argument("{} routes exceed the limit of {}", routes.size(), kMaxRoutes));
   }
   RouteTable table;
-  for (Route& route : routes) {
-    const bool optional = route.optional;
-    if (Result<> added = table.add(std::move(route)); !added && !optional) return fail(std::move(added));
+  Index& index = *table.index_;
+  index.routes.reserve(routes.size());
+  for (Route& given : routes) {
+    if (given.pattern().empty() && !given.service.empty() && given.url.empty()) continue;
+    Route& route = index.routes.emplace_back(std::move(given));
+    Result<> added = index.add(route);
+    if (added) continue;
+    if (!route.optional) return fail(std::move(added).error().annotate("route " + route.pattern()));
+    index.routes.pop_back();
   }
   return table;
 }
 
-Result<> RouteTable::add(Route route) {
-  if (Result<> valid = normalize(route); !valid) {
-    return fail(std::move(valid).error().annotate("route " + route.path_prefix));
-  }
-  std::string key = route.path_prefix == "/" ? "" : routing_key(route.path_prefix);
-  longest_prefix_bytes_ = std::max(longest_prefix_bytes_, key.size());
-  std::vector<Route>& same = by_prefix_[std::move(key)];
-  if (std::ranges::any_of(same, [&](const Route& other) { return overlap(route, other); })) {
-    return fail(Error::invalid_argument(
-        "route {}: another route has the same prefix and method; give each its own methods, or remove one",
-        route.path_prefix));
-  }
-  same.push_back(std::move(route));
-  ++size_;
-  return {};
-}
+std::span<const Route> RouteTable::routes() const { return index_->routes; }
 
 std::vector<const Route*> RouteTable::services() const {
   std::map<std::string_view, const Route*> by_name;
-  for (const auto& [prefix, routes] : by_prefix_) {
-    for (const Route& route : routes) {
-      if (route.url.empty()) by_name.emplace(route.service, &route);
-    }
+  for (const Route& route : routes()) {
+    if (!route.service.empty()) by_name.emplace(route.service, &route);
   }
   std::vector<const Route*> services;
   for (const auto& [name, route] : by_name) services.push_back(route);
   return services;
 }
 
-const std::vector<Route>* RouteTable::routes_for(std::string_view key) const {
-  for (key = key.substr(0, longest_prefix_bytes_ + 1);; key = key.substr(0, key.rfind('/'))) {
-    if (const auto found = by_prefix_.find(key); found != by_prefix_.end()) return &found->second;
-    if (key.empty()) return nullptr;
-  }
+RouteTable::Match RouteTable::find(std::string_view method, std::string_view path,
+                                   const http::RequestHead& request) const {
+  return match_of(index_->find(method, routing_key(path), request));
 }
 
-RouteTable::Match RouteTable::find(std::string_view method, std::string_view path) const {
-  const std::string key = routing_key(path);
-  const std::vector<Route>* routes = is_internal_path(key) ? nullptr : routes_for(key);
-  return routes != nullptr ? match_method(*routes, method) : Match();
-}
-
-Result<RouteTable::Match> RouteTable::match_request(std::string_view method, std::string_view path) const {
+Result<RouteTable::Match> RouteTable::match_request(std::string_view method, std::string_view path,
+                                                    const http::RequestHead& request) const {
   const Result<std::vector<std::string>> readings = other_readings(path);
   if (!readings) return fail(readings.error());
-  Match match = find(method, path);
-  if (match.outcome == Outcome::kNotFound) return match;
+  const std::string decoded = path.contains('%') ? routing_key(path) : std::string();
+  const RouteTree::Lookup lookup = index_->find(method, decoded.empty() ? path : decoded, request);
+  if (lookup.found == nullptr) return match_of(lookup);
+  if (!lookup.ambiguity.empty()) {
+    return fail(Error::invalid_argument("the request is ambiguous: its route depends on {}", lookup.ambiguity));
+  }
   for (const std::string& reading : *readings) {
-    if (is_internal_path(reading) || depth_of(routes_for(reading)) > depth_of(routes_for(routing_key(path)))) {
+    if (leaves_route(*lookup.found, index_->find(method, reading, request)) ||
+        (index_->has_patterns && has_partial_readings(lookup.key))) {
       return fail(Error::invalid_argument(
           "the path is ambiguous: its route depends on how a server reads %2F, %5C, //, ; or a control character"));
     }
   }
-  return match;
-}
-
-RouteTable::Match RouteTable::match_method(const std::vector<Route>& routes, std::string_view method) {
-  if (!is_never_routed(method)) {
-    // An explicit method match takes precedence over HEAD implied by GET.
-    for (const Route& route : routes) {
-      if (std::ranges::find(route.methods, method) != route.methods.end()) return {Outcome::kFound, &route};
-    }
-    for (const Route& route : routes) {
-      if (allows(route, method)) return {Outcome::kFound, &route};
-    }
-  }
-  std::set<std::string> allow;
-  for (const Route& route : routes) {
-    allow.insert(route.methods.begin(), route.methods.end());
-    if (route.methods.empty()) allow.insert({"DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT"});
-  }
-  if (allow.contains("GET")) allow.insert("HEAD");
-  return {.outcome = Outcome::kMethodNotAllowed, .allow = {allow.begin(), allow.end()}};
+  return match_of(lookup);
 }
 
 }  // namespace skerry::platform::gateway

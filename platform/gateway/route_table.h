@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RouteTable maps a request's path prefix and method to a service. Only the longest matching prefix counts: a path
-// under "/api/orders/archive" never falls back to "/api/orders", even if the longer prefix does not allow its method.
+// RouteTable finds the most specific route for a request. An exact host precedes a wildcard, which precedes routes
+// without hosts. From left to right, a literal segment precedes a variable, which precedes the end of a prefix. For the
+// same path, more header and query conditions come first. The method is checked last: a path under
+// "/api/orders/archive" never falls back to "/api/orders", even if the longer prefix does not allow its method.
 //
 //   Route orders{.path_prefix = "/api/orders", .methods = {"GET"}, .service = "order"};
 //   RouteTable table = co_await RouteTable::make({orders});
@@ -10,54 +12,29 @@
 // Immutable and therefore thread-safe.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
-#include <optional>
+#include <memory>
+#include <span>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
-#include "skerry/base/result.h"
-#include "skerry/http/client.h"
+#include "platform/gateway/route.h"
+#include "skerry/http/message.h"
 
 namespace skerry::platform::gateway {
 
 /// The maximum number of routes in a table.
 inline constexpr std::size_t kMaxRoutes = 10'000;
 
-struct Route {
-  /// Matches whole path segments: "/api/orders" covers "/api/orders/1" but not "/api/orders2". "/" covers every path. A
-  /// trailing slash is ignored.
-  std::string path_prefix;
-  /// The allowed methods, case-insensitive. GET implies HEAD. An empty list allows all methods except CONNECT and
-  /// TRACE.
-  std::vector<std::string> methods = {};
-  /// The service name to resolve.
-  std::string service;
-  /// The timeout for the response to start. Defaults to ForwarderLimits::deadline.
-  std::optional<std::chrono::milliseconds> deadline = std::nullopt;
-  /// The upstream protocol. gRPC needs HTTP/2.
-  http::Protocol protocol = http::Protocol::kHttp2;
-  /// Marks a route that was not written for this gateway. Such a route is skipped without an error if it is invalid or
-  /// an earlier route has the same prefix and method.
-  bool optional = false;
-  /// Instead of `service`: a server that the resolver does not know, as "http://host:port" or "https://host".
-  std::string url = {};
-
-  /// The service or the URL, for metrics.
-  const std::string& upstream() const { return url.empty() ? service : url; }
-};
-
 class RouteTable {
  public:
-  RouteTable() = default;
+  RouteTable();
 
   /// Fails with INVALID_ARGUMENT, naming the route, if a prefix is malformed, a pattern or an admin path
   /// (is_internal_path), a method is invalid, a service name is missing, a URL has a path, or two routes have the same
-  /// prefix and method.
+  /// name or conditions. Skips routes to a service that have no path.
   static Result<RouteTable> make(std::vector<Route> routes);
 
   enum class Outcome : std::uint8_t { kFound, kNotFound, kMethodNotAllowed };
@@ -67,31 +44,24 @@ class RouteTable {
     const Route* route = nullptr;
     /// For kMethodNotAllowed: the allowed methods, sorted.
     std::vector<std::string> allow = {};
+    http::PathParameters parameters = {};
   };
   /// Finds the route, with one lookup per path segment. `path` must start with '/' and is not checked for ambiguity.
-  Match find(std::string_view method, std::string_view path) const;
+  /// `request` supplies the host, the headers and the query.
+  Match find(std::string_view method, std::string_view path, const http::RequestHead& request = {}) const;
   /// Like find(), for an untrusted path. Fails with INVALID_ARGUMENT if an upstream could interpret the path as another
   /// route's or as an admin path (see other_readings()).
-  Result<Match> match_request(std::string_view method, std::string_view path) const;
+  Result<Match> match_request(std::string_view method, std::string_view path,
+                              const http::RequestHead& request = {}) const;
 
-  std::size_t size() const { return size_; }
+  std::span<const Route> routes() const;
+  std::size_t size() const { return routes().size(); }
   /// Returns one route per service, sorted by service name. The pointers are valid as long as the table.
   std::vector<const Route*> services() const;
 
  private:
-  struct TextHash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view text) const { return std::hash<std::string_view>()(text); }
-  };
-  Result<> add(Route route);
-  /// Returns the routes of the longest prefix of a routing key, or null if there are none.
-  const std::vector<Route>* routes_for(std::string_view key) const;
-  static Match match_method(const std::vector<Route>& routes, std::string_view method);
-
-  /// Indexed by routing key. The key for "/" is empty, and no key ends in a slash.
-  std::unordered_map<std::string, std::vector<Route>, TextHash, std::equal_to<>> by_prefix_;
-  std::size_t size_ = 0;
-  std::size_t longest_prefix_bytes_ = 0;
+  struct Index;
+  std::shared_ptr<Index> index_;
 };
 
 }  // namespace skerry::platform::gateway

@@ -144,6 +144,18 @@ Result<std::vector<std::string>> other_readings(std::string_view path) {
   return readings;
 }
 
+bool has_partial_readings(std::string_view key) {
+  const std::array features{key.contains("%2F"), key.contains("%5C"), key.contains("//"), key.contains(';'),
+                            std::ranges::any_of(key, is_control)};
+  return std::ranges::count(features, true) > 1;
+}
+
+std::string_view host_name(std::string_view authority) {
+  if (!authority.ends_with(']')) authority = authority.substr(0, authority.rfind(':'));
+  if (authority.ends_with('.')) authority.remove_suffix(1);
+  return authority;
+}
+
 Result<std::string> canonical_path(std::string_view path) {
   if (!path.starts_with('/')) return fail(Error::invalid_argument("the path must begin with '/'"));
   std::string canonical;

@@ -29,6 +29,13 @@ std::string routing_key(std::string_view path);
 /// anywhere: one with a dot segment in any reading, a leading "//", a backslash, a NUL or a malformed escape.
 Result<std::vector<std::string>> other_readings(std::string_view path);
 
+/// Whether a routing key mixes several of those features. A server that handles only some of them sees a number of
+/// segments that no reading has, which matters to patterns with variables.
+bool has_partial_readings(std::string_view key);
+
+/// The host of an authority, without the port and a final dot.
+std::string_view host_name(std::string_view authority);
+
 /// Normalizes a route prefix: decodes unnecessary escapes and upper-cases the rest (RFC 3986 section 6.2.2). Returns
 /// INVALID_ARGUMENT for ambiguous paths: dot segments in any encoding ("..", "%2e.", "..;x"), an empty segment other
 /// than the last, an encoded or plain backslash, an encoded slash, an encoded control character, a malformed escape, or

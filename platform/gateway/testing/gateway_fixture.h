@@ -53,30 +53,17 @@ class Fixture {
   explicit Fixture(telemetry::Telemetry& with_telemetry) : telemetry(with_telemetry) {}
 
   /// Starts one more instance of a service.
-  Task<http::Server*> serve(std::string name, http::Handler handler) {
-    services_.push_back(std::make_unique<http::Server>(std::move(handler)));
-    http::Server* server = services_.back().get();
-    const net::Address at = co_await server->listen(http::testing::any_port());
-    add_instance(std::move(name), at);
-    co_return server;
-  }
-  void add_instance(std::string name, const net::Address& at) {
-    http::Endpoints& endpoints = endpoints_[name];
-    endpoints.push_back({.address = {at.ip(), at.port()}});
-    resolver->set(std::move(name), endpoints);
-  }
+  Task<http::Server*> serve(std::string name, http::Handler handler);
+  void add_instance(std::string name, const net::Address& at);
   /// Registers a service with no instances.
   void announce(const std::string& name) { resolver->set(name, {}); }
 
-  Task<> start(GatewayOptions options) {
-    if (!options.resolver) options.resolver = resolver;
-    gateway = co_await Gateway::make(std::move(options));
-    address = co_await gateway->listen(http::testing::any_port());
-  }
-  Task<> stop() {
-    if (gateway) co_await gateway->stop(std::chrono::seconds(1));
-    for (const std::unique_ptr<http::Server>& service : services_) co_await service->stop(std::chrono::seconds(1));
-  }
+  Task<> start(GatewayOptions options);
+  /// `yaml` is the content of a project file's `gateway` section, which is applied to `base`.
+  Task<> start_yaml(std::string yaml);
+  Result<> reload_yaml(std::string_view yaml);
+  Result<GatewayOptions> options_of(std::string_view yaml) const;
+  Task<> stop();
 
   http::Request request(std::string method, std::string target, http::Body body = {}) const {
     return http::Request(head(std::move(method), std::move(target)), std::move(body));
@@ -85,56 +72,39 @@ class Fixture {
   http::RequestHead head(std::string method, std::string target) const {
     return {.method = std::move(method), .target = std::move(target), .authority = address.to_string()};
   }
-  static Task<Answer> read(http::Response response) {
-    Answer answer{.status = response.status, .headers = std::move(response.headers), .body = {}, .trailers = {}};
-    answer.body = co_await response.body.read_all(kMaxFixtureBodyBytes);
-    answer.trailers = response.body.take_trailers();
-    co_return std::move(answer);
-  }
-  static Task<Answer> ask(http::Client* client, http::Request request) {
-    http::Response response = co_await client->send(std::move(request));
-    co_return co_await read(std::move(response));
-  }
+  static Task<Answer> read(http::Response response);
+  static Task<Answer> ask(http::Client* client, http::Request request);
   /// Over HTTP/1.1.
-  Task<Answer> ask(std::string method, std::string target, http::Body body = {}) {
-    return ask(&client, request(std::move(method), std::move(target), std::move(body)));
-  }
+  Task<Answer> ask(std::string method, std::string target, http::Body body = {});
+  /// A "host" header sets the authority.
+  Task<Answer> get(std::string target, std::initializer_list<http::Headers::Field> headers = {});
 
   telemetry::Telemetry& telemetry;
+  GatewayOptions base;
+  /// Where relative paths start.
+  std::string folder;
   std::shared_ptr<http::StaticResolver> resolver = std::make_shared<http::StaticResolver>();
   std::unique_ptr<Gateway> gateway;
   net::Address address;
   http::Client client;
 
  private:
+  /// Leads every host name to the gateway.
+  std::shared_ptr<http::StaticResolver> host_resolver_ = std::make_shared<http::StaticResolver>();
+  http::Client host_client_{http::ClientOptions{.resolver = host_resolver_}};
   std::vector<std::unique_ptr<http::Server>> services_;
   std::map<std::string, http::Endpoints> endpoints_;
 };
 
 using FixtureBody = std::function<Task<>(Fixture*)>;
 
-inline Task<> run_in_fixture(telemetry::Telemetry* telemetry, FixtureBody body) {
-  const telemetry::AttachTelemetry attached(*telemetry);
-  Fixture fixture(*telemetry);
-  Result<> outcome = co_await with_timeout(http::testing::kTestLimit, body(&fixture)).result();
-  co_await fixture.stop();
-  co_await std::move(outcome);
-}
-
 /// Runs `body` and fails the test on error or timeout.
-inline void with_gateway(FixtureBody body, unsigned workers = 1) {
-  telemetry::Telemetry telemetry({.service = "gateway"});
-  telemetry.spans().open();
-  Runtime runtime({.workers = workers});
-  const Result<> outcome = runtime.run([&] { return run_in_fixture(&telemetry, std::move(body)); });
-  EXPECT_TRUE(outcome) << outcome.error().to_string();
-}
+void with_gateway(FixtureBody body, unsigned workers = 1);
+
+/// Why a gateway refuses this `gateway` section; empty if it is valid. Call it outside with_gateway().
+std::string refusal_of(std::string_view yaml);
 
 /// Echoes the request line.
-inline Task<http::Response> echo_request_line(http::Request request) {
-  std::string line = request.method + " " + request.target + " " + request.authority + " ";
-  line += co_await request.body.read_all(kMaxFixtureBodyBytes);
-  co_return http::text(std::move(line));
-}
+Task<http::Response> echo_request_line(http::Request request);
 
 }  // namespace skerry::platform::gateway

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/chain/chain.h"
+
+#include <optional>
+#include <utility>
+
+#include "platform/gateway/chain/arrival.h"
+#include "platform/gateway/chain/features.h"
+#include "platform/gateway/forwarding/forwarded_head.h"
+#include "platform/gateway/openapi/openapi_stage.h"
+#include "platform/gateway/routing/upstream.h"
+#include "skerry/http/http_error.h"
+#include "skerry/telemetry/span.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+/// The context of a client's request, with what only the chain uses.
+struct ClientRequest final : RequestContext {
+  explicit ClientRequest(telemetry::Gauge gauge) : in_flight(gauge) { in_flight.add(1); }
+  ~ClientRequest() { in_flight.subtract(1); }
+  ClientRequest(const ClientRequest&) = delete;
+  ClientRequest& operator=(const ClientRequest&) = delete;
+
+  /// The HTTP server creates a span for every request except gRPC and its variants, which it leaves to the handler.
+  void begin_grpc_span() {
+    const http::Headers& headers = request.headers;
+    if (!headers.get("content-type").value_or("").starts_with("application/grpc")) return;
+    const auto single = [&](std::string_view name) {
+      return headers.get_all(name).size() == 1 ? *headers.get(name) : std::string_view();
+    };
+    const telemetry::SpanContext caller =
+        telemetry::parse_trace_headers(single("traceparent"), single("tracestate")).value_or(telemetry::SpanContext());
+    grpc_span.emplace(
+        telemetry::current(), telemetry::SpanName("gRPC"),
+        telemetry::SpanOptions{.kind = telemetry::SpanKind::kServer, .parent = caller, .new_trace = true});
+    if (route != nullptr) grpc_span->rename("POST " + route->name);
+  }
+
+  telemetry::Gauge in_flight;
+  Result<RouteTable::Match> match;
+  std::optional<telemetry::Span> grpc_span;
+};
+
+/// The last stage for a request that no route takes.
+class UnroutedStage final : public Stage {
+ public:
+  /// `openapi` may be null.
+  explicit UnroutedStage(StagePtr openapi) : openapi_(std::move(openapi)) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    const Result<RouteTable::Match>& match = static_cast<ClientRequest*>(context)->match;
+    const http::Request& request = context->request;
+    if (!match) return respond_with(match.error());
+    if (match->outcome == RouteTable::Outcome::kNotFound) {
+      if (openapi_ && asks_for_openapi(request)) return openapi_->handle(context, next);
+      return respond_with(http::http_error(404, "no route for {} {}", request.method, request.path()));
+    }
+    if (!context->is_grpc) return respond_with(http::method_not_allowed(request, match->allow));
+    return respond_with(http::http_error(405, "method {} is not allowed for this route", request.method));
+  }
+
+ private:
+  const StagePtr openapi_;
+};
+
+}  // namespace
+
+Chain::Chain(GatewayOptions options, telemetry::Metrics& metrics)
+    : options_(std::move(options)),
+      requests_(metrics.counters("gateway_requests_total", "Requests handled, by route and response status",
+                                 {"route", "status"})),
+      in_flight_(metrics.gauge("gateway_requests_in_flight", "Requests currently in flight")) {}
+
+Result<std::unique_ptr<const Chain>> Chain::make(GatewayOptions options, telemetry::Metrics& metrics,
+                                                 const Components& previous) {
+  if (!options.resolver) return fail(Error::invalid_argument("GatewayOptions::resolver is required"));
+  std::unique_ptr<Chain> chain(new Chain(std::move(options), metrics));
+  Setup setup(chain->options_, metrics, previous, chain->components_);
+  Result<> built = chain->build(setup);
+  if (built) built = chain->check_advertised_routes(metrics);
+  if (!built) return fail(std::move(built));
+  return chain;
+}
+
+Result<> Chain::build(Setup& setup) {
+  for (Route& route : options_.routes) {
+    Result<> loaded = load_upstream_tls(setup, route);
+    if (!loaded) return fail(std::move(loaded).error().annotate("route " + route.pattern()));
+  }
+  Result<RouteTable> table = RouteTable::make(options_.routes);
+  if (!table) return fail(std::move(table));
+  table_ = *std::move(table);
+  std::vector<StagePtr> common;
+  for (const Feature& feature : all_features()) {
+    Result<StagePtr> stage = feature.gateway_stage != nullptr ? feature.gateway_stage(setup) : nullptr;
+    if (!stage) return fail(std::move(stage));
+    if (*stage) common.push_back(*std::move(stage));
+  }
+  lanes_ = std::vector<Lane>(table_.size());
+  for (std::size_t i = 0; i < lanes_.size(); ++i) {
+    const Route& route = table_.routes()[i];
+    lanes_[i].stages = common;
+    // answer_feature() ends the chain of a route without an upstream.
+    Result<> added =
+        add_stages(route.upstream().empty() ? request_features() : all_features(), setup, route, lanes_[i].stages);
+    if (!added) return fail(std::move(added).error().annotate("route " + route.id));
+  }
+  Result<StagePtr> openapi = make_openapi_stage(setup, table_);
+  if (!openapi) return fail(std::move(openapi));
+  unrouted_.stages = std::move(common);
+  unrouted_.stages.push_back(std::make_shared<UnroutedStage>(*std::move(openapi)));
+  return {};
+}
+
+/// A route without a path takes effect when its service advertises paths, which is too late to refuse its settings.
+Result<> Chain::check_advertised_routes(telemetry::Metrics& metrics) const {
+  Components discarded;
+  Setup setup(options_, metrics, components_, discarded);
+  for (const Route& route : options_.routes) {
+    if (!route.pattern().empty() || route.optional) continue;
+    Route sample = route;
+    sample.path_prefix = "/";
+    const Result<RouteTable> table = RouteTable::make({std::move(sample)});
+    std::vector<StagePtr> stages;
+    Result<> added = table ? add_stages(all_features(), setup, table->routes().front(), stages) : fail(table.error());
+    if (!added) return fail(std::move(added).error().annotate("route to " + route.service));
+  }
+  return {};
+}
+
+Result<RouteTable::Match> Chain::match(const http::Request& request) const {
+  if (is_forwarding_loop(request.headers)) {
+    return fail(http::http_error(508, "forwarding loop detected; check for a route that points back to the gateway"));
+  }
+  std::string_view method = request.method;
+  // A CORS preflight is routed like the request that it announces.
+  if (method == "OPTIONS") method = request.headers.get("access-control-request-method").value_or(method);
+  return table_.match_request(method, request.path(), request);
+}
+
+Task<http::Response> Chain::handle(std::shared_ptr<const Chain> chain, http::Request request) {
+  const Chain& self = *chain;
+  const auto context = std::make_shared<ClientRequest>(self.in_flight_);
+  context->chain = std::move(chain);
+  context->request = std::move(request);
+  note_arrival(*context, self.options_);
+  context->match = self.match(context->request);
+  const Lane* lane = &self.unrouted_;
+  std::string_view label = "none";
+  if (const Route* route = context->match ? context->match->route : nullptr) {
+    lane = &self.lanes_[static_cast<std::size_t>(route - self.table_.routes().data())];
+    label = route->name;
+    context->route = route;
+    context->request.parameters = std::move(context->match->parameters);
+    context->request.set_route(label);
+  }
+  context->begin_grpc_span();
+
+  const Next first(lane->stages.data());
+  Result<http::Response> response = co_await first(context.get()).result();
+
+  if (!response) response = context->error_response(response.error());
+  if (context->last_error && context->grpc_span) context->grpc_span->fail(*context->last_error);
+  // The id was checked, so it is a valid value.
+  (void)response->headers.set(kRequestIdField, context->request_id);
+  const telemetry::SpanContext& span = telemetry::current_span();
+  if (span.valid()) (void)response->headers.set("x-trace-id", span.trace_id.to_hex());
+  lane->responses.count(self.requests_, label,
+                        context->is_grpc && context->last_error ? context->error_status : response->status);
+  co_return std::move(*response);
+}
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A Chain is one loaded configuration: the route table and each route's stages (features.cc has their order). A reload
+// builds a new one, and a request keeps the one that it started with. Thread-safe.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "platform/gateway/chain/setup.h"
+#include "platform/gateway/chain/stage.h"
+#include "platform/gateway/route_table.h"
+#include "platform/gateway/telemetry/status_counters.h"
+
+namespace skerry::platform::gateway {
+
+class Chain {
+ public:
+  /// Takes over the `previous` components whose settings are unchanged.
+  static Result<std::unique_ptr<const Chain>> make(GatewayOptions options, telemetry::Metrics& metrics,
+                                                   const Components& previous);
+
+  /// Routes the request and runs its stages. Errors become responses.
+  static Task<http::Response> handle(std::shared_ptr<const Chain> chain, http::Request request);
+
+  const GatewayOptions& options() const { return options_; }
+  const Components& components() const { return components_; }
+
+ private:
+  struct Lane {
+    std::vector<StagePtr> stages;
+    mutable StatusCounters responses;
+  };
+
+  Chain(GatewayOptions options, telemetry::Metrics& metrics);
+  Result<> build(Setup& setup);
+  Result<> check_advertised_routes(telemetry::Metrics& metrics) const;
+  Result<RouteTable::Match> match(const http::Request& request) const;
+
+  GatewayOptions options_;
+  Components components_;
+  RouteTable table_;
+  /// In the order of the table's routes.
+  std::vector<Lane> lanes_;
+  Lane unrouted_;
+  telemetry::CounterFamily requests_;
+  telemetry::Gauge in_flight_;
+};
+
+}  // namespace skerry::platform::gateway

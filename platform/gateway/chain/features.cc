@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The chain. A request first passes the gateway-wide stages of these features from top to bottom, and then the stages
+// that its route uses, in the same order. The response returns through them in reverse.
+#include "platform/gateway/chain/features.h"
+
+namespace skerry::platform::gateway {
+
+// auth/
+
+// cache/, edge/ and access_log/
+Feature listener_feature();
+
+// forwarding/, limits/ and protection/
+Feature forward_feature();
+
+// releases/ and routing/
+Feature answer_feature();
+Feature rewrite_feature();
+
+std::span<const Feature> request_features() {
+  static const Feature kFeatures[] = {
+      // Accept and record the request.
+      listener_feature(),
+      // Refuse it early under overload.
+      // Shape every response, including refusals.
+      // Limit anonymous callers.
+      // Identify and authorise the caller.
+      // Limit known callers.
+      // Respond, or choose the path and the upstream.
+      answer_feature(),
+      rewrite_feature(),
+  };
+  return kFeatures;
+}
+
+std::span<const Feature> upstream_features() {
+  static const Feature kFeatures[] = {
+      // Reuse a response.
+      // Translate the request.
+      // Protect and call the upstream.
+      forward_feature(),
+  };
+  return kFeatures;
+}
+
+std::span<const Feature> all_features() {
+  static const std::vector<Feature> kFeatures = [] {
+    std::vector<Feature> features(request_features().begin(), request_features().end());
+    for (const Feature& feature : upstream_features()) features.push_back(feature);
+    return features;
+  }();
+  return kFeatures;
+}
+
+Result<> add_stages(std::span<const Feature> features, Setup& setup, const Route& route,
+                    std::vector<StagePtr>& stages) {
+  for (const Feature& feature : features) {
+    if (feature.route_stage == nullptr) continue;
+    Result<StagePtr> stage = feature.route_stage(setup, route);
+    if (!stage) return fail(std::move(stage));
+    if (*stage) stages.push_back(*std::move(stage));
+  }
+  return {};
+}
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/chain/request_context.h"
+
+#include "skerry/grpc/status.h"
+#include "skerry/http/http_error.h"
+
+namespace skerry::platform::gateway {
+
+std::string_view RequestContext::client_scheme() const {
+  const std::optional<std::string_view> told =
+      from_trusted_proxy ? request.headers.get("x-forwarded-proto") : std::nullopt;
+  const bool is_secure = told ? told->starts_with("https") : request.connection && request.connection->tls;
+  return is_secure ? "https" : "http";
+}
+
+http::Response RequestContext::error_response(const Error& error) {
+  last_error = error;
+  error_status = http::status_of(error);
+  if (!is_grpc) return http::error_response(error);
+  // A missing route is UNIMPLEMENTED, which is also how gRPC interprets 404.
+  const Code code = error_status == 404 || error_status == 405 ? Code::kUnimplemented : error.code();
+  http::Response response(200);
+  response.headers.add_validated("content-type", "application/grpc");
+  response.trailers.add_validated("grpc-status", grpc::status_text(code));
+  response.trailers.add_validated("grpc-message", grpc::encode_status_message(error.message()));
+  return response;
+}
+
+std::shared_ptr<RequestContext> RequestContext::fork() const {
+  auto copy = std::make_shared<RequestContext>();
+  copy->chain = chain;
+  static_cast<http::RequestHead&>(copy->request) = static_cast<const http::RequestHead&>(request);
+  copy->request.parameters = request.parameters;
+  copy->request.connection = request.connection;
+  copy->route = route;
+  copy->client_address = client_address;
+  copy->request_id = request_id;
+  copy->identity = identity;
+  copy->original_target = original_target;
+  copy->is_grpc = is_grpc;
+  copy->from_trusted_proxy = from_trusted_proxy;
+  return copy;
+}
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// RequestContext is what the stages know about one request. It lives until the response is returned, or until a
+// streamed body or a tunnel ends: whoever creates such a stream holds shared_from_this(). Not thread-safe.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "platform/gateway/route.h"
+#include "skerry/http/message.h"
+
+namespace skerry::auth {
+struct Identity;
+}
+
+namespace skerry::platform::gateway {
+
+class Chain;
+
+struct RequestContext : std::enable_shared_from_this<RequestContext> {
+  /// The configuration that the request started with. Owns the routes and stages.
+  std::shared_ptr<const Chain> chain;
+  /// Stages change it in place. Forwarding takes the body and leaves the rest. `request.param()` has the path
+  /// parameters.
+  http::Request request;
+  /// Null if no route matches, which only gateway-wide stages see. After a split, it names the chosen upstream.
+  const Route* route = nullptr;
+  /// The client's IP address without a port, as reported by trusted proxies.
+  std::string client_address;
+  std::string request_id;
+  /// Null for an anonymous caller.
+  std::shared_ptr<const skerry::auth::Identity> identity;
+  /// The target before a rewrite; otherwise empty.
+  std::string original_target;
+  /// The last error that error_response() converted, and its HTTP status or 0. A gRPC error is sent with status 200.
+  std::optional<Error> last_error;
+  int error_status = 0;
+  bool is_grpc = false;
+  /// Whether the peer's X-Forwarded-* headers are trusted.
+  bool from_trusted_proxy = false;
+  /// Released with the context, while the members above are still valid.
+  std::vector<std::shared_ptr<const void>> kept;
+
+  /// Keeps a permit or the like until the response body ends.
+  void keep(std::shared_ptr<const void> object) { kept.push_back(std::move(object)); }
+  /// The target as the client sent it.
+  std::string_view client_target() const { return original_target.empty() ? request.target : original_target; }
+  /// The scheme that the client used, "http" or "https", as reported by trusted proxies.
+  std::string_view client_scheme() const;
+  /// The standard error response, or grpc-status for a gRPC call.
+  http::Response error_response(const Error& error);
+  /// A copy without the body and the kept objects, for a request that the gateway sends in the background.
+  std::shared_ptr<RequestContext> fork() const;
+};
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/route.h"
+
+#include <algorithm>
+
+#include "platform/gateway/chain/features.h"
+#include "platform/gateway/routing/upstream.h"
+#include "skerry/http/internal/characters.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+bool is_common_method(std::string_view method) {
+  constexpr std::string_view kMethods[] = {"GET",     "HEAD",  "POST",  "PUT",      "PATCH",     "DELETE",
+                                           "OPTIONS", "QUERY", "PURGE", "PROPFIND", "PROPPATCH", "MKCOL",
+                                           "COPY",    "MOVE",  "LOCK",  "UNLOCK",   "REPORT",    "SEARCH"};
+  return std::ranges::any_of(
+      kMethods, [&](std::string_view known) { return http::internal::equals_ignoring_case(known, method); });
+}
+
+Result<> check_written_route(const Route& route) {
+  if (!route.path_prefix.empty() && !route.path_prefix.starts_with('/')) {
+    return fail(invalid_field(
+        "path_prefix",
+        "expected a literal path that begins with /, such as /api; rules and regular expressions are not supported"));
+  }
+  if (route.pattern().empty() && !route.methods.empty()) {
+    return fail(invalid_field(
+        "methods", "requires a path_prefix or a path; without one, the service's REST paths define the methods"));
+  }
+  if (route.pattern().empty() && route.service.empty()) {
+    return fail(invalid_field("path_prefix", "a route without a service needs one, or a path; / matches every path"));
+  }
+  if (route.deadline && route.deadline->count() == 0) return fail(invalid_field("deadline_ms", "expected at least 1"));
+  return {};
+}
+
+}  // namespace
+
+std::string Route::conditions() const {
+  std::string text;
+  for (const std::string& method : methods) text.append(method).append(&method == &methods.back() ? " " : ",");
+  for (const std::string& host : hosts) text.append(host).append(&host == &hosts.back() ? "" : ",");
+  text.append(path.empty() ? path_prefix : "=" + path);
+  // A value may be a secret, so only a short checksum of the values appears.
+  std::uint32_t checksum = 0;
+  for (const auto* wanted : {&match_headers, &match_query}) {
+    for (const auto& [key, value] : *wanted) {
+      text.append(wanted == &match_query ? " ?" : " ").append(key);
+      for (const unsigned char byte : value + '\n') checksum = (checksum ^ byte) * 16'777'619;
+    }
+  }
+  return match_headers.empty() && match_query.empty() ? text : fmt::format("{} {:08x}", text, checksum);
+}
+
+void Route::declare(Fields& fields) {
+  fields.use_route_defaults();
+  fields.add("name", name, "A unique name for metrics, logs and `skerry ctl gateway`. Defaults to the path.");
+  fields.add("hosts", hosts, "Host names such as `shop.example` or `*.shop.example`. Defaults to every host.");
+  fields.add(
+      "path_prefix", path_prefix,
+      "Matches this literal path and everything below it. Without it and `path`, the service's REST paths are used.");
+  fields.add("path", path,
+             "Matches a whole path. `{name}` and `*` match one segment; a final `{name...}` or `**` matches the rest.");
+  fields.add("methods", methods, "The allowed methods; `GET` implies `HEAD`. Defaults to all.");
+  fields.add("match_headers", match_headers,
+             "Headers that the request must have. A final `*` matches any rest of a value.");
+  fields.add("match_query", match_query, "Query parameters that the request must have, matched like headers.");
+  declare_upstream(fields, *this);
+  std::optional<std::uint32_t> deadline_ms;
+  if (fields.add("deadline_ms", deadline_ms,
+                 "The timeout for the response to start. Defaults to 15 seconds, and to none for gRPC.")) {
+    deadline = std::chrono::milliseconds(*deadline_ms);
+  }
+  fields.check(check_written_route(*this));
+  for (const std::string& method : methods) {
+    if (!is_common_method(method))
+      fields.warn(fmt::format("\"{}\" is not a common HTTP method; check its spelling", method));
+  }
+  if (url.ends_with('/') && path_prefix != "/") {
+    fields.warn("the url's trailing slash does not strip the prefix; rewrite: {prefix: /} does");
+  }
+  for (const Feature& feature : all_features()) {
+    if (feature.route_settings != nullptr) feature.route_settings(fields, settings);
+  }
+}
+
+}  // namespace skerry::platform::gateway

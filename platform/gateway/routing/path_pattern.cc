@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/routing/path_pattern.h"
+
+#include <set>
+#include <utility>
+
+#include "platform/gateway/routing/path.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+/// Refuses the pattern syntax of other proxies and frameworks, which would only ever match literally.
+Result<> check_literal(std::string_view prefix) {
+  struct Syntax {
+    std::string_view name;
+    std::size_t at;
+  };
+  const std::size_t last = prefix.size() - 1;
+  const std::size_t none = std::string_view::npos;
+  const Syntax found[] = {
+      {"a regular expression", std::min({prefix.find_first_of("^|\\"), prefix.find("/("), prefix.find(".+"),
+                                         prefix.find(".*"), prefix.ends_with('$') ? last : none})},
+      {"a wildcard", prefix.find('*')},
+      {"a path variable or pattern", std::min(prefix.find_first_of("{}<>[]"), prefix.find("/:"))},
+      {"a query or fragment", prefix.find_first_of("?#")},
+      {"a space or separator", std::min({prefix.find_first_of(" \"`"), prefix.find(",/"),
+                                         prefix.ends_with(';') || prefix.ends_with(',') ? last : none})}};
+  const Syntax first = std::ranges::min(found, {}, &Syntax::at);
+  if (first.at == none) return {};
+  return fail(Error::invalid_argument(
+      "the prefix has {}, but is compared literally and already covers every path below it; write \"{}\", "
+      "use path for a pattern, or percent-encode a character that is meant literally",
+      first.name, prefix.substr(0, std::max<std::size_t>(first.at, 1))));
+}
+
+Result<> add_pattern_segment(PathPattern& pattern, std::string_view text, std::set<std::string_view>& names) {
+  constexpr std::string_view kNameCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
+  constexpr std::string_view kEllipsis = "...";
+  if (pattern.is_prefix) return fail(Error::invalid_argument("** and {{name...}} must end the path"));
+  std::string_view name;
+  if (text.starts_with('{') && text.ends_with('}')) {
+    name = text.substr(1, text.size() - 2);
+    pattern.is_prefix = name.ends_with(kEllipsis);
+    if (pattern.is_prefix) name.remove_suffix(kEllipsis.size());
+    if (name.empty() || name.find_first_not_of(kNameCharacters) != std::string_view::npos ||
+        !names.insert(name).second) {
+      return fail(Error::invalid_argument("{} needs a unique name of letters, digits and underscores", text));
+    }
+  } else if (text == "*" || text == "**") {
+    pattern.is_prefix = text == "**";
+  } else if (check_literal("/" + std::string(text))) {
+    pattern.segments.push_back({routing_key(text)});
+    return {};
+  } else {
+    return fail(
+        Error::invalid_argument("the segment \"{}\" must be literal text, {{name}}, {{name...}}, * or **", text));
+  }
+  if (pattern.is_prefix) {
+    pattern.rest_name = name;
+  } else {
+    pattern.segments.push_back({std::string(name), true});
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<PathPattern> PathPattern::of(const Route& route) {
+  const auto refuse = [](std::string_view why) { return fail(Error::invalid_argument("{}", why)); };
+  if (!route.path.empty() && !route.path_prefix.empty()) return refuse("set either path or path_prefix, not both");
+  if (Result<> literal = check_literal(route.path_prefix); !literal) return fail(std::move(literal));
+  Result<std::string> canonical = canonical_path(route.pattern());
+  if (!canonical) return fail(std::move(canonical));
+  if (is_internal_path(*canonical))
+    return refuse("this is an admin path, which the gateway never forwards; remove the route");
+  PathPattern pattern{.is_prefix = route.path.empty()};
+  std::set<std::string_view> names;
+  for (std::string_view rest = *canonical; rest.size() > 1;) {
+    const std::string_view text = take_segment(rest);
+    if (route.path.empty()) {
+      pattern.segments.push_back({routing_key(text)});
+    } else if (Result<> added = add_pattern_segment(pattern, text, names); !added) {
+      return fail(std::move(added));
+    }
+  }
+  if (pattern.segments.size() > kMaxPatternSegments) {
+    return fail(Error::invalid_argument("the path has more than {} segments", kMaxPatternSegments));
+  }
+  return pattern;
+}
+
+}  // namespace skerry::platform::gateway

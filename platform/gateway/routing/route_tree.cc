@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/routing/route_tree.h"
+
+#include <tuple>
+#include <utility>
+
+#include "skerry/http/internal/characters.h"
+#include "skerry/http/uri.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+bool lists_method(const Route& route, std::string_view method) { return std::ranges::count(route.methods, method) > 0; }
+
+bool allows_method(const Route& route, std::string_view method) {
+  if (route.methods.empty()) return !is_never_routed(method);
+  return lists_method(route, method) || (method == "HEAD" && lists_method(route, "GET"));
+}
+
+bool entries_overlap(const RouteTree::Entry& first, const RouteTree::Entry& second) {
+  const Route& a = *first.route;
+  const Route& b = *second.route;
+  const auto same = [](const PathPattern::Segment& x, const PathPattern::Segment& y) {
+    return x.is_variable || x == y;
+  };
+  return first.pattern.is_prefix == second.pattern.is_prefix && a.match_headers == b.match_headers &&
+         a.match_query == b.match_query && std::ranges::equal(first.pattern.segments, second.pattern.segments, same) &&
+         (a.methods.empty() || b.methods.empty() ||
+          std::ranges::any_of(a.methods, [&](const std::string& method) { return lists_method(b, method); }));
+}
+
+/// Lower comes first. An explicit HEAD takes precedence over one that GET implies.
+auto entry_rank(const RouteTree::Entry& entry) {
+  const Route& route = *entry.route;
+  return std::tuple(entry.pattern.is_prefix, -std::ssize(route.match_headers) - std::ssize(route.match_query),
+                    !lists_method(route, "HEAD"));
+}
+
+bool matches_case(const PathPattern& pattern, std::string_view key) {
+  return std::ranges::all_of(pattern.segments, [&](const PathPattern::Segment& segment) {
+    return take_segment(key) == segment.text || segment.is_variable;
+  });
+}
+
+template <class Pairs>
+bool has_values(const Pairs& pairs, const std::map<std::string, std::string>& conditions, RouteTree::Lookup& lookup) {
+  bool contradicted = false;
+  for (const auto& [wanted_name, wanted] : conditions) {
+    bool matched = false;
+    for (const auto& [name, value] : pairs) {
+      if (name == wanted_name) (value_matches(wanted, value) ? matched : contradicted) = true;
+    }
+    if (!matched) return false;
+  }
+  if (contradicted) lookup.ambiguity = "which value of a repeated header or query parameter a server reads";
+  return true;
+}
+
+bool meets_conditions(const Route& route, RouteTree::Lookup& lookup) {
+  if (!has_values(lookup.request->headers, route.match_headers, lookup)) return false;
+  if (route.match_query.empty()) return true;
+  const Result<http::Query> query = http::Query::parse(lookup.request->query());
+  if (!query) lookup.ambiguity = "how a server reads its malformed query";
+  return query && has_values(query->parameters(), route.match_query, lookup);
+}
+
+}  // namespace
+
+std::size_t IgnoringCase::operator()(std::string_view text) const {
+  std::size_t hash = 0;
+  for (const unsigned char byte : text) hash = hash * 131 + (byte | 0x20U);
+  return hash;
+}
+
+bool IgnoringCase::operator()(std::string_view a, std::string_view b) const {
+  return http::internal::equals_ignoring_case(a, b);
+}
+
+Result<> RouteTree::add(Entry entry) {
+  RouteTree* node = this;
+  for (const PathPattern::Segment& segment : entry.pattern.segments) {
+    std::unique_ptr<RouteTree>& child = segment.is_variable ? node->variable_ : node->literals_[segment.text];
+    if (!child) child = std::make_unique<RouteTree>();
+    node = child.get();
+  }
+  if (std::ranges::any_of(node->entries_, [&](const Entry& other) { return entries_overlap(entry, other); })) {
+    return fail(
+        Error::invalid_argument("another route has the same {} and method; give each its own methods, or remove one",
+                                entry.pattern.is_prefix ? "prefix" : "path"));
+  }
+  const auto place = std::ranges::upper_bound(node->entries_, entry_rank(entry), {}, entry_rank);
+  node->entries_.insert(place, std::move(entry));
+  return {};
+}
+
+bool RouteTree::find_below(std::string_view rest, Lookup& lookup) const {
+  const bool is_whole_path = rest.size() <= 1;
+  if (const std::string_view segment = take_segment(rest); !segment.empty()) {
+    const auto literal = literals_.find(segment);
+    if (literal != literals_.end() && literal->second->find_below(rest, lookup)) return true;
+    if (variable_ && variable_->find_below(rest, lookup)) return true;
+  }
+  return find_here(is_whole_path, lookup);
+}
+
+bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
+  const auto matches = [&](const Entry& entry) {
+    return (is_whole_path || entry.pattern.is_prefix) && meets_conditions(*entry.route, lookup);
+  };
+  for (const Entry& entry : entries_) {
+    if (allows_method(*entry.route, lookup.method) && matches_case(entry.pattern, lookup.key) && matches(entry)) {
+      lookup.found = &entry;
+      return true;
+    }
+  }
+  for (const Entry& entry : entries_) {
+    const Route& route = *entry.route;
+    if (!matches(entry)) continue;
+    if (!matches_case(entry.pattern, lookup.key)) {
+      // Many servers ignore case, so /ADMIN must not get past the stages of /admin by way of a shorter prefix.
+      if (!route.settings.empty()) lookup.ambiguity = "whether a server ignores the case of the path";
+      continue;
+    }
+    lookup.allow.insert(route.methods.begin(), route.methods.end());
+    if (route.methods.empty()) lookup.allow.insert({"DELETE", "GET", "OPTIONS", "PATCH", "POST", "PUT"});
+    if (allows_method(route, "HEAD")) lookup.allow.insert("HEAD");
+  }
+  return !lookup.allow.empty();
+}
+
+}  // namespace skerry::platform::gateway
