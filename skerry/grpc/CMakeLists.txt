@@ -18,9 +18,9 @@ skerry_library(grpc
 skerry_header_samples(grpc SRC header_samples.cc)
 add_subdirectory(testing)
 
-# The standard services that every server offers; their messages are in proto/grpc.
+# The standard services that every server offers, and their clients; the messages are in proto/grpc.
 skerry_library(grpc_services
-  SRCS health.cc reflection.cc
+  SRCS health.cc reflection.cc internal/transcoder.cc transcoding/remote_schema.cc transcoding/upstream_call.cc
   DEPS skerry::grpc
   PRIVATE_DEPS skerry_grpc_services_proto
   TESTS health_test.cc reflection_test.cc

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "skerry/base/check.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/grpc/internal/message_stream.h"
 
@@ -132,8 +131,7 @@ Result<std::string> frame_from_json(std::string_view json, const google::protobu
 
 Result<std::string> frame_to_json(std::string_view frame, const google::protobuf::Message& type) {
   const std::unique_ptr<google::protobuf::Message> message(type.New());
-  const bool parsed = parse_message(*message, frame.substr(kMessagePrefixBytes));
-  SKERRY_CHECK(parsed, "the frame does not contain a message of the given type");
+  if (!parse_message(*message, frame.substr(kMessagePrefixBytes))) return fail(unreadable_message(type));
   return message_to_json(*message);
 }
 

@@ -21,7 +21,14 @@ using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
-constexpr std::string_view kHttpBody = "google.api.HttpBody";
+/// Also checks the fields, because a descriptor may come from another server.
+bool is_http_body(const Descriptor& type) {
+  const auto has_string = [&](int number) {
+    const FieldDescriptor* field = type.FindFieldByNumber(number);
+    return field != nullptr && field->cpp_type() == FieldDescriptor::CPPTYPE_STRING && !field->is_repeated();
+  };
+  return type.full_name() == "google.api.HttpBody" && has_string(1) && has_string(2);
+}
 
 const FieldDescriptor* find_field(const Descriptor& type, std::string_view name) {
   for (int i = 0; i < type.field_count(); ++i) {
@@ -106,7 +113,7 @@ Result<> RestCall::read_body(std::string_view body, Message& message) const {
   if (field != nullptr && field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE && !field->is_repeated()) {
     target = message.GetReflection()->MutableMessage(&message, field);
   }
-  if (target->GetDescriptor()->full_name() == kHttpBody) {
+  if (is_http_body(*target->GetDescriptor())) {
     set_http_body(*target, content_type_, std::string(body));
     return {};
   }
@@ -150,7 +157,7 @@ Result<std::string> RestCall::request_frame(std::string_view body) const {
 
 Result<JsonCall::Text> RestCall::response_text(std::string_view frame) const {
   const Descriptor& type = *definition().response->GetDescriptor();
-  if (type.full_name() == kHttpBody) {
+  if (is_http_body(type)) {
     const std::unique_ptr<Message> body(definition().response->New());
     if (!parse_message(*body, frame.substr(kMessagePrefixBytes))) return fail(unreadable_message(*body));
     const google::protobuf::Reflection& reflection = *body->GetReflection();

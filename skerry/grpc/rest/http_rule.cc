@@ -42,7 +42,8 @@ void read_custom_pattern(const std::string& message, HttpRule& rule) {
   }
 }
 
-void read_rule(const std::string& message, std::vector<HttpRule>& rules) {
+void read_rule(const std::string& message, std::vector<HttpRule>& rules, int depth = 0) {
+  constexpr int kMaxDepth = 8;
   constexpr int kFirstMethod = 2;
   constexpr std::array<std::string_view, 5> kMethods{"GET", "PUT", "POST", "DELETE", "PATCH"};
   const std::size_t own = rules.size();
@@ -54,7 +55,7 @@ void read_rule(const std::string& message, std::vector<HttpRule>& rules) {
     }
     if (number == 7) rules[own].body = value;
     if (number == 8) read_custom_pattern(value, rules[own]);
-    if (number == 11) read_rule(value, rules);
+    if (number == 11 && depth < kMaxDepth) read_rule(value, rules, depth + 1);
     if (number == 12) rules[own].response_body = value;
   }
 }

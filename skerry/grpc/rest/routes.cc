@@ -35,19 +35,23 @@ const RestTarget* RestRoute::find(std::string_view path) const {
   return found;
 }
 
+void add_rest_routes(std::vector<RestRoute>& routes, const Dispatcher::Entry& entry,
+                     const google::protobuf::MethodDescriptor& method) {
+  for (HttpRule& rule : http_rules(method)) {
+    Result<PathTemplate> path = PathTemplate::parse(rule.path);
+    if (path) {
+      add_target(routes, {entry, {std::move(rule), *std::move(path)}});
+    } else {
+      routes.push_back({.method = rule.method, .pattern = "google.api.http: " + rule.path, .targets = {}});
+    }
+  }
+}
+
 std::vector<RestRoute> rest_routes(const Dispatcher& dispatcher) {
   std::vector<RestRoute> routes;
   for (const Dispatcher::Entry& entry : dispatcher.methods()) {
     const google::protobuf::MethodDescriptor* method = descriptor_of(entry.definition->method);
-    if (method == nullptr) continue;
-    for (HttpRule& rule : http_rules(*method)) {
-      Result<PathTemplate> path = PathTemplate::parse(rule.path);
-      if (path) {
-        add_target(routes, {entry, {std::move(rule), *std::move(path)}});
-      } else {
-        routes.push_back({.method = rule.method, .pattern = "google.api.http: " + rule.path, .targets = {}});
-      }
-    }
+    if (method != nullptr) add_rest_routes(routes, entry, *method);
   }
   return routes;
 }

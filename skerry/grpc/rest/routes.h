@@ -31,5 +31,8 @@ struct RestRoute {
 /// Returns the routes of all methods, including invalid ones for http::Routes to reject: duplicates if two methods
 /// claim a route, and an invalid pattern for a malformed template.
 std::vector<RestRoute> rest_routes(const Dispatcher& dispatcher);
+/// Adds the routes of one method in the same way.
+void add_rest_routes(std::vector<RestRoute>& routes, const Dispatcher::Entry& entry,
+                     const google::protobuf::MethodDescriptor& method);
 
 }  // namespace skerry::grpc

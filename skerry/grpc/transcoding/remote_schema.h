@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// RemoteSchema holds the methods and message types of another server, read by server reflection (v1 or v1alpha).
+// Immutable after fetch(), and therefore thread-safe.
+#pragma once
+
+#include <google/protobuf/descriptor_database.h>
+#include <google/protobuf/dynamic_message.h>
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "skerry/grpc/rest/routes.h"
+#include "skerry/http/router.h"
+
+namespace skerry::grpc {
+
+/// The maximum size of all reflection responses of one server.
+inline constexpr std::size_t kMaxSchemaBytes = std::size_t{64} << 20;
+
+class RemoteSchema {
+ public:
+  /// Fails with the server's error, or with INTERNAL if its descriptors are invalid.
+  static Task<std::shared_ptr<const RemoteSchema>> fetch(http::Handler upstream);
+
+  /// Looks up "/pkg.Service/Method". Returns null if the method is unknown.
+  const MethodDefinition* find(std::string_view path) const;
+  /// The routes of the google.api.http annotations.
+  const http::Router<RestRoute>& rest() const { return rest_; }
+  std::size_t method_count() const { return methods_.size(); }
+
+ private:
+  Result<> define(const std::vector<std::string>& services);
+  const MethodDefinition& define(const google::protobuf::MethodDescriptor& method);
+
+  google::protobuf::SimpleDescriptorDatabase files_;
+  google::protobuf::DescriptorPool pool_{&files_};
+  google::protobuf::DynamicMessageFactory messages_{&pool_};
+  std::map<std::string, MethodDefinition, std::less<>> methods_;
+  http::Router<RestRoute> rest_;
+};
+
+}  // namespace skerry::grpc
