@@ -1,5 +1,5 @@
 # The peer: grpc++ from the distribution, with code that its own generator makes from the same file.
-pkg_check_modules(grpcpp REQUIRED IMPORTED_TARGET grpc++)
+find_package(gRPC CONFIG REQUIRED)
 find_program(GRPC_CPP_PLUGIN grpc_cpp_plugin REQUIRED)
 
 set(peer_out ${CMAKE_CURRENT_BINARY_DIR}/peer)
@@ -13,14 +13,14 @@ add_custom_command(
   VERBATIM)
 add_executable(bench_grpc_peer peer_server.cc ${peer_out}/echo.pb.cc ${peer_out}/echo.grpc.pb.cc)
 target_include_directories(bench_grpc_peer SYSTEM PRIVATE ${peer_out})
-target_link_libraries(bench_grpc_peer PRIVATE PkgConfig::grpcpp protobuf::libprotobuf)
+target_link_libraries(bench_grpc_peer PRIVATE gRPC::grpc++ protobuf::libprotobuf)
 # What others wrote is not held to our warnings.
 set_source_files_properties(${peer_out}/echo.pb.cc ${peer_out}/echo.grpc.pb.cc PROPERTIES COMPILE_OPTIONS -w)
 
 add_executable(bench_grpc_peer_client peer_client.cc ${peer_out}/echo.pb.cc ${peer_out}/echo.grpc.pb.cc)
 target_include_directories(bench_grpc_peer_client PRIVATE ${PROJECT_SOURCE_DIR})
 target_include_directories(bench_grpc_peer_client SYSTEM PRIVATE ${peer_out})
-target_link_libraries(bench_grpc_peer_client PRIVATE PkgConfig::grpcpp protobuf::libprotobuf fmt::fmt)
+target_link_libraries(bench_grpc_peer_client PRIVATE gRPC::grpc++ protobuf::libprotobuf fmt::fmt)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(go_peer ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/bench_grpc_go_peer)

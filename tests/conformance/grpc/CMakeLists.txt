@@ -25,9 +25,9 @@ endforeach()
 
 # Calls between this repository and grpc++ (Debian: libgrpc++-dev and protobuf-compiler-grpc), both ways, on the service
 # that the tests of skerry/grpc use. Without grpc++ there is nothing to test against.
-pkg_check_modules(grpcpp IMPORTED_TARGET grpc++)
+find_package(gRPC CONFIG QUIET)
 find_program(GRPC_CPP_PLUGIN grpc_cpp_plugin)
-if(NOT TARGET PkgConfig::grpcpp OR NOT GRPC_CPP_PLUGIN)
+if(NOT TARGET gRPC::grpc++ OR NOT GRPC_CPP_PLUGIN)
   message(STATUS "grpc++ is missing: no conformance tests against it")
   return()
 endif()
@@ -49,7 +49,7 @@ endforeach()
 
 add_executable(grpc_cpp_interop cpp_interop.cc ${peer_out}/interop.grpc.pb.cc)
 target_include_directories(grpc_cpp_interop SYSTEM PRIVATE ${peer_out})
-target_link_libraries(grpc_cpp_interop PRIVATE grpc_interop_proto PkgConfig::grpcpp fmt::fmt)
+target_link_libraries(grpc_cpp_interop PRIVATE grpc_interop_proto gRPC::grpc++ fmt::fmt)
 skerry_use_pch(grpc_cpp_interop)
 add_test(NAME conformance.grpc.cpp
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/interop_test.py
@@ -58,5 +58,5 @@ set_tests_properties(conformance.grpc.cpp PROPERTIES TIMEOUT 300)
 
 skerry_test(grpc_conformance_test
   SRCS client_test.cc peer_server.cc server_test.cc ${peer_out}/echo.grpc.pb.cc
-  DEPS skerry::grpc_testing PkgConfig::grpcpp)
+  DEPS skerry::grpc_testing gRPC::grpc++)
 target_include_directories(grpc_conformance_test SYSTEM PRIVATE ${peer_out})
