@@ -75,7 +75,7 @@ Result<std::vector<PartitionOffset>> group_offsets(const rd_kafka_group_result_t
       if (entry.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
         return fail(to_error(entry.err, fmt::format("{}: {}", what, to_string(partition))));
       }
-      if (entry.offset >= 0) offsets.push_back({std::move(partition), entry.offset});
+      if (entry.offset >= 0) offsets.push_back({std::move(partition), entry.offset, internal::metadata_of(entry)});
     }
   }
   // Brokers return them in arbitrary order.

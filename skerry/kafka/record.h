@@ -33,6 +33,8 @@ std::string to_string(const TopicPartition& partition);
 struct PartitionOffset {
   TopicPartition partition;
   std::int64_t offset = 0;
+  /// Text that the broker stores with a committed offset, by default up to 4096 bytes.
+  std::string metadata = {};
   friend bool operator==(const PartitionOffset&, const PartitionOffset&) = default;
 };
 

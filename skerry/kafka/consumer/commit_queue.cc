@@ -8,7 +8,7 @@ namespace skerry::kafka::internal {
 void CommitQueue::add(const std::vector<PartitionOffset>& offsets, std::shared_ptr<Pending<void>> call) {
   Call added{{}, std::move(call)};
   for (const PartitionOffset& offset : offsets) {
-    offsets_[offset.partition] = offset.offset;
+    offsets_[offset.partition] = offset;
     added.partitions.push_back(offset.partition);
   }
   waiting_.push_back(std::move(added));
@@ -17,7 +17,7 @@ void CommitQueue::add(const std::vector<PartitionOffset>& offsets, std::shared_p
 std::vector<PartitionOffset> CommitQueue::begin() {
   if (!under_way_.empty()) return {};
   std::vector<PartitionOffset> request;
-  for (const auto& [partition, offset] : offsets_) request.push_back({partition, offset});
+  for (auto& [partition, offset] : offsets_) request.push_back(std::move(offset));
   offsets_.clear();
   under_way_ = std::exchange(waiting_, {});
   return request;

@@ -33,7 +33,7 @@ class CommitQueue {
     std::vector<TopicPartition> partitions;
     std::shared_ptr<Pending<void>> pending;
   };
-  std::map<TopicPartition, std::int64_t> offsets_;
+  std::map<TopicPartition, PartitionOffset> offsets_;
   std::vector<Call> waiting_;
   std::vector<Call> under_way_;
 };

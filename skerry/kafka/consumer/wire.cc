@@ -87,7 +87,7 @@ Result<std::vector<PartitionOffset>> committed(rd_kafka_s* client, const std::ve
     if (entry.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
       return fail(to_error(entry.err, fmt::format("read the committed offset of {}", to_string(partition))));
     }
-    offsets.push_back({std::move(partition), std::max<std::int64_t>(entry.offset, -1)});
+    offsets.push_back({std::move(partition), std::max<std::int64_t>(entry.offset, -1), metadata_of(entry)});
   }
   return offsets;
 }

@@ -38,10 +38,20 @@ ListPtr to_list(const std::vector<TopicPartition>& partitions) {
 ListPtr to_list(const std::vector<PartitionOffset>& offsets) {
   ListPtr list(rd_kafka_topic_partition_list_new(static_cast<int>(offsets.size())));
   for (const PartitionOffset& offset : offsets) {
-    rd_kafka_topic_partition_list_add(list.get(), offset.partition.topic.c_str(), offset.partition.partition)->offset =
-        offset.offset;
+    rd_kafka_topic_partition_t* entry =
+        rd_kafka_topic_partition_list_add(list.get(), offset.partition.topic.c_str(), offset.partition.partition);
+    entry->offset = offset.offset;
+    if (offset.metadata.empty()) continue;
+    // The list frees the copy.
+    entry->metadata = rd_kafka_mem_calloc(nullptr, offset.metadata.size() + 1, 1);
+    entry->metadata_size = offset.metadata.copy(static_cast<char*>(entry->metadata), offset.metadata.size());
   }
   return list;
+}
+
+std::string metadata_of(const rd_kafka_topic_partition_s& entry) {
+  if (entry.metadata == nullptr) return {};
+  return {static_cast<const char*>(entry.metadata), entry.metadata_size};
 }
 
 std::vector<TopicPartition> to_partitions(const rd_kafka_topic_partition_list_s* list) {

@@ -15,6 +15,7 @@ struct rd_kafka_op_s;
 struct rd_kafka_error_s;
 struct rd_kafka_message_s;
 struct rd_kafka_topic_partition_list_s;
+struct rd_kafka_topic_partition_s;
 
 namespace skerry::kafka::internal {
 
@@ -33,6 +34,7 @@ using ListPtr = std::unique_ptr<rd_kafka_topic_partition_list_s, LibraryDelete>;
 /// Conversions to and from librdkafka lists. A partition without an offset gets librdkafka's "invalid" offset.
 ListPtr to_list(const std::vector<TopicPartition>& partitions);
 ListPtr to_list(const std::vector<PartitionOffset>& offsets);
+std::string metadata_of(const rd_kafka_topic_partition_s& entry);
 std::vector<TopicPartition> to_partitions(const rd_kafka_topic_partition_list_s* list);
 
 /// Copies a message out of the library, once.
