@@ -1,8 +1,17 @@
 skerry_library(sql
-  SRCS database.cc row.cc sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/writer.cc
+  SRCS database.cc executor.cc options.cc row.cc transaction.cc types.cc backend/transaction_turn.cc
+    sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/sqlite_backend.cc sqlite/writer.cc
+    postgres/cancel.cc postgres/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
+    postgres/postgres_listener.cc postgres/postgres_turn.cc postgres/session.cc postgres/session_pool.cc
+    postgres/socket_watch.cc postgres/statement_text.cc postgres/text_format.cc
   DEPS skerry::async
-  PRIVATE_DEPS SQLite::SQLite3
-  TESTS at_once_test.cc database_test.cc guide_test.cc migrations_test.cc transaction_test.cc
+  PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL PkgConfig::libpq SQLite::SQLite3
+  TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
   TEST_DEPS skerry::disk)
 skerry_misuse_test(sql SRC sql_misuse.cc)
 skerry_header_samples(sql SRC header_samples.cc)
+skerry_fuzzer(sql_text SRC text_fuzzer.cc DEPS skerry::sql CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/sql_text)
+
+if(SKERRY_BUILD_TESTS OR SKERRY_BUILD_BENCHMARKS)
+  add_subdirectory(testing)
+endif()

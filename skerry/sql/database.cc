@@ -5,48 +5,30 @@
 
 #include <algorithm>
 
-#include "skerry/async/blocking.h"
-#include "skerry/base/check.h"
 #include "skerry/base/encoding.h"
-#include "skerry/sql/sqlite/pool.h"
+#include "skerry/sql/postgres/postgres_backend.h"
+#include "skerry/sql/sqlite/sqlite_backend.h"
 
 namespace skerry::sql {
-namespace internal {
 namespace {
 
-// Adapts Writer::Turn to the interface declared in database.h.
-class WriterTurn final : public TransactionTurn {
- public:
-  WriterTurn(Writer& writer, TransactionKind kind, Mutex::Guard guard) : turn_(writer, kind, std::move(guard)) {}
+constexpr std::chrono::hours kSchemaChangeTimeout{1};
 
-  Task<Answer> run(std::string sql, std::vector<Value> arguments) override {
-    return turn_.run(std::move(sql), std::move(arguments));
-  }
-  Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) override {
-    return turn_.run_each(std::move(sql), std::move(lists));
-  }
-  Task<> run_script(std::string sql) override { return turn_.run_script(std::move(sql)); }
-  Task<> finish(bool succeeded) override { return turn_.finish(succeeded); }
-
- private:
-  Writer::Turn turn_;
-};
-
-}  // namespace
-
-Task<std::unique_ptr<TransactionTurn>> TransactionTurn::take(Pool& pool, TransactionKind kind) {
-  auto guard = co_await pool.writer().wait_for_turn();
-  co_return std::make_unique<WriterTurn>(pool.writer(), kind, std::move(guard));
+template <class T = void>
+Task<T> not_connected() {
+  co_return co_await Result<T>(fail(Error::internal("the database is not open yet; use it after Database::connect()")));
 }
 
-Task<std::int64_t> changes_of(Task<Answer> answer) {
-  const Answer whole = co_await std::move(answer);
-  co_return whole.changes;
+Task<> create_own_table(Transaction& tx, std::string name, std::string columns) {
+  // PostgreSQL checks the CREATE privilege even if the table exists.
+  if (tx.engine() == Engine::kPostgres) {
+    const auto found =
+        co_await tx.one("select 1 from pg_tables where schemaname = current_schema() and tablename = ?", name);
+    if (found) co_return;
+  }
+  co_await tx.script(fmt::format("create table if not exists {} ({}){}", name, columns,
+                                 tx.engine() == Engine::kSqlite ? " strict" : ""));
 }
-
-}  // namespace internal
-
-namespace {
 
 struct AppliedStep {
   int version = 0;
@@ -69,6 +51,7 @@ Result<> check_steps(const std::vector<Migration>& steps) {
 }
 
 Task<> apply_step(Transaction& tx, Migration step) {
+  if (tx.engine() == Engine::kPostgres && !step.postgres_script.empty()) step.script = std::move(step.postgres_script);
   const std::int64_t checksum = crc32c(step.script);
   const auto applied = co_await tx.one<AppliedStep>(
       "select version, name, checksum from skerry_migrations where version = ?", step.version);
@@ -80,80 +63,87 @@ Task<> apply_step(Transaction& tx, Migration step) {
   }
   Result<> done = co_await tx.script(step.script).result();
   if (!done) co_await std::move(done).error().annotate(fmt::format("migration {} ({})", step.version, step.name));
-  co_await tx.execute("insert into skerry_migrations values (?, ?, ?, datetime('now'))", step.version, step.name,
+  co_await tx.execute("insert into skerry_migrations values (?, ?, ?, current_timestamp)", step.version, step.name,
                       checksum);
 }
 
 }  // namespace
 
-Task<std::int64_t> Transaction::execute_each(std::string_view sql, std::vector<std::vector<Value>> lists) {
-  return turn_.run_each(std::string(sql), std::move(lists));
-}
-Task<> Transaction::script(std::string_view sql) { return turn_.run_script(std::string(sql)); }
-// No check is needed: the caller maps the rows before the transaction commits.
-Task<std::vector<Row>> Transaction::fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck) {
-  internal::Answer answer = co_await turn_.run(std::move(sql), std::move(arguments));
-  co_return std::move(answer.rows);
-}
-
-Task<internal::Answer> Transaction::write(std::string sql, std::vector<Value> arguments) {
-  return turn_.run(std::move(sql), std::move(arguments));
-}
-
-Database::Database(std::unique_ptr<internal::Pool> pool) : pool_(std::move(pool)) {}
+Database::Database(DatabaseOptions options) : Executor(engine_of(options.url)), options_(std::move(options)) {}
 Database::~Database() = default;
 
-internal::TransactionKind Database::shared_kind() { return internal::TransactionKind::kShared; }
-internal::TransactionKind Database::exclusive_kind() { return internal::TransactionKind::kExclusive; }
+std::unique_ptr<Database> Database::create(DatabaseOptions options) {
+  if (options.url.empty()) options.url = options.path;
+  std::unique_ptr<Database> database(new Database(options));
+  if (database->engine() == Engine::kPostgres && !options.postgres.replica_url.empty()) {
+    database->replica_ = std::unique_ptr<Database>(new Database(std::move(options)));
+  }
+  return database;
+}
+
+Task<> Database::connect() {
+  if (backend_) co_return;
+  if (replica_) replica_->backend_ = co_await internal::postgres::open_replicas(options_);
+  const auto open_backend = engine() == Engine::kPostgres ? internal::postgres::open_primary : internal::open_sqlite;
+  backend_ = co_await open_backend(options_);
+}
 
 Task<std::unique_ptr<Database>> Database::open(DatabaseOptions options) {
-  SKERRY_CHECK(options.max_readers > 0, "DatabaseOptions::max_readers must be at least 1");
-  auto writer = co_await blocking(
-      [wanted = internal::Pool::connection_options(options, false)] { return internal::Connection::open(wanted); });
-  auto pool = std::make_unique<internal::Pool>(std::move(options), std::move(writer));
-  co_return std::unique_ptr<Database>(new Database(std::move(pool)));
+  auto database = create(std::move(options));
+  co_await database->connect();
+  co_return std::move(database);
 }
 
-DatabaseStats Database::stats() const {
-  return {.transactions = pool_->writer().transactions(),
-          .commits = pool_->writer().commits(),
-          .at_once = pool_->at_once()};
-}
+DatabaseStats Database::stats() const { return backend_ ? backend_->stats() : DatabaseStats(); }
 
-// Tries a reader first, so reads pay nothing extra and SQLite decides what counts as a write.
 Task<std::vector<Row>> Database::fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) {
-  internal::Answer answer = co_await pool_->read(sql, arguments);
-  if (answer.needs_writer) {
-    co_await transaction([&](Transaction& tx) -> Task<> {
-      answer = co_await tx.write(std::move(sql), std::move(arguments));
-      co_await check(answer.rows);
-    });
-  }
-  co_return std::move(answer.rows);
+  if (!backend_) return not_connected<std::vector<Row>>();
+  return backend_->fetch(std::move(sql), std::move(arguments), check);
 }
 
 Task<internal::Answer> Database::write(std::string sql, std::vector<Value> arguments) {
-  return transaction(
-      [sql = std::move(sql), arguments = std::move(arguments)](Transaction& tx) mutable -> Task<internal::Answer> {
-        return tx.write(std::move(sql), std::move(arguments));
-      });
+  if (!backend_) return not_connected<internal::Answer>();
+  return backend_->write(std::move(sql), std::move(arguments));
+}
+
+Task<std::vector<StatementResult>> Database::batch(std::vector<Statement> statements) {
+  return batch({}, std::move(statements));
+}
+
+Task<std::vector<StatementResult>> Database::batch(TransactionOptions options, std::vector<Statement> statements) {
+  if (!backend_) return not_connected<std::vector<StatementResult>>();
+  return backend_->batch(std::move(options), std::move(statements));
+}
+
+Task<> Database::run_transaction(TransactionOptions options, internal::TransactionBody body) {
+  if (!backend_) return not_connected();
+  return backend_->transaction(std::move(options), std::move(body));
+}
+
+Task<std::unique_ptr<Listener>> Database::listen(std::vector<std::string> channels) {
+  if (!backend_) return not_connected<std::unique_ptr<Listener>>();
+  return backend_->listen(std::move(channels));
+}
+
+TransactionOptions Database::schema_change() {
+  return {.lock = kSchemaLock, .statement_timeout = kSchemaChangeTimeout};
 }
 
 Task<bool> Database::claim_fill(Transaction& tx, std::string name) {
-  co_await tx.script(
-      "create table if not exists skerry_fills (name text primary key, filled_at text not null) strict;");
+  co_await create_own_table(tx, "skerry_fills", "name text primary key, filled_at text not null");
   const auto inserted = co_await tx.execute(
-      "insert into skerry_fills values (?, datetime('now')) on conflict do nothing", std::move(name));
+      "insert into skerry_fills values (?, current_timestamp) on conflict do nothing", std::move(name));
   co_return inserted == 1;
 }
 
 Task<> Database::migrate(std::vector<Migration> steps) {
   std::sort(steps.begin(), steps.end(), [](const auto& a, const auto& b) { return a.version < b.version; });
   co_await check_steps(steps);
-  co_await run_transaction(exclusive_kind(), [&steps](Transaction& tx) -> Task<> {
-    co_await tx.script(
-        "create table if not exists skerry_migrations (version integer primary key, name text not null, "
-        "checksum integer not null, applied_at text not null) strict;");
+  co_await run_transaction(schema_change(), [&steps](Transaction& tx) -> Task<> {
+    co_await create_own_table(
+        tx, "skerry_migrations",
+        fmt::format("version integer primary key, name text not null, checksum {} not null, applied_at text not null",
+                    tx.engine() == Engine::kSqlite ? "integer" : "bigint"));
     for (const Migration& step : steps) co_await apply_step(tx, step);
   });
 }

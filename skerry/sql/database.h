@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Database is an SQLite database for coroutines. Reads run concurrently, writes run one at a time, and a write is on
-// disk when it returns (WAL, synchronous=FULL). Several processes may share the file. See docs/sql.md.
+// Database is an SQLite or PostgreSQL database for coroutines; DatabaseOptions::url selects the engine. Transactions
+// are serializable by default, and a write is on disk when it returns. See docs/sql.md.
 //
 //   auto db = co_await sql::Database::open({.path = "shop.db"});
 //   co_await db->migrate({{1, "stock", "create table stock (sku text primary key, amount int) strict"}});
@@ -10,13 +10,12 @@
 //     co_return co_await tx.one<int>("select amount from stock where sku = ?", sku);
 //   });
 //
-// Calls suspend only the calling task. Statements run on the blocking pool, unless their previous run was faster than a
-// round trip to that pool (DatabaseStats::at_once). A Database is thread-safe and must outlive the tasks that use it.
+// Calls suspend only the calling task. A Database is thread-safe and must outlive the tasks that use it.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
-#include <exception>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,76 +24,83 @@
 
 #include "skerry/async/finally.h"
 #include "skerry/async/timeout.h"
+#include "skerry/sql/listener.h"
+#include "skerry/sql/options.h"
 #include "skerry/sql/transaction.h"
 
 namespace skerry::sql {
 
-struct DatabaseOptions {
-  /// The database file, which is created if it is missing. Its directory must exist.
-  std::string path;
-  /// The maximum number of read connections. They are opened on demand.
-  std::size_t max_readers = 4;
-  /// How long a call waits for a lock that another process holds, before it fails with UNAVAILABLE.
-  std::chrono::milliseconds busy_limit{5'000};
-  /// The maximum number of rows in one result. A larger result fails with RESOURCE_EXHAUSTED.
-  std::size_t max_rows = 100'000;
-};
+/// The lock that migrate() and fill_once() hold; see TransactionOptions::lock.
+inline constexpr const char* kSchemaLock = "skerry_schema";
 
 /// One schema change. Never edit a migration that has been applied anywhere; add a new one instead.
 struct Migration {
   int version;  ///< Positive. Migrations run in ascending order.
   std::string name;
   std::string script;
+  /// If not empty, replaces `script` on PostgreSQL.
+  std::string postgres_script = {};
 };
 
-/// Counters since open(). `transactions / commits` is the average number of transactions per fdatasync.
+/// Counters since open(). On SQLite, `transactions / commits` is the average number of transactions per fdatasync.
 struct DatabaseStats {
   std::uint64_t transactions = 0;
   std::uint64_t commits = 0;
-  /// Statements that ran directly on a worker because their previous run was fast.
+  /// SQLite: statements that ran directly on a worker because their previous run was fast.
   std::uint64_t at_once = 0;
+  /// PostgreSQL: how often a transaction or statement was retried.
+  std::uint64_t retries = 0;
+  /// PostgreSQL: the current size of the pool, and how many of its connections are not in use.
+  std::size_t connections = 0;
+  std::size_t idle_connections = 0;
 };
 
 namespace internal {
-
-class Pool;
-enum class TransactionKind : std::uint8_t;
-
-/// An open transaction. Keeps the connection type out of this header.
-class TransactionTurn {
- public:
-  /// Waits for the write connection.
-  static Task<std::unique_ptr<TransactionTurn>> take(Pool& pool, TransactionKind kind);
-  virtual ~TransactionTurn() = default;
-  virtual Task<Answer> run(std::string sql, std::vector<Value> arguments) = 0;
-  virtual Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) = 0;
-  virtual Task<> run_script(std::string sql) = 0;
-  virtual Task<> finish(bool succeeded) = 0;
-};
-
-/// The timeout for a commit or rollback, which ignores cancellation. Long enough for a stalled disk.
-inline constexpr std::chrono::hours kFinishLimit{1};
-
+class Backend;
+using TransactionBody = std::function<Task<>(Transaction&)>;
 }  // namespace internal
 
 class Database final : public Executor {
  public:
-  /// Opens the file and checks that it is a database. Errors: INVALID_ARGUMENT for an empty or in-memory path,
-  /// NOT_FOUND for a missing directory, INTERNAL for an inaccessible file, DATA_LOSS if the file is not a database.
+  /// Combines create() and connect().
   static Task<std::unique_ptr<Database>> open(DatabaseOptions options);
-  /// Closes the connections. Precondition: no task uses the database.
+  /// Needs no runtime and does no I/O. Calls fail with INTERNAL until connect() has succeeded.
+  static std::unique_ptr<Database> create(DatabaseOptions options);
+  /// Opens the file, or tries each host once. Must not overlap with other calls; does nothing after it has succeeded.
+  ///
+  /// Errors: INVALID_ARGUMENT for a malformed URL or an empty or in-memory path; NOT_FOUND for a missing directory or
+  /// database; UNAUTHENTICATED for a rejected password or certificate; UNAVAILABLE for an unreachable server; INTERNAL
+  /// for an inaccessible file; DATA_LOSS if the file is not a database.
+  Task<> connect();
+  /// Closes the connections. Needs no runtime. Precondition: no task uses the database.
   ~Database() override;
 
-  /// Runs body(tx), which returns a Task<T>, in a write transaction and returns its value once the commit is on disk.
-  /// An error, a panic or cancellation in the body rolls back. A failed commit also rolls back, and its error is
-  /// returned. If the task is cancelled after the body has succeeded, the transaction commits before the task ends.
+  /// Runs body(tx), which returns a Task<T>, in a transaction and returns its value once the commit is on disk.
+  /// An error, a panic or cancellation in the body rolls back. A failed commit also rolls back, unless its error is
+  /// UNKNOWN. If the task is cancelled after the body has succeeded, the transaction commits before the task ends.
   ///
-  /// The body holds the only write connection, and queued transactions share its commit, so do only database work in
-  /// it. Write through `tx`: a write through the Database fails with INTERNAL, or deadlocks if a child task makes it.
+  /// Do only database work in the body, and do it through `tx`. On PostgreSQL, the body runs again after a
+  /// serialization failure, a deadlock or a connection loss before the commit, so it must not move from its captures.
+  /// On SQLite, it holds the only write connection: a write through the Database fails with INTERNAL, or deadlocks in a
+  /// child task.
   template <class F>
   auto transaction(F body) -> Task<typename std::invoke_result_t<F&, Transaction&>::value_type> {
-    return run_transaction(shared_kind(), std::move(body));
+    return transaction({}, std::move(body));
   }
+  template <class F, class T = typename std::invoke_result_t<F&, Transaction&>::value_type>
+  Task<T> transaction(TransactionOptions options, F body) {
+    if constexpr (std::is_void_v<T>) {
+      co_await run_transaction(std::move(options), std::ref(body));
+    } else {
+      std::optional<T> value;
+      co_await run_transaction(std::move(options),
+                               [&](Transaction& tx) -> Task<> { value.emplace(co_await body(tx)); });
+      co_return *std::move(value);
+    }
+  }
+
+  Task<std::vector<StatementResult>> batch(std::vector<Statement> statements) override;
+  Task<std::vector<StatementResult>> batch(TransactionOptions options, std::vector<Statement> statements);
 
   /// Applies all pending migrations in one exclusive transaction. Several processes may call this concurrently. Applied
   /// migrations that are not in `steps` belong to a newer program and are ignored. Errors: FAILED_PRECONDITION if an
@@ -105,13 +111,20 @@ class Database final : public Executor {
   /// with this name. Returns true if the body ran. Use it to seed a database that several instances share.
   template <class F>
   Task<bool> fill_once(std::string name, F body) {
-    return run_transaction(exclusive_kind(),
-                           [name = std::move(name), body = std::move(body)](Transaction& tx) mutable -> Task<bool> {
-                             const bool first = co_await claim_fill(tx, name);
-                             if (first) co_await body(tx);
-                             co_return first;
-                           });
+    return transaction(schema_change(),
+                       [name = std::move(name), body = std::move(body)](Transaction& tx) mutable -> Task<bool> {
+                         const bool first = co_await claim_fill(tx, name);
+                         if (first) co_await body(tx);
+                         co_return first;
+                       });
   }
+
+  /// Returns a read-only view that uses PostgresOptions::replica_url and may lag behind. Without replicas, returns this
+  /// database.
+  Database& replica() { return replica_ ? *replica_ : *this; }
+
+  /// Subscribes to the channels on a connection outside the pool. Fails with UNIMPLEMENTED on SQLite.
+  Task<std::unique_ptr<Listener>> listen(std::vector<std::string> channels);
 
   /// Thread-safe.
   DatabaseStats stats() const;
@@ -121,29 +134,14 @@ class Database final : public Executor {
   Task<internal::Answer> write(std::string sql, std::vector<Value> arguments) override;
 
  private:
-  explicit Database(std::unique_ptr<internal::Pool> pool);
-  static internal::TransactionKind shared_kind();
-  static internal::TransactionKind exclusive_kind();
+  explicit Database(DatabaseOptions options);
+  static TransactionOptions schema_change();
   static Task<bool> claim_fill(Transaction& tx, std::string name);
+  Task<> run_transaction(TransactionOptions options, internal::TransactionBody body);
 
-  template <class F>
-  auto run_transaction(internal::TransactionKind kind, F body)
-      -> Task<typename std::invoke_result_t<F&, Transaction&>::value_type> {
-    auto turn = co_await internal::TransactionTurn::take(*pool_, kind);
-    Transaction tx(*turn);
-    co_return co_await skerry::finally(
-        [&] { return body(tx); },
-        [&](bool succeeded) -> Task<> {
-          // Has its own timeout so that the writer is released even if it expires.
-          Result<> finished = co_await shielded(internal::kFinishLimit, turn->finish(succeeded)).result();
-          turn.reset();
-          if (succeeded && finished) tx.committed();
-          co_await std::move(finished);
-        },
-        {.timeout = internal::kFinishLimit, .prefer_cancellation = true});
-  }
-
-  std::unique_ptr<internal::Pool> pool_;
+  const DatabaseOptions options_;
+  std::unique_ptr<internal::Backend> backend_;  // null until connected
+  std::unique_ptr<Database> replica_;
 };
 
 }  // namespace skerry::sql

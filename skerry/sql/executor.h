@@ -8,15 +8,15 @@
 //   auto changed = co_await db.execute("update products set stock = stock - ? where sku = ?", 2, sku);
 //
 // The row type T is a described struct, a single value, or Row (skerry/sql/row.h). Arguments are integers (except
-// unsigned 64-bit), floating-point numbers, bool, strings, Blob, nullptr, or a std::optional of these. They are bound
-// as parameters and never become part of the SQL text.
+// unsigned 64-bit), floating-point numbers, bool, strings, Blob, nullptr, the types of skerry/sql/types.h, or a
+// std::optional of these. They are bound as parameters and never become part of the SQL text.
 //
 // Errors of all calls: ALREADY_EXISTS for a UNIQUE or primary key violation; FAILED_PRECONDITION for other constraints;
-// UNAVAILABLE if another connection holds a lock for longer than DatabaseOptions::busy_limit; RESOURCE_EXHAUSTED for a
-// full disk or too many rows; INTERNAL for invalid SQL, mismatched types, or a read-only or inaccessible file.
+// UNAVAILABLE for a locked file or an unreachable server; RESOURCE_EXHAUSTED for a full disk or too many rows; INTERNAL
+// for invalid SQL or mismatched types; UNKNOWN if a write may or may not have committed. docs/sql.md has the full list.
 //
-// A statement that SQLite rejects changes nothing. In a Transaction, a write whose returned rows do not fit the call
-// has already run: let the error propagate to roll it back.
+// A statement that the database rejects changes nothing. In a Transaction, a write whose returned rows do not fit the
+// call has already run: let the error propagate to roll it back.
 #pragma once
 
 #include <cstddef>
@@ -28,7 +28,9 @@
 #include <vector>
 
 #include "skerry/async/task.h"
+#include "skerry/sql/options.h"
 #include "skerry/sql/row.h"
+#include "skerry/sql/types.h"
 
 namespace skerry::sql {
 
@@ -39,12 +41,26 @@ using RowCheck = Result<> (*)(const std::vector<Row>& rows);
 Task<std::int64_t> changes_of(Task<Answer> answer);
 }  // namespace internal
 
+/// One statement of a batch. Build the arguments with values().
+struct Statement {
+  std::string sql;
+  std::vector<Value> arguments = {};
+};
+
+struct StatementResult {
+  std::vector<Row> rows;
+  /// The number of rows inserted, updated or deleted.
+  std::int64_t changes = 0;
+};
+
 class Executor {
  public:
-  Executor() = default;
+  explicit Executor(Engine engine = Engine::kSqlite) : engine_(engine) {}
   Executor(const Executor&) = delete;
   Executor& operator=(const Executor&) = delete;
   virtual ~Executor() = default;
+
+  Engine engine() const { return engine_; }
 
   /// Returns all rows of one statement. On a Database, a statement that writes (INSERT ... RETURNING, for example) runs
   /// in its own transaction: it is on disk when the call returns, and is rolled back if a row does not convert to T.
@@ -66,6 +82,14 @@ class Executor {
   Task<std::int64_t> execute(std::string_view sql, Args... arguments) {
     return internal::changes_of(write(std::string(sql), values(std::move(arguments)...)));
   }
+
+  /// Runs the statements in order and returns one result for each, or the first error. On PostgreSQL they are
+  /// pipelined: the batch takes one round trip. On a Database, the batch is one transaction.
+  virtual Task<std::vector<StatementResult>> batch(std::vector<Statement> statements) = 0;
+
+  /// Sends a notification to the listeners of `channel` (Database::listen). In a transaction, it is sent at the commit.
+  /// The payload is text of less than 8,000 bytes. Fails with UNIMPLEMENTED on SQLite.
+  Task<> notify(std::string channel, std::string payload = {});
 
  protected:
   virtual Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) = 0;
@@ -98,6 +122,8 @@ class Executor {
     if (found.size() > 1) co_return too_many_rows(found.size());
     co_return co_await found.front().as<T>();
   }
+
+  const Engine engine_;
 };
 
 }  // namespace skerry::sql

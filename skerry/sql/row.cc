@@ -3,6 +3,8 @@
 
 #include <array>
 
+#include "skerry/sql/postgres/text_format.h"
+
 namespace skerry::sql {
 namespace internal {
 namespace {
@@ -28,6 +30,10 @@ Result<std::int64_t> value_as_integer(const Value& value, std::int64_t min, std:
 Result<double> value_as_real(const Value& value) {
   if (const auto* real = std::get_if<double>(&value)) return *real;
   if (const auto* number = std::get_if<std::int64_t>(&value)) return static_cast<double>(*number);
+  // A PostgreSQL numeric with a fraction, such as the result of avg(), is text so that it loses no digits.
+  if (const auto* text = std::get_if<std::string>(&value)) {
+    if (const auto real = parse_number<double>(*text)) return *real;
+  }
   return fail(type_error("a real", value));
 }
 

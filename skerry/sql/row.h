@@ -51,7 +51,7 @@ template <class T>
 constexpr bool kIsOptional<std::optional<T>> = true;
 
 template <class T>
-concept RowStruct = std::is_class_v<T> && boost::describe::has_describe_members<T>::value;
+concept RowStruct = std::is_class_v<T> && boost::describe::has_describe_members<T>::value && !HasCodec<T>;
 
 template <class T>
 Result<T> value_as(const Value& value) {
@@ -76,6 +76,8 @@ Result<T> value_as(const Value& value) {
     return value_as_text(value);
   } else if constexpr (std::same_as<T, Blob>) {
     return value_as_blob(value);
+  } else if constexpr (HasCodec<T>) {
+    return Codec<T>::decode(value);
   } else {
     static_assert(sizeof(T) == 0, "unsupported SQL row or column type; a struct needs BOOST_DESCRIBE_STRUCT");
     std::unreachable();
@@ -92,8 +94,9 @@ class Row {
   const std::vector<std::string>& columns() const { return *columns_; }
   const std::vector<Value>& values() const { return values_; }
 
-  /// Returns the named column as a T: an integer (except unsigned 64-bit), bool, double, std::string, Blob, Value, or a
-  /// std::optional of these for a nullable column. Errors: INTERNAL for an unknown column or a type mismatch.
+  /// Returns the named column as a T: an integer (except unsigned 64-bit), bool, double, std::string, Blob, Value, a
+  /// type with a Codec, or a std::optional of these for a nullable column. Errors: INTERNAL for an unknown column or a
+  /// type mismatch.
   template <class T>
   Result<T> get(std::string_view column) const {
     const Value* value = find(column);

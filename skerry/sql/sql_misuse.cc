@@ -6,8 +6,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string_view>
-#include <vector>
 
 #include "skerry/sql/database.h"
 
@@ -18,7 +18,7 @@ struct Undescribed {
   int id = 0;
 };
 struct WithList {
-  std::vector<int> ids;
+  std::set<int> ids;
 };
 BOOST_DESCRIBE_STRUCT(WithList, (), (ids))
 

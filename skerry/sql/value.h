@@ -25,10 +25,18 @@ struct Blob {
 };
 
 /// NULL, an integer, a real, text in UTF-8, or bytes: SQLite's storage classes
-/// (https://www.sqlite.org/datatype3.html).
+/// (https://www.sqlite.org/datatype3.html). Every other type is represented by one of these; see Codec.
 using Value = std::variant<std::monostate, std::int64_t, double, std::string, Blob>;
 
+/// Specialize Codec to use T as a parameter and column type. It needs `static Value encode(const T&)` and
+/// `static Result<T> decode(const Value&)`. PostgreSQL exchanges types that Value lacks in their text form.
+template <class T>
+struct Codec {};
+
 namespace internal {
+
+template <class T>
+concept HasCodec = requires(const T& value) { Codec<T>::encode(value); };
 
 /// An integer type whose whole range fits SQLite's signed 64-bit integers.
 template <class T>
@@ -54,7 +62,9 @@ Value to_value(std::optional<T> value);
 
 template <class T>
 Value to_parameter(T&& argument) {
-  if constexpr (requires { internal::to_value(std::forward<T>(argument)); }) {
+  if constexpr (HasCodec<std::remove_cvref_t<T>>) {
+    return Codec<std::remove_cvref_t<T>>::encode(argument);
+  } else if constexpr (requires { internal::to_value(std::forward<T>(argument)); }) {
     return internal::to_value(std::forward<T>(argument));
   } else {
     static_assert(sizeof(T) == 0, "unsupported SQL parameter type; convert it to int64_t, double, a string or Blob");

@@ -226,7 +226,7 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
     if (code != SQLITE_ROW) {
       // query_only rejects a write before it takes the write lock. sqlite3_stmt_readonly() would also reject pragmas
       // that work on a reader but not inside a transaction, such as wal_checkpoint.
-      if (code == SQLITE_READONLY && options_.read_only) return Answer{.rows = {}, .needs_writer = true};
+      if (code == SQLITE_READONLY && options_.read_only) return Answer{{}, true};
       return fail(last_error("execute"));
     }
     if (columns == nullptr) {

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "skerry/base/result.h"
-#include "skerry/sql/row.h"
+#include "skerry/sql/backend/answer.h"
 
 struct sqlite3;
 struct sqlite3_stmt;
@@ -40,15 +40,6 @@ struct ConnectionOptions {
   std::chrono::milliseconds busy_limit{5'000};
   /// The maximum number of rows in one result.
   std::size_t max_rows = 100'000;
-};
-
-/// The result of one statement.
-struct Answer {
-  std::vector<Row> rows;
-  /// Rows that an insert, update or delete touched.
-  std::int64_t changes = 0;
-  /// The statement writes and the connection is read-only, so nothing was executed.
-  bool needs_writer = false;
 };
 
 class Connection {

@@ -15,4 +15,7 @@ namespace skerry::sql::internal {
 /// mapping. The detail "sqlite" holds the name of the code.
 Error sqlite_error(sqlite3* connection, int code, std::string_view what);
 
+/// The error for a feature that SQLite lacks.
+Error needs_postgres(std::string_view feature);
+
 }  // namespace skerry::sql::internal

@@ -27,6 +27,7 @@ class Pool {
   static ConnectionOptions connection_options(const DatabaseOptions& options, bool read_only);
 
   Writer& writer() { return writer_; }
+  const Writer& writer() const { return writer_; }
   /// Runs a statement on a read connection, waiting while max_readers are in use. A write is not executed and sets
   /// Answer::needs_writer. The arguments must outlive the task.
   Task<Answer> read(std::string_view sql, std::span<const Value> arguments);

@@ -7,6 +7,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/sql/sqlite/error.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -40,7 +41,7 @@ Task<Mutex::Guard> Writer::wait_for_turn() {
 }
 
 Writer::Turn::Turn(Writer& writer, TransactionKind kind, Mutex::Guard guard)
-    : writer_(writer), kind_(kind), guard_(std::move(guard)) {
+    : TransactionTurn(Engine::kSqlite), writer_(writer), kind_(kind), guard_(std::move(guard)) {
   writer_.holder_.store(skerry::internal::Fiber::current(), std::memory_order_relaxed);
 }
 
@@ -90,6 +91,44 @@ Task<> Writer::Turn::run_script(std::string sql) {
     return connection.run_script(sql, deadline);
   });
 }
+
+Task<std::vector<StatementResult>> Writer::Turn::run_batch(std::vector<Statement> statements) {
+  std::vector<StatementResult> results;
+  for (Statement& statement : statements) {
+    Answer answer = co_await run(std::move(statement.sql), std::move(statement.arguments));
+    results.push_back({std::move(answer.rows), answer.changes});
+  }
+  co_return results;
+}
+
+Task<> Writer::Turn::begin_savepoint() {
+  auto guard = co_await one_at_a_time_.lock();
+  co_await on_connection([](Connection& connection, Connection::Deadline deadline) {
+    return connection.control("savepoint nested", deadline);
+  });
+}
+
+Task<> Writer::Turn::end_savepoint(bool succeeded) {
+  auto guard = co_await one_at_a_time_.lock();
+  Result<> ended;
+  co_await insist([this, succeeded, &ended] {
+    Connection& connection = *writer_.connection_;
+    if (!succeeded) ended = connection.control("rollback to nested", Connection::Deadline::max());
+    if (ended) ended = connection.control("release nested", Connection::Deadline::max());
+  });
+  co_await std::move(ended);
+}
+
+Task<> Writer::Turn::lock(std::string) { co_return; }
+
+Task<std::int64_t> Writer::Turn::copy_rows(std::string target, std::vector<std::vector<Value>> rows) {
+  std::string placeholders = "?";
+  for (std::size_t i = 1; i < rows.front().size(); ++i) placeholders += ", ?";
+  return run_each(fmt::format("insert into {} values ({})", target, placeholders), std::move(rows));
+}
+
+Task<std::int64_t> Writer::Turn::copy_in(std::string, CopySource) { co_return needs_postgres("COPY"); }
+Task<std::int64_t> Writer::Turn::copy_out(std::string, CopySink) { co_return needs_postgres("COPY"); }
 
 Task<> Writer::Turn::finish(bool succeeded) {
   auto guard = co_await one_at_a_time_.lock();

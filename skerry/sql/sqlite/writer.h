@@ -21,6 +21,7 @@
 
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
+#include "skerry/sql/backend/transaction_turn.h"
 #include "skerry/sql/sqlite/connection.h"
 
 namespace skerry::sql::internal {
@@ -41,19 +42,24 @@ class Writer {
   };
 
   /// One transaction's ownership of the writer. The transaction begins lazily, at its first statement.
-  class Turn {
+  class Turn final : public TransactionTurn {
    public:
     Turn(Writer& writer, TransactionKind kind, Mutex::Guard guard);
-    ~Turn();
+    ~Turn() override;
     Turn(const Turn&) = delete;
     Turn& operator=(const Turn&) = delete;
 
-    Task<Answer> run(std::string sql, std::vector<Value> arguments);
-    Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists);
-    Task<> run_script(std::string sql);
-
-    /// Commits (and waits until durable) or rolls back. Called once, shielded from cancellation.
-    Task<> finish(bool succeeded);
+    Task<Answer> run(std::string sql, std::vector<Value> arguments) override;
+    Task<std::vector<StatementResult>> run_batch(std::vector<Statement> statements) override;
+    Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) override;
+    Task<> run_script(std::string sql) override;
+    Task<> begin_savepoint() override;
+    Task<> end_savepoint(bool succeeded) override;
+    Task<> lock(std::string name) override;
+    Task<std::int64_t> copy_rows(std::string target, std::vector<std::vector<Value>> rows) override;
+    Task<std::int64_t> copy_in(std::string sql, CopySource read) override;
+    Task<std::int64_t> copy_out(std::string sql, CopySink consume) override;
+    Task<> finish(bool succeeded) override;
 
    private:
     friend class Writer;

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Backend is the part of a Database that differs between engines. Database documents the functions. Thread-safe.
+#pragma once
+
+#include "skerry/sql/backend/answer.h"
+#include "skerry/sql/database.h"
+
+namespace skerry::sql::internal {
+
+class Backend {
+ public:
+  virtual ~Backend() = default;
+  virtual Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, RowCheck check) = 0;
+  virtual Task<Answer> write(std::string sql, std::vector<Value> arguments) = 0;
+  virtual Task<std::vector<StatementResult>> batch(TransactionOptions options, std::vector<Statement> statements) = 0;
+  virtual Task<> transaction(TransactionOptions options, TransactionBody body) = 0;
+  virtual Task<std::unique_ptr<Listener>> listen(std::vector<std::string> channels) = 0;
+  virtual DatabaseStats stats() const = 0;
+};
+
+}  // namespace skerry::sql::internal

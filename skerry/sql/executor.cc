@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/executor.h"
+
+#include "skerry/sql/backend/answer.h"
+#include "skerry/sql/sqlite/error.h"
+
+namespace skerry::sql {
+
+Task<std::int64_t> internal::changes_of(Task<Answer> answer) {
+  const Answer whole = co_await std::move(answer);
+  co_return whole.changes;
+}
+
+Task<> Executor::notify(std::string channel, std::string payload) {
+  if (engine_ != Engine::kPostgres) co_await internal::needs_postgres("NOTIFY");
+  co_await execute("select pg_notify(?, ?)", std::move(channel), std::move(payload));
+}
+
+}  // namespace skerry::sql

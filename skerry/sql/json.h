@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Json<T> stores a T in a json, jsonb or text column. T is any type that skerry/base/json.h maps. To exchange JSON text
+// without parsing it, use std::string.
+#pragma once
+
+#include <utility>
+
+#include "skerry/base/json.h"
+#include "skerry/sql/row.h"
+
+namespace skerry::sql {
+
+template <class T>
+struct Json {
+  T value;
+  friend bool operator==(const Json&, const Json&) = default;
+};
+
+template <class T>
+struct Codec<Json<T>> {
+  static Value encode(const Json<T>& json) { return to_json(json.value); }
+  static Result<Json<T>> decode(const Value& value) {
+    auto text = internal::value_as_text(value);
+    if (!text) return fail(std::move(text));
+    auto parsed = parse_json<T>(*text);
+    if (!parsed) {
+      return fail(Error::internal("the JSON does not match the C++ type at \"{}\"", parsed.error().detail("field")));
+    }
+    return Json<T>{*std::move(parsed)};
+  }
+};
+
+}  // namespace skerry::sql

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/options.h"
+
+namespace skerry::sql {
+
+Engine engine_of(std::string_view url) {
+  return url.starts_with("postgres://") || url.starts_with("postgresql://") ? Engine::kPostgres : Engine::kSqlite;
+}
+
+}  // namespace skerry::sql

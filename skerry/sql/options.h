@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The options of a Database and of its transactions. See docs/sql.md.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace skerry::sql {
+
+enum class Engine : std::uint8_t { kSqlite, kPostgres };
+
+/// Returns kPostgres for a URL that starts with postgres:// or postgresql://, and kSqlite for anything else.
+Engine engine_of(std::string_view url);
+
+/// PostgreSQL's isolation levels. SQLite is always serializable.
+enum class Isolation : std::uint8_t { kReadCommitted, kRepeatableRead, kSerializable };
+
+struct PostgresOptions {
+  /// The size of the pool, for all workers together. Connections are opened on demand. Replicas have a second pool.
+  std::size_t max_connections = 10;
+  /// The servers behind Database::replica(): a URL with one or more hosts.
+  std::string replica_url = {};
+  /// The isolation level of transactions, batches and single writes.
+  Isolation isolation = Isolation::kSerializable;
+  /// How long a call waits for a free connection, or for a server to accept one.
+  std::chrono::milliseconds acquire_timeout{10'000};
+  /// How long one address may take to accept a connection or to answer a health check.
+  std::chrono::milliseconds connect_timeout{5'000};
+  /// A statement is cancelled after this time, or at the task's deadline if that is earlier.
+  std::chrono::milliseconds statement_timeout{30'000};
+  /// The server ends a transaction that sends nothing for this long, so that a frozen client loses its locks.
+  std::chrono::milliseconds idle_transaction_timeout{30'000};
+  /// A connection that has been idle for this long is pinged before it is used.
+  std::chrono::milliseconds health_check_interval{5'000};
+  /// A connection is closed when it has been idle for `idle_timeout`, or is idle and older than `max_lifetime`.
+  std::chrono::milliseconds idle_timeout{300'000};
+  std::chrono::milliseconds max_lifetime{1'800'000};
+  /// Whether a connection keeps its server session, so that prepared statements and settings last. By default, it is
+  /// assumed to unless a pooler such as PgBouncer is detected. Set it to true for a pooler in session mode.
+  std::optional<bool> session_state = std::nullopt;
+};
+
+struct DatabaseOptions {
+  /// The SQLite file, which is created if it is missing. Its directory must exist.
+  std::string path;
+  /// SQLite: the maximum number of read connections. They are opened on demand.
+  std::size_t max_readers = 4;
+  /// SQLite: how long a call waits for a lock that another process holds, before it fails with UNAVAILABLE.
+  std::chrono::milliseconds busy_limit{5'000};
+  /// The maximum number of rows in one result. A larger result fails with RESOURCE_EXHAUSTED.
+  std::size_t max_rows = 100'000;
+  /// If not empty, replaces `path`: a libpq URL ("postgres://user:password@host/name"), "sqlite:PATH" or a path.
+  std::string url = {};
+  /// PostgreSQL: the schema for the tables, created if it is missing. Ignored if the URL sets a search_path.
+  std::string schema = {};
+  PostgresOptions postgres = {};
+};
+
+/// These options apply to PostgreSQL. SQLite runs each transaction once, on its single writer.
+struct TransactionOptions {
+  /// The default is PostgresOptions::isolation, or kReadCommitted if `lock` is set.
+  std::optional<Isolation> isolation = std::nullopt;
+  bool read_only = false;
+  /// If not empty, the transaction takes this lock before its first statement; see Transaction::lock.
+  std::string lock = {};
+  /// How often the body may run. With 1, it is never retried.
+  int attempts = 40;
+  /// Replaces PostgresOptions::statement_timeout.
+  std::optional<std::chrono::milliseconds> statement_timeout = std::nullopt;
+};
+
+}  // namespace skerry::sql

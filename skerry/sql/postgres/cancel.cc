@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/postgres/cancel.h"
+
+#include <libpq-fe.h>
+#include <pthread.h>
+
+#include <array>
+#include <atomic>
+#include <csignal>
+#include <system_error>
+#include <thread>
+
+#include "skerry/async/sleep.h"
+
+namespace skerry::sql::internal::postgres {
+namespace {
+
+// For the whole process. Further requests wait.
+constexpr int kMaxCancelThreads = 64;
+// The thread may outlive the runtime, so it wakes no task; the task polls instead.
+constexpr std::chrono::milliseconds kCancelPollInterval{2};
+
+std::atomic<int> cancel_threads{0};
+
+bool reserve_cancel_thread() {
+  if (cancel_threads.fetch_add(1) < kMaxCancelThreads) return true;
+  --cancel_threads;
+  return false;
+}
+
+void run_cancel_request(const std::shared_ptr<PGcancel>& request) {
+  sigset_t signals;
+  ::sigfillset(&signals);
+  ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);  // PQcancel does not suppress SIGPIPE
+  std::array<char, 256> error{};
+  PQcancel(request.get(), error.data(), error.size());
+  --cancel_threads;
+}
+
+}  // namespace
+
+Task<> send_cancel_request(PGconn* connection) {
+  while (!reserve_cancel_thread()) co_await sleep(kCancelPollInterval);
+  std::shared_ptr<PGcancel> request(PQgetCancel(connection), PQfreeCancel);
+  const std::weak_ptr<PGcancel> pending = request;
+  try {
+    std::thread(run_cancel_request, std::move(request)).detach();  // tidy: allow(thread) see cancel.h
+  } catch (const std::system_error&) {
+    --cancel_threads;
+  }
+  while (!pending.expired()) co_await sleep(kCancelPollInterval);
+}
+
+}  // namespace skerry::sql::internal::postgres

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/postgres/error.h"
+
+#include <libpq-fe.h>
+
+#include <array>
+
+namespace skerry::sql::internal::postgres {
+namespace {
+
+// SQLSTATE prefixes; the first match counts. Everything else is a mistake in the program or its set-up.
+constexpr auto kSqlstateCodes = std::to_array<std::pair<std::string_view, Code>>({
+    {"08P01", Code::kInternal},            // protocol violation
+    {"08", Code::kUnavailable},            // connection exception
+    {"22", Code::kInvalidArgument},        // data exception
+    {"23505", Code::kAlreadyExists},       // unique violation
+    {"23", Code::kFailedPrecondition},     // other constraints
+    {"40", Code::kAborted},                // transaction rollback
+    {"53", Code::kResourceExhausted},      // disk, memory, connections
+    {"54", Code::kResourceExhausted},      // program limit exceeded
+    {"55P03", Code::kUnavailable},         // lock not available
+    {"57014", Code::kDeadlineExceeded},    // cancelled on the server
+    {"57", Code::kUnavailable},            // shutdown or start-up
+    {"P0001", Code::kFailedPrecondition},  // RAISE EXCEPTION
+    {"XX001", Code::kDataLoss},            // corrupt data
+    {"XX002", Code::kDataLoss},            // corrupt index
+});
+
+Code code_of_sqlstate(std::string_view sqlstate) {
+  for (const auto& [prefix, code] : kSqlstateCodes) {
+    if (sqlstate.starts_with(prefix)) return code;
+  }
+  return Code::kInternal;
+}
+
+std::string error_field(const PGresult* result, int field) {
+  const char* text = PQresultErrorField(result, field);
+  return text != nullptr ? text : "";
+}
+
+// A data exception quotes the offending value, and messages end up in logs and spans.
+std::string without_quoted_text(std::string message) {
+  const std::size_t first = message.find('"');
+  const std::size_t last = message.rfind('"');
+  if (first < last) message.replace(first + 1, last - first - 1, "...");
+  return message;
+}
+
+}  // namespace
+
+Error statement_error(const PGresult* result) {
+  const std::string sqlstate = error_field(result, PG_DIAG_SQLSTATE);
+  if (sqlstate.empty()) return Error::internal("libpq: {}", PQresultErrorMessage(result));
+  std::string message = error_field(result, PG_DIAG_MESSAGE_PRIMARY);
+  if (sqlstate.starts_with("22")) message = without_quoted_text(std::move(message));
+  Error error = Error::make(code_of_sqlstate(sqlstate), "{} (SQLSTATE {})", message, sqlstate);
+  for (const auto& [name, field] : {std::pair{"sqlstate", PG_DIAG_SQLSTATE},
+                                    {"constraint", PG_DIAG_CONSTRAINT_NAME},
+                                    {"table", PG_DIAG_TABLE_NAME},
+                                    {"column", PG_DIAG_COLUMN_NAME}}) {
+    std::string value = error_field(result, field);
+    if (!value.empty()) error = std::move(error).with_detail(name, std::move(value));
+  }
+  return error;
+}
+
+Error connect_error(std::string_view message) {
+  message = message.substr(0, message.find('\n'));
+  // The server's part has the form "FATAL:  28P01: text".
+  const std::size_t gap = message.find(":  ");
+  const std::string_view rest = gap == std::string_view::npos ? "" : message.substr(gap + 3);
+  const std::string_view sqlstate = rest.find(':') == 5 ? rest.substr(0, 5) : "";
+  Error error = Error::unavailable("{}", message);
+  if (sqlstate == "3D000") {
+    error = Error::not_found("{}; create it or correct the URL", message);
+  } else if (sqlstate.starts_with("53")) {
+    error =
+        Error::resource_exhausted("{}; lower PostgresOptions::max_connections or raise the server's limit", message);
+  } else if (message.contains(" certificate ") || message.contains("SSL was required")) {
+    error = Error::unauthenticated("{}; check sslmode and sslrootcert, and the certificates' names and expiry dates",
+                                   message);
+  } else if (sqlstate.starts_with("28") || message.contains("no password") ||
+             message.contains("authentication failed")) {
+    error = Error::unauthenticated("{}; check the user and password in the URL", message);
+  }
+  if (sqlstate.empty()) return error;
+  return std::move(error).with_detail("sqlstate", std::string(sqlstate));
+}
+
+Error unknown_outcome(Error cause) {
+  return Error::unknown("the server did not confirm the commit; check whether it took effect before you repeat it")
+      .with_detail("sqlstate", "08007")
+      .caused_by(std::move(cause));
+}
+
+bool is_conflict(const Error& error) {
+  const std::string_view sqlstate = error.detail("sqlstate");
+  return sqlstate == "40001" || sqlstate == "40P01";
+}
+
+// The result type changed, the statement is gone, or a parameter's inferred type or range no longer fits its column.
+bool may_be_stale_statement(const Error& error) {
+  const std::string_view sqlstate = error.detail("sqlstate");
+  return sqlstate == "0A000" || sqlstate == "26000" || sqlstate == "42804" || sqlstate == "42883" ||
+         sqlstate == "22003";
+}
+
+}  // namespace skerry::sql::internal::postgres

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Converts libpq's errors. The server's DETAIL field is left out, because it quotes row values.
+#pragma once
+
+#include <string_view>
+
+#include "skerry/base/error.h"
+
+struct pg_result;
+
+namespace skerry::sql::internal::postgres {
+
+/// The error of a failed statement, with the details "sqlstate", "constraint", "table" and "column" where they apply.
+Error statement_error(const pg_result* result);
+/// The error of a failed connection attempt. `message` is libpq's verbose message, the only source of the SQLSTATE.
+Error connect_error(std::string_view message);
+/// The error for a write that was sent but not answered.
+Error unknown_outcome(Error cause);
+
+/// A serialization failure or a deadlock: the server has rolled back, and another attempt may succeed.
+bool is_conflict(const Error& error);
+/// Whether the cause may be a schema change since the statement was prepared.
+bool may_be_stale_statement(const Error& error);
+
+}  // namespace skerry::sql::internal::postgres

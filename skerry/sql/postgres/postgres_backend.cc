@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/postgres/postgres_backend.h"
+
+#include "skerry/async/sleep.h"
+#include "skerry/resilience/backoff.h"
+#include "skerry/sql/postgres/postgres_listener.h"
+#include "skerry/sql/postgres/postgres_turn.h"
+#include "skerry/sql/postgres/session_pool.h"
+#include "skerry/sql/postgres/text_format.h"
+
+namespace skerry::sql::internal::postgres {
+namespace {
+
+constexpr BackoffPolicy kRetryBackoff{
+    .first = std::chrono::milliseconds(2), .max = std::chrono::milliseconds(500), .jitter = 1};
+// Low, because the transaction itself may be what ends the connection.
+constexpr int kMaxReconnects = 2;
+
+class PostgresBackend final : public Backend {
+ public:
+  explicit PostgresBackend(std::shared_ptr<Connector> connector)
+      : connector_(std::move(connector)), pool_(std::make_shared<SessionPool>(connector_)) {}
+  ~PostgresBackend() override { pool_->close(); }
+
+  Task<> connect() {
+    co_await pool_->connect();
+    const std::string& schema = connector_->options().schema;
+    if (schema.empty()) co_return;
+    co_await transaction({.lock = "skerry_create_schema"}, [&](Transaction& tx) -> Task<> {
+      // IF NOT EXISTS would need the CREATE privilege even if the schema exists.
+      const auto found = co_await tx.one("select 1 from pg_namespace where nspname = ?", schema);
+      if (!found) co_await tx.execute("create schema " + quote_identifier(schema));
+    });
+  }
+
+  Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, RowCheck check) override {
+    Answer answer = co_await run_single({std::move(sql), std::move(arguments)}, check);
+    co_return std::move(answer.rows);
+  }
+
+  Task<Answer> write(std::string sql, std::vector<Value> arguments) override {
+    return run_single({std::move(sql), std::move(arguments)}, nullptr);
+  }
+
+  Task<std::vector<StatementResult>> batch(TransactionOptions options, std::vector<Statement> statements) override {
+    std::vector<StatementResult> results;
+    co_await run_attempts(std::move(options),
+                          [&](PostgresTurn& turn) { return turn.run_whole_batch(&statements, &results); });
+    co_return results;
+  }
+
+  Task<> transaction(TransactionOptions options, TransactionBody body) override {
+    co_await run_attempts(std::move(options), [&](PostgresTurn& turn) { return turn.run_body(std::ref(body)); });
+  }
+
+  Task<std::unique_ptr<Listener>> listen(std::vector<std::string> channels) override {
+    return open_listener(connector_, std::move(channels));
+  }
+
+  DatabaseStats stats() const override {
+    DatabaseStats stats = pool_->stats();
+    stats.transactions = stats.commits = commits_.load(std::memory_order_relaxed);
+    stats.retries = retries_.load(std::memory_order_relaxed);
+    return stats;
+  }
+
+ private:
+  Task<Answer> run_single(Statement statement, RowCheck check) {
+    Answer answer;
+    co_await run_attempts({}, [&](PostgresTurn& turn) {
+      answer = {};
+      return turn.run_single(&statement, check, &answer);
+    });
+    co_return answer;
+  }
+
+  void apply_defaults(TransactionOptions& options) const {
+    const PostgresOptions& defaults = connector_->options().postgres;
+    if (!options.statement_timeout) options.statement_timeout = defaults.statement_timeout;
+    if (!options.isolation) options.isolation = options.lock.empty() ? defaults.isolation : Isolation::kReadCommitted;
+    if (connector_->role() == Role::kReplica) {
+      options.read_only = true;
+      options.isolation = std::min(*options.isolation, Isolation::kRepeatableRead);  // the most that a standby offers
+    }
+  }
+
+  template <class F>
+  Task<> run_attempts(TransactionOptions options, F attempt) {
+    apply_defaults(options);
+    Backoff backoff(kRetryBackoff);
+    std::optional<SessionPool::Lease> lease;
+    for (int attempts = 1, reconnects = 0;; ++attempts) {
+      if (!lease) lease.emplace(co_await pool_->acquire());
+      PostgresTurn turn(**lease, connector_->options(), options);
+      const Result<> done = co_await attempt(turn).result();
+      if (done) {
+        if (turn.sent_commit()) commits_.fetch_add(1, std::memory_order_relaxed);
+        co_return;
+      }
+      const RetryReason reason = turn.retry_reason();
+      if (reason == RetryReason::kReadOnlyServer) pool_->replace_sessions();
+      if (reason == RetryReason::kReadOnlyServer || reason == RetryReason::kLostConnection) ++reconnects;
+      if (reason == RetryReason::kNone || attempts >= options.attempts || reconnects > kMaxReconnects)
+        co_await done.error();
+      retries_.fetch_add(1, std::memory_order_relaxed);
+      // This session will prepare its statements again, whereas the next one may be stale too.
+      if (reason == RetryReason::kStaleStatement && (**lease).reusable()) continue;
+      lease.reset();
+      co_await sleep(backoff.next());
+    }
+  }
+
+  const std::shared_ptr<Connector> connector_;
+  const std::shared_ptr<SessionPool> pool_;
+  std::atomic<std::uint64_t> commits_{0};
+  std::atomic<std::uint64_t> retries_{0};
+};
+
+}  // namespace
+
+Task<std::unique_ptr<Backend>> open_primary(DatabaseOptions options) {
+  auto backend = std::make_unique<PostgresBackend>(co_await Connector::make(std::move(options), Role::kPrimary));
+  co_await backend->connect();
+  co_return std::move(backend);
+}
+
+Result<std::unique_ptr<Backend>> open_replicas(DatabaseOptions options) {
+  auto connector = Connector::make(std::move(options), Role::kReplica);
+  if (!connector) return fail(std::move(connector));
+  return std::make_unique<PostgresBackend>(*std::move(connector));
+}
+
+}  // namespace skerry::sql::internal::postgres

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/postgres/postgres_listener.h"
+
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/sql/postgres/text_format.h"
+
+namespace skerry::sql::internal::postgres {
+namespace {
+
+// The server would silently shorten a longer name.
+constexpr std::size_t kMaxChannelBytes = 63;
+
+// The session is attached to a worker only during a call, so that the listener may be destroyed anywhere.
+class PostgresListener final : public Listener {
+ public:
+  PostgresListener(std::shared_ptr<Connector> connector, std::string script)
+      : connector_(std::move(connector)), options_(connector_->options().postgres), script_(std::move(script)) {}
+
+  Task<> subscribe() {
+    co_await connector_->keep_trying([this]() -> Task<> {
+      auto session = co_await connector_->connect();
+      co_await session->run_simple(script_, options_.connect_timeout);
+      session->watch().detach();
+      session_ = std::move(session);
+      due_ = steady_now() + options_.health_check_interval;
+    });
+  }
+
+  Task<Notification> next() override {
+    const Defer detach([this] {
+      if (session_) session_->watch().detach();
+    });
+    while (session_) {
+      if (auto notification = session_->take_notification()) co_return *std::move(notification);
+      if (!co_await receive_or_ping().result()) session_.reset();
+    }
+    co_await subscribe();
+    co_return Notification{.reconnected = true};
+  }
+
+ private:
+  Task<> receive_or_ping() {
+    co_await session_->attach();
+    if (session_->busy()) {
+      co_await with_deadline(due_, session_->drain());  // the previous call was cancelled during its ping
+    } else if (const Result<> received = co_await with_deadline(due_, session_->receive()).result(); !received) {
+      if (session_->lost()) co_await received.error();
+      due_ = steady_now() + options_.connect_timeout;
+      co_await session_->exchange(options_.connect_timeout);
+    }
+    due_ = steady_now() + options_.health_check_interval;
+  }
+
+  const std::shared_ptr<Connector> connector_;
+  const PostgresOptions& options_;
+  const std::string script_;
+  std::unique_ptr<Session> session_;
+  // When the next ping is due, or the answer to the current one.
+  std::chrono::steady_clock::time_point due_;
+};
+
+}  // namespace
+
+Task<std::unique_ptr<Listener>> open_listener(std::shared_ptr<Connector> connector, std::vector<std::string> channels) {
+  std::string script;
+  for (const std::string& channel : channels) {
+    if (channel.empty() || channel.size() > kMaxChannelBytes || channel.contains('\0')) {
+      co_return Error::invalid_argument("a channel name must be text of 1 to {} bytes", kMaxChannelBytes);
+    }
+    script += fmt::format("listen {};", quote_identifier(channel));
+  }
+  auto listener = std::make_unique<PostgresListener>(std::move(connector), std::move(script));
+  co_await listener->subscribe();
+  co_return std::move(listener);
+}
+
+}  // namespace skerry::sql::internal::postgres

@@ -1,0 +1,292 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/postgres/postgres_turn.h"
+
+#include <array>
+
+#include "skerry/base/defer.h"
+#include "skerry/base/encoding.h"
+#include "skerry/sql/postgres/error.h"
+#include "skerry/sql/postgres/text_format.h"
+#include "skerry/telemetry/span.h"
+
+namespace skerry::sql::internal::postgres {
+namespace {
+
+// These bound libpq's buffers and the time for which a bulk call holds its worker.
+constexpr std::size_t kMaxListsPerExchange = 1'000;
+constexpr std::size_t kCopyChunkBytes = 64 * 1024;
+
+constexpr std::string_view kLockSql =
+    "select pg_advisory_xact_lock(hashtextextended(concat(current_schema(), ':', ?::text), 0))";
+
+// Indexed by Isolation, then by read_only.
+constexpr std::array<std::array<std::string_view, 2>, 3> kBeginSql{{
+    {"begin isolation level read committed", "begin isolation level read committed read only"},
+    {"begin isolation level repeatable read", "begin isolation level repeatable read read only"},
+    {"begin isolation level serializable", "begin isolation level serializable read only"},
+}};
+
+const StatementText kBatchText{.operation = "BATCH", .summary = "BATCH"};
+
+Result<> check_allowed(const StatementText& text) {
+  if (text.sql.contains('\0')) return fail(Error::internal("the SQL text contains a NUL character"));
+  if (text.kind != StatementKind::kControl) return {};
+  return fail(
+      Error::internal("SQL must not control transactions or the session; use transaction(), savepoint() or listen()"));
+}
+
+// The names are OpenTelemetry's. The SQL text and the server's message are left out, because both can hold values.
+void describe(telemetry::Span& span, const Session& session, const StatementText& text, const Error* error) {
+  if (error != nullptr) {
+    const std::string_view sqlstate = error->detail("sqlstate");
+    span.fail(sqlstate.empty() ? code_name(error->code()) : sqlstate, code_name(error->code()));
+    if (!sqlstate.empty()) span.set("db.response.status_code", sqlstate);
+  }
+  if (!span.recording()) return;
+  span.set("db.system.name", "postgresql");
+  span.set("db.namespace", session.database());
+  span.set("db.operation.name", text.operation);
+  if (!text.table.empty()) span.set("db.collection.name", text.table);
+  span.set("server.address", session.host().name);
+  span.set("server.port", std::int64_t{session.host().port});
+}
+
+}  // namespace
+
+template <class T>
+Task<T> PostgresTurn::observe(const StatementText* text, Task<T> work) {
+  std::optional<telemetry::Span> span;
+  // Background polling would otherwise start a trace for each statement.
+  if (telemetry::current_span().valid()) {
+    span.emplace(telemetry::current(), telemetry::SpanName::outliving(text->summary),
+                 telemetry::SpanOptions{.kind = telemetry::SpanKind::kClient});
+  }
+  const Defer end_span([&] {
+    if (span && interrupted_) span->fail("CANCELLED", "the task was cancelled or its deadline passed");
+    if (span) describe(*span, session_, *text, failure_ ? &*failure_ : nullptr);
+  });
+  interrupted_ = true;
+  Result<T> result = co_await work.result();
+  interrupted_ = false;
+  if (!result) co_await record_failure(result.error());
+  co_return co_await std::move(result);
+}
+
+Error PostgresTurn::record_failure(Error error) {
+  if (session_.busy() && sent_commit_) {
+    error = unknown_outcome(std::move(error));
+  } else if (session_.lost()) {
+    // Outside a transaction, even a SELECT may have called a function that writes.
+    if (begun_ || !session_.busy()) retry_reason_ = RetryReason::kLostConnection;
+  } else if (is_conflict(error)) {
+    retry_reason_ = RetryReason::kConflict;
+  } else if (session_.has_stale_statements()) {
+    retry_reason_ = RetryReason::kStaleStatement;
+  } else if (error.detail("sqlstate") == "25006" && !options_.read_only) {
+    session_.retire();  // the server has been demoted
+    retry_reason_ = RetryReason::kReadOnlyServer;
+  }
+  failure_ = error;
+  return error;
+}
+
+Task<> PostgresTurn::exchange(const StatementText* text) {
+  return observe(text, session_.exchange(*options_.statement_timeout));
+}
+
+Task<Mutex::Guard> PostgresTurn::enter() {
+  Mutex::Guard guard = co_await one_at_a_time_.lock();
+  co_await prepare_session();
+  co_return std::move(guard);
+}
+
+Task<> PostgresTurn::prepare_session() {
+  if (failure_) co_await Error(*failure_).annotate("an earlier statement failed the transaction");
+  if (interrupted_ || session_.busy())
+    co_await Error::aborted("the transaction cannot continue after one of its statements was cancelled");
+  Result<> ready = session_.attach();
+  if (ready && session_.needs_reset()) ready = co_await session_.reset_statements(*options_.statement_timeout).result();
+  if (!ready) co_await record_failure(ready.error());
+}
+
+Result<CachedStatement*> PostgresTurn::user_statement(std::string_view sql) {
+  CachedStatement& statement = session_.statement(sql);
+  if (Result<> allowed = check_allowed(statement.text); !allowed) return fail(std::move(allowed));
+  if (statement.text.operation.empty()) return fail(Error::internal("expected exactly one SQL statement"));
+  if (statement.text.kind == StatementKind::kCopy)
+    return fail(Error::internal("use Transaction::copy_in() or copy_out() for COPY"));
+  if (statement.text.operation == "ALTER" || statement.text.operation == "DROP") session_.invalidate_statements();
+  return &statement;
+}
+
+void PostgresTurn::add_begin() {
+  if (std::exchange(begun_, true)) return;
+  session_.add(kBeginSql[std::to_underlying(*options_.isolation)][options_.read_only ? 1 : 0]);
+  session_.add_local_settings();
+  if (options_.lock.empty()) return;
+  lock_key_ = hex_encode(options_.lock);
+  session_.add(kLockSql, {&lock_key_, 1});
+}
+
+void PostgresTurn::add_commit() {
+  session_.add("commit");
+  sent_commit_ = !options_.read_only;
+}
+
+Task<> PostgresTurn::run_single(const Statement* statement, RowCheck check, StatementResult* result) {
+  co_await prepare_session();
+  CachedStatement* cached = co_await user_statement(statement->sql);
+  const StatementKind kind = cached->text.kind;
+  const bool reads = kind == StatementKind::kRead && check != nullptr;
+  if (reads || (kind == StatementKind::kUtility && !options_.read_only)) {
+    // A read has one snapshot at any isolation level. A utility statement may commit parts of its work.
+    sent_commit_ = !reads;
+    repeatable_ = reads;
+    if (!database_.schema.empty()) session_.add_local_settings();
+  } else {
+    add_begin();
+  }
+  session_.add(*cached, statement->arguments, result);
+  if (begun_ && check == nullptr) add_commit();
+  Result<> done = co_await exchange(&cached->text).result();
+  if (done && begun_ && check != nullptr) done = check(result->rows);
+  if (begun_ && (!done || check != nullptr)) co_await finish(done.has_value());
+  co_await std::move(done);
+}
+
+Result<> PostgresTurn::add_batch(const std::vector<Statement>& statements, std::vector<StatementResult>& results) {
+  std::vector<CachedStatement*> cached;
+  cached.reserve(statements.size());
+  for (const Statement& statement : statements) {
+    auto found = user_statement(statement.sql);
+    if (!found) return fail(std::move(found));
+    cached.push_back(*found);
+  }
+  results.assign(statements.size(), {});
+  add_begin();
+  for (std::size_t i = 0; i < statements.size(); ++i) session_.add(*cached[i], statements[i].arguments, &results[i]);
+  return {};
+}
+
+Task<> PostgresTurn::run_whole_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results) {
+  co_await prepare_session();
+  co_await add_batch(*statements, *results);
+  add_commit();
+  Result<> done = co_await exchange(&kBatchText).result();
+  if (!done) co_await finish(false);
+  co_await std::move(done);
+}
+
+Task<Answer> PostgresTurn::run(std::string sql, std::vector<Value> arguments) {
+  const auto guard = co_await enter();
+  CachedStatement* cached = co_await user_statement(sql);
+  Answer answer;
+  add_begin();
+  session_.add(*cached, arguments, &answer);
+  co_await exchange(&cached->text);
+  co_return answer;
+}
+
+Task<std::vector<StatementResult>> PostgresTurn::run_batch(std::vector<Statement> statements) {
+  const auto guard = co_await enter();
+  std::vector<StatementResult> results;
+  co_await add_batch(statements, results);
+  co_await exchange(&kBatchText);
+  co_return results;
+}
+
+Task<std::int64_t> PostgresTurn::run_each(std::string sql, std::vector<std::vector<Value>> lists) {
+  const auto guard = co_await enter();
+  CachedStatement* cached = co_await user_statement(sql);
+  StatementResult total;
+  for (std::size_t next = 0; next < lists.size(); total.rows.clear()) {
+    add_begin();
+    const std::size_t end = std::min(next + kMaxListsPerExchange, lists.size());
+    while (next < end) session_.add(*cached, lists[next++], &total);
+    co_await exchange(&cached->text);
+  }
+  co_return total.changes;
+}
+
+Task<std::int64_t> PostgresTurn::run_simple(std::string sql, CopySource read, CopySink consume) {
+  const auto guard = co_await enter();
+  const StatementText text = scan_statement(sql);
+  co_await check_allowed(text);
+  if (!read && !consume) session_.invalidate_statements();  // a script may change the schema
+  if (!begun_) {
+    add_begin();
+    co_await exchange(&session_.statement("begin").text);
+  }
+  co_return co_await observe(
+      &text, session_.run_simple(std::move(sql), *options_.statement_timeout, std::move(read), std::move(consume)));
+}
+
+Task<> PostgresTurn::run_script(std::string sql) { co_await run_simple(std::move(sql), {}, {}); }
+
+Task<std::int64_t> PostgresTurn::copy_rows(std::string target, std::vector<std::vector<Value>> rows) {
+  std::size_t next = 0;
+  co_return co_await run_simple(fmt::format("copy {} from stdin", target),
+                                [&]() -> Task<std::string> {
+                                  std::string chunk;
+                                  while (next < rows.size() && chunk.size() < kCopyChunkBytes)
+                                    append_copy_row(chunk, rows[next++]);
+                                  co_return chunk;
+                                },
+                                {});
+}
+
+Task<std::int64_t> PostgresTurn::copy_in(std::string sql, CopySource read) {
+  co_return co_await run_simple(std::move(sql),
+                                [&] {
+                                  repeatable_ = false;
+                                  return read();
+                                },
+                                {});
+}
+
+Task<std::int64_t> PostgresTurn::copy_out(std::string sql, CopySink consume) {
+  co_return co_await run_simple(std::move(sql), {}, [&](std::string row) {
+    repeatable_ = false;
+    return consume(std::move(row));
+  });
+}
+
+Task<> PostgresTurn::lock(std::string name) { co_await run(std::string(kLockSql), values(hex_encode(name))); }
+
+Task<> PostgresTurn::begin_savepoint() {
+  const auto guard = co_await enter();
+  CachedStatement& savepoint = session_.statement("savepoint nested");
+  add_begin();
+  session_.add(savepoint);
+  co_await exchange(&savepoint.text);
+}
+
+Task<> PostgresTurn::end_savepoint(bool succeeded) {
+  const auto guard = co_await one_at_a_time_.lock();
+  if (!succeeded && retry_reason_ == RetryReason::kNone && !session_.busy()) {
+    if (Result<> attached = session_.attach(); !attached) co_await record_failure(attached.error());
+    failure_.reset();
+    session_.add("rollback to nested");
+  } else {
+    co_await prepare_session();
+  }
+  CachedStatement& release = session_.statement("release nested");
+  session_.add(release);
+  co_await exchange(&release.text);
+}
+
+Task<> PostgresTurn::finish(bool succeeded) {
+  Result<> done;
+  if (succeeded) done = co_await prepare_session().result();
+  if (succeeded && done && begun_) {
+    add_commit();
+    done = co_await exchange(&session_.statement("commit").text).result();
+  }
+  // Waiting for the rollback releases the locks before the caller continues. In all other cases the pool recovers.
+  if (!session_.busy() && session_.in_transaction() && session_.attach()) {
+    (void)co_await session_.run_simple("rollback", database_.postgres.connect_timeout).result();
+  }
+  co_await std::move(done);
+}
+
+}  // namespace skerry::sql::internal::postgres

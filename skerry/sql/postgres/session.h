@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Session is one PostgreSQL connection, in libpq's non-blocking pipeline mode. add() queues statements, and exchange()
+// sends them in one write and reads their results. A statement is prepared in the round trip of its first execution.
+//
+// For one task at a time, which must call attach() first. A cancelled call leaves the session busy until recover().
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "skerry/sql/backend/transaction_turn.h"
+#include "skerry/sql/postgres/hosts.h"
+#include "skerry/sql/postgres/socket_watch.h"
+#include "skerry/sql/postgres/statement_text.h"
+
+struct pg_conn;
+struct pg_result;
+
+namespace skerry::sql::internal::postgres {
+
+/// When a session has seen more distinct statements than this, it drops them all and starts again.
+inline constexpr std::size_t kMaxPreparedStatements = 512;
+
+struct CachedStatement {
+  StatementText text;
+  /// Empty unless the statement is prepared on the server.
+  std::string name;
+  /// The turn that prepared it.
+  std::uint64_t prepared_in = 0;
+  Columns columns;
+};
+
+class Session {
+ public:
+  using Timeout = std::chrono::milliseconds;
+
+  /// Connects and logs in. The caller sets the deadline.
+  static Task<std::unique_ptr<Session>> open(Host host, DatabaseOptions options);
+  ~Session();
+
+  /// Moves the session to this worker and reads what arrived while it was idle. Fails if the server has closed it.
+  Result<> attach();
+  SocketWatch& watch() { return watch_; }
+
+  /// The reference is valid until reset_statements().
+  CachedStatement& statement(std::string_view sql);
+  /// Queues a statement, whose rows and changes will be added to `result`. Nothing is copied.
+  void add(CachedStatement& statement, std::span<const Value> arguments = {}, StatementResult* result = nullptr);
+  void add(std::string_view sql, std::span<const Value> arguments = {}) { add(statement(sql), arguments); }
+  /// Behind a pooler, queues the settings that a direct connection makes once. They last for one transaction.
+  void add_local_settings();
+  /// Runs the queued statements up to the first that fails. With an empty queue, it is a ping.
+  Task<> exchange(Timeout timeout);
+
+  /// Runs a script, or a COPY if `read` or `consume` is set, and returns the number of changed or copied rows. The
+  /// timeout applies to each wait for the server.
+  Task<std::int64_t> run_simple(std::string sql, Timeout timeout, CopySource read = {}, CopySink consume = {});
+
+  /// Waits for input and passes it to libpq.
+  Task<> receive();
+  std::optional<Notification> take_notification();
+  /// Discards the results of a cancelled call.
+  Task<> drain();
+  /// Stops a running statement and rolls back. If that takes a cancel request, the session is not reusable afterwards,
+  /// because a late request could hit another statement.
+  Task<> recover(Timeout timeout);
+
+  void start_turn() { ++turn_; }
+  /// Whether a statement that an earlier turn prepared may have failed because the schema has changed since.
+  bool has_stale_statements() const { return stale_; }
+  /// Makes needs_reset() true.
+  void invalidate_statements() { invalidated_ = true; }
+  bool needs_reset() const { return stale_ || invalidated_ || statements_.size() > kMaxPreparedStatements; }
+  Task<> reset_statements(Timeout timeout);
+
+  /// A request has been sent and not answered in full.
+  bool busy() const { return busy_; }
+  bool lost() const { return lost_; }
+  bool in_transaction() const;
+  bool reusable() const { return !lost_ && !retired_ && !busy_ && !in_transaction(); }
+  /// Keeps the session from being reused.
+  void retire() { retired_ = true; }
+
+  const Host& host() const { return host_; }
+  std::string_view database() const;
+  std::chrono::steady_clock::time_point opened_at() const { return opened_at_; }
+
+ private:
+  struct Request {
+    CachedStatement* statement;
+    std::span<const Value> arguments;
+    StatementResult* result;
+    bool prepares = false;
+  };
+  struct TextHash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+  struct ClearResult {
+    void operator()(pg_result* result) const;
+  };
+  using Reply = std::unique_ptr<pg_result, ClearResult>;
+
+  Session(Host host, std::size_t max_rows);
+  Task<> log_in();
+  Task<> configure(DatabaseOptions options);
+  Result<> send_queue();
+  bool send(Request& request);
+  Task<> flush();
+  Task<> read_replies();
+  Task<Reply> next_reply();
+  Result<> take_reply(const Request& request, pg_result* reply);
+  Task<> send_copy_data(CopySource read, Timeout timeout);
+  Task<> receive_copy_data(CopySink consume, Timeout timeout);
+  bool has_unread_input() const;
+  Error lose();
+
+  const Host host_;
+  const std::size_t max_rows_;
+  const std::chrono::steady_clock::time_point opened_at_;
+  pg_conn* handle_ = nullptr;
+  SocketWatch watch_;
+  bool keeps_state_ = false;
+  Statement settings_;
+  std::unordered_map<std::string, CachedStatement, TextHash, std::equal_to<>> statements_;
+  std::uint64_t names_ = 0;
+  std::uint64_t turn_ = 0;
+  std::vector<Request> queue_;
+  // The first error that the server reported for the current request.
+  std::optional<Error> error_;
+  // Buffers for the arguments of one statement, kept to avoid allocations.
+  std::vector<std::string> numbers_;
+  std::vector<const char*> pointers_;
+  std::vector<int> lengths_;
+  std::vector<int> formats_;
+  bool busy_ = false;
+  bool unsent_ = false;
+  // The last read may have left input behind, for which the reactor will report no new edge.
+  bool partly_read_ = false;
+  bool stale_ = false;
+  bool invalidated_ = false;
+  bool lost_ = false;
+  bool retired_ = false;
+};
+
+}  // namespace skerry::sql::internal::postgres

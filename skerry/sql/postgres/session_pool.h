@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// SessionPool lends a limited number of sessions to the tasks of all workers, first come, first served. Thread-safe.
+//
+// Invariants:
+//  1. Each Lease holds one permit and counts in size_, also while its session is being opened or recovered.
+//  2. An idle session is attached only to a worker in sweepers_. That worker's sweep task detaches it when the runtime
+//     stops, so the pool may outlive the runtime.
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "skerry/async/sync.h"
+#include "skerry/sql/postgres/connector.h"
+
+namespace skerry::sql::internal::postgres {
+
+class SessionPool : public std::enable_shared_from_this<SessionPool> {
+ public:
+  /// Returns its session to the pool. A session that is busy or in a transaction is first recovered in the background.
+  class Lease {
+   public:
+    Lease(Lease&&) noexcept = default;
+    ~Lease();
+    Session& operator*() const { return *session_; }
+
+   private:
+    friend class SessionPool;
+    explicit Lease(std::shared_ptr<SessionPool> pool) : pool_(std::move(pool)) {}
+
+    std::shared_ptr<SessionPool> pool_;
+    std::unique_ptr<Session> session_;
+    bool needs_ping_ = false;
+    bool may_recover_ = true;
+  };
+
+  explicit SessionPool(std::shared_ptr<Connector> connector);
+
+  /// Opens the first session, without retries.
+  Task<> connect();
+  /// Returns a healthy session that is attached to this worker.
+  Task<Lease> acquire();
+  /// Keeps the current sessions from being lent again.
+  void replace_sessions();
+  /// Closes the idle sessions, and the others when they return. Needs no runtime.
+  void close();
+  /// Sets the members that count connections.
+  DatabaseStats stats() const;
+
+ private:
+  using Time = std::chrono::steady_clock::time_point;
+  struct Idle {
+    std::unique_ptr<Session> session;
+    Time since;
+  };
+
+  // The caller has a permit. The lease has no session if the caller should open one.
+  Lease take(bool may_grow);
+  Task<Lease> make_ready(Lease lease);
+  void give_back(std::unique_ptr<Session> session);
+  bool expired(const Session& session, Time now) const;
+  void close_expired();
+  static Task<> recover(Lease lease);
+  static Task<> sweep(std::shared_ptr<SessionPool> pool);
+
+  const std::shared_ptr<Connector> connector_;
+  const PostgresOptions& options_;
+  Semaphore permits_;
+  Event closed_;
+  mutable std::mutex mutex_;
+  std::vector<Idle> idle_;  // most recently used last
+  std::vector<Worker*> sweepers_;
+  std::size_t size_ = 0;
+  // When a session fails, those that were idle at the time are pinged. When a ping fails, all older sessions are
+  // closed, so that a frozen server costs one timeout instead of one for each session.
+  Time last_failure_ = Time::min();
+  Time close_opened_before_ = Time::min();
+};
+
+}  // namespace skerry::sql::internal::postgres

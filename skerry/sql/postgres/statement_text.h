@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Scans SQL text to number its placeholders and to find out what it does. It knows PostgreSQL's quotes and comments,
+// but not its grammar: the server reports syntax errors. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace skerry::sql::internal::postgres {
+
+enum class StatementKind : std::uint8_t {
+  kRead,
+  kWrite,    // INSERT, UPDATE, DELETE or MERGE, also inside another statement
+  kUtility,  // DDL, VACUUM, CALL and the rest, some of which cannot run in a transaction
+  kCopy,
+  kControl,  // would change state that the pool tracks: BEGIN, COMMIT, LISTEN, DEALLOCATE and the like
+};
+
+struct StatementText {
+  /// The text with $1, $2 in place of `?` and `?N`, and `?` in place of `??`. Unchanged if it already uses $1.
+  std::string sql;
+  std::size_t parameters = 0;
+  /// A script is kControl if any of its statements is.
+  StatementKind kind = StatementKind::kUtility;
+  /// For spans: "SELECT", "users" and "SELECT users". The table is empty if none was found.
+  std::string operation;
+  std::string table;
+  std::string summary;
+  /// The LIMIT of a whole SELECT, such as "20" or "$2". Empty if there is none or it is an expression.
+  std::string limit;
+};
+
+StatementText scan_statement(std::string_view sql);
+
+}  // namespace skerry::sql::internal::postgres

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// PostgreSQL's text form of values, as used in parameters, results, arrays and COPY. Pure.
+#pragma once
+
+#include <charconv>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "skerry/sql/types.h"
+
+namespace skerry::sql::internal {
+
+/// Returns nullopt unless the whole text is a number that fits T.
+template <class T>
+std::optional<T> parse_number(std::string_view text) {
+  T number{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+/// Returns how to parse a column with this type OID.
+TextKind kind_of_type(unsigned oid);
+/// Text that is not of the given kind, such as a numeric with a fraction, stays text. A boolean becomes 0 or 1.
+Value parse_text(std::string_view text, TextKind kind);
+/// Appends nothing for NULL.
+void append_text(std::string& out, const Value& value);
+/// Appends one line of COPY's text format.
+void append_copy_row(std::string& out, std::span<const Value> row);
+std::string quote_identifier(std::string_view name);
+
+}  // namespace skerry::sql::internal

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/sqlite/sqlite_backend.h"
+
+#include "skerry/async/blocking.h"
+#include "skerry/base/check.h"
+#include "skerry/sql/sqlite/error.h"
+#include "skerry/sql/sqlite/pool.h"
+
+namespace skerry::sql::internal {
+namespace {
+
+class SqliteBackend final : public Backend {
+ public:
+  SqliteBackend(DatabaseOptions options, std::unique_ptr<Connection> writer)
+      : pool_(std::move(options), std::move(writer)) {}
+
+  // Tries a reader first, so reads pay nothing extra and SQLite decides what counts as a write.
+  Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, RowCheck check) override {
+    Answer answer = co_await pool_.read(sql, arguments);
+    if (answer.needs_writer) answer = co_await write_checked(std::move(sql), std::move(arguments), check);
+    co_return std::move(answer.rows);
+  }
+
+  Task<Answer> write(std::string sql, std::vector<Value> arguments) override {
+    return write_checked(std::move(sql), std::move(arguments), nullptr);
+  }
+
+  Task<std::vector<StatementResult>> batch(TransactionOptions options, std::vector<Statement> statements) override {
+    std::vector<StatementResult> results;
+    co_await transaction(std::move(options),
+                         [&](Transaction& tx) -> Task<> { results = co_await tx.batch(std::move(statements)); });
+    co_return results;
+  }
+
+  Task<> transaction(TransactionOptions options, TransactionBody body) override {
+    const auto kind = options.lock == kSchemaLock ? TransactionKind::kExclusive : TransactionKind::kShared;
+    Writer::Turn turn(pool_.writer(), kind, co_await pool_.writer().wait_for_turn());
+    co_await turn.run_body(std::move(body));
+  }
+
+  Task<std::unique_ptr<Listener>> listen(std::vector<std::string>) override { co_return needs_postgres("LISTEN"); }
+
+  DatabaseStats stats() const override {
+    return {
+        .transactions = pool_.writer().transactions(), .commits = pool_.writer().commits(), .at_once = pool_.at_once()};
+  }
+
+ private:
+  Task<Answer> write_checked(std::string sql, std::vector<Value> arguments, RowCheck check) {
+    Writer::Turn turn(pool_.writer(), TransactionKind::kShared, co_await pool_.writer().wait_for_turn());
+    Answer answer;
+    co_await turn.run_body([&](Transaction&) -> Task<> {
+      answer = co_await turn.run(std::move(sql), std::move(arguments));
+      if (check != nullptr) co_await check(answer.rows);
+    });
+    co_return answer;
+  }
+
+  Pool pool_;
+};
+
+Result<std::string> sqlite_path(std::string_view url) {
+  for (const std::string_view scheme : {"sqlite://", "sqlite:"}) {
+    if (url.starts_with(scheme)) return std::string(url.substr(scheme.size()));
+  }
+  // Treated as a path, a mistyped URL would put its password into an error message.
+  if (url.find("://") < url.find('/') && !url.starts_with("file:")) {
+    return fail(Error::invalid_argument("unsupported database URL; use postgres://..., sqlite:PATH or a path"));
+  }
+  return std::string(url);
+}
+
+}  // namespace
+
+Task<std::unique_ptr<Backend>> open_sqlite(DatabaseOptions options) {
+  SKERRY_CHECK(options.max_readers > 0, "DatabaseOptions::max_readers must be at least 1");
+  options.path = co_await sqlite_path(options.url);
+  auto writer =
+      co_await blocking([wanted = Pool::connection_options(options, false)] { return Connection::open(wanted); });
+  co_return std::make_unique<SqliteBackend>(std::move(options), std::move(writer));
+}
+
+}  // namespace skerry::sql::internal

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Fuzzes the statement scanner and the parsers for URLs and column text. Whatever decodes must survive a round trip.
+#include "skerry/base/check.h"
+#include "skerry/sql/postgres/hosts.h"
+#include "skerry/sql/postgres/statement_text.h"
+#include "skerry/sql/types.h"
+
+namespace skerry::sql {
+namespace {
+
+template <class T>
+void check_round_trip(const T& value) {
+  SKERRY_CHECK(Codec<T>::decode(Codec<T>::encode(value)) == value, "a value changed in a round trip");
+}
+
+template <class T>
+void check_decoder(const std::string& text) {
+  if (const auto value = Codec<T>::decode(text)) check_round_trip(*value);
+}
+
+void check_text(const std::string& text) {
+  const auto scanned = internal::postgres::scan_statement(text);
+  SKERRY_CHECK(text.contains('?') || text.contains('$') || scanned.sql == text, "SQL without placeholders changed");
+  (void)internal::postgres::parse_hosts(text);
+  (void)Codec<std::chrono::system_clock::time_point>::decode(text);
+  check_decoder<Uuid>(text);
+  check_decoder<std::vector<std::optional<std::string>>>(text);
+  check_decoder<std::vector<std::vector<std::int64_t>>>(text);
+  check_decoder<std::vector<Blob>>(text);
+  check_round_trip(std::vector{text, text});
+}
+
+}  // namespace
+}  // namespace skerry::sql
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  skerry::sql::check_text(std::string(data, data + size));
+  return 0;
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The parsers for statements, URLs and column text. tests/conformance/postgres checks them against a server.
+#include <gtest/gtest.h>
+
+#include "skerry/sql/postgres/hosts.h"
+#include "skerry/sql/postgres/statement_text.h"
+#include "skerry/sql/types.h"
+
+namespace skerry::sql::internal::postgres {
+namespace {
+
+TEST(StatementText, numbers_placeholders_like_sqlite) {
+  EXPECT_EQ(scan_statement("select ?, ?3, ?1, ? limit?offset 1").sql, "select $1, $3, $1, $4 limit $5 offset 1");
+  EXPECT_EQ(scan_statement("select ?2, ?1, ?2").parameters, 2U);
+  EXPECT_EQ(scan_statement("select doc ?? ?").sql, "select doc ? $1");
+  EXPECT_EQ(scan_statement("select doc ? $1").sql, "select doc ? $1");
+}
+
+TEST(StatementText, skips_quotes_and_comments) {
+  for (const std::string text :
+       {"'a''?'", R"('\')", R"(E'\'?')", R"("a""?")", "$$?$1$$", "$a$ $$ ? $a$", "-- ?'\n", "/* /* ? */ ? */", "a$1"}) {
+    EXPECT_EQ(scan_statement("select " + text + ", ?").sql, "select " + text + ", $1");
+  }
+}
+
+TEST(StatementText, finds_the_operation_and_table) {
+  EXPECT_EQ(scan_statement("/* x */ Select extract(day from at) from shop.\"Order\" o").summary, "SELECT shop.Order");
+  EXPECT_EQ(scan_statement("with a as (select 1 from b) insert into c select * from a").summary, "INSERT c");
+  EXPECT_EQ(scan_statement("update only a set x = 1 from b").summary, "UPDATE a");
+  EXPECT_EQ(scan_statement("create table if not exists a (x int)").summary, "CREATE a");
+  EXPECT_EQ(scan_statement("select x is distinct from E'secret'").summary, "SELECT");
+}
+
+TEST(StatementText, tells_reads_from_writes_and_transaction_control) {
+  EXPECT_EQ(scan_statement("(select 'update')").kind, StatementKind::kRead);
+  EXPECT_EQ(scan_statement("with a as (delete from b returning *) select * from a").kind, StatementKind::kWrite);
+  EXPECT_EQ(scan_statement("select 1; Commit").kind, StatementKind::kControl);
+  EXPECT_EQ(scan_statement("do $$ begin null; end $$").kind, StatementKind::kUtility);
+  EXPECT_EQ(scan_statement("create function f() returns int begin atomic select 1; end").kind, StatementKind::kUtility);
+}
+
+TEST(StatementText, finds_only_a_limit_that_bounds_the_result) {
+  EXPECT_EQ(scan_statement("select * from a limit 20").limit, "20");
+  EXPECT_EQ(scan_statement("select * from a where x = ? limit ? offset 5").limit, "$2");
+  EXPECT_EQ(scan_statement("select * from a limit 20 * 1000").limit, "");
+  EXPECT_EQ(scan_statement("select * from a, (select * from b limit 1 offset 1) c").limit, "");
+}
+
+TEST(PostgresUrl, is_split_into_hosts) {
+  const auto hosts = parse_hosts("postgres://u:p%40@a:1,[::1],%2Frun:3/shop?sslmode=require").value();
+  ASSERT_EQ(hosts.size(), 3U);
+  EXPECT_EQ(hosts[0].port, 1);
+  EXPECT_EQ(hosts[1].name, "::1");
+  EXPECT_EQ(hosts[1].port, 5432);
+  EXPECT_EQ(hosts[1].keywords.at("password"), "p@");
+  EXPECT_FALSE(hosts[2].needs_lookup);
+}
+
+TEST(PostgresUrl, is_not_quoted_in_errors) {
+  for (const char* url : {"postgres://u:secret%zz@a", "postgres://u:x@secret@a", "postgres://u:secret/x@a",
+                          "postgres://u:secret@a?x=1"}) {
+    const auto hosts = parse_hosts(url);
+    ASSERT_FALSE(hosts) << url;
+    EXPECT_FALSE(hosts.error().to_string().contains("secret"));
+  }
+}
+
+TEST(ColumnText, is_rejected_if_it_does_not_fit_the_type) {
+  for (const char* text : {"", "2026-02-30", "2026-01-01 25:00", "0044-03-15 BC", "12026-01-01", "9999-01-01"}) {
+    EXPECT_FALSE(Codec<std::chrono::system_clock::time_point>::decode(text)) << text;
+  }
+  for (const char* text : {"", "{", "{1,}", "{,1}", "{\"1}", "{{1}}", "{NULL}", "{x}", "{4294967296}"}) {
+    EXPECT_FALSE(Codec<std::vector<int>>::decode(text)) << text;
+  }
+  EXPECT_FALSE(Uuid::parse("--000000-0000-0000-0000-000000000000"));
+}
+
+}  // namespace
+}  // namespace skerry::sql::internal::postgres

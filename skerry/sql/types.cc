@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/types.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "skerry/base/encoding.h"
+#include "skerry/base/ids.h"
+#include "skerry/sql/postgres/text_format.h"
+
+namespace skerry::sql {
+namespace {
+
+constexpr std::array<std::size_t, 4> kUuidHyphens{8, 13, 18, 23};
+constexpr std::size_t kUuidLength = 36;
+
+// Reads "2026-01-31[ 12:30:00[.123456][Z|+01[:30[:15]]]]". A T may replace the space.
+class TimestampParser {
+ public:
+  explicit TimestampParser(std::string_view text) : rest_(text) {}
+
+  std::optional<Timestamp> parse() {
+    const std::chrono::year year(static_cast<int>(number(4, 9999)));
+    const std::chrono::month month(skip('-') ? number(2, 12) : 0);
+    const std::chrono::day day(skip('-') ? number(2, 31) : 0);
+    if (!(year / month / day).ok()) return std::nullopt;
+    Timestamp time = std::chrono::sys_days(year / month / day);
+    if (skip(' ') || skip('T')) {
+      time += time_of_day();
+      if (skip('.')) time += fraction();
+      if (skip('+')) {
+        time -= time_of_day();
+      } else if (skip('-')) {
+        time += time_of_day();
+      } else {
+        skip('Z');
+      }
+    }
+    if (failed_ || !rest_.empty()) return std::nullopt;
+    return time;
+  }
+
+ private:
+  bool skip(char expected) {
+    if (!rest_.starts_with(expected)) return false;
+    rest_.remove_prefix(1);
+    return true;
+  }
+  unsigned number(std::size_t digits, unsigned max) {
+    const auto parsed = internal::parse_number<unsigned>(rest_.substr(0, digits));
+    if (rest_.size() < digits || !parsed || *parsed > max) {
+      failed_ = true;
+      return 0;
+    }
+    rest_.remove_prefix(digits);
+    return *parsed;
+  }
+  std::chrono::seconds time_of_day() {
+    std::chrono::seconds time = std::chrono::hours(number(2, 23));
+    if (skip(':')) time += std::chrono::minutes(number(2, 59));
+    if (skip(':')) time += std::chrono::seconds(number(2, 59));
+    return time;
+  }
+  std::chrono::microseconds fraction() {
+    unsigned sum = 0;
+    for (unsigned unit = 100'000; !rest_.empty() && rest_[0] >= '0' && rest_[0] <= '9'; unit /= 10) {
+      sum += unit * number(1, 9);
+    }
+    return std::chrono::microseconds(sum);
+  }
+
+  std::string_view rest_;
+  bool failed_ = false;
+};
+
+// Returns the length of the first element in a comma-separated list, or 0 if its quotes or braces do not match.
+std::size_t array_element_length(std::string_view list) {
+  bool quoted = false;
+  std::size_t depth = 0;
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    if (list[i] == '"') quoted = !quoted;
+    if (quoted) {
+      if (list[i] == '\\') ++i;
+      continue;
+    }
+    if (list[i] == ',' && depth == 0) return i;
+    if (list[i] == '{') ++depth;
+    if (list[i] == '}' && depth-- == 0) return 0;
+  }
+  return quoted || depth > 0 ? 0 : list.size();
+}
+
+Value parse_array_element(std::string_view text, internal::TextKind kind) {
+  if (text == "NULL") return std::monostate();
+  if (!text.starts_with('"')) return internal::parse_text(text, kind);
+  std::string unquoted;
+  for (std::size_t i = 1; i + 1 < text.size(); ++i) {
+    if (text[i] == '\\') ++i;
+    unquoted += text[i];
+  }
+  return internal::parse_text(unquoted, kind);
+}
+
+}  // namespace
+
+Uuid Uuid::random() {
+  auto id = std::bit_cast<Uuid>(std::array{random_u64(), random_u64()});
+  id.bytes[6] = (id.bytes[6] & 0x0fU) | 0x40U;  // version
+  id.bytes[8] = (id.bytes[8] & 0x3fU) | 0x80U;  // variant
+  return id;
+}
+
+Result<Uuid> Uuid::parse(std::string_view text) {
+  Uuid id;
+  if (text.size() == kUuidLength && std::ranges::all_of(kUuidHyphens, [&](std::size_t i) { return text[i] == '-'; })) {
+    std::string digits(text);
+    std::erase(digits, '-');
+    if (const auto decoded = hex_decode(digits); decoded && decoded->size() == id.bytes.size()) {
+      std::ranges::copy(*decoded, id.bytes.begin());
+      return id;
+    }
+  }
+  return fail(Error::invalid_argument("expected a UUID: hexadecimal digits in groups of 8-4-4-4-12"));
+}
+
+std::string Uuid::to_string() const {
+  std::string text = hex_encode({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+  for (const std::size_t position : kUuidHyphens) text.insert(position, 1, '-');
+  return text;
+}
+
+Result<Uuid> Codec<Uuid>::decode(const Value& value) {
+  auto text = internal::value_as_text(value);
+  if (!text) return fail(std::move(text));
+  auto id = Uuid::parse(*text);
+  if (!id) return fail(Error(Code::kInternal, id.error().message()));
+  return id;
+}
+
+Result<Decimal> Codec<Decimal>::decode(const Value& value) {
+  if (std::holds_alternative<std::monostate>(value) || std::holds_alternative<Blob>(value)) {
+    return fail(Error::internal("expected a decimal number, found NULL or bytes"));
+  }
+  Decimal number;
+  internal::append_text(number.text, value);
+  return number;
+}
+
+// The width is fixed, so that SQLite sorts the text by time.
+Value Codec<Timestamp>::encode(Timestamp time) {
+  if (time == Timestamp::min()) return "-infinity";
+  if (time == Timestamp::max()) return "infinity";
+  const auto midnight = std::chrono::floor<std::chrono::days>(time);
+  const std::chrono::year_month_day date(midnight);
+  const std::chrono::hh_mm_ss clock(time - midnight);
+  return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}.{:06}Z", static_cast<int>(date.year()),
+                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), clock.hours().count(),
+                     clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
+}
+
+Result<Timestamp> Codec<Timestamp>::decode(const Value& value) {
+  auto text = internal::value_as_text(value);
+  if (!text) return fail(std::move(text));
+  if (*text == "-infinity") return Timestamp::min();
+  if (*text == "infinity") return Timestamp::max();
+  if (const auto time = TimestampParser(*text).parse()) return *time;
+  return fail(Error::internal("expected an ISO 8601 date or timestamp in the years 1 to 9999"));
+}
+
+std::string internal::format_array(const std::vector<Value>& elements, TextKind kind) {
+  std::string array = "{";
+  std::string text;
+  for (const Value& element : elements) {
+    if (array.size() > 1) array += ',';
+    if (std::holds_alternative<std::monostate>(element)) {
+      array += "NULL";
+    } else if (kind == TextKind::kText || kind == TextKind::kBlob) {
+      text.clear();
+      append_text(text, element);
+      array += '"';
+      for (const char c : text) {
+        if (c == '"' || c == '\\') array += '\\';
+        array += c;
+      }
+      array += '"';
+    } else {
+      append_text(array, element);
+    }
+  }
+  array += '}';
+  return array;
+}
+
+Result<std::vector<Value>> internal::parse_array(const Value& array, TextKind kind) {
+  auto text = value_as_text(array);
+  if (!text) return fail(std::move(text));
+  std::string_view rest = *text;
+  if (rest.starts_with('[')) rest.remove_prefix(rest.find('=') + 1);  // explicit bounds: [0:1]={7,8}
+  if (!rest.starts_with('{') || !rest.ends_with('}')) return fail(Error::internal("expected an array, found text"));
+  rest = rest.substr(1, rest.size() - 2);
+  std::vector<Value> elements;
+  while (!rest.empty()) {
+    const std::size_t length = array_element_length(rest);
+    if (length == 0 || length + 1 == rest.size()) return fail(Error::internal("the array is malformed"));
+    if (rest.starts_with('{') != (kind == TextKind::kArray)) {
+      return fail(Error::internal("the array and the C++ type have different numbers of dimensions"));
+    }
+    elements.push_back(parse_array_element(rest.substr(0, length), kind));
+    rest.remove_prefix(std::min(length + 1, rest.size()));
+  }
+  return elements;
+}
+
+}  // namespace skerry::sql
