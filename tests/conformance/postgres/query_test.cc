@@ -1,0 +1,395 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Queries, types, transactions and the pool on a healthy server, with psql on the other side and PgBouncer in between.
+#include <fstream>
+
+#include "tests/conformance/postgres/fixture.h"
+#include "tests/support/ports.h"
+
+#include "skerry/async/parallel_map.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::sql {
+namespace {
+
+class PgBouncer {
+ public:
+  explicit PgBouncer(std::string_view mode) {
+    std::ofstream(directory_.path("users")) << fmt::format("\"postgres\" \"{}\"\n", PostgresServer::password());
+    std::ofstream(directory_.path("ini")) << fmt::format(
+        "[databases]\n* = host=127.0.0.1 port={}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {}\n"
+        "unix_socket_dir =\nauth_type = md5\nauth_file = {}\npool_mode = {}\ndefault_pool_size = {}\n"
+        "server_round_robin = 1\n",
+        PostgresServer::shared().port(), port, directory_.path("users"), mode, mode == "session" ? 30 : 2);
+    conformance::give_to_user(directory_.path(), "postgres");
+    process_.start({"/usr/sbin/pgbouncer", directory_.path("ini")}, directory_.path("log"), {.user = "postgres"});
+    process_.wait_until([this] { return conformance::accepts_connections(port); });
+  }
+
+  const std::uint16_t port = conformance::free_port();
+
+ private:
+  disk::TemporaryDirectory directory_;
+  conformance::ChildProcess process_;
+};
+
+// The same tests on SQLite, on PostgreSQL, and through PgBouncer in both modes.
+class CommonSql : public PostgresTest, public ::testing::WithParamInterface<std::string> {
+ protected:
+  DatabaseOptions options() {
+    DatabaseOptions chosen{.url = url_, .schema = "order-1", .postgres = {.max_connections = 4}};
+    if (GetParam() == "sqlite") chosen.url = "sqlite:" + directory_.path("db");
+    if (GetParam() == "session") chosen.postgres.session_state = true;
+    if (GetParam() == "session" || GetParam() == "transaction") {
+      if (!pooler_) pooler_.emplace(GetParam());
+      chosen.url = url_through(pooler_->port);
+    }
+    return chosen;
+  }
+
+ private:
+  disk::TemporaryDirectory directory_;
+  std::optional<PgBouncer> pooler_;
+};
+INSTANTIATE_TEST_SUITE_P(On, CommonSql, ::testing::Values("sqlite", "postgres", "session", "transaction"),
+                         [](const auto& test) { return test.param; });
+
+TEST_P(CommonSql, values_survive_parameters_and_copy) {
+  Database& db = open(options());
+  await(db.migrate(
+      {{2, "types",
+        "create table x (i int, r real, f int, s text, b blob, n text, at text, d text, u text, a text) strict",
+        "create table x (i bigint, r float8, f boolean, s text, b bytea, n text, at timestamptz, d numeric, u uuid, a "
+        "text[])"}}));
+  using List = std::vector<std::optional<std::string>>;
+  const std::string text = "é'\"\\.\t\r\n?{,}\\N";
+  const List list{text, std::nullopt, "NULL", ""};
+  const Timestamp time(-1'234'567'890'123'456us);
+  const Decimal exact{"123456789012345678901234567890.10"};
+  const Uuid id = Uuid::random();
+  const auto sent =
+      values(INT64_MIN, 0.1 + 0.2, true, text, Blob{{'\0', '\xff', '\\'}}, nullptr, time, exact, id, list);
+  await(db.transaction([&](Transaction& tx) -> Task<> {
+    co_await tx.execute_each("insert into x values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", {sent});
+    co_await tx.copy_rows("x", {"i", "r", "f", "s", "b", "n", "at", "d", "u", "a"}, {sent});
+  }));
+  const auto rows = await(db.query("select * from x where f and at < ? and u = ?", time + 1us, id));
+  ASSERT_EQ(rows.size(), 2U);
+  for (const Row& row : rows) {
+    for (std::size_t i = 0; i < 6; ++i) EXPECT_TRUE(row.values()[i] == sent[i]) << row.columns()[i];
+    EXPECT_TRUE(row.get<Timestamp>("at") == time);
+    EXPECT_TRUE(row.get<Decimal>("d") == exact);
+    EXPECT_TRUE(row.get<Uuid>("u") == id);
+    EXPECT_TRUE(row.get<List>("a") == list);
+  }
+}
+
+TEST_P(CommonSql, statements_have_the_same_results_and_errors) {
+  Database& db = open(options());
+  EXPECT_EQ(await(db.execute("insert into t values (?1, ?2), (?1 || '?', 2)", "a", 1)), 2);
+  const Row totals =
+      await(db.query("with c as (select v from t limit ?) select sum(v) as s, avg(v) as a from c", 5)).at(0);
+  EXPECT_TRUE(totals.get<int>("s") == 3 && totals.get<double>("a") == 1.5);
+  expect_error(Code::kAlreadyExists, db.execute("insert into t values ('a', 1)"));
+  expect_error(Code::kFailedPrecondition, db.execute("update t set v = -1"));
+  for (const char* sql :
+       {"selec 1", "selec 1", "select ?", "select * from missing", "begin", "", "select 1; select 2"}) {
+    expect_error(Code::kInternal, db.query(sql));
+  }
+  expect_error(Code::kInternal, db.one<int>("update t set v = 9 returning v"));
+  expect_error(Code::kInternal, db.transaction([](Transaction& tx) { return tx.script("delete from t; commit"); }));
+  expect_error(Code::kAlreadyExists,
+               db.batch({{"update t set v = 8"}, {"insert into t values ('a', 1)"}, {"select sum(v) from t"}}));
+  const auto results = await(db.batch({{"update t set v = v + ?", values(10)}, {"select sum(v) from t"}}));
+  EXPECT_EQ(results.at(0).changes, 2);
+  EXPECT_EQ(results.at(1).changes, 0);
+  EXPECT_EQ(results.at(1).rows.at(0).as<int>().value(), 23);
+}
+
+TEST_P(CommonSql, a_savepoint_undoes_only_its_own_work) {
+  Database& db = open(options());
+  std::string calls;
+  await(db.transaction([&](Transaction& tx) -> Task<> {
+    co_await tx.savepoint([&] { return increment(tx); });
+    tx.on_commit([&] { calls += "kept"; });
+    const Result<> undone = co_await tx
+                                .savepoint([&]() -> Task<> {
+                                  co_await tx.savepoint([&] { return increment(tx); });
+                                  tx.on_commit([&] { calls += "undone"; });
+                                  co_await tx.execute("insert into t values ('n', 0)");
+                                })
+                                .result();
+    expect_error(Code::kAlreadyExists, undone);
+    co_await increment(tx);
+  }));
+  EXPECT_EQ(counter(db), 2);
+  EXPECT_EQ(calls, "kept");
+}
+
+TEST_P(CommonSql, concurrent_instances_migrate_once_and_lose_no_update) {
+  const DatabaseOptions shared = options();
+  std::atomic<int> commits = 0;
+  run_all(4, [&]() -> Task<> {
+    const auto db = co_await Database::open(shared);
+    co_await db->migrate(
+        {{1, "t", "create table t (k text primary key, v bigint constraint positive check (v >= 0))"}});
+    co_await db->fill_once("seed", increment);
+  });
+  Database& db = open(shared);
+  run_all(40, [&] {
+    return db.transaction([&](Transaction& tx) {
+      tx.on_commit([&] { ++commits; });
+      return increment(tx);
+    });
+  });
+  run_all(40, [&] { return db.transaction({.lock = "n", .attempts = 1}, increment); });
+  run_all(40, [&] { return discard(db.execute("update t set v = v + 1")); });
+  EXPECT_EQ(counter(db), 121);
+  EXPECT_EQ(commits, 40);
+  EXPECT_LE(db.stats().connections, 4U);
+  if (db.engine() == Engine::kPostgres) EXPECT_EQ(psql("select v from \"order-1\".t"), "121");
+  expect_error(Code::kFailedPrecondition, db.migrate({{1, "t", "select 1"}}));
+}
+
+TEST_P(CommonSql, a_deadline_or_too_many_rows_stop_the_statement) {
+  DatabaseOptions limited = options();
+  limited.max_rows = 100;
+  Database& db = open(limited);
+  const std::string endless = "with recursive c(i) as (select 1 union all select i + 1 from c) ";
+  expect_error(Code::kDeadlineExceeded, with_timeout(50ms, db.query(endless + "select count(*) from c")));
+  expect_error(Code::kResourceExhausted, db.query(endless + "select i from c"));
+  expect_error(Code::kResourceExhausted, db.query(endless + "select i from c limit ?", INT64_MAX));
+  EXPECT_EQ(await(db.query<int>(endless + "select i from c limit ?", 100)).at(99), 100);
+  wait_for_sessions(0, "state <> 'idle'");
+  wait_until_idle(db);
+  EXPECT_EQ(counter(db), 0);
+}
+
+class Postgres : public PostgresTest {};
+
+TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) {
+  Database& db =
+      open({.url = url_ + "?options=-cdatestyle%3DGerman%20-ctimezone%3DAsia/Kathmandu%20-cbytea_output%3Descape"});
+  psql(R"(create table x as select timestamptz '2024-02-29 23:30:00.5Z' as at, date '2024-02-29' as day,
+          timestamp 'infinity' as never, '{{1,2},{3,4}}'::int[] as grid, '[0:1]={t,f}'::bool[] as flags,
+          array['\x005cff'::bytea] as blobs, float8 '-Infinity' as low)");
+  const auto day = std::chrono::sys_days(2024y / 2 / 29);
+  const std::vector<std::vector<int>> grid{{1, 2}, {3, 4}};
+  const std::vector<bool> flags{true, false};
+  const std::vector<Blob> blobs{Blob{{'\0', '\\', '\xff'}}};
+  const double low = -std::numeric_limits<double>::infinity();
+  const Row row = await(db.query("select * from x")).at(0);
+  EXPECT_TRUE(row.get<std::chrono::system_clock::time_point>("at") == day + 23h + 30min + 500ms);
+  EXPECT_TRUE(row.get<std::chrono::sys_days>("day") == day);
+  EXPECT_TRUE(row.get<Timestamp>("never") == Timestamp::max());
+  EXPECT_TRUE(row.get<std::vector<std::vector<int>>>("grid") == grid);
+  EXPECT_TRUE(row.get<std::vector<bool>>("flags") == flags);
+  EXPECT_TRUE(row.get<std::vector<Blob>>("blobs") == blobs);
+  EXPECT_TRUE(row.get<double>("low") == low);
+  psql("delete from x");
+  await(db.execute("insert into x values (?, ?, ?, ?, ?, ?, ?)", day + 1ms, day, Timestamp::min(), grid, flags, blobs,
+                   low));
+  EXPECT_EQ(psql("set timezone = utc; select * from x"),
+            R"(2024-02-29 00:00:00.001+00|2024-02-29|-infinity|{{1,2},{3,4}}|{t,f}|{"\\x005cff"}|-Infinity)");
+}
+
+TEST_F(Postgres, errors_name_the_constraint_but_no_value) {
+  Database& db = open();
+  const Error check = expect_error(Code::kFailedPrecondition, db.execute("insert into t values (?, -1)", "secret"));
+  EXPECT_EQ(check.detail("sqlstate"), "23514");
+  EXPECT_EQ(check.detail("constraint"), "positive");
+  EXPECT_EQ(check.detail("table"), "t");
+  const Error syntax = expect_error(Code::kInvalidArgument, db.execute("insert into t values ('a', ?)", "secret"));
+  EXPECT_FALSE((check.to_string() + syntax.to_string()).contains("secret"));
+  expect_error(Code::kInvalidArgument, db.execute("insert into t values (?, 1)", std::string("a\0b", 3)));
+  expect_error(Code::kInvalidArgument, db.execute("insert into t values (?, 1)", "\xff"));
+  expect_error(Code::kInternal, db.transaction({.read_only = true}, increment));
+  expect_error(Code::kInternal, Database::create({.url = url_})->query("select 1"));
+  expect_error(Code::kInvalidArgument, Database::open({.url = "x" + url_}));
+
+  psql(
+      "create table child (k text references t initially deferred); "
+      "create function orphan() returns void as $$ insert into child values ('x') $$ language sql");
+  expect_error(Code::kFailedPrecondition, db.execute("insert into child values ('x')"));
+  expect_error(Code::kFailedPrecondition, db.query("select orphan()"));
+  await(db.execute("vacuum t"));
+}
+
+TEST_F(Postgres, a_swallowed_error_or_timeout_fails_the_commit) {
+  Database& db = open();
+  const auto swallow = [&](const char* sql, std::chrono::milliseconds timeout) {
+    return db.transaction([=](Transaction& tx) -> Task<> {
+      co_await increment(tx);
+      (void)co_await with_timeout(timeout, tx.execute(sql)).result();
+    });
+  };
+  expect_error(Code::kAlreadyExists, swallow("insert into t values ('n', 1)", 1h));
+  expect_error(Code::kAborted, swallow("select pg_sleep(1000)", 20ms));
+  wait_for_sessions(0, "state <> 'idle'");
+  EXPECT_EQ(counter(db), 0);
+}
+
+TEST_F(Postgres, a_conflict_reruns_the_body_even_if_it_replaces_the_error) {
+  Database& db = open();
+  int runs = 0;
+  const auto collide = [&](int attempts) {
+    runs = 0;
+    return db.transaction({.attempts = attempts}, [&](Transaction& tx) -> Task<> {
+      co_await tx.query("select * from t");
+      if (++runs < 3) co_await db.transaction(increment);
+      const Result<> done = co_await tx.savepoint([&] { return increment(tx); }).result();
+      if (!done) co_await (runs == 1 ? Error::not_found("replaced") : done.error());
+    });
+  };
+  await(collide(3));
+  EXPECT_EQ(counter(db), 3);
+  EXPECT_EQ(db.stats().retries, 2U);
+  EXPECT_EQ(expect_error(Code::kAborted, collide(2)).detail("sqlstate"), "40001");
+}
+
+TEST_F(Postgres, a_deadlock_is_retried) {
+  Database& db = open({.url = url_ + "?options=-cdeadlock_timeout%3D10"});
+  std::array<Event, 2> locked;
+  std::size_t next = 0;
+  run_all(2, [&] {
+    return db.transaction({.isolation = Isolation::kReadCommitted}, [&, own = next++](Transaction& tx) -> Task<> {
+      co_await tx.lock(std::to_string(own));
+      locked[own].set();
+      co_await locked[1 - own].wait();
+      co_await tx.lock(std::to_string(1 - own));
+      co_await increment(tx);
+    });
+  });
+  EXPECT_EQ(counter(db), 2);
+  EXPECT_GE(db.stats().retries, 1U);
+}
+
+TEST_F(Postgres, prepared_statements_are_reused_bounded_and_follow_the_schema) {
+  Database& db = open({.postgres = {.max_connections = 1}});
+  await(db.transaction(increment));
+  for (int i = 0; i < 3; ++i) await(db.query("select * from t"));
+  EXPECT_EQ(
+      await(db.one<int>("select generic_plans from pg_prepared_statements where statement = ?", "select * from t")), 3);
+  psql("alter table t add extra int");
+  EXPECT_EQ(await(db.query("select * from t")).at(0).columns().size(), 3U);
+  await(db.transaction([](Transaction& tx) -> Task<> {
+    co_await tx.query("select * from t");
+    co_await tx.script("alter table t drop extra");
+    co_await tx.query("select * from t");
+    for (int i = 0; i < 600; ++i) co_await tx.query(fmt::format("select {}", i));
+  }));
+  EXPECT_LT(await(db.one<int>("select count(*) from pg_prepared_statements")), 512);
+}
+
+TEST_F(Postgres, a_pipeline_may_exceed_the_socket_buffers_in_both_directions) {
+  Database& db = open();
+  const std::string large(500'000, 'x');
+  const auto results = await(db.batch(std::vector<Statement>(40, {"select ?", values(large)})));
+  EXPECT_TRUE(results.at(39).rows.at(0).as<std::string>() == large);
+  std::vector<std::vector<Value>> lists;
+  for (int i = 0; i < 2'500; ++i) lists.push_back(values(i, i));
+  EXPECT_EQ(
+      await(db.transaction([&](Transaction& tx) { return tx.execute_each("insert into t values (?, ?)", lists); })),
+      2'500);
+}
+
+TEST_F(Postgres, a_failed_copy_changes_nothing) {
+  Database& db = open({.postgres = {.max_connections = 1}});
+  const auto copy = [&](const char* sql, std::vector<std::string> chunks) {
+    return db.transaction([sql, chunks = std::move(chunks)](Transaction& tx) -> Task<> {
+      std::size_t next = 0;
+      co_await tx.copy_in(sql, [&]() -> Task<std::string> {
+        if (next == chunks.size()) co_return Error::data_loss("unreadable");
+        co_return chunks[next++];
+      });
+    });
+  };
+  expect_error(Code::kDataLoss, copy("copy t from stdin", {"a\t1\n"}));
+  expect_error(Code::kInvalidArgument, copy("copy t from stdin", {"a\t1\nb\tx\n", std::string(8'000'000, '\n'), ""}));
+  expect_error(Code::kInternal, copy("copy t to stdout", {}));
+  expect_error(Code::kInternal, db.execute("copy t from stdin"));
+  expect_error(Code::kDataLoss, db.transaction([](Transaction& tx) {
+    return tx.copy_out("copy (select generate_series(1, 2000000000)) to stdout",
+                       [](std::string) -> Task<> { co_await Error::data_loss("unwritable"); });
+  }));
+  await(copy("copy t from stdin", {"c\t", "3\n", ""}));
+  EXPECT_EQ(psql("select * from t"), "c|3");
+  wait_for_sessions(0, "state <> 'idle'");
+}
+
+TEST_F(Postgres, a_listener_gets_committed_notifications_and_reports_a_gap) {
+  Database& db = open({.postgres = {.health_check_interval = 2ms}});
+  const auto listener = await(db.listen({"Jobs", "other"}));
+  for (int i = 0; i < 10; ++i) expect_error(Code::kDeadlineExceeded, with_timeout(3ms, listener->next()));
+  expect_error(Code::kNotFound, db.transaction([](Transaction& tx) -> Task<> {
+    co_await tx.notify("Jobs", "rolled back");
+    co_await Error::not_found("nothing");
+  }));
+  psql(R"(notify "Jobs", 'one'; notify other)");
+  EXPECT_EQ(await(listener->next()).payload, "one");
+  EXPECT_EQ(await(listener->next()).channel, "other");
+  psql("select pg_terminate_backend(pid, 100000) " + our_sessions());
+  EXPECT_TRUE(await(listener->next()).reconnected);
+  await(db.notify("Jobs", "two"));
+  EXPECT_EQ(await(listener->next()).payload, "two");
+  expect_error(Code::kInvalidArgument, db.listen({std::string(64, 'x')}));
+}
+
+TEST_F(Postgres, one_connection_serves_all_workers_and_later_runtimes) {
+  const auto db = Database::create({.url = url_, .postgres = {.max_connections = 1}});
+  std::optional<int> first;
+  for (int i = 0; i < 2; ++i) {
+    const Result<> done = Runtime({.workers = 3}).run([&]() -> Task<> {
+      co_await db->connect();
+      if (!first) first = co_await db->one<int>("select pg_backend_pid()");
+      const auto from_all_workers = [](Executor& executor) {
+        return parallel_map(std::vector<int>(60), 6,
+                            [&executor](int) { return executor.one<int>("select pg_backend_pid()"); });
+      };
+      const auto outside = co_await from_all_workers(*db);
+      const auto inside = co_await db->transaction(from_all_workers);
+      EXPECT_EQ(std::ranges::count(outside, first) + std::ranges::count(inside, first), 120);
+    });
+    EXPECT_TRUE(done) << done.error().to_string();
+  }
+}
+
+TEST_F(Postgres, idle_old_and_closed_pools_leave_no_connections_or_tasks) {
+  open({.postgres = {.idle_timeout = 1ms}});
+  open({.postgres = {.max_lifetime = 200ms}});
+  open();
+  wait_for_sessions(1);
+  databases_.clear();
+  wait_for_sessions(0);
+  wait_until([&] { return runtime_.live_fibers() == 1; });
+}
+
+TEST_F(Postgres, spans_name_the_operation_and_table_but_no_value) {
+  Database& db = open();
+  telemetry::Telemetry recorder;
+  recorder.spans().open();
+  run_all(1, [&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(recorder);
+    co_await db.query("select 'outside any trace'");
+    const auto request = telemetry::Span::start("request");
+    co_await db.query("select v from t where k = 'secret' or k = ?", "secret");
+    (void)co_await db.execute("insert into t values ('a', 'secret')").result();
+  });
+  const auto spans = recorder.spans().drain(10);
+  ASSERT_EQ(spans.size(), 3U);
+  std::string all;
+  for (const auto& span : spans) {
+    all += fmt::format("[{}] {} ", span->name, span->status.message);
+    for (const auto& [key, value] : span->attributes) {
+      if (const auto* text = std::get_if<std::string>(&value)) all += fmt::format("{}={} ", key, *text);
+    }
+  }
+  for (const char* part :
+       {"[SELECT t]", "[INSERT t]", "db.operation.name=SELECT", "db.collection.name=t ", "status_code=22P02"}) {
+    EXPECT_TRUE(all.contains(part)) << part << " in " << all;
+  }
+  EXPECT_FALSE(all.contains("secret")) << all;
+}
+
+}  // namespace
+}  // namespace skerry::sql
