@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/redis/client/dispatcher.h"
+
+#include <algorithm>
+
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/telemetry/span.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::redis::internal {
+namespace {
+
+constexpr BackoffPolicy kFailoverBackoff{.first = std::chrono::milliseconds(10), .max = std::chrono::milliseconds(250)};
+
+Task<> send_dedicated(Request& request) {
+  if (!request.lease) request.lease = co_await request.node->lease();
+  Result<> exchanged = co_await request.lease->connection().exchange(request.batch);
+  co_await std::move(exchanged);
+}
+
+// Client::eval answers NOSCRIPT by sending the source, so it is routine.
+bool is_worth_reporting(const Error& error) { return error.detail("redis_error") != "NOSCRIPT"; }
+
+Error counted_error(Error error) {
+  if (is_worth_reporting(error)) {
+    telemetry::current()
+        .metrics()
+        .counter("redis_client_errors_total", "Failed Redis calls", {{"code", code_name(error.code())}})
+        .increment();
+  }
+  return error;
+}
+
+}  // namespace
+
+Dispatcher::Dispatcher(std::shared_ptr<const Settings> settings)
+    : settings_(std::move(settings)), topology_(std::make_shared<Topology>(settings_)) {}
+
+const Dispatcher::KnownCommand& Dispatcher::known(std::string_view name) {
+  telemetry::Telemetry* const current = &telemetry::current();
+  if (std::exchange(telemetry_, current) != current || known_.size() > kMaxCachedCommandNames) known_.clear();
+  if (const auto found = known_.find(name); found != known_.end()) return found->second;
+  const telemetry::Histogram duration = current->metrics().histogram(
+      "redis_client_call_seconds", "Duration of Redis calls, including retries", {{"command", upper_case(name)}});
+  return known_.emplace(name, KnownCommand{CommandTraits(name), duration}).first->second;
+}
+
+Result<> Dispatcher::classify(Request& request, std::span<const Command> commands) {
+  for (const Command& command : commands) {
+    const std::string_view name = command[0];
+    if (name.contains(' ')) {
+      return fail(Error::invalid_argument("pass each word of a Redis command as a separate argument"));
+    }
+    const CommandTraits traits = known(name).traits;
+    if (traits.changes_connection(command)) {
+      return fail(Error::invalid_argument(
+          "{} would change a shared Redis connection; use transaction(), watch(), subscribe() or the client's options",
+          upper_case(name)));
+    }
+    if (!traits.is_read_only()) request.is_repeatable = false;
+    if (is_cluster() && request.slot == 0) request.slot = traits.slot(command);
+    if (const auto block_time = traits.block_time(command)) {
+      request.needs_dedicated_connection = true;
+      request.batch.block_time = std::min(request.batch.block_time + *block_time, kBlocksForever);
+    }
+  }
+  return {};
+}
+
+// A command outside any trace does not start one.
+Task<> Dispatcher::execute(Request& request) {
+  return telemetry::current_span().valid() ? deliver_in_span(request) : deliver(request);
+}
+
+Task<> Dispatcher::deliver_in_span(Request& request) {
+  telemetry::Span span = telemetry::Span::start(upper_case(request.operation), {.kind = telemetry::SpanKind::kClient});
+  span.set("db.system.name", "redis");
+  Result<> delivered = co_await deliver(request).result();
+  if (!delivered && is_worth_reporting(delivered.error())) {
+    // The text of an error reply may quote keys and values.
+    const std::string_view prefix = delivered.error().detail("redis_error");
+    span.fail(code_name(delivered.error().code()),
+              prefix.empty() ? std::string_view(delivered.error().message()) : prefix);
+    span.set("db.system.name", "redis");
+  }
+  if (span.recording()) {
+    span.set("db.operation.name", span.name());
+    if (request.batch.commands.size() > 1) span.set("db.operation.batch.size", request.batch.commands.size());
+    if (request.node) {
+      span.set("server.address", request.node->address().host);
+      span.set("server.port", request.node->address().port);
+    }
+  }
+  co_await std::move(delivered);
+}
+
+Task<> Dispatcher::deliver(Request& request) {
+  const Worker& worker = *Worker::current();
+  const auto start = worker.turn_time();
+  telemetry::Histogram duration = known(request.operation).duration;
+  const Defer observe([&] { duration.observe(worker.turn_time() - start); });
+  const bool is_pinned = request.lease || request.node;
+  if (!topology_->is_known()) {
+    const Result<> refreshed = co_await topology_->refresh().result();
+    if (!refreshed) co_await counted_error(refreshed.error());
+  }
+  if (!request.node) request.node = topology_->node_for(request.slot);
+
+  for (std::uint32_t attempt = 1;; ++attempt) {
+    Result<> sent;
+    if (request.lease || request.needs_dedicated_connection) {
+      sent = co_await send_dedicated(request).result();
+    } else if (Connection* connection = request.node->ready_connection()) {
+      sent = co_await connection->exchange(request.batch);
+    } else {
+      sent = co_await request.node->send(request.batch).result();
+    }
+    const auto refusal = std::ranges::find_if(request.batch.replies, &Reply::is_error);
+    if (sent && refusal == request.batch.replies.end()) co_return;
+
+    const Error error = sent ? refusal->error() : sent.error();
+    const Remedy remedy =
+        sent ? remedy_for_refusal(request, *refusal, attempt) : remedy_for_failure(request, error, attempt);
+    if (sent && !request.is_atomic) co_return;
+    if (remedy == Remedy::kNone || is_pinned) co_await counted_error(error);
+    request.lease.reset();
+    if (remedy == Remedy::kRepeatNow) continue;
+
+    const auto deadline = start + settings_->options.timeout;
+    const auto next_attempt = steady_now() + backoff_delay(kFailoverBackoff, attempt);
+    if (next_attempt >= deadline) co_await counted_error(error);
+    co_await sleep_until(next_attempt);
+    const Result<> refreshed = co_await with_deadline(deadline, topology_->refresh()).result();
+    if (!refreshed) co_await counted_error(error);
+    request.node = topology_->node_for(request.slot);
+    request.batch.asking = false;
+  }
+}
+
+Dispatcher::Remedy Dispatcher::remedy_for_failure(const Request& request, const Error& error,
+                                                  std::uint32_t attempt) const {
+  if (error.code() != Code::kUnavailable) return Remedy::kNone;
+  if (settings_->deployment == Deployment::kStandalone) {
+    return attempt == 1 && may_have_run(error) && request.is_repeatable ? Remedy::kRepeatNow : Remedy::kNone;
+  }
+  // Later calls should find a new primary even if this one gives up.
+  topology_->refresh_in_background();
+  return may_have_run(error) && !request.is_repeatable ? Remedy::kNone : Remedy::kRepeatLater;
+}
+
+// The server sends each of these errors instead of running the command.
+Dispatcher::Remedy Dispatcher::remedy_for_refusal(Request& request, const Reply& refusal, std::uint32_t attempt) {
+  const std::string_view prefix = refusal.error_prefix();
+  if (prefix == "READONLY" || prefix == "MASTERDOWN") {
+    // The primary has become a replica. Its host name may point to the new primary by now.
+    request.node->reconnect();
+    if (settings_->deployment != Deployment::kStandalone) return Remedy::kRepeatLater;
+    return attempt == 1 ? Remedy::kRepeatNow : Remedy::kNone;
+  }
+  if (prefix == "LOADING") return Remedy::kRepeatLater;
+  if (!is_cluster()) return Remedy::kNone;
+  if (prefix == "TRYAGAIN" || prefix == "CLUSTERDOWN") return Remedy::kRepeatLater;
+  if (prefix != "MOVED" && prefix != "ASK") return Remedy::kNone;
+  std::shared_ptr<Node> target = topology_->follow(refusal, *request.node);
+  if (!target || attempt % (kMaxPromptRedirections + 1) == 0) return Remedy::kRepeatLater;
+  request.node = std::move(target);
+  request.batch.asking = prefix == "ASK";
+  return Remedy::kRepeatNow;
+}
+
+}  // namespace skerry::redis::internal

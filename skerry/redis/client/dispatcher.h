@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A client's state on one worker. It takes a request to the right server, follows redirections, repeats the request
+// when that is safe, and records its span and metrics.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <memory>
+#include <string>
+#include <unordered_map>
+
+#include "skerry/redis/client/topology.h"
+#include "skerry/redis/protocol/command_traits.h"
+#include "skerry/telemetry/ambient.h"
+#include "skerry/telemetry/metrics.h"
+
+namespace skerry::redis::internal {
+
+inline constexpr std::size_t kMaxClientWorkers = 1024;
+inline constexpr std::size_t kMaxCachedCommandNames = 512;
+/// How many redirections in a row are followed before the client pauses and reloads the slot map.
+inline constexpr std::uint32_t kMaxPromptRedirections = 4;
+
+struct Request {
+  Batch batch;
+  /// The name in spans and metrics.
+  std::string_view operation;
+  std::uint16_t slot = 0;
+  /// Whether the commands may run twice.
+  bool is_repeatable = true;
+  /// Whether an error reply means that the request failed as a whole. False for a pipeline.
+  bool is_atomic = true;
+  bool needs_dedicated_connection = false;
+  /// The server that got the request. If set beforehand, it gets the only attempt.
+  std::shared_ptr<Node> node = {};
+  /// The dedicated connection that got the request. If set beforehand, it gets the only attempt.
+  std::unique_ptr<Node::Lease> lease = {};
+};
+
+class Dispatcher {
+ public:
+  explicit Dispatcher(std::shared_ptr<const Settings> settings);
+
+  bool is_cluster() const { return settings_->deployment == Deployment::kCluster; }
+  Topology& topology() { return *topology_; }
+
+  /// Sets the request's slot and properties from the caller's commands, or rejects one of them.
+  Result<> classify(Request& request, std::span<const Command> commands);
+  /// Fills in the replies. An atomic request fails with its first error reply.
+  Task<> execute(Request& request);
+
+ private:
+  struct KnownCommand {
+    CommandTraits traits;
+    telemetry::Histogram duration;
+  };
+  struct NameHash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+  enum class Remedy : std::uint8_t { kNone, kRepeatNow, kRepeatLater };
+
+  const KnownCommand& known(std::string_view name);
+  Task<> deliver_in_span(Request& request);
+  Task<> deliver(Request& request);
+  Remedy remedy_for_failure(const Request& request, const Error& error, std::uint32_t attempt) const;
+  Remedy remedy_for_refusal(Request& request, const Reply& refusal, std::uint32_t attempt);
+
+  const std::shared_ptr<const Settings> settings_;
+  const std::shared_ptr<Topology> topology_;
+  /// The owner of the histograms in known_.
+  telemetry::Telemetry* telemetry_ = nullptr;
+  std::unordered_map<std::string, KnownCommand, NameHash, std::equal_to<>> known_;
+};
+
+/// What the copies of a client share. Each worker touches only its own dispatcher.
+class Dispatchers {
+ public:
+  explicit Dispatchers(std::shared_ptr<const Settings> settings) : settings_(std::move(settings)) {}
+  ~Dispatchers() { settings_->closed.set(); }
+  Dispatchers(const Dispatchers&) = delete;
+  Dispatchers& operator=(const Dispatchers&) = delete;
+
+  Dispatcher& local() {
+    std::unique_ptr<Dispatcher>& dispatcher = by_worker_.at(Worker::current()->index());
+    if (!dispatcher) dispatcher = std::make_unique<Dispatcher>(settings_);
+    return *dispatcher;
+  }
+
+ private:
+  const std::shared_ptr<const Settings> settings_;
+  std::array<std::unique_ptr<Dispatcher>, kMaxClientWorkers> by_worker_;
+};
+
+}  // namespace skerry::redis::internal

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/redis/client/settings.h"
+
+#include <map>
+
+#include "skerry/http/uri.h"
+#include "skerry/redis/protocol/number.h"
+
+namespace skerry::redis::internal {
+namespace {
+
+std::unexpected<Error> invalid_url(std::string_view problem) {
+  return fail(Error::invalid_argument("invalid Redis URL: {}", problem));
+}
+
+// Removes and returns the text before the first separator, or all of it.
+std::string_view take_until(std::string_view& text, std::string_view separator) {
+  const std::string_view head = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(text.size(), head.size() + separator.size()));
+  return head;
+}
+
+void set_unless_given(std::string& option, std::string_view encoded) {
+  if (option.empty()) option = http::percent_decode(encoded).value_or("");
+}
+
+Result<> read_parameters(std::string_view query, ClientOptions& options, std::string& database) {
+  const std::map<std::string_view, std::string*> parameters{{"db", &database},
+                                                            {"ca", &options.tls.ca},
+                                                            {"cert", &options.tls.certificate.chain},
+                                                            {"key", &options.tls.certificate.key},
+                                                            {"sentinel_user", &options.sentinel_user},
+                                                            {"sentinel_password", &options.sentinel_password}};
+  while (!query.empty()) {
+    std::string_view value = take_until(query, "&");
+    const auto found = parameters.find(take_until(value, "="));
+    if (found == parameters.end()) {
+      return invalid_url("unknown parameter; expected db, ca, cert, key, sentinel_user or sentinel_password");
+    }
+    set_unless_given(*found->second, value);
+  }
+  return {};
+}
+
+Result<> read_hosts(std::string_view hosts, Settings& settings) {
+  do {
+    std::string host(take_until(hosts, ","));
+    if (!host.contains(':') || host.ends_with(']')) {
+      host += settings.deployment == Deployment::kSentinel ? ":26379" : ":6379";
+    }
+    Result<net::HostPort> address = net::HostPort::parse(host);
+    if (!address || address->host.empty()) {
+      return invalid_url("expected HOST or HOST:PORT; percent-encode special characters in the password");
+    }
+    settings.seeds.push_back(*std::move(address));
+  } while (!hosts.empty());
+  if (settings.seeds.size() > 1 && settings.deployment == Deployment::kStandalone) {
+    return invalid_url("several hosts need redis+cluster:// or redis+sentinel://");
+  }
+  return {};
+}
+
+Result<> read_url(std::string_view rest, Settings& settings) {
+  if (!http::percent_decode(rest)) return invalid_url("write a percent sign as %25");
+  std::string_view variant = take_until(rest, "://");
+  const std::string_view scheme = take_until(variant, "+");
+  settings.uses_tls = scheme == "rediss";
+  if (variant == "cluster") settings.deployment = Deployment::kCluster;
+  if (variant == "sentinel") settings.deployment = Deployment::kSentinel;
+  const bool is_known = variant.empty() || variant == "unix" || settings.deployment != Deployment::kStandalone;
+  if (!is_known || (scheme != "redis" && !settings.uses_tls)) {
+    return invalid_url("expected redis://, redis+cluster://, redis+sentinel:// or redis+unix://, or rediss for TLS");
+  }
+
+  std::string_view path = take_until(rest, "?");
+  std::string_view hosts = take_until(path, "/");
+  if (const std::size_t at = hosts.rfind('@'); at != std::string_view::npos) {
+    std::string_view credentials = hosts.substr(0, at);
+    // As in redis-cli, a single word is the password.
+    if (credentials.contains(':')) set_unless_given(settings.options.user, take_until(credentials, ":"));
+    set_unless_given(settings.options.password, credentials);
+    hosts.remove_prefix(at + 1);
+  }
+  if (variant == "unix") {
+    if (!hosts.empty() || path.empty()) return invalid_url("expected redis+unix:///PATH");
+    settings.seeds.push_back({"unix:/" + http::percent_decode(std::exchange(path, {})).value_or("")});
+  } else if (Result<> read = read_hosts(hosts, settings); !read) {
+    return read;
+  }
+  if (settings.deployment == Deployment::kSentinel) {
+    set_unless_given(settings.primary_name, take_until(path, "/"));
+    if (settings.primary_name.empty()) return invalid_url("expected redis+sentinel://HOSTS/PRIMARY_NAME");
+  }
+
+  std::string database(path);
+  if (Result<> read = read_parameters(rest, settings.options, database); !read) return read;
+  const auto number = parse_number<unsigned>(database.empty() ? "0" : database);
+  if (!number) return invalid_url("the database must be a number");
+  if (*number != 0 && settings.deployment == Deployment::kCluster) return invalid_url("a cluster has only database 0");
+  settings.database = *number;
+  return {};
+}
+
+}  // namespace
+
+Result<std::shared_ptr<Settings>> parse_settings(ClientOptions options) {
+  if (options.timeout.count() <= 0 || options.idle_timeout.count() <= 0) {
+    return fail(Error::invalid_argument("the timeout and idle_timeout of a Redis client must be positive"));
+  }
+  options.timeout = std::min<std::chrono::milliseconds>(options.timeout, std::chrono::years(1));
+  options.idle_timeout = std::min<std::chrono::milliseconds>(options.idle_timeout, std::chrono::years(1));
+  options.tls.protocols.clear();
+  auto settings = std::make_shared<Settings>();
+  settings->options = std::move(options);
+  if (Result<> read = read_url(settings->options.url, *settings); !read) return fail(std::move(read));
+  const net::TlsClientOptions& tls = settings->options.tls;
+  if (!settings->uses_tls && (!tls.ca.empty() || !tls.certificate.chain.empty())) {
+    return invalid_url("TLS certificates are set, so the scheme must start with rediss");
+  }
+  return settings;
+}
+
+}  // namespace skerry::redis::internal

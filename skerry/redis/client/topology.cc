@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/redis/client/topology.h"
+
+#include <algorithm>
+#include <set>
+
+#include "skerry/async/go.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/redis/protocol/command_traits.h"
+#include "skerry/redis/protocol/number.h"
+
+namespace skerry::redis::internal {
+namespace {
+
+// A node that does not know its own host reports an empty one.
+net::HostPort announced_address(std::string_view host, std::int64_t port, const net::HostPort& sender) {
+  return {host.empty() ? sender.host : std::string(host), static_cast<std::uint16_t>(port)};
+}
+
+}  // namespace
+
+Topology::Topology(std::shared_ptr<const Settings> settings) : settings_(std::move(settings)) {
+  if (settings_->deployment == Deployment::kStandalone) {
+    ranges_[kSlotCount - 1] = node_at(settings_->seeds.front());
+  } else {
+    informants_.assign(settings_->seeds.begin(), settings_->seeds.end());
+  }
+}
+
+const std::shared_ptr<Node>& Topology::node_for(std::uint16_t slot) {
+  if (settings_->deployment == Deployment::kSentinel &&
+      Worker::current()->turn_time() - refreshed_at_ > kSentinelPollInterval) {
+    refresh_in_background();
+  }
+  // Any node can redirect or reject a command for an unassigned slot.
+  const auto range = ranges_.lower_bound(slot);
+  return (range != ranges_.end() ? range : ranges_.begin())->second;
+}
+
+std::vector<std::shared_ptr<Node>> Topology::primaries() const {
+  std::vector<std::shared_ptr<Node>> found;
+  for (const auto& [last_slot, node] : ranges_) {
+    if (std::ranges::find(found, node) == found.end()) found.push_back(node);
+  }
+  return found;
+}
+
+std::shared_ptr<Node> Topology::follow(const Reply& redirection, const Node& sender) {
+  // "MOVED 3999 127.0.0.1:6381". An IPv6 address has no brackets.
+  const std::string_view target = std::string_view(redirection.text()).substr(redirection.text().rfind(' ') + 1);
+  const std::size_t colon = target.rfind(':');
+  const auto port = parse_number<std::uint16_t>(target.substr(colon + 1));
+  if (colon == std::string_view::npos || !port) return nullptr;
+  if (redirection.error_prefix() == "MOVED") refresh_in_background();
+  return node_at(announced_address(target.substr(0, colon), *port, sender.address()));
+}
+
+Task<> Topology::refresh() {
+  const std::uint64_t rounds_before = rounds_;
+  const Mutex::Guard guard = co_await refreshing_.lock();
+  if (rounds_ == rounds_before) {
+    for (std::size_t left = informants_.size(); left > 0; --left) {
+      // Rotating first keeps a caller with a short deadline from asking the same silent server every time.
+      const net::HostPort informant = informants_.front();
+      std::ranges::rotate(informants_, informants_.begin() + 1);
+      last_round_ = co_await ask(informant).result();
+      if (!last_round_) continue;
+      std::erase(informants_, informant);
+      informants_.push_front(informant);
+      break;
+    }
+    ++rounds_;
+    refreshed_at_ = steady_now();
+  }
+  // Without the details, which describe the question and not the caller's command.
+  if (!last_round_) co_await Error(last_round_.error().code(), last_round_.error().message());
+}
+
+void Topology::refresh_in_background() {
+  if (std::exchange(refreshes_in_background_, true)) return;
+  go_named("redis topology", [self = shared_from_this()]() -> Task<> {
+    const Defer done([&] { self->refreshes_in_background_ = false; });
+    // After a failure, the previous view stays in use.
+    (void)co_await self->refresh().result();
+  });
+}
+
+Task<> Topology::ask(net::HostPort informant) {
+  const bool is_cluster = settings_->deployment == Deployment::kCluster;
+  const Command question = is_cluster ? Command("CLUSTER", "SLOTS")
+                                      : Command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", settings_->primary_name);
+  const std::shared_ptr<Node> node = node_at(informant, is_cluster ? ServerRole::kData : ServerRole::kSentinel);
+  Reply reply;
+  co_await node->send({.commands = {&question, 1}, .replies = {&reply, 1}});
+  if (reply.is_error())
+    co_await reply.error().annotate("cannot discover the Redis servers through " + informant.to_string());
+  Result<> applied = is_cluster ? apply_slots(reply, informant) : apply_primary(reply);
+  co_await std::move(applied);
+}
+
+Result<> Topology::apply_primary(const Reply& reply) {
+  if (reply.elements().size() != 2) {
+    return fail(Error::failed_precondition("the sentinels monitor no primary called \"{}\"; check the Redis URL",
+                                           settings_->primary_name));
+  }
+  ranges_[kSlotCount - 1] = node_at({reply[0].text(), static_cast<std::uint16_t>(reply[1].integer())});
+  return {};
+}
+
+Result<> Topology::apply_slots(const Reply& reply, const net::HostPort& informant) {
+  if (reply.elements().empty()) {
+    return fail(Error::unavailable("the Redis cluster at {} has no assigned slots", informant.to_string()));
+  }
+  const auto address_of = [&](const Reply& server) {
+    return announced_address(server[0].text(), server[1].integer(), informant);
+  };
+  std::set<net::HostPort> servers(settings_->seeds.begin(), settings_->seeds.end());
+  ranges_.clear();
+  // A range holds its first and last slot, the primary, and the replicas.
+  for (const Reply& range : reply.elements()) {
+    ranges_[range[1].integer()] = node_at(address_of(range[2]));
+    for (std::size_t i = 2; i < range.elements().size(); ++i) servers.insert(address_of(range[i]));
+  }
+  informants_.assign(servers.begin(), servers.end());
+  return {};
+}
+
+std::shared_ptr<Node> Topology::node_at(const net::HostPort& address, ServerRole role) {
+  if (const auto found = nodes_.find(address); found != nodes_.end()) return found->second;
+  if (nodes_.size() >= kMaxKnownNodes) {
+    std::erase_if(nodes_, [](const auto& entry) { return entry.second.use_count() == 1; });
+  }
+  return nodes_[address] = std::make_shared<Node>(settings_, address, role);
+}
+
+}  // namespace skerry::redis::internal

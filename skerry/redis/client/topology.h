@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// One worker's view of which server holds which keys: the only server, the primary that the sentinels name, or the
+// slot map of a cluster.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "skerry/redis/client/node.h"
+
+namespace skerry::redis::internal {
+
+/// Beyond this number of known servers, the unused ones are forgotten.
+inline constexpr std::size_t kMaxKnownNodes = 1000;
+/// A client in use asks the sentinels this often. After a planned failover, the old primary accepts writes for a while.
+inline constexpr std::chrono::milliseconds kSentinelPollInterval{250};
+
+class Topology : public std::enable_shared_from_this<Topology> {
+ public:
+  explicit Topology(std::shared_ptr<const Settings> settings);
+
+  /// Call refresh() first if this is false.
+  bool is_known() const { return !ranges_.empty(); }
+  const std::shared_ptr<Node>& node_for(std::uint16_t slot);
+  std::vector<std::shared_ptr<Node>> primaries() const;
+  /// Returns the target of a MOVED or ASK reply of `sender`, or null if the reply is malformed.
+  std::shared_ptr<Node> follow(const Reply& redirection, const Node& sender);
+  /// Asks the sentinels or the cluster's nodes in turn until one answers. Concurrent calls share one round.
+  Task<> refresh();
+  void refresh_in_background();
+
+ private:
+  Task<> ask(net::HostPort informant);
+  Result<> apply_primary(const Reply& reply);
+  Result<> apply_slots(const Reply& reply, const net::HostPort& informant);
+  std::shared_ptr<Node> node_at(const net::HostPort& address, ServerRole role = ServerRole::kData);
+
+  const std::shared_ptr<const Settings> settings_;
+  std::map<net::HostPort, std::shared_ptr<Node>> nodes_;
+  /// The primary of each range of slots, by the range's last slot.
+  std::map<std::int64_t, std::shared_ptr<Node>> ranges_;
+  /// The servers to ask, starting with the one that answered last.
+  std::deque<net::HostPort> informants_;
+  Mutex refreshing_;
+  std::uint64_t rounds_ = 0;
+  Result<> last_round_;
+  Connection::TimePoint refreshed_at_;
+  bool refreshes_in_background_ = false;
+};
+
+}  // namespace skerry::redis::internal

@@ -1,0 +1,1 @@
+skerry_library(redis_testing DEPS skerry::redis skerry::test_support)
