@@ -8,8 +8,9 @@ skerry_library(platform_gateway
        routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
        routing/target_template.cc routing/upstream.cc
        settings/fields.cc
+       transcoding/transcoding.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
-  PRIVATE_DEPS skerry::grpc
+  PRIVATE_DEPS skerry::grpc skerry::grpc_services
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
         forwarding/forwarded_head_test.cc forwarding/grpc_test.cc forwarding/retry_test.cc forwarding/stream_test.cc
         forwarding/websocket_test.cc openapi/api_document_test.cc routing/path_test.cc telemetry/telemetry_test.cc
@@ -18,6 +19,8 @@ skerry_library(platform_gateway
 if(SKERRY_BUILD_TESTS)
   skerry_library(platform_gateway_testing SRCS testing/gateway_fixture.cc
     DEPS skerry::platform_gateway skerry::testing GTest::gtest)
+  skerry_test(gateway_transcoding_test SRCS transcoding/transcoding_test.cc
+    DEPS skerry::grpc_services skerry::grpc_testing skerry::platform_gateway_testing)
 endif()
 
 skerry_fuzzer(gateway_path SRC routing/path_fuzzer.cc DEPS skerry::platform_gateway

@@ -18,6 +18,9 @@ Feature forward_feature();
 Feature answer_feature();
 Feature rewrite_feature();
 
+// transcoding/
+Feature transcoding_feature();
+
 std::span<const Feature> request_features() {
   static const Feature kFeatures[] = {
       // Accept and record the request.
@@ -38,6 +41,7 @@ std::span<const Feature> upstream_features() {
   static const Feature kFeatures[] = {
       // Reuse a response.
       // Translate the request.
+      transcoding_feature(),
       // Protect and call the upstream.
       forward_feature(),
   };
