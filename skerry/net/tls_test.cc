@@ -184,6 +184,18 @@ TEST_F(Tls, server_selects_certificate_by_sni) {
   });
 }
 
+TEST_F(Tls, every_certificate_negotiates_alpn_and_verifies_clients) {
+  run_tls([&]() -> Task<> {
+    const auto server = make_server({.certificates = {authority_.issue({}), authority_.issue({.names = {"b.example"}})},
+                                     .client_ca = authority_.certificate()});
+    const auto client = make_client({.certificate = authority_.issue({.common_name = "billing"})});
+    const StreamPair pair = co_await tls_pair(*server, *client, "b.example");
+    EXPECT_EQ(pair.client->tls()->protocol, "h2");
+    const std::shared_ptr<const TlsInfo> info = pair.server->tls();
+    EXPECT_TRUE(info && info->peer && info->peer->common_name == "billing");
+  });
+}
+
 TEST_F(Tls, server_sees_client_identity) {
   run_tls([&]() -> Task<> {
     const auto server = make_server({.client_ca = authority_.certificate()});

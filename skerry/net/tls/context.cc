@@ -251,16 +251,16 @@ Result<std::shared_ptr<ServerContext>> make_context(const TlsServerOptions& opti
     if (Result<> used = use_certificate(context->get(), certificate); !used) return fail(std::move(used));
     made->by_certificate.push_back(*std::move(context));
   }
-  // Settings other than certificates are read from the connection's initial context.
+  // Session settings come from a connection's initial context; CAs and ALPN come from the one that SNI selects.
   SSL_CTX* first = made->by_certificate.front().get();
-  if (Result<> asked = ask_for_certificates(first, options); !asked) return fail(std::move(asked));
   SSL_CTX_set_session_cache_mode(first, SSL_SESS_CACHE_OFF);
   for (const ContextPtr& context : made->by_certificate) {
     SSL_CTX_set_session_id_context(context.get(), kSessionContext, sizeof kSessionContext - 1);
     SSL_CTX_set_info_callback(context.get(), &note_refusal);
+    if (Result<> asked = ask_for_certificates(context.get(), options); !asked) return fail(std::move(asked));
+    if (!made->protocols.empty()) SSL_CTX_set_alpn_select_cb(context.get(), &choose_protocol, made.get());
   }
   SSL_CTX_set_num_tickets(first, 1);
-  if (!made->protocols.empty()) SSL_CTX_set_alpn_select_cb(first, &choose_protocol, made.get());
   if (made->by_certificate.size() > 1) {
     SSL_CTX_set_tlsext_servername_callback(first, &choose_certificate);
     SSL_CTX_set_tlsext_servername_arg(first, made.get());
