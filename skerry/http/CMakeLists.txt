@@ -7,20 +7,20 @@ skerry_library(http
        client/proxy_tunnel.cc client/redirect.cc client/retry.cc client/send.cc client/upgrade.cc
        compression/content_coding.cc files/reader.cc files/tree.cc http1/framing.cc http2/frame_queue.cc http2/hpack.cc
        http2/hpack_huffman.cc http2/hpack_table.cc http2/message.cc http2/session.cc internal/client_span.cc
-       internal/parameters.cc server/connection.cc server/http1.cc server/http2.cc server/telemetry.cc
-       transport/connection.cc transport/inbound.cc transport/trace.cc websocket/deflate.cc websocket/frame.cc
-       websocket/handshake.cc websocket/reader.cc websocket/session.cc
+       internal/counted_body.cc internal/parameters.cc server/connection.cc server/http1.cc server/http2.cc
+       server/telemetry.cc transport/connection.cc transport/inbound.cc transport/trace.cc websocket/deflate.cc
+       websocket/frame.cc websocket/handshake.cc websocket/reader.cc websocket/session.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc
-        files_test.cc guide_test.cc headers_test.cc http1_serializer_test.cc http_telemetry_test.cc json_client_test.cc
-        media_type_test.cc message_test.cc multipart_test.cc proxy_test.cc range_test.cc resolver_test.cc
-        router_test.cc routes_test.cc server_sent_events_test.cc typed_test.cc uri_test.cc websocket_test.cc
-        client/deadline_test.cc client/decoding_test.cc client/guide_test.cc client/http1_test.cc client/http2_test.cc
-        client/pool_test.cc client/proxy_test.cc client/redirect_test.cc client/retry_test.cc http1/framing_test.cc
-        http1/request_parser_test.cc http1/response_parser_test.cc http1/smuggling_test.cc http2/attack_test.cc
-        http2/flow_control_test.cc http2/guard_test.cc http2/hpack_table_test.cc http2/hpack_test.cc
-        http2/keepalive_test.cc http2/nghttp2_test.cc http2/rules_test.cc http2/session_test.cc
+        files_test.cc guide_test.cc headers_test.cc http1_serializer_test.cc http_telemetry_test.cc interim_test.cc
+        json_client_test.cc media_type_test.cc message_test.cc multipart_test.cc proxy_test.cc range_test.cc
+        resolver_test.cc router_test.cc routes_test.cc server_sent_events_test.cc typed_test.cc uri_test.cc
+        websocket_test.cc client/deadline_test.cc client/decoding_test.cc client/guide_test.cc client/http1_test.cc
+        client/http2_test.cc client/pool_test.cc client/proxy_test.cc client/redirect_test.cc client/retry_test.cc
+        http1/framing_test.cc http1/request_parser_test.cc http1/response_parser_test.cc http1/smuggling_test.cc
+        http2/attack_test.cc http2/flow_control_test.cc http2/guard_test.cc http2/hpack_table_test.cc
+        http2/hpack_test.cc http2/keepalive_test.cc http2/nghttp2_test.cc http2/rules_test.cc http2/session_test.cc
         server/attack_limits_test.cc server/attack_memory_test.cc server/http1_test.cc server/http2_test.cc
         server/limits_test.cc server/stop_test.cc server/stream_test.cc server/upgrade_test.cc transport/tls_test.cc
         websocket/attack_test.cc websocket/reader_test.cc

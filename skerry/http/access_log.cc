@@ -9,6 +9,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/http/internal/counted_body.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::http {
@@ -59,7 +60,7 @@ class Entry {
   }
 
   void set_status(int status) { status_ = status; }
-  void add_bytes(std::size_t bytes) { bytes_ += bytes; }
+  std::uint64_t& bytes() { return bytes_; }
 
  private:
   const std::chrono::steady_clock::time_point start_ = steady_now();
@@ -72,61 +73,11 @@ class Entry {
   std::uint64_t bytes_ = 0;
 };
 
-/// Counts what a producer writes.
-class CountingSink final : public internal::BodySink {
- public:
-  CountingSink(BodyWriter writer, Entry& entry) : writer_(std::move(writer)), entry_(entry) {}
-  Task<> write(std::string chunk) override {
-    entry_.add_bytes(chunk.size());
-    return writer_.write(std::move(chunk));
-  }
-  void set_trailers(Headers trailers) override { writer_.set_trailers(std::move(trailers)); }
-  ResponseHead* head() override { return writer_.head(); }
-
- private:
-  BodyWriter writer_;
-  Entry& entry_;
-};
-
-/// A streamed body that keeps the log entry alive until the body ends.
-class CountingReader final : public BodyReader {
- public:
-  CountingReader(Body body, std::unique_ptr<Entry> entry) : body_(std::move(body)), entry_(std::move(entry)) {}
-  Task<std::optional<std::string>> read() override {
-    std::optional<std::string> chunk = co_await body_.read();
-    if (chunk) {
-      entry_->add_bytes(chunk->size());
-    } else {
-      trailers_ = body_.take_trailers();
-    }
-    co_return std::move(chunk);
-  }
-  Headers& trailers() override { return trailers_; }
-
- private:
-  Body body_;
-  std::unique_ptr<Entry> entry_;
-  Headers trailers_;
-};
-
-BodyProducer count(BodyProducer producer, std::unique_ptr<Entry> entry) {
-  return [producer = std::move(producer), entry = std::move(entry)](BodyWriter writer) mutable {
-    return producer(BodyWriter(std::make_shared<CountingSink>(std::move(writer), *entry)));
-  };
-}
-
 Task<Response> logged(Request request, Next next) {
-  auto entry = std::make_unique<Entry>(request);
+  const auto entry = std::make_shared<Entry>(request);
   Response response = co_await next.respond(std::move(request));
   entry->set_status(response.status);
-  if (response.producer) {
-    response.producer = count(std::move(response.producer), std::move(entry));
-  } else if (response.body.is_complete()) {
-    entry->add_bytes(response.body.bytes().size());
-  } else {
-    const std::optional<std::uint64_t> size = response.body.size();
-    response.body = Body(std::make_unique<CountingReader>(std::move(response.body), std::move(entry)), size);
-  }
+  internal::count_body(response, {entry, &entry->bytes()});
   co_return std::move(response);
 }
 
