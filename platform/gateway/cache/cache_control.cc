@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/cache/cache_control.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "skerry/http/internal/characters.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+constexpr std::pair<std::string_view, bool CacheControl::*> kFlagDirectives[] = {
+    {"no-store", &CacheControl::no_store},
+    {"no-cache", &CacheControl::no_cache},
+    {"private", &CacheControl::is_private},
+    {"public", &CacheControl::is_public},
+    {"must-revalidate", &CacheControl::must_revalidate},
+    {"proxy-revalidate", &CacheControl::must_revalidate},
+    {"only-if-cached", &CacheControl::only_if_cached},
+};
+
+constexpr std::pair<std::string_view, CacheControl::Duration CacheControl::*> kDurationDirectives[] = {
+    {"max-age", &CacheControl::max_age},
+    {"s-maxage", &CacheControl::s_maxage},
+    {"min-fresh", &CacheControl::min_fresh},
+    {"max-stale", &CacheControl::max_stale},
+    {"stale-while-revalidate", &CacheControl::stale_while_revalidate},
+    {"stale-if-error", &CacheControl::stale_if_error},
+};
+
+/// The length up to the first comma outside a quoted string.
+std::size_t member_length(std::string_view list) {
+  bool is_quoted = false;
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    if (list[i] == ',' && !is_quoted) return i;
+    if (list[i] == '"') is_quoted = !is_quoted;
+    if (list[i] == '\\' && is_quoted) ++i;
+  }
+  return list.size();
+}
+
+void apply_directive(std::string_view directive, CacheControl& control) {
+  using http::internal::equals_ignoring_case;
+  using http::internal::is_token;
+  const std::string_view name = directive.substr(0, directive.find('='));
+  const bool has_value = name.size() < directive.size();
+  std::string_view value = directive.substr(name.size() + (has_value ? 1 : 0));
+  const bool is_quoted = value.size() >= 2 && value.starts_with('"') && value.ends_with('"');
+  if (is_quoted) value = value.substr(1, value.size() - 2);
+  if (!is_token(name) || (has_value && !is_quoted && !is_token(value))) control.no_store = true;
+  for (const auto& [known, flag] : kFlagDirectives) {
+    if (equals_ignoring_case(name, known)) control.*flag = true;
+  }
+  for (const auto& [known, duration] : kDurationDirectives) {
+    if (!equals_ignoring_case(name, known)) continue;
+    const std::chrono::seconds given =
+        known == "max-stale" && !has_value ? kMaxDeltaSeconds : parse_delta_seconds(value);
+    control.*duration = std::min(given, (control.*duration).value_or(given));
+  }
+}
+
+}  // namespace
+
+CacheControl CacheControl::of(const http::Headers& headers) {
+  CacheControl control;
+  for (const std::string_view directive : list_members(headers, "cache-control")) apply_directive(directive, control);
+  if (headers.get("pragma") == "no-cache" && !headers.contains("cache-control")) control.no_cache = true;
+  return control;
+}
+
+std::vector<std::string_view> list_members(const http::Headers& headers, std::string_view name) {
+  std::vector<std::string_view> members;
+  for (auto [field, list] : headers) {
+    while (field == name && !list.empty()) {
+      const std::size_t length = member_length(list);
+      const std::string_view member = http::internal::trim(list.substr(0, length));
+      if (!member.empty()) members.push_back(member);
+      list.remove_prefix(std::min(length + 1, list.size()));
+    }
+  }
+  return members;
+}
+
+std::chrono::seconds parse_delta_seconds(std::string_view text) {
+  std::chrono::seconds value{0};
+  for (const char digit : text) {
+    if (!http::internal::is_digit(digit)) return std::chrono::seconds(0);
+    value = std::min(value * 10 + std::chrono::seconds(digit - '0'), kMaxDeltaSeconds);
+  }
+  return value;
+}
+
+}  // namespace skerry::platform::gateway

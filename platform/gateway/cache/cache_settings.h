@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The settings of the response cache.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "platform/gateway/settings/fields.h"
+
+namespace skerry::platform::gateway {
+
+struct CacheSettings {
+  std::chrono::milliseconds default_ttl{0};
+  std::chrono::milliseconds stale_while_revalidate{0};
+  std::chrono::milliseconds stale_if_error{0};
+  std::chrono::milliseconds max_wait{5000};
+  ByteSize max_body_size{1024 * 1024};
+  std::vector<std::string> credential_headers;
+  bool share_public = false;
+  bool ignore_client_directives = false;
+
+  void declare(Fields& fields) {
+    fields.add("default_ttl", default_ttl, "How long a response is fresh if it has neither `max-age` nor `Expires`.");
+    fields.add("stale_while_revalidate", stale_while_revalidate,
+               "How long a stale response is served while it is refreshed, unless the response says otherwise.");
+    fields.add("stale_if_error", stale_if_error,
+               "How long a stale response is served while the upstream fails, unless the response says otherwise.");
+    fields.add("max_wait", max_wait, "How long a request waits for an identical one, or for a body to be buffered.");
+    fields.add("max_body_size", max_body_size, "Larger responses are not stored. At most 1/32 of `cache_size`.");
+    fields.add("credential_headers", credential_headers, "Further request headers that identify a caller.");
+    fields.add("share_public", share_public,
+               "Lets callers with credentials share responses that are marked `public` or `s-maxage`.");
+    fields.add("ignore_client_directives", ignore_client_directives,
+               "Ignores `Cache-Control` and `Pragma` in requests, so that clients cannot force a revalidation.");
+  }
+};
+
+struct CacheKeys {
+  std::optional<CacheSettings> cache;
+
+  void declare(Fields& fields) { fields.add("cache", cache, "Stores and reuses responses (RFC 9111)."); }
+};
+
+struct CacheGatewayKeys {
+  ByteSize cache_size{64 * 1024 * 1024};
+
+  void declare(Fields& fields) {
+    fields.add("cache_size", cache_size, "The memory for cached responses of all routes.");
+  }
+};
+
+}  // namespace skerry::platform::gateway
