@@ -1,6 +1,10 @@
 skerry_library(platform_gateway
   SRCS gateway.cc gateway_options.cc route.cc route_table.cc settings.cc trusted_proxies.cc
        chain/arrival.cc chain/chain.cc chain/features.cc chain/request_context.cc chain/setup.cc chain/stage.cc
+       access_log/access_log_stage.cc access_log/access_log_writer.cc access_log/access_record.cc access_log/log_file.cc
+       cache/cache_control.cc cache/cache_entry.cc cache/cache_fetch.cc cache/cache_key.cc cache/cache_stage.cc
+       cache/cache_store.cc cache/cached_body.cc cache/freshness.cc
+       edge/compression.cc edge/cors.cc edge/header_rules.cc edge/header_template.cc edge/interim_relay.cc
        edge/listener.cc
        forwarding/forward_stage.cc forwarding/forwarded_head.cc forwarding/forwarder.cc forwarding/request_pump.cc
        load_balancing/upstream_clients.cc
@@ -21,8 +25,12 @@ if(SKERRY_BUILD_TESTS)
     DEPS skerry::platform_gateway skerry::testing GTest::gtest)
   skerry_test(gateway_transcoding_test SRCS transcoding/transcoding_test.cc
     DEPS skerry::grpc_services skerry::grpc_testing skerry::platform_gateway_testing)
+  skerry_test(gateway_edge_test SRCS access_log/access_log_test.cc cache/cache_test.cc edge/edge_test.cc
+    DEPS skerry::disk skerry::platform_gateway_testing)
 endif()
 
+skerry_fuzzer(gateway_edge SRC edge/edge_fuzzer.cc DEPS skerry::platform_gateway
+  CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_edge)
 skerry_fuzzer(gateway_path SRC routing/path_fuzzer.cc DEPS skerry::platform_gateway
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_path)
 

@@ -9,7 +9,14 @@ namespace skerry::platform::gateway {
 // auth/
 
 // cache/, edge/ and access_log/
+Feature access_log_feature();
+Feature cache_feature();
+Feature compression_feature();
+Feature cors_feature();
+Feature interim_feature();
 Feature listener_feature();
+Feature request_headers_feature();
+Feature response_headers_feature();
 
 // forwarding/, limits/ and protection/
 Feature forward_feature();
@@ -25,14 +32,19 @@ std::span<const Feature> request_features() {
   static const Feature kFeatures[] = {
       // Accept and record the request.
       listener_feature(),
+      access_log_feature(),
       // Refuse it early under overload.
       // Shape every response, including refusals.
+      cors_feature(),
+      compression_feature(),
+      response_headers_feature(),
       // Limit anonymous callers.
       // Identify and authorise the caller.
       // Limit known callers.
       // Respond, or choose the path and the upstream.
       answer_feature(),
       rewrite_feature(),
+      request_headers_feature(),
   };
   return kFeatures;
 }
@@ -40,9 +52,11 @@ std::span<const Feature> request_features() {
 std::span<const Feature> upstream_features() {
   static const Feature kFeatures[] = {
       // Reuse a response.
+      cache_feature(),
       // Translate the request.
       transcoding_feature(),
       // Protect and call the upstream.
+      interim_feature(),
       forward_feature(),
   };
   return kFeatures;

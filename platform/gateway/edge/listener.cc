@@ -6,29 +6,74 @@
 namespace skerry::platform::gateway {
 namespace {
 
-struct ListenerTlsSettings {
+struct CertificateSettings {
   FilePath cert;
   FilePath key;
-  FilePath client_ca;
 
   void declare(Fields& fields) {
     fields.required("cert", cert, "The certificate chain, as PEM.");
     fields.required("key", key, "The certificate's private key.");
+  }
+  net::TlsCertificate files() const { return {.chain = cert.value, .key = key.value}; }
+};
+
+struct ListenerTlsSettings {
+  CertificateSettings first;
+  std::vector<CertificateSettings> certificates;
+  FilePath client_ca;
+  bool client_cert_optional = false;
+
+  void declare(Fields& fields) {
+    first.declare(fields);
+    fields.add("certificates", certificates,
+               "Further certificates, chosen by the name that the client asks for (SNI).");
     fields.add("client_ca", client_ca, "If set, clients must present a certificate signed by these CAs.");
+    fields.add("client_cert_optional", client_cert_optional, "Also admits clients without a certificate.");
+  }
+  Result<> validate() const {
+    if (client_cert_optional && client_ca.value.empty())
+      return fail(invalid_field("client_cert_optional", "also set client_ca"));
+    return {};
+  }
+};
+
+struct ProxyProtocolSettings {
+  std::vector<std::string> from;
+
+  void declare(Fields& fields) {
+    fields.required("from", from, "The load balancers' addresses or CIDR ranges. They must send the header.");
+  }
+  Result<> validate() const {
+    if (from.empty()) return fail(invalid_field("from", "list at least one address or CIDR range"));
+    const Result<TrustedProxies> peers = TrustedProxies::parse(from);
+    if (!peers) return fail(invalid_field("from", peers.error().message()));
+    return {};
   }
 };
 
 struct ListenerKeys {
   std::optional<ListenerTlsSettings> tls;
+  std::optional<ProxyProtocolSettings> proxy_protocol;
 
-  void declare(Fields& fields) { fields.add("tls", tls, "Serves HTTPS. `--tls-cert` overrides it."); }
+  void declare(Fields& fields) {
+    fields.add("tls", tls, "Serves HTTPS. `--tls-cert` overrides it.");
+    fields.add("proxy_protocol", proxy_protocol, "Takes the client's address from a PROXY header, version 1 or 2.");
+  }
 };
 
 Result<> configure_listener(const Sections& settings, http::ServerOptions& server) {
-  const std::optional<ListenerTlsSettings>& tls = settings.get<ListenerKeys>().tls;
+  const auto& [tls, proxy_protocol] = settings.get<ListenerKeys>();
+  if (proxy_protocol) {
+    server.expects_proxy_header = [peers = *TrustedProxies::parse(proxy_protocol->from)](const net::Address& peer) {
+      return peers.contains(peer.ip());
+    };
+  }
   if (!tls || server.tls) return {};
-  Result<std::shared_ptr<net::TlsServer>> made = net::TlsServer::make(
-      {.certificates = {{.chain = tls->cert.value, .key = tls->key.value}}, .client_ca = tls->client_ca.value});
+  net::TlsServerOptions options{.certificates = {tls->first.files()},
+                                .client_ca = tls->client_ca.value,
+                                .client_certificate_optional = tls->client_cert_optional};
+  for (const CertificateSettings& certificate : tls->certificates) options.certificates.push_back(certificate.files());
+  Result<std::shared_ptr<net::TlsServer>> made = net::TlsServer::make(std::move(options));
   if (!made) return fail(std::move(made).error().annotate("gateway.tls"));
   server.tls = *std::move(made);
   return {};

@@ -2,6 +2,7 @@
 //
 // The last stage: sends the request to the route's upstream.
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/edge/interim_relay.h"
 #include "platform/gateway/forwarding/forwarded_head.h"
 #include "platform/gateway/forwarding/forwarder.h"
 #include "skerry/http/websocket.h"
@@ -24,6 +25,7 @@ class ForwardStage final : public Stage {
       : options_(options), shared_(std::move(shared)) {}
 
   Task<http::Response> handle(RequestContext* context, Next) const override {
+    const http::InterimObserver relay = relay_interim_responses(*context->route);
     http::Request& request = context->request;
     const bool is_websocket = http::asks_for_websocket(request);
     const ForwardedRules rules{

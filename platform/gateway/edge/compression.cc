@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Compresses responses with http::compress.
+#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/edge/run_middleware.h"
+#include "skerry/http/compress.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+struct CompressionSettings {
+  ByteSize min_size{http::kMinCompressedBytes};
+
+  void declare(Fields& fields) { fields.add("min_size", min_size, "Smaller responses are sent as they are."); }
+};
+
+struct CompressionKeys {
+  std::optional<CompressionSettings> compression;
+
+  void declare(Fields& fields) {
+    fields.add("compression", compression, "Compresses text responses with zstd, Brotli or gzip.");
+  }
+};
+
+class CompressionStage final : public Stage {
+ public:
+  explicit CompressionStage(const CompressionSettings& settings) : compress_(http::compress(settings.min_size.value)) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    // gRPC and WebSocket compress their own messages.
+    if (context->is_grpc || context->request.headers.contains("upgrade")) return next(context);
+    return run_middleware(&compress_, context, next.respond(context));
+  }
+
+ private:
+  const http::Middleware compress_;
+};
+
+Result<StagePtr> make_compression_stage(Setup&, const Route& route) {
+  const std::optional<CompressionSettings>& compression = route.settings.get<CompressionKeys>().compression;
+  if (!compression) return nullptr;
+  return std::make_shared<CompressionStage>(*compression);
+}
+
+}  // namespace
+
+Feature compression_feature() {
+  return {.route_settings = section<CompressionKeys>, .route_stage = make_compression_stage};
+}
+
+}  // namespace skerry::platform::gateway

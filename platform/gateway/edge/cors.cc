@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Applies a route's CORS policy with http::cors. It runs before authentication and limits, so it answers preflight
+// requests, which carry no credentials, and a page can read the gateway's refusals.
+#include "skerry/http/cors.h"
+
+#include <algorithm>
+
+#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/edge/run_middleware.h"
+#include "skerry/http/internal/characters.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+/// Whether a browser could send this in Origin. Any scheme is valid, because apps and extensions have their own.
+bool is_serialized_origin(std::string_view origin) {
+  const std::size_t separator = origin.find("://");
+  if (separator == std::string_view::npos) return false;
+  const std::string_view scheme = origin.substr(0, separator);
+  const std::string_view host = origin.substr(separator + 3);
+  if ((scheme == "http" && host.ends_with(":80")) || (scheme == "https" && host.ends_with(":443"))) return false;
+  return http::internal::is_token(scheme) && !host.empty() &&
+         http::internal::all_of_class(host, http::internal::kHostCharacter) &&
+         std::ranges::all_of(origin, [](char character) { return character == http::internal::to_lower(character); });
+}
+
+struct CorsSettings {
+  http::CorsOptions options{.allowed_headers = {"authorization", "content-type", "x-api-key"},
+                            .exposed_headers = {"ratelimit", "ratelimit-policy", "retry-after", "www-authenticate",
+                                                "x-request-id", "x-trace-id"}};
+  std::chrono::milliseconds max_age = options.max_age;
+
+  void declare(Fields& fields) {
+    fields.required("origins", options.origins, "The allowed origins, such as `https://shop.example`, or `*`.");
+    fields.add("methods", options.methods, "The methods that a page may use.");
+    fields.add("allowed_headers", options.allowed_headers, "The request headers that a page may set.");
+    fields.add("exposed_headers", options.exposed_headers, "The response headers that a page may read.");
+    fields.add("credentials", options.credentials, "Lets browsers send cookies. Not with the origin `*`.");
+    fields.add("max_age", max_age, "How long a browser may cache a preflight response.");
+  }
+
+  Result<> validate() const {
+    for (const std::string& origin : options.origins) {
+      if (origin == "*" && options.credentials) {
+        return fail(invalid_field("origins", "\"*\" with credentials lets any site act as the user; list the origins"));
+      }
+      if (origin == "*" || is_serialized_origin(origin)) continue;
+      return fail(invalid_field("origins", fmt::format("\"{}\" is not an origin; write it like https://shop.example, "
+                                                       "in lower case and without a path, wildcard or default port",
+                                                       origin)));
+    }
+    for (const auto* names : {&options.methods, &options.allowed_headers, &options.exposed_headers}) {
+      const auto invalid = std::ranges::find_if_not(*names, http::is_valid_field_name);
+      if (invalid != names->end())
+        return fail(Error::invalid_argument("\"{}\" is not a method or header name", *invalid));
+    }
+    return {};
+  }
+
+  http::Middleware middleware() const {
+    http::CorsOptions complete = options;
+    complete.max_age = std::chrono::floor<std::chrono::seconds>(max_age);
+    return http::cors(complete);
+  }
+};
+
+struct CorsKeys {
+  std::optional<CorsSettings> cors;
+
+  void declare(Fields& fields) { fields.add("cors", cors, "Lets pages of other origins call the route."); }
+};
+
+class CorsStage final : public Stage {
+ public:
+  explicit CorsStage(const CorsSettings& settings) : cors_(settings.middleware()) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    return run_middleware(&cors_, context, without_upstream_policy(context, next));
+  }
+
+ private:
+  static Task<http::Response> without_upstream_policy(RequestContext* context, Next next) {
+    http::Response response = co_await next.respond(context);
+    for (const std::string_view name :
+         {"access-control-allow-origin", "access-control-allow-credentials", "access-control-expose-headers"}) {
+      response.headers.remove(name);
+    }
+    co_return std::move(response);
+  }
+
+  const http::Middleware cors_;
+};
+
+/// Lets an origin that any route allows read the error for a request that matches no route.
+class UnroutedCorsStage final : public Stage {
+ public:
+  using Policies = std::map<std::string, http::Middleware, std::less<>>;
+  explicit UnroutedCorsStage(Policies by_origin) : by_origin_(std::move(by_origin)) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    if (context->route != nullptr || context->request.method == "OPTIONS") return next(context);
+    auto policy = by_origin_.find(context->request.headers.get("origin").value_or(""));
+    if (policy == by_origin_.end()) policy = by_origin_.find("*");
+    return policy == by_origin_.end() ? next(context) : expose_error(&policy->second, context, next);
+  }
+
+ private:
+  static Task<http::Response> expose_error(const http::Middleware* cors, RequestContext* context, Next next) {
+    http::Response response = co_await next.respond(context);
+    if (response.status < 400) co_return std::move(response);
+    co_return co_await run_middleware(cors, context, respond_with(std::move(response)));
+  }
+
+  const Policies by_origin_;
+};
+
+Result<StagePtr> make_cors_stage(Setup&, const Route& route) {
+  const std::optional<CorsSettings>& cors = route.settings.get<CorsKeys>().cors;
+  if (!cors) return nullptr;
+  return std::make_shared<CorsStage>(*cors);
+}
+
+Result<StagePtr> make_unrouted_cors_stage(Setup& setup) {
+  UnroutedCorsStage::Policies by_origin;
+  for (const Route& route : setup.options().routes) {
+    const std::optional<CorsSettings>& cors = route.settings.get<CorsKeys>().cors;
+    if (!cors) continue;
+    const http::Middleware middleware = cors->middleware();
+    for (const std::string& origin : cors->options.origins) by_origin.try_emplace(origin, middleware);
+  }
+  if (by_origin.empty()) return nullptr;
+  return std::make_shared<UnroutedCorsStage>(std::move(by_origin));
+}
+
+}  // namespace
+
+Feature cors_feature() {
+  return {
+      .route_settings = section<CorsKeys>, .gateway_stage = make_unrouted_cors_stage, .route_stage = make_cors_stage};
+}
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Fuzzes the parsers of caching headers and header templates, and what the access log makes of a request.
+#include <algorithm>
+
+#include "platform/gateway/access_log/access_record.h"
+#include "platform/gateway/cache/cache_settings.h"
+#include "platform/gateway/cache/freshness.h"
+#include "platform/gateway/edge/header_template.h"
+#include "skerry/base/check.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace skerry::platform::gateway;
+  const std::string text(reinterpret_cast<const char*>(data), size);
+  (void)HeaderTemplate::parse(text);
+
+  skerry::http::ResponseHead response;
+  for (const char* name : {"cache-control", "age", "date", "expires", "vary"}) (void)response.headers.add(name, text);
+  const Freshness freshness(response.headers, {}, {});
+  SKERRY_CHECK(freshness.age({}).count() >= 0 && freshness.lifetime().count() >= 0, "durations are never negative");
+  (void)freshness.reuse(CacheControl::of(response.headers), {});
+  if (response.headers.set("cache-control", text + ", private")) {
+    SKERRY_CHECK(!is_storable(response, false, {}), "no directive can hide `private`");
+  }
+
+  const std::string names[] = {"page"};
+  const AccessRecord record{.path = loggable_url(text), .query = loggable_query(text, names), .subject = text};
+  SKERRY_CHECK(record.path.find_first_of("?#;") == std::string::npos, "a logged URL has no parameters");
+  for (const AccessLogFormat format : {AccessLogFormat::kJson, AccessLogFormat::kCombined}) {
+    SKERRY_CHECK(std::ranges::count(record.format(format), '\n') == 1, "a record is one line");
+  }
+  return 0;
+}
