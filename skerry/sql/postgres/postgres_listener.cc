@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/postgres_listener.h"
 
+#include <poll.h>
+
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/sql/postgres/text_format.h"
@@ -42,6 +44,8 @@ class PostgresListener final : public Listener {
  private:
   Task<> receive_or_ping() {
     co_await session_->attach();
+    // Input that arrived between two calls is not late.
+    if (session_->watch().is_ready(POLLIN)) due_ = steady_now() + options_.connect_timeout;
     if (session_->busy()) {
       co_await with_deadline(due_, session_->drain());  // the previous call was cancelled during its ping
     } else if (const Result<> received = co_await with_deadline(due_, session_->receive()).result(); !received) {

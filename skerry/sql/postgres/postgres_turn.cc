@@ -263,16 +263,18 @@ Task<> PostgresTurn::begin_savepoint() {
 
 Task<> PostgresTurn::end_savepoint(bool succeeded) {
   const auto guard = co_await one_at_a_time_.lock();
-  if (!succeeded && retry_reason_ == RetryReason::kNone && !session_.busy()) {
+  // A body that has swallowed an error is undone too, so that its savepoint does not hide the enclosing one.
+  Result<> intact = co_await prepare_session().result();
+  if (!intact && (retry_reason_ != RetryReason::kNone || session_.busy())) co_await intact.error();
+  if (!succeeded || !intact) {
     if (Result<> attached = session_.attach(); !attached) co_await record_failure(attached.error());
     failure_.reset();
     session_.add("rollback to nested");
-  } else {
-    co_await prepare_session();
   }
   CachedStatement& release = session_.statement("release nested");
   session_.add(release);
   co_await exchange(&release.text);
+  co_await std::move(intact);
 }
 
 Task<> PostgresTurn::finish(bool succeeded) {

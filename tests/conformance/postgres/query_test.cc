@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "tests/conformance/postgres/fixture.h"
+#include "tests/support/fault_proxy.h"
 #include "tests/support/ports.h"
 
 #include "skerry/async/parallel_map.h"
@@ -112,14 +113,12 @@ TEST_P(CommonSql, a_savepoint_undoes_only_its_own_work) {
   await(db.transaction([&](Transaction& tx) -> Task<> {
     co_await tx.savepoint([&] { return increment(tx); });
     tx.on_commit([&] { calls += "kept"; });
-    const Result<> undone = co_await tx
-                                .savepoint([&]() -> Task<> {
-                                  co_await tx.savepoint([&] { return increment(tx); });
-                                  tx.on_commit([&] { calls += "undone"; });
-                                  co_await tx.execute("insert into t values ('n', 0)");
-                                })
-                                .result();
-    expect_error(Code::kAlreadyExists, undone);
+    Task<> undone = tx.savepoint([&]() -> Task<> {
+      co_await tx.savepoint([&] { return increment(tx); });
+      tx.on_commit([&] { calls += "undone"; });
+      co_await tx.execute("insert into t values ('n', 0)");
+    });
+    expect_error(Code::kAlreadyExists, co_await undone.result());
     co_await increment(tx);
   }));
   EXPECT_EQ(counter(db), 2);
@@ -229,6 +228,19 @@ TEST_F(Postgres, a_swallowed_error_or_timeout_fails_the_commit) {
   EXPECT_EQ(counter(db), 0);
 }
 
+TEST_F(Postgres, an_error_swallowed_in_a_nested_savepoint_undoes_both_levels) {
+  Database& db = open();
+  await(db.transaction([](Transaction& tx) -> Task<> {
+    Task<> outer = tx.savepoint([&]() -> Task<> {
+      co_await increment(tx);
+      co_await tx.savepoint([&]() -> Task<> { (void)co_await tx.execute("update t set v = -1").result(); });
+    });
+    expect_error(Code::kFailedPrecondition, co_await outer.result());
+    co_await increment(tx);
+  }));
+  EXPECT_EQ(counter(db), 1);
+}
+
 TEST_F(Postgres, a_conflict_reruns_the_body_even_if_it_replaces_the_error) {
   Database& db = open();
   int runs = 0;
@@ -333,6 +345,14 @@ TEST_F(Postgres, a_listener_gets_committed_notifications_and_reports_a_gap) {
   await(db.notify("Jobs", "two"));
   EXPECT_EQ(await(listener->next()).payload, "two");
   expect_error(Code::kInvalidArgument, db.listen({std::string(64, 'x')}));
+}
+
+TEST_F(Postgres, health_checks_keep_a_connection_through_a_pooler) {
+  const PgBouncer pooler("transaction");
+  const conformance::FaultProxy proxy(pooler.port);
+  Database& db = open({.url = url_through(proxy.port()), .postgres = {.health_check_interval = 0ms}});
+  for (int i = 0; i < 3; ++i) await(db.transaction(increment));
+  EXPECT_EQ(proxy.accepted_connections(), 1U);
 }
 
 TEST_F(Postgres, one_connection_serves_all_workers_and_later_runtimes) {
