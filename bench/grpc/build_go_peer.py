@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Builds the peer on grpc-go, which wants a newer Go than Debian has: build_go_peer.py PROGRAM"""
+"""Builds a peer that needs a newer Go than Debian has, by default grpc-go: build_go_peer.py PROGRAM [MODULE_DIR]"""
 
 import os
 import pathlib
@@ -11,5 +11,6 @@ sys.path.insert(0, str(HERE.parent / "async"))
 import newest_go  # noqa: E402
 
 go, _ = newest_go.newest_go()
-subprocess.run([go, "build", "-o", sys.argv[1], "."], cwd=HERE / "peer_go", check=True,
+module = sys.argv[2] if len(sys.argv) > 2 else HERE / "peer_go"
+subprocess.run([go, "build", "-o", sys.argv[1], "."], cwd=module, check=True,
                env=dict(os.environ, CGO_ENABLED="0", GOTOOLCHAIN="local"))
