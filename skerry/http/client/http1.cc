@@ -122,7 +122,8 @@ void Http1Client::end_request(ClientExchange& exchange, Headers trailers) {
 }
 
 bool Http1Client::wants_bytes() const {
-  return !exchange_ || (held_.empty() && exchange_->inbound().buffered_bytes() < kMaxBufferedBodyBytes);
+  // Below the limit, `held_` has at most an incomplete line, which needs more bytes.
+  return !exchange_ || exchange_->inbound().buffered_bytes() < kMaxBufferedBodyBytes;
 }
 
 void Http1Client::on_bytes(std::string_view bytes) {
