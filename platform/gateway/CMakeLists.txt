@@ -7,14 +7,16 @@ skerry_library(platform_gateway
        edge/compression.cc edge/cors.cc edge/header_rules.cc edge/header_template.cc edge/interim_relay.cc
        edge/listener.cc
        forwarding/forward_stage.cc forwarding/forwarded_head.cc forwarding/forwarder.cc forwarding/request_pump.cc
-       load_balancing/upstream_clients.cc
+       load_balancing/upstream.cc load_balancing/upstream_attempt.cc load_balancing/upstream_client.cc
+       protection/breaker.cc protection/health_checker.cc protection/mechanism.cc protection/mechanism_board.cc
+       protection/protection_settings.cc protection/route_breakers.cc
        openapi/api_document.cc openapi/openapi_stage.cc
        routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
        routing/target_template.cc routing/upstream.cc
        settings/fields.cc
        transcoding/transcoding.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
-  PRIVATE_DEPS skerry::grpc skerry::grpc_services
+  PRIVATE_DEPS skerry::auth skerry::grpc skerry::grpc_services skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
         forwarding/forwarded_head_test.cc forwarding/grpc_test.cc forwarding/retry_test.cc forwarding/stream_test.cc
         forwarding/websocket_test.cc openapi/api_document_test.cc routing/path_test.cc telemetry/telemetry_test.cc
@@ -27,6 +29,9 @@ if(SKERRY_BUILD_TESTS)
     DEPS skerry::grpc_services skerry::grpc_testing skerry::platform_gateway_testing)
   skerry_test(gateway_edge_test SRCS access_log/access_log_test.cc cache/cache_test.cc edge/edge_test.cc
     DEPS skerry::disk skerry::platform_gateway_testing)
+  skerry_test(gateway_protection_test
+    SRCS protection/protection_test.cc
+    DEPS skerry::grpc_services skerry::platform_gateway_testing skerry::redis skerry::redis_testing skerry::sim)
 endif()
 
 skerry_fuzzer(gateway_edge SRC edge/edge_fuzzer.cc DEPS skerry::platform_gateway

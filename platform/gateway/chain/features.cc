@@ -33,7 +33,6 @@ std::span<const Feature> request_features() {
       // Accept and record the request.
       listener_feature(),
       access_log_feature(),
-      // Refuse it early under overload.
       // Shape every response, including refusals.
       cors_feature(),
       compression_feature(),

@@ -1,64 +1,131 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The last stage: sends the request to the route's upstream.
+// The last stage: sends the request to the route's upstream, and turns a failure into an error for the client.
+#include <atomic>
+#include <memory>
+#include <utility>
+
 #include "platform/gateway/chain/feature.h"
 #include "platform/gateway/edge/interim_relay.h"
-#include "platform/gateway/forwarding/forwarded_head.h"
 #include "platform/gateway/forwarding/forwarder.h"
-#include "skerry/http/websocket.h"
+#include "skerry/base/clock.h"
+#include "skerry/http/http_error.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-struct SharedForwarder final : Component {
-  SharedForwarder(const GatewayOptions& options, telemetry::Metrics& registry)
-      : metrics(registry),
-        forwarder(options.limits, options.resolver, options.balancer, options.upstream_tls, metrics) {}
+/// Upstream failures are all counted, but logged no more often than this.
+constexpr std::chrono::seconds kFailureLogInterval{1};
 
-  GatewayMetrics metrics;
-  Forwarder forwarder;
-};
-
-class ForwardStage final : public Stage {
+/// Logs the causes that are hidden from clients.
+class UpstreamFailureLog final : public Component {
  public:
-  ForwardStage(const GatewayOptions& options, std::shared_ptr<SharedForwarder> shared)
-      : options_(options), shared_(std::move(shared)) {}
-
-  Task<http::Response> handle(RequestContext* context, Next) const override {
-    const http::InterimObserver relay = relay_interim_responses(*context->route);
-    http::Request& request = context->request;
-    const bool is_websocket = http::asks_for_websocket(request);
-    const ForwardedRules rules{
-        .request_id = context->request_id,
-        .trust_forwarded = options_.trust_forwarded,
-        .trusted_proxies = options_.trusted_proxies.empty() ? nullptr : &options_.trusted_proxies};
-    Forwarding forwarding{.head = forwarded_request(request, *context->route, rules),
-                          .body = std::move(request.body),
-                          .is_grpc = context->is_grpc,
-                          .is_websocket = is_websocket,
-                          .route = context->route,
-                          .keep = context->shared_from_this()};
-    http::Response response = co_await shared_->forwarder.forward(std::move(forwarding));
-    http::ResponseHead& head = response;
-    head = returned_response(std::move(head), context->request_id);
-    rewrite_location(head.headers, *context->route);
-    co_return std::move(response);
+  void write(const Route& route, const Error& error) {
+    const auto now = steady_now();
+    auto due = next_.load();
+    if (now < due || !next_.compare_exchange_strong(due, now + kFailureLogInterval)) return;
+    log::warning("upstream request failed", {{"route", route.name},
+                                             {"upstream", route.upstream()},
+                                             {"protocol", route.protocol == http::Protocol::kHttp1 ? "http1" : "http2"},
+                                             {"error", error.to_string()}});
   }
 
  private:
-  const GatewayOptions& options_;
-  const std::shared_ptr<SharedForwarder> shared_;
+  std::atomic<std::chrono::steady_clock::time_point> next_{};
 };
 
-Result<StagePtr> make_forward_stage(Setup& setup, const Route&) {
+bool is_tls_refusal(const Error& error) {
+  return error.code() == Code::kUnauthenticated || (error.cause() != nullptr && is_tls_refusal(*error.cause()));
+}
+
+bool has_http_status(const Error& error) { return !error.detail(http::kStatusDetail).empty(); }
+
+/// The error for the client, without addresses and similar details.
+Error failure_to_answer(const Error& error, const Route& route, bool is_grpc) {
+  const std::string service = route.url.empty() ? route.service : "the upstream of " + route.name;
+  if (is_tls_refusal(error)) {
+    return Error::unavailable("{} is not available: the TLS handshake failed; check the certificates", service);
+  }
+  // Of the causes, only the HTTP parser's have a status.
+  if (error.cause() != nullptr && has_http_status(*error.cause())) {
+    return http::http_error(502, "{} sent a malformed response", service);
+  }
+  switch (error.code()) {
+    case Code::kDeadlineExceeded:
+      return Error::deadline_exceeded("{} did not respond before the timeout", service);
+    case Code::kUnavailable:
+    case Code::kNotFound:
+      return Error::unavailable("{} is not available", service);
+    case Code::kInvalidArgument:
+      return error;
+    default:
+      break;
+  }
+  // gRPC has a code for each way to reset a stream; HTTP has one status.
+  if (is_grpc) return Error(error.code(), service + " ended the call");
+  if (http::is_retry_safe(error)) return Error::unavailable("{} is not accepting more requests", service);
+  return http::http_error(502, "{} closed the stream before completing the response", service);
+}
+
+class ForwardStage final : public Stage {
+ public:
+  ForwardStage(ForwardingPlan plan, std::shared_ptr<UpstreamFailureLog> failures)
+      : plan_(std::move(plan)), failures_(std::move(failures)) {}
+
+  Task<http::Response> handle(RequestContext* context, Next) const override {
+    const Route& route = *plan_.route;
+    if (context->is_grpc && !route.url.empty() && route.protocol == http::Protocol::kHttp1) {
+      co_return Error::failed_precondition("gRPC needs HTTP/2: add `protocol: http2` to the gateway's route {}",
+                                           route.name);
+    }
+    const http::InterimObserver relay = relay_interim_responses(route);
+    Forwarder forwarder(plan_, *context);
+    Result<http::Response> response = co_await forwarder.forward().result();
+    if (!response) {
+      const Error& error = response.error();
+      plan_.upstream->metrics().failed(code_name(error.code()));
+      if (has_http_status(error)) co_return std::move(response).error();
+      failures_->write(route, error);
+      co_return failure_to_answer(error, route, context->is_grpc).caused_by(error);
+    }
+    http::ResponseHead& head = *response;
+    head = returned_response(std::move(head), context->request_id);
+    rewrite_location(head.headers, route);
+    co_return *std::move(response);
+  }
+
+ private:
+  const ForwardingPlan plan_;
+  const std::shared_ptr<UpstreamFailureLog> failures_;
+};
+
+Result<StagePtr> make_forward_stage(Setup& setup, const Route& route) {
   const GatewayOptions& options = setup.options();
-  const auto make = [&] { return std::make_shared<SharedForwarder>(options, setup.metrics()); };
-  return std::make_shared<ForwardStage>(
-      options, setup.component<SharedForwarder>("", options.limits.max_response_silence, make));
+  ForwardingPlan plan{
+      .route = &route,
+      .protection = &route.settings.get<ProtectionKeys>(),
+      .limits = options.limits,
+      .rules = {.request_id = {},
+                .trust_forwarded = options.trust_forwarded,
+                .trusted_proxies = options.trusted_proxies.empty() ? nullptr : &options.trusted_proxies},
+      .upstream = Upstream::of(setup, route)};
+  if (const std::optional<BreakerSettings>& breaker = plan.protection->circuit_breaker) {
+    const std::shared_ptr<MechanismBoard> board = MechanismBoard::of(setup);
+    plan.breakers = setup.component<RouteBreakers>(route.id, std::pair(*breaker, plan.upstream), [&] {
+      return std::make_shared<RouteBreakers>(route.id, *breaker, plan.upstream, board);
+    });
+  }
+  auto failures = setup.component<UpstreamFailureLog>("", [] { return std::make_shared<UpstreamFailureLog>(); });
+  return std::make_shared<ForwardStage>(std::move(plan), std::move(failures));
 }
 
 }  // namespace
 
-Feature forward_feature() { return {.route_stage = make_forward_stage}; }
+Feature forward_feature() {
+  return {.gateway_settings = section<UpstreamKeys>,
+          .route_settings = section<ProtectionKeys>,
+          .route_stage = make_forward_stage};
+}
 
 }  // namespace skerry::platform::gateway

@@ -41,6 +41,7 @@ std::string_view protocol_of(http::Version version) {
 
 /// Appends to a list header, merging repeated headers into one.
 void append_to_list(http::Headers& headers, std::string_view name, std::string_view item, std::string_view separator) {
+  if (!headers.contains(name)) return headers.add_validated(name, item);
   std::string list;
   for (const std::string_view value : headers.get_all(name)) list.append(value).append(separator);
   list.append(item);

@@ -1,248 +1,276 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/forwarding/forwarder.h"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
-#include "platform/gateway/forwarding/request_pump.h"
 #include "platform/gateway/forwarding/upstream_body.h"
+#include "platform/gateway/load_balancing/upstream_client.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/grpc/timeout.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
 #include "skerry/http/tunnel.h"
-#include "skerry/telemetry/log.h"
+#include "skerry/http/websocket.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-/// Upstream failures are all counted, but logged no more often than this.
-constexpr std::chrono::seconds kFailureLogInterval{1};
-
 /// A longer grpc-timeout is treated as no timeout.
 constexpr std::chrono::hours kMaxGrpcTimeout{24 * 365};
+constexpr int kMaxRetryBackoffFactor = 10;
 
-/// Safe methods (RFC 9110 section 9.2.1) have no side effects, so such a request may be sent twice.
-bool is_safe(std::string_view method) { return method == "GET" || method == "HEAD" || method == "OPTIONS"; }
-
-std::optional<std::uint64_t> content_length(const http::Headers& headers) {
-  const std::optional<std::string_view> text = headers.get("content-length");
-  std::uint64_t length = 0;
-  if (!text || std::from_chars(text->data(), text->data() + text->size(), length).ec != std::errc()) {
+template <class T>
+std::optional<T> number_in(const http::Headers& headers, std::string_view name) {
+  const std::optional<std::string_view> text = headers.get(name);
+  T number = 0;
+  if (!text || std::from_chars(text->data(), text->data() + text->size(), number).ec != std::errc())
     return std::nullopt;
-  }
-  return length;
+  return number;
 }
 
-std::string_view server_address(const Forwarding& forwarding) {
-  return forwarding.route->url.empty() ? forwarding.route->service : forwarding.head.authority;
-}
-
-bool is_tls_refusal(const Error& error) {
-  return error.code() == Code::kUnauthenticated || (error.cause() != nullptr && is_tls_refusal(*error.cause()));
-}
-
-/// The error for the client. Addresses and similar details stay in the cause, which the client does not see.
-Error failure_to_answer(Error error, const Forwarding& forwarding) {
-  const Route& route = *forwarding.route;
-  const std::string service = route.url.empty() ? route.service : "the upstream of " + route.path_prefix;
-  if (is_tls_refusal(error)) {
-    return Error::unavailable("{} is not available: the TLS handshake failed; check the certificates", service)
-        .caused_by(std::move(error));
-  }
-  switch (error.code()) {
-    case Code::kDeadlineExceeded:
-      return Error::deadline_exceeded("{} did not respond before the timeout", service).caused_by(std::move(error));
-    case Code::kUnavailable:
-    case Code::kNotFound:
-      return Error::unavailable("{} is not available", service).caused_by(std::move(error));
-    case Code::kInvalidArgument:
-      return error;
-    default:
-      break;
-  }
-  // gRPC has a code for each way to reset a stream; HTTP has one status.
-  if (forwarding.is_grpc) return Error(error.code(), service + " ended the call").caused_by(std::move(error));
-  if (http::is_retry_safe(error)) {
-    return Error::unavailable("{} is not accepting more requests", service).caused_by(std::move(error));
-  }
-  return http::http_error(502, "{} closed the stream before completing the response", service)
-      .caused_by(std::move(error));
-}
-
-Task<http::Exchange> open_in_time(http::Client* client, http::RequestHead head, bool end,
-                                  std::optional<std::chrono::nanoseconds> time) {
-  if (!time) return client->open(std::move(head), end);
-  return with_timeout(*time, client->open(std::move(head), end));
+/// A gRPC call that fails at once has status 200, and its code among the headers.
+AttemptOutcome outcome_of(const Result<http::ResponseHead>& head, bool is_grpc) {
+  if (!head) return {.error = &head.error()};
+  const int code = is_grpc ? number_in<int>(head->headers, "grpc-status").value_or(0) : 0;
+  return {.status = code == 0 ? head->status : http_status(code_from_number(code))};
 }
 
 }  // namespace
 
-/// A request that is waiting for its response. The destructor cancels the exchange unless it was moved out.
-struct Forwarder::Passage {
-  Passage() = default;
-  ~Passage() { drop(); }
-  Passage(const Passage&) = delete;
-  Passage& operator=(const Passage&) = delete;
-
-  void drop() {
-    if (pump) pump->stop();
-    if (exchange) exchange->cancel();
-  }
-  /// Prefers the pump's error: a client-side failure or a timeout.
-  Error failure(Error otherwise) const {
-    if (pump && pump->failure()) return *pump->failure();
-    return otherwise;
-  }
-
-  std::shared_ptr<http::Exchange> exchange;
-  /// For a streamed body.
-  std::shared_ptr<RequestPump> pump;
-  std::optional<std::chrono::nanoseconds> time_to_open;
-  /// For a fully buffered body.
-  std::string bytes;
-  http::Headers trailers;
-};
-
-Forwarder::Forwarder(ForwarderLimits limits, std::shared_ptr<http::Resolver> resolver,
-                     std::shared_ptr<http::Balancer> balancer, std::shared_ptr<net::TlsClient> tls,
-                     const GatewayMetrics& metrics)
-    : limits_(limits),
-      scheme_(tls ? "https" : "http"),
-      metrics_(metrics),
-      clients_(limits, std::move(resolver), std::move(balancer), std::move(tls)) {}
-
-Forwarder::Time Forwarder::time_for(const Forwarding& forwarding) const {
-  const Time configured = forwarding.route->deadline;
-  if (!forwarding.is_grpc) return configured.value_or(limits_.deadline);
-  const std::optional<std::string_view> field = forwarding.head.headers.get("grpc-timeout");
-  const Time asked = field ? grpc::parse_timeout(*field) : std::nullopt;
-  if (!asked || *asked > kMaxGrpcTimeout) return configured;
-  return configured ? std::min(*configured, *asked) : *asked;
+Forwarder::Forwarder(const ForwardingPlan& plan, RequestContext& context)
+    : plan_(plan),
+      upstream_(*plan.upstream),
+      context_(context),
+      is_websocket_(http::asks_for_websocket(context.request)) {
+  set_timeouts();
 }
 
-Task<http::Response> Forwarder::forward(Forwarding forwarding) {
-  if (forwarding.is_grpc && !forwarding.route->url.empty() && forwarding.route->protocol == http::Protocol::kHttp1) {
-    co_return Error::failed_precondition("gRPC needs HTTP/2: add `protocol: http2` to the gateway's route {}",
-                                         forwarding.route->path_prefix);
-  }
-  const auto start = steady_now();
-  const std::string& service = forwarding.route->upstream();
-  const Time time = time_for(forwarding);
-  if (forwarding.route->url.empty()) forwarding.head.scheme = scheme_;
-  Task<http::Response> sending = forwarding.is_websocket ? open_tunnel(&forwarding) : send(&forwarding, time);
-  // For a streamed body, the pump enforces the timeout.
-  if (time && forwarding.body.is_complete()) sending = with_timeout(*time, std::move(sending));
-  Result<http::Response> response = co_await std::move(sending).result();
-  if (response) {
-    metrics_.upstream_answered(service, steady_now() - start);
-    co_return std::move(*response);
-  }
-  metrics_.upstream_failed(service, code_name(response.error().code()));
-  if (!response.error().detail(http::kStatusDetail).empty()) co_return std::move(response).error();
-  log_failure(*forwarding.route, response.error());
-  co_return failure_to_answer(std::move(response).error(), forwarding);
+Forwarder::~Forwarder() {
+  if (pump_) pump_->stop();
+  if (exchange_) exchange_->cancel();
 }
 
-void Forwarder::log_failure(const Route& route, const Error& error) {
-  const auto now = steady_now();
-  auto due = next_failure_log_.load();
-  if (now < due || !next_failure_log_.compare_exchange_strong(due, now + kFailureLogInterval)) return;
-  log::warning("upstream request failed", {{"route", route.path_prefix},
-                                           {"upstream", route.upstream()},
-                                           {"protocol", route.protocol == http::Protocol::kHttp1 ? "http1" : "http2"},
-                                           {"error", error.to_string()}});
+void Forwarder::set_timeouts() {
+  total_timeout_ = plan_.route->deadline;
+  if (!context_.is_grpc) {
+    total_timeout_ = total_timeout_.value_or(plan_.limits.deadline);
+    idle_timeout_ = plan_.limits.max_response_silence;
+  } else if (const std::optional<std::string_view> field = context_.request.headers.get("grpc-timeout")) {
+    const Timeout asked = grpc::parse_timeout(*field);
+    client_set_timeout_ = asked && *asked < total_timeout_.value_or(kMaxGrpcTimeout);
+    if (client_set_timeout_) total_timeout_ = asked;
+  }
+  const std::optional<TimeoutSettings>& timeouts = plan_.protection->timeouts;
+  if (!timeouts || !upstream_.timeouts()->is_enabled()) return;
+  first_byte_timeout_ = timeouts->first_byte;
+  if (timeouts->idle) idle_timeout_ = timeouts->idle;
 }
 
-Task<http::Response> Forwarder::send(Forwarding* forwarding, Time time) {
-  Passage passage;
-  http::Body& body = forwarding->body;
+bool Forwarder::is_repeatable() const {
+  const std::optional<RetrySettings>& retry = plan_.protection->retry;
+  return retry && std::ranges::count(retry->methods, context_.request.method) > 0;
+}
+
+void Forwarder::take_body() {
+  http::Body body = std::move(context_.request.body);
   if (body.is_complete()) {
-    passage.bytes = body.take_bytes();
-    passage.trailers = body.take_trailers();
-    const std::size_t size = passage.bytes.size();
-    if (size > 0) (void)forwarding->head.headers.set("content-length", std::to_string(size));
-  } else {
-    if (forwarding->is_grpc) body.lift_limits();
-    passage.time_to_open = time;
-    passage.pump = std::make_shared<RequestPump>(std::move(body), time);
+    bytes_ = body.take_bytes();
+    trailers_ = body.take_trailers();
+    return;
   }
-  for (std::size_t attempts = 1;; ++attempts) {
-    Result<http::ResponseHead> head = co_await attempt(forwarding, &passage).result();
-    if (head) co_return respond(forwarding, std::move(*head), &passage);
-    const bool client_failed = passage.pump && passage.pump->failure();
-    const bool begun = passage.pump && passage.pump->begun();
-    const bool harmless = http::is_retry_safe(head.error()) ||
-                          (head.error().code() == Code::kUnavailable && is_safe(forwarding->head.method));
-    // If there is no exchange, the HTTP client has already tried other instances.
-    if (!passage.exchange || client_failed || begun || !harmless || attempts >= limits_.max_attempts) {
-      co_return passage.failure(std::move(head).error());
+  if (context_.is_grpc) body.lift_limits();
+  awaits_first_byte_ = first_byte_timeout_ && (!total_timeout_ || *first_byte_timeout_ < *total_timeout_);
+  pump_ = std::make_shared<RequestPump>(std::move(body), awaits_first_byte_ ? first_byte_timeout_ : total_timeout_,
+                                        idle_timeout_);
+}
+
+http::RequestHead Forwarder::request_head() const {
+  ForwardedRules rules = plan_.rules;
+  rules.request_id = context_.request_id;
+  http::RequestHead head = forwarded_request(context_.request, *plan_.route, rules);
+  head.scheme = upstream_.options().scheme;
+  if (!bytes_.empty()) (void)head.headers.set("content-length", std::to_string(bytes_.size()));
+  return head;
+}
+
+Task<http::Response> Forwarder::forward() {
+  http::Body& body = context_.request.body;
+  if (!body.is_complete() && body.size() && *body.size() <= kMaxRetriedBodyBytes && is_repeatable()) {
+    std::string bytes = co_await body.read_all(kMaxRetriedBodyBytes);
+    body = http::Body(std::move(bytes), body.take_trailers());
+  }
+  if (!is_websocket_) take_body();
+  start_ = now_ = steady_now();
+  while (true) {
+    std::shared_ptr<const InstanceList> list = upstream_.instances().get();
+    if (list->instances.empty()) {
+      (void)co_await upstream_.resolve();
+      list = upstream_.instances().get();
     }
-    metrics_.retried(forwarding->route->upstream());
+    http::RequestHead request = request_head();
+    http::internal::ClientSpan span(request, upstream_.options().authority);
+    Result<UpstreamAttempt> attempt = UpstreamAttempt::begin(upstream_, *list, plan_.breakers.get(), history_, now_);
+    if (!attempt) span.finish(&attempt.error(), 0);
+    attempt_.emplace(co_await std::move(attempt));
+    Result<http::ResponseHead> head = co_await send(&request).result();
+    now_ = steady_now();
+    if (!head && pump_ && pump_->failure()) head = fail(Error(*pump_->failure()));
+    span.finish(head ? nullptr : &head.error(), head ? head->status : 0);
+    const AttemptOutcome outcome = outcome_of(head, context_.is_grpc);
+    report(outcome);
+    const Timeout delay = retry_delay(head, outcome, list->instances.size());
+    if (!delay) co_return respond(co_await std::move(head));
+    abandon_attempt();
+    if (delay->count() > 0) co_await sleep(*delay);
+    now_ = steady_now();
   }
 }
 
-Task<http::Response> Forwarder::open_tunnel(Forwarding* forwarding) {
-  http::internal::ClientSpan span(forwarding->head, server_address(*forwarding));
-  const http::ClientOptions& client = clients_.for_route(*forwarding->route).options();
-  Result<http::Response> response =
-      co_await http::open_tunnel(forwarding->head, {.resolver = client.resolver,
-                                                    .tls = client.tls,
-                                                    .connect_timeout = limits_.connect_timeout,
-                                                    .max_silence = limits_.max_response_silence,
-                                                    .keep = forwarding->keep})
-          .result();
-  span.finish(response ? nullptr : &response.error(), response ? response->status : 0);
-  co_return co_await std::move(response);
+Task<http::ResponseHead> Forwarder::send(http::RequestHead* head) {
+  Task<http::ResponseHead> sending = is_websocket_ ? open_tunnel(head) : exchange_heads(head);
+  // For a streamed body, the pump enforces the timeout.
+  if (pump_) return sending;
+  const TimePoint deadline = total_timeout_ ? start_ + *total_timeout_ : TimePoint::max();
+  awaits_first_byte_ = first_byte_timeout_ && now_ + *first_byte_timeout_ < deadline;
+  return with_deadline(awaits_first_byte_ ? now_ + *first_byte_timeout_ : deadline, std::move(sending));
 }
 
-Task<http::ResponseHead> Forwarder::attempt(Forwarding* forwarding, Passage* passage) {
-  http::internal::ClientSpan span(forwarding->head, server_address(*forwarding));
-  Result<http::ResponseHead> head = co_await exchange_heads(forwarding, passage).result();
-  span.finish(head ? nullptr : &head.error(), head ? head->status : 0);
-  co_return co_await std::move(head);
-}
-
-Task<http::ResponseHead> Forwarder::exchange_heads(Forwarding* forwarding, Passage* passage) {
-  passage->exchange = nullptr;
-  if (passage->pump) passage->pump->forget_exchange();
-  const bool empty = !passage->pump && passage->bytes.empty() && passage->trailers.empty();
-  http::Exchange opened =
-      co_await open_in_time(&clients_.for_route(*forwarding->route), forwarding->head, empty, passage->time_to_open);
-  passage->exchange = std::make_shared<http::Exchange>(std::move(opened));
-  const std::shared_ptr<http::Exchange> exchange = passage->exchange;
-  if (passage->pump) {
-    passage->pump->send_to(exchange);
+Task<http::ResponseHead> Forwarder::exchange_heads(http::RequestHead* head) {
+  const bool empty = !pump_ && bytes_.empty() && trailers_.empty();
+  // The span still needs the method and the target.
+  Task<http::Exchange> opening = upstream_.client().open(
+      {head->method, head->target, std::move(head->authority), std::move(head->scheme), std::move(head->headers)},
+      empty, attempt_->instance()->address);
+  if (pump_ && pump_->answer_limit()) opening = with_timeout(*pump_->answer_limit(), std::move(opening));
+  exchange_ = std::make_shared<http::Exchange>(co_await std::move(opening));
+  if (pump_) {
+    pump_->send_to(exchange_);
   } else if (!empty) {
-    if (!passage->bytes.empty()) co_await exchange->write(passage->bytes);
-    co_await exchange->finish(passage->trailers);
+    if (!bytes_.empty()) co_await exchange_->write(bytes_);
+    co_await exchange_->finish(trailers_);
   }
-  http::ResponseHead head = co_await exchange->head();
-  if (passage->pump) passage->pump->answered();
-  co_return std::move(head);
+  co_return co_await exchange_->head();
 }
 
-http::Response Forwarder::respond(Forwarding* forwarding, http::ResponseHead head, Passage* passage) const {
+Task<http::ResponseHead> Forwarder::open_tunnel(http::RequestHead* head) {
+  http::TunnelOptions options{.resolver = nullptr,
+                              .tls = upstream_.options().tls,
+                              .connect_timeout = upstream_.options().connect_timeout,
+                              .max_silence = std::chrono::ceil<std::chrono::milliseconds>(
+                                  idle_timeout_.value_or(plan_.limits.max_response_silence)),
+                              .keep = context_.shared_from_this(),
+                              .endpoint = attempt_->instance()->address};
+  Result<http::Response> opened = co_await http::open_tunnel(*head, std::move(options)).result();
+  if (!opened && !opened.error().detail(http::kStatusDetail).empty()) {
+    co_return Error::unavailable("the server's response is malformed").caused_by(std::move(opened).error());
+  }
+  upgraded_ = std::make_unique<http::Response>(co_await std::move(opened));
+  const http::ResponseHead& response = *upgraded_;
+  co_return http::ResponseHead(response);
+}
+
+// A client must not be able to take an instance away from other clients.
+bool Forwarder::may_be_caused_by_client(const AttemptOutcome& outcome) const {
+  if (outcome.error == nullptr) {
+    const http::Headers& headers = context_.request.headers;
+    return outcome.status == 504 && (headers.contains("grpc-timeout") || headers.contains("connect-timeout-ms"));
+  }
+  // Servers drop uploads that are too slow or too large.
+  if (pump_ && exchange_ && pump_->depends_on_client()) return true;
+  return outcome.error->code() == Code::kDeadlineExceeded && client_set_timeout_ && !awaits_first_byte_;
+}
+
+void Forwarder::report(const AttemptOutcome& outcome) {
+  if (may_be_caused_by_client(outcome)) return;
+  if (outcome.error == nullptr) return attempt_->report(outcome, now_);
+  const Error& error = *outcome.error;
+  if (error.code() == Code::kDeadlineExceeded) {
+    const Error timeout =
+        Error::deadline_exceeded("{} did not respond in time on route {}", attempt_->instance()->name, plan_.route->id);
+    upstream_.timeouts()->note(awaits_first_byte_ ? "first_byte_timeout" : "deadline", timeout.message());
+    return attempt_->report({.error = &timeout}, now_);
+  }
+  if (http::is_retry_safe(error)) {
+    // A refused stream is part of an orderly shutdown, and a full queue is the gateway's own.
+    if (exchange_ || error.code() != Code::kUnavailable) return;
+    attempt_->instance()->connection->trip("unreachable", error.message(), now_ + kMaxReconnectDelay);
+  }
+  if (blames_target(error)) attempt_->report(outcome, now_);
+}
+
+Forwarder::Timeout Forwarder::retry_delay(const Result<http::ResponseHead>& head, const AttemptOutcome& outcome,
+                                          std::size_t instances) {
+  const std::optional<RetrySettings>& retry = plan_.protection->retry;
+  if (head && !(retry && outcome.is_failure(retry->statuses))) {
+    if (outcome.status < 500) upstream_.earn_retry();
+    return std::nullopt;
+  }
+  if (pump_ && (pump_->begun() || pump_->failure())) return std::nullopt;
+  std::chrono::nanoseconds delay{0};
+  // A request that no instance has processed adds no load, so it needs neither permission nor budget.
+  if (!head && http::is_retry_safe(head.error())) {
+    if (++unsent_ >= plan_.limits.max_attempts || (!exchange_ && unsent_ >= instances)) return std::nullopt;
+    if (exchange_) upstream_.metrics().retried();
+    return delay;
+  }
+  if (!is_repeatable() || ++sent_ >= retry->attempts.value_or(plan_.limits.max_attempts)) return std::nullopt;
+  if (head) {
+    if (sent_ >= instances && head->headers.contains("retry-after")) return std::nullopt;
+    delay = backoff_delay({.first = retry->backoff, .max = kMaxRetryBackoffFactor * retry->backoff}, sent_);
+  } else if (head.error().code() != Code::kUnavailable && head.error().code() != Code::kDeadlineExceeded) {
+    return std::nullopt;
+  }
+  if ((total_timeout_ && now_ + delay >= start_ + *total_timeout_) || !upstream_.take_retry(outcome))
+    return std::nullopt;
+  upstream_.metrics().retried();
+  return delay;
+}
+
+void Forwarder::abandon_attempt() {
+  if (pump_) pump_->forget_exchange();
+  if (exchange_) std::exchange(exchange_, nullptr)->cancel();
+  history_.tried.push_back(attempt_->instance());
+  attempt_.reset();
+}
+
+http::Response Forwarder::respond(http::ResponseHead head) {
+  upstream_.metrics().answered(now_ - start_);
+  if (is_websocket_) {
+    context_.keep(std::make_shared<UpstreamAttempt>(std::move(*attempt_)));
+    return std::move(*upgraded_);
+  }
   http::Response response(std::move(head));
+  if (context_.request.method == "HEAD") {
+    response.body =
+        http::Body(std::make_unique<NoBody>(), number_in<std::uint64_t>(response.headers, "content-length"));
+    return response;
+  }
+  std::optional<http::Body> rest;
+  if (pump_) {
+    pump_->answered();
+  } else {
+    rest = std::move(*std::exchange(exchange_, nullptr)).into_body();
+  }
+  if (rest && rest->is_complete()) {
+    response.trailers = rest->take_trailers();
+    response.body = http::Body(rest->take_bytes());
+    return response;
+  }
   // An event stream would delay shutdown, and its client reconnects automatically.
   response.ends_with_server = response.headers.get("content-type").value_or("").starts_with("text/event-stream");
-  const std::optional<std::uint64_t> size = content_length(response.headers);
-  UpstreamBody::Parts parts{.pump = std::move(passage->pump), .keep = forwarding->keep};
-  if (!forwarding->is_grpc) parts.max_silence = limits_.max_response_silence;
-  if (parts.pump) {
-    parts.exchange = std::move(passage->exchange);
-  } else {
-    parts.rest = std::move(*std::exchange(passage->exchange, nullptr)).into_body();
-  }
-  if (forwarding->head.method == "HEAD") {
-    response.body = http::Body(std::make_unique<NoBody>(), size);
-  } else if (parts.rest && parts.rest->is_complete()) {
-    response.trailers = parts.rest->take_trailers();
-    response.body = http::Body(parts.rest->take_bytes());
-  } else {
-    response.body = http::Body(std::make_unique<UpstreamBody>(std::move(parts)), size);
-  }
+  UpstreamBody::Parts parts{.keep = context_.shared_from_this(),
+                            .attempt = std::move(*attempt_),
+                            .exchange = std::move(exchange_),
+                            .rest = std::move(rest),
+                            .pump = std::move(pump_),
+                            .max_silence = idle_timeout_,
+                            .timeouts = upstream_.timeouts().get()};
+  response.body = http::Body(std::make_unique<UpstreamBody>(std::move(parts)),
+                             number_in<std::uint64_t>(response.headers, "content-length"));
   return response;
 }
 

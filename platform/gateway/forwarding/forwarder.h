@@ -1,70 +1,102 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Forwarder sends a request upstream and returns the response, with the timeouts, retries and streaming described in
-// gateway.h. A route's deadline limits the wait for the response to start. It counts from the end of the request body,
-// so a slow client does not use it up, and it does not cut off a streaming response.
+// Forwarder sends one request upstream and returns the response, with the retries and timeouts of its route. The
+// route's deadline limits the wait for the response to start, over all attempts. It counts from the end of the request
+// body, so a slow client does not use it up, and it does not cut off a streaming response. Use it on one worker.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
 
+#include "platform/gateway/chain/request_context.h"
 #include "platform/gateway/forwarder_limits.h"
-#include "platform/gateway/load_balancing/upstream_clients.h"
-#include "platform/gateway/route_table.h"
-#include "platform/gateway/telemetry/metrics.h"
-#include "skerry/async/task.h"
-#include "skerry/http/client.h"
-#include "skerry/http/message.h"
+#include "platform/gateway/forwarding/forwarded_head.h"
+#include "platform/gateway/forwarding/request_pump.h"
+#include "platform/gateway/load_balancing/upstream_attempt.h"
 
 namespace skerry::platform::gateway {
 
-/// A request that has been routed but not yet sent.
-struct Forwarding {
-  /// The request head to send upstream.
-  http::RequestHead head;
-  http::Body body;
-  bool is_grpc = false;
-  /// If the upstream accepts, the response is 101 and carries a tunnel.
-  bool is_websocket = false;
-  const Route* route = nullptr;
-  /// Keeps the route, and anything else that must outlive the response body, alive.
-  std::shared_ptr<const void> keep;
+/// A body with a known size up to this is buffered if its method may be retried.
+inline constexpr std::size_t kMaxRetriedBodyBytes = 64 * 1024;
+
+/// How one route forwards to one upstream.
+struct ForwardingPlan {
+  const Route* route;
+  const ProtectionKeys* protection;
+  ForwarderLimits limits;
+  /// Without the request ID.
+  ForwardedRules rules;
+  std::shared_ptr<Upstream> upstream;
+  /// Null if the route has none.
+  std::shared_ptr<RouteBreakers> breakers = nullptr;
 };
 
 class Forwarder {
  public:
-  /// If `tls` is null, services are called without encryption.
-  Forwarder(ForwarderLimits limits, std::shared_ptr<http::Resolver> resolver, std::shared_ptr<http::Balancer> balancer,
-            std::shared_ptr<net::TlsClient> tls, const GatewayMetrics& metrics);
+  /// Both arguments must outlive this.
+  Forwarder(const ForwardingPlan& plan, RequestContext& context);
+  /// Cancels the upstream request, unless a response has taken it over.
+  ~Forwarder();
   Forwarder(const Forwarder&) = delete;
   Forwarder& operator=(const Forwarder&) = delete;
 
-  /// Returns the upstream's response, whose body is streamed unless it arrived with the headers. Fails with the error
-  /// to send to the client. Client errors (a body that is too large, too slow or malformed) keep their status.
-  Task<http::Response> forward(Forwarding forwarding);
+  /// Returns the upstream's response, whose body is streamed unless it arrived with the headers. Only an error with an
+  /// HTTP status, such as for a body that is too large, is fit to show to the client.
+  Task<http::Response> forward();
 
  private:
-  struct Passage;
-  using Time = std::optional<std::chrono::nanoseconds>;
+  using Timeout = std::optional<std::chrono::nanoseconds>;
+  using TimePoint = std::chrono::steady_clock::time_point;
 
-  Time time_for(const Forwarding& forwarding) const;
-  Task<http::Response> send(Forwarding* forwarding, Time time);
-  Task<http::Response> open_tunnel(Forwarding* forwarding);
-  Task<http::ResponseHead> attempt(Forwarding* forwarding, Passage* passage);
-  Task<http::ResponseHead> exchange_heads(Forwarding* forwarding, Passage* passage);
-  http::Response respond(Forwarding* forwarding, http::ResponseHead head, Passage* passage) const;
-  /// Logs the cause, which is hidden from the client.
-  void log_failure(const Route& route, const Error& error);
+  void set_timeouts();
+  void take_body();
+  http::RequestHead request_head() const;
+  Task<http::ResponseHead> exchange_heads(http::RequestHead* head);
+  Task<http::ResponseHead> open_tunnel(http::RequestHead* head);
+  /// Starts the attempt, with the timeout that is nearest.
+  Task<http::ResponseHead> send(http::RequestHead* head);
+  bool may_be_caused_by_client(const AttemptOutcome& outcome) const;
+  /// Tells the instance's health checks and breaker how the attempt ended.
+  void report(const AttemptOutcome& outcome);
+  bool is_repeatable() const;
+  /// Returns the delay before the next attempt, or nullopt if this one is final.
+  Timeout retry_delay(const Result<http::ResponseHead>& head, const AttemptOutcome& outcome, std::size_t instances);
+  void abandon_attempt();
+  http::Response respond(http::ResponseHead head);
 
-  const ForwarderLimits limits_;
-  const std::string scheme_;
-  const GatewayMetrics& metrics_;
-  UpstreamClients clients_;
-  std::atomic<std::chrono::steady_clock::time_point> next_failure_log_{};
+  const ForwardingPlan& plan_;
+  Upstream& upstream_;
+  RequestContext& context_;
+  const bool is_websocket_;
+
+  Timeout total_timeout_;
+  Timeout first_byte_timeout_;
+  Timeout idle_timeout_;
+  /// The total timeout is the client's grpc-timeout, so its expiry says nothing about the instance.
+  bool client_set_timeout_ = false;
+  /// The attempt in progress is limited by the first-byte timeout rather than the total one.
+  bool awaits_first_byte_ = false;
+  TimePoint start_;
+  /// As of the last wait.
+  TimePoint now_;
+
+  /// For a streamed body.
+  std::shared_ptr<RequestPump> pump_;
+  /// For a fully buffered body.
+  std::string bytes_;
+  http::Headers trailers_;
+
+  PickHistory history_;
+  /// The attempts that no instance has seen, and the others.
+  std::size_t unsent_ = 0;
+  std::uint32_t sent_ = 0;
+  std::optional<UpstreamAttempt> attempt_;
+  std::shared_ptr<http::Exchange> exchange_;
+  /// The response to a WebSocket handshake.
+  std::unique_ptr<http::Response> upgraded_;
 };
 
 }  // namespace skerry::platform::gateway

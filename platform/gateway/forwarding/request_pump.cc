@@ -34,13 +34,20 @@ Task<> RequestPump::run(std::shared_ptr<RequestPump> self) {
     }
     self->begun_ = true;
     if (!*chunk) {
+      self->depends_on_client_ = false;
       (void)co_await exchange->finish(self->body_.take_trailers()).result();
       co_await self->await_answer();
       co_return;
     }
-    // The reader of the response sees the same failure.
-    const Result<> written = co_await exchange->write(std::move(**chunk)).result();
-    if (!written) co_return;
+    Task<> writing = exchange->write(std::move(**chunk));
+    if (self->write_limit_ && !self->settled_.is_set()) writing = with_timeout(*self->write_limit_, std::move(writing));
+    const Result<> written = co_await std::move(writing).result();
+    if (written) continue;
+    // The reader of the response sees any other failure itself.
+    if (written.error().code() != Code::kDeadlineExceeded) co_return;
+    self->depends_on_client_ = false;
+    self->fail(written.error());
+    co_return;
   }
 }
 

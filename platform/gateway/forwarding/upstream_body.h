@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "platform/gateway/forwarding/request_pump.h"
+#include "platform/gateway/load_balancing/upstream_attempt.h"
 #include "skerry/async/timeout.h"
 #include "skerry/http/body.h"
 #include "skerry/http/client.h"
@@ -20,6 +21,9 @@ namespace skerry::platform::gateway {
 class UpstreamBody final : public http::BodyReader {
  public:
   struct Parts {
+    /// Released last.
+    std::shared_ptr<const void> keep;
+    UpstreamAttempt attempt;
     /// Response source: `exchange` while the request may still be sending, otherwise `rest`.
     std::shared_ptr<http::Exchange> exchange;
     std::optional<http::Body> rest;
@@ -27,11 +31,11 @@ class UpstreamBody final : public http::BodyReader {
     std::shared_ptr<RequestPump> pump;
     /// Idle timeout for `read`.
     std::optional<std::chrono::nanoseconds> max_silence;
-    /// Released last.
-    std::shared_ptr<const void> keep;
+    /// Told when the idle timeout expires.
+    Mechanism* timeouts;
   };
 
-  explicit UpstreamBody(Parts parts) : keep_(std::move(parts.keep)), parts_(std::move(parts)) {}
+  explicit UpstreamBody(Parts parts) : parts_(std::move(parts)) {}
   ~UpstreamBody() override {
     if (parts_.pump) parts_.pump->stop();
     if (parts_.exchange) parts_.exchange->cancel();
@@ -40,7 +44,7 @@ class UpstreamBody final : public http::BodyReader {
   Task<std::optional<std::string>> read() override {
     Task<std::optional<std::string>> next = parts_.rest ? parts_.rest->read() : parts_.exchange->read();
     if (!parts_.max_silence) return next;
-    return with_timeout(*parts_.max_silence, std::move(next));
+    return read_in_time(std::move(next));
   }
 
   http::Headers& trailers() override {
@@ -50,7 +54,14 @@ class UpstreamBody final : public http::BodyReader {
   }
 
  private:
-  const std::shared_ptr<const void> keep_;
+  Task<std::optional<std::string>> read_in_time(Task<std::optional<std::string>> next) {
+    Result<std::optional<std::string>> chunk = co_await with_timeout(*parts_.max_silence, std::move(next)).result();
+    if (!chunk && chunk.error().code() == Code::kDeadlineExceeded) {
+      parts_.timeouts->note("idle_timeout", parts_.attempt.instance()->name + " fell silent during a response");
+    }
+    co_return co_await std::move(chunk);
+  }
+
   Parts parts_;
   http::Headers trailers_;
 };

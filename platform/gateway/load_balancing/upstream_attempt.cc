@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/load_balancing/upstream_attempt.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "skerry/http/http_error.h"
+#include "skerry/resilience/retry_after.h"
+
+namespace skerry::platform::gateway {
+
+Result<UpstreamAttempt> UpstreamAttempt::begin(Upstream& upstream, const InstanceList& list, RouteBreakers* breakers,
+                                               PickHistory& history, Upstream::TimePoint now) {
+  std::optional<std::chrono::nanoseconds> first_probe;
+  while (InstancePtr instance = upstream.pick(list, history, now)) {
+    std::shared_ptr<Breaker> breaker = breakers != nullptr ? breakers->of(*instance) : nullptr;
+    if (!breaker || !breaker->is_enabled()) return UpstreamAttempt(upstream, std::move(instance), nullptr, {});
+    const Result<Breaker::Permit> permit = breaker->admit(now);
+    if (permit) return UpstreamAttempt(upstream, std::move(instance), std::move(breaker), *permit);
+    const std::chrono::nanoseconds wait = retry_after(permit.error()).value_or(std::chrono::seconds(1));
+    first_probe = std::min(wait, first_probe.value_or(wait));
+    history.excluded.push_back(std::move(instance));
+  }
+  if (first_probe) {
+    Error open = http::http_error(503, "the circuit breaker is open because too many requests failed; retry later");
+    return fail(retry_after(*first_probe, std::move(open).with_detail("reason", "CIRCUIT_OPEN")));
+  }
+  if (list.instances.empty()) return fail(Error::unavailable("there is no endpoint for {}", upstream.name()));
+  return fail(Error::unavailable("every instance of {} is switched off; see skerry ctl gateway", upstream.name()));
+}
+
+UpstreamAttempt::UpstreamAttempt(Upstream& upstream, InstancePtr instance, std::shared_ptr<Breaker> breaker,
+                                 Breaker::Permit permit)
+    : upstream_(&upstream), instance_(std::move(instance)), breaker_(std::move(breaker)), permit_(permit) {
+  instance_->in_flight.fetch_add(1, std::memory_order_relaxed);
+}
+
+UpstreamAttempt::~UpstreamAttempt() {
+  if (breaker_) breaker_->ended(permit_, nullptr, steady_now());
+  if (instance_) instance_->in_flight.fetch_sub(1, std::memory_order_relaxed);
+}
+
+void UpstreamAttempt::report(const AttemptOutcome& outcome, Upstream::TimePoint now) {
+  upstream_->record(*instance_, outcome, now);
+  if (breaker_) std::exchange(breaker_, nullptr)->ended(permit_, &outcome, now);
+}
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// UpstreamAttempt is one request's use of one instance. It counts as in flight until it is destroyed, and gives its
+// breaker permit back even if the request is cancelled. Movable.
+#pragma once
+
+#include <memory>
+
+#include "platform/gateway/load_balancing/upstream.h"
+#include "platform/gateway/protection/route_breakers.h"
+
+namespace skerry::platform::gateway {
+
+class UpstreamAttempt {
+ public:
+  /// Picks an instance whose breaker admits the request. `breakers` may be null. Fails with UNAVAILABLE, and with an
+  /// HTTP status if the message is meant for the client.
+  static Result<UpstreamAttempt> begin(Upstream& upstream, const InstanceList& list, RouteBreakers* breakers,
+                                       PickHistory& history, Upstream::TimePoint now);
+  UpstreamAttempt(UpstreamAttempt&&) noexcept = default;
+  UpstreamAttempt& operator=(UpstreamAttempt&&) = delete;
+  ~UpstreamAttempt();
+
+  const InstancePtr& instance() const { return instance_; }
+  /// Tells the passive health check and the breaker. Call it at most once.
+  void report(const AttemptOutcome& outcome, Upstream::TimePoint now);
+
+ private:
+  UpstreamAttempt(Upstream& upstream, InstancePtr instance, std::shared_ptr<Breaker> breaker, Breaker::Permit permit);
+
+  Upstream* upstream_;
+  InstancePtr instance_;
+  std::shared_ptr<Breaker> breaker_;
+  Breaker::Permit permit_;
+};
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/protection/health_checker.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "grpc/health/v1/health.pb.h"
+
+#include "platform/gateway/load_balancing/upstream_client.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/grpc/framing.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+constexpr std::size_t kMaxHealthResponseBytes = 64 * 1024;
+/// Keeps several gateways, and several upstreams, from checking at the same moment.
+constexpr double kHealthIntervalJitter = 0.1;
+
+class HealthChecker {
+ public:
+  explicit HealthChecker(UpstreamOptions upstream)
+      : upstream_(std::move(upstream)),
+        settings_(*upstream_.settings.health_check),
+        client_(upstream_client_options(upstream_)) {}
+
+  Task<> check_all(std::shared_ptr<const InstanceList> list) {
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (const InstancePtr& instance : list->instances) scope.go([this, instance] { return check(instance); });
+      co_return;
+    });
+  }
+
+ private:
+  Task<> check(InstancePtr instance) {
+    net::HostPort address = instance->address;
+    address.port = settings_.port.value_or(address.port);
+    Task<> asking = settings_.grpc ? ask_grpc(address) : ask_http(address);
+    const Result<> passed = co_await with_timeout(settings_.timeout, std::move(asking)).result();
+    const bool healthy = !instance->health->is_tripped(steady_now());
+    instance->contrary_checks = passed.has_value() == healthy ? 0 : instance->contrary_checks + 1;
+    if (instance->contrary_checks < (healthy ? settings_.unhealthy_threshold : settings_.healthy_threshold)) co_return;
+    instance->contrary_checks = 0;
+    if (passed) {
+      instance->health->clear();
+      // The outage that the checks saw is over, so an ejection for it need not run its course.
+      if (instance->ejection) instance->ejection->clear();
+    } else if (passed.error().code() == Code::kDeadlineExceeded) {
+      instance->health->trip("unhealthy", fmt::format("no response within {} ms", settings_.timeout.count()),
+                             Mechanism::kUntilCleared);
+    } else {
+      instance->health->trip("unhealthy", passed.error().message(), Mechanism::kUntilCleared);
+    }
+  }
+
+  http::RequestHead head_for(std::string method, std::string target) const {
+    http::RequestHead head{.method = std::move(method),
+                           .target = std::move(target),
+                           .authority = upstream_.authority,
+                           .scheme = upstream_.scheme};
+    head.headers.add_validated("user-agent", "skerry-health-check");
+    return head;
+  }
+
+  Task<> ask_http(net::HostPort address) {
+    http::Exchange exchange = co_await client_.open(head_for("GET", settings_.path), true, std::move(address));
+    const int status = (co_await exchange.head()).status;
+    const bool passed = settings_.statuses.empty() ? status < 400 : std::ranges::count(settings_.statuses, status) > 0;
+    if (!passed) co_await Error::unavailable("the check returned status {}", status);
+    // Reading the body keeps the connection reusable.
+    http::Body body = std::move(exchange).into_body();
+    (void)co_await body.read_all(kMaxHealthResponseBytes).result();
+  }
+
+  Task<> ask_grpc(net::HostPort address) {
+    using Reply = ::grpc::health::v1::HealthCheckResponse;
+    http::RequestHead head = head_for("POST", "/grpc.health.v1.Health/Check");
+    head.headers.add_validated("content-type", "application/grpc");
+    head.headers.add_validated("te", "trailers");
+    ::grpc::health::v1::HealthCheckRequest request;
+    request.set_service(settings_.grpc_service);
+    std::string sent;
+    grpc::append_frame(sent, false, request.SerializeAsString());
+    http::Exchange exchange = co_await client_.open(std::move(head), false, std::move(address));
+    co_await exchange.write(std::move(sent));
+    co_await exchange.finish();
+    const http::ResponseHead response = co_await exchange.head();
+    http::Body body = std::move(exchange).into_body();
+    const std::string received = co_await body.read_all(kMaxHealthResponseBytes);
+    const std::string_view status =
+        body.trailers().get("grpc-status").value_or(response.headers.get("grpc-status").value_or("none"));
+    if (status != "0") co_await Error::unavailable("the check returned grpc-status {}", status.substr(0, 4));
+    const grpc::Frame frame = co_await grpc::single_frame(received, kMaxHealthResponseBytes);
+    Reply reply;
+    if (!reply.ParseFromString(std::string(frame.payload)) || reply.status() != Reply::SERVING) {
+      co_await Error::unavailable("the check returned {}", Reply::ServingStatus_Name(reply.status()));
+    }
+  }
+
+  const UpstreamOptions upstream_;
+  const HealthCheckSettings& settings_;
+  /// Separate connections, so that a check does not queue behind requests.
+  http::Client client_;
+};
+
+}  // namespace
+
+Task<> run_health_checks(UpstreamOptions upstream, Live<InstanceList> instances) {
+  const std::chrono::nanoseconds interval = upstream.settings.health_check->interval;
+  if (upstream.settings.health_check->grpc) upstream.protocol = http::Protocol::kHttp2;
+  HealthChecker checker(std::move(upstream));
+  while (true) {
+    co_await checker.check_all(instances.get());
+    co_await sleep(backoff_delay({.first = interval, .max = interval, .jitter = kHealthIntervalJitter}, 1));
+  }
+}
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/protection/protection_settings.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "platform/gateway/settings/range_checks.h"
+#include "skerry/http/headers.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+constexpr std::uint32_t kMaxRetryAttempts = 10;
+
+void add_statuses(Fields& fields, std::vector<int>& statuses, std::string_view text) {
+  fields.add("statuses", statuses, text);
+  for (const int status : statuses) fields.check(check_range("statuses", status, 200, 599));
+}
+
+}  // namespace
+
+void HealthCheckSettings::declare(Fields& fields) {
+  const bool has_path = fields.add("path", path, "The target of the GET request.");
+  if (!path.starts_with('/') || std::ranges::any_of(path, [](char c) { return c <= ' ' || c > '~'; })) {
+    fields.check(fail(invalid_field("path", "expected a path such as /health")));
+  }
+  fields.add("grpc", grpc, "Calls grpc.health.v1.Health/Check instead.");
+  if (fields.add("grpc_service", grpc_service, "The service to ask about, instead of the server. Implies `grpc`.")) {
+    grpc = true;
+  }
+  if (grpc && has_path) fields.check(fail(invalid_field("path", "a gRPC check has no path")));
+  add_positive(fields, "port", port, "The port to check, if it differs from the instance's.");
+  add_statuses(fields, statuses, "The statuses that count as healthy. By default, 200 to 399.");
+  add_positive(fields, "interval", interval, "The pause between two rounds of checks.");
+  add_positive(fields, "timeout", timeout, "How long one check may take.");
+  add_positive(fields, "unhealthy_threshold", unhealthy_threshold,
+               "Consecutive failures that make an instance unhealthy.");
+  add_positive(fields, "healthy_threshold", healthy_threshold, "Consecutive passes that make it healthy again.");
+}
+
+void OutlierSettings::declare(Fields& fields) {
+  add_positive(fields, "consecutive_failures", consecutive_failures,
+               "Failed requests in a row that eject an instance.");
+  add_statuses(fields, statuses, "The statuses that count as failures, besides timeouts and connection errors.");
+  add_positive(fields, "base_ejection_time", base_ejection_time, "The nth ejection in a row lasts n times this long.");
+  add_positive(fields, "max_ejection_time", max_ejection_time, "The longest ejection.");
+  add_in_range(fields, "max_ejection_percent", max_ejection_percent, 0, 100,
+               "The share of instances that may be ejected at once.");
+}
+
+void RetryBudgetSettings::declare(Fields& fields) {
+  add_in_range(fields, "percent", percent, 1, 100, "The retries that 100 successful requests earn.");
+  add_positive(fields, "burst", burst, "The most retries that can be saved up. The budget starts full.");
+}
+
+void UpstreamSettings::declare(Fields& fields) {
+  fields.add("addresses", addresses, "Fixed instances as host:port, instead of the registry or the URL's host.");
+  add_positive(fields, "connect_timeout", connect_timeout,
+               "The timeout for connecting to one instance. By default, 2s.");
+  fields.add("health_check", health_check, "Active health checks.");
+  fields.add("outlier_detection", outlier_detection, "Passive health checks. On unless set to false.");
+  add_in_range(fields, "panic_threshold", panic_threshold, 0, 100,
+               "If a smaller percentage of instances is healthy, or none is, the checks are ignored.");
+  fields.add("retry_budget", retry_budget, "Limits the retries of all routes to this upstream.");
+}
+
+void UpstreamKeys::declare(Fields& fields) {
+  fields.add("upstreams", upstreams,
+             "Settings by service name or route URL. `\"*\"` is for upstreams that are not listed.");
+  for (const auto& [name, settings] : upstreams) {
+    if (name == "*" && !settings.addresses.empty()) {
+      fields.check(fail(invalid_field("upstreams.*.addresses", "name the upstream that has these addresses")));
+    }
+  }
+}
+
+UpstreamSettings UpstreamKeys::of(const std::string& upstream) const {
+  for (const std::string& name : {upstream, upstream + "/", std::string("*")}) {
+    if (const auto found = upstreams.find(name); found != upstreams.end()) return found->second;
+  }
+  return {};
+}
+
+void RetrySettings::declare(Fields& fields) {
+  add_in_range(fields, "attempts", attempts, 1, kMaxRetryAttempts,
+               "The most attempts, including the first. By default, 3.");
+  fields.add("methods", methods, "The methods that may be repeated after an upstream has seen the request.");
+  for (std::string& method : methods) {
+    if (method == "*" || !http::is_valid_field_name(method)) {
+      fields.check(fail(invalid_field("methods", "expected methods such as GET")));
+    }
+    for (char& letter : method) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+  }
+  add_statuses(fields, statuses, "The statuses to retry, besides broken connections and first-byte timeouts.");
+  add_positive(fields, "backoff", backoff,
+               "The first delay after such a status. It doubles up to tenfold, with jitter.");
+}
+
+void TimeoutSettings::declare(Fields& fields) {
+  add_positive(fields, "first_byte", first_byte, "How long one attempt waits for the response to start.");
+  add_positive(fields, "idle", idle, "How long a response body, a gRPC stream or a WebSocket may be silent.");
+}
+
+void BreakerSettings::declare(Fields& fields) {
+  fields.add("per_instance", per_instance, "Whether the route has a breaker for each instance, or one for all.");
+  add_in_range(fields, "failure_percent", failure_percent, 1, 100,
+               "The share of failed requests that opens the circuit.");
+  add_positive(fields, "min_requests", min_requests, "The circuit stays closed while the window has fewer requests.");
+  add_positive(fields, "window", window, "How far back requests are counted.");
+  add_positive(fields, "open_time", open_time, "How long the circuit stays open before it admits probes.");
+  add_positive(fields, "probes", probes, "The successful requests that close the circuit again.");
+  add_statuses(fields, statuses, "The statuses that count as failures, besides timeouts and connection errors.");
+}
+
+void ProtectionKeys::declare(Fields& fields) {
+  fields.add("retry", retry, "Which requests are sent again. On unless set to false.");
+  fields.add("timeouts", timeouts, "Upstream timeouts, besides `deadline_ms`.");
+  fields.add("circuit_breaker", circuit_breaker, "Stops sending this route's requests where most of them fail.");
+}
+
+}  // namespace skerry::platform::gateway
