@@ -7,6 +7,8 @@ skerry_library(platform_gateway
        edge/compression.cc edge/cors.cc edge/header_rules.cc edge/header_template.cc edge/interim_relay.cc
        edge/listener.cc
        forwarding/forward_stage.cc forwarding/forwarded_head.cc forwarding/forwarder.cc forwarding/request_pump.cc
+       limits/adaptive_limit.cc limits/limit.cc limits/limit_headers.cc limits/limit_rule.cc limits/limit_settings.cc
+       limits/limit_stage.cc limits/shared_counters.cc limits/shedding_stage.cc
        load_balancing/upstream.cc load_balancing/upstream_attempt.cc load_balancing/upstream_client.cc
        protection/breaker.cc protection/health_checker.cc protection/mechanism.cc protection/mechanism_board.cc
        protection/protection_settings.cc protection/route_breakers.cc
@@ -30,7 +32,7 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(gateway_edge_test SRCS access_log/access_log_test.cc cache/cache_test.cc edge/edge_test.cc
     DEPS skerry::disk skerry::platform_gateway_testing)
   skerry_test(gateway_protection_test
-    SRCS protection/protection_test.cc
+    SRCS limits/limits_test.cc limits/shared_counters_test.cc protection/protection_test.cc
     DEPS skerry::grpc_services skerry::platform_gateway_testing skerry::redis skerry::redis_testing skerry::sim)
 endif()
 

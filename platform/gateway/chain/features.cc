@@ -19,7 +19,10 @@ Feature request_headers_feature();
 Feature response_headers_feature();
 
 // forwarding/, limits/ and protection/
+Feature address_limits_feature();
+Feature caller_limits_feature();
 Feature forward_feature();
+Feature shedding_feature();
 
 // releases/ and routing/
 Feature answer_feature();
@@ -38,8 +41,10 @@ std::span<const Feature> request_features() {
       compression_feature(),
       response_headers_feature(),
       // Limit anonymous callers.
+      address_limits_feature(),
       // Identify and authorise the caller.
       // Limit known callers.
+      caller_limits_feature(),
       // Respond, or choose the path and the upstream.
       answer_feature(),
       rewrite_feature(),
@@ -56,6 +61,7 @@ std::span<const Feature> upstream_features() {
       transcoding_feature(),
       // Protect and call the upstream.
       interim_feature(),
+      shedding_feature(),
       forward_feature(),
   };
   return kFeatures;

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/limits/adaptive_limit.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace skerry::platform::gateway {
+namespace {
+
+/// A window ends after this many requests and this many times the target latency.
+constexpr std::uint32_t kMinWindowRequests = 20;
+constexpr int kMinWindowLatencies = 2;
+/// The least growth per window while latency is good: cautious under overload, and fast once it is over.
+constexpr double kGrowthAtLimit = 1.1;
+constexpr double kGrowthBelowLimit = 2;
+
+}  // namespace
+
+void AdaptiveLimit::advance(TimePoint now) {
+  if (in_flight_ > 0) window_.busy += now - last_event_;
+  last_event_ = now;
+}
+
+bool AdaptiveLimit::admit(TimePoint now) {
+  if (in_flight_ >= limit_) {
+    window_.rejected = true;
+    return false;
+  }
+  advance(now);
+  ++in_flight_;
+  return true;
+}
+
+void AdaptiveLimit::ended(TimePoint began, TimePoint now) {
+  advance(now);
+  --in_flight_;
+  ++window_.ended;
+  if (now - began > policy_.target_latency) ++window_.slow;
+  if (window_.ended >= kMinWindowRequests && window_.busy >= kMinWindowLatencies * policy_.target_latency) adjust();
+}
+
+void AdaptiveLimit::adjust() {
+  double next = window_.ended * (std::chrono::duration<double>(policy_.target_latency) / window_.busy);
+  // The median decides, so that a few slow uploads or reports do not throttle everyone.
+  if (window_.slow <= window_.ended / 2) {
+    next = std::max(next, std::ceil(limit_ * (window_.rejected ? kGrowthAtLimit : kGrowthBelowLimit)));
+  }
+  limit_ = static_cast<std::uint32_t>(std::clamp<double>(next, policy_.min_concurrency, policy_.max_concurrency));
+  window_ = {};
+}
+
+}  // namespace skerry::platform::gateway
