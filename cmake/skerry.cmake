@@ -97,8 +97,10 @@ endif()
 
 # The test program of a folder: PREFIX names the ctest entries, so that two folders may have tests of the same name.
 # With ONE_PROCESS the whole program is one entry, called NAME, so that its cases can share a server that starts slowly.
+# ON_POSTGRES is a filter for the cases that run again on PostgreSQL (skerry/sql/testing/test_databases.h), in the one
+# entry NAME.postgres. Suites whose names end in OnPostgres then run only there.
 function(skerry_test name)
-  cmake_parse_arguments(arg "ONE_PROCESS" "TIMEOUT" "SRCS;DEPS" ${ARGN})
+  cmake_parse_arguments(arg "ONE_PROCESS" "TIMEOUT;ON_POSTGRES" "SRCS;DEPS" ${ARGN})
   add_executable(${name} ${arg_SRCS})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   target_link_libraries(${name} PRIVATE ${arg_DEPS} GTest::gtest GTest::gtest_main)
@@ -115,11 +117,18 @@ function(skerry_test name)
   endif()
   # `./dev test NAME` looks up test names in these sources, to build only the programs that contain them.
   file(APPEND ${CMAKE_BINARY_DIR}/test_programs.txt "${name};${CMAKE_CURRENT_SOURCE_DIR};${arg_SRCS}\n")
-  gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT ${arg_TIMEOUT})
+  set(filter "")
+  if(arg_ON_POSTGRES)
+    add_test(NAME ${name}.postgres COMMAND ${name} --gtest_filter=*OnPostgres.*:${arg_ON_POSTGRES})
+    set_tests_properties(${name}.postgres PROPERTIES TIMEOUT 600 ENVIRONMENT SKERRY_TEST_ENGINE=postgres)
+    set(filter TEST_FILTER -*OnPostgres.*)
+  endif()
+  gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST ${filter}
+    PROPERTIES TIMEOUT ${arg_TIMEOUT})
 endfunction()
 
 function(skerry_library name)
-  cmake_parse_arguments(arg "" "" "SRCS;DEPS;PRIVATE_DEPS;TESTS;TEST_DEPS" ${ARGN})
+  cmake_parse_arguments(arg "" "ON_POSTGRES" "SRCS;DEPS;PRIVATE_DEPS;TESTS;TEST_DEPS" ${ARGN})
   set(target skerry_${name})
   if(arg_SRCS)
     add_library(${target} STATIC ${arg_SRCS})
@@ -137,7 +146,7 @@ function(skerry_library name)
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
   add_library(skerry::${name} ALIAS ${target})
   if(SKERRY_BUILD_TESTS AND arg_TESTS)
-    skerry_test(${name}_test SRCS ${arg_TESTS} DEPS skerry::${name} ${arg_TEST_DEPS})
+    skerry_test(${name}_test SRCS ${arg_TESTS} DEPS skerry::${name} ${arg_TEST_DEPS} ON_POSTGRES ${arg_ON_POSTGRES})
   endif()
 endfunction()
 

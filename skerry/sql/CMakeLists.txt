@@ -1,5 +1,6 @@
 skerry_library(sql
   SRCS database.cc executor.cc options.cc row.cc transaction.cc types.cc backend/transaction_turn.cc
+    internal/database_clock.cc
     sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/sqlite_backend.cc sqlite/writer.cc
     postgres/cancel.cc postgres/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
     postgres/postgres_listener.cc postgres/postgres_turn.cc postgres/session.cc postgres/session_pool.cc
