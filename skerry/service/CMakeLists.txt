@@ -1,7 +1,7 @@
 skerry_library(service
   SRCS service.cc service_options.cc lifecycle/state.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
-       skerry::kafka_properties skerry::process
+       skerry::kafka_properties skerry::process skerry::sql
   TESTS service_options_test.cc service_test.cc
   TEST_DEPS skerry::disk skerry_grpc_testing skerry::testing)
 skerry_header_samples(service SRC header_samples.cc)

@@ -37,6 +37,20 @@ const std::string& Service::redis() const { return state_->options().redis; }
 const std::string& Service::amqp() const { return state_->options().amqp; }
 telemetry::Telemetry& Service::telemetry() { return state_->telemetry(); }
 
+sql::Database& Service::database() { return state_->database({}); }
+sql::Database& Service::database(std::initializer_list<std::string_view> scripts) {
+  std::vector<sql::Migration> migrations;
+  for (const std::string_view script : scripts) {
+    const int version = static_cast<int>(migrations.size()) + 1;
+    migrations.push_back({version, fmt::format("script {}", version), std::string(script)});
+  }
+  return database(std::move(migrations));
+}
+sql::Database& Service::database(std::vector<sql::Migration> migrations) {
+  return state_->database(std::move(migrations));
+}
+sql::DatabaseOptions& Service::database_options() { return state_->database_options(); }
+
 http::Routes& Service::routes() { return state_->routes(); }
 http::ServerOptions& Service::server_options() { return state_->server_options(); }
 http::Routes& Service::admin_routes() { return state_->admin_routes(); }

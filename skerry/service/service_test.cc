@@ -16,6 +16,7 @@
 #include "skerry/base/unique_fd.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/sql/database.h"
 #include "skerry/testing/certificate_authority.h"
 
 namespace skerry {
@@ -72,6 +73,38 @@ TEST(Service, starts_runs_and_stops_in_order) {
   });
   EXPECT_EQ(app.run(), 0);
   EXPECT_EQ(order, (std::vector<std::string>{"start", "work", "stop"}));
+}
+
+TEST(Service, database_is_migrated_before_the_hooks_and_survives_a_restart) {
+  const disk::TemporaryDirectory directory;
+  for (const int run : {1, 2}) {
+    Arguments arguments({"--data", directory.path("data")});
+    Service app("test", arguments.count(), arguments.values());
+    app.on_start([&]() -> Task<> { co_await app.database().execute("insert into starts values (?, 'x')", run); });
+    sql::Database& db = app.database({"create table starts (n bigint)", "alter table starts add column note text"});
+    app.background("stop", []() -> Task<> { co_return ask_to_stop(); });
+    std::optional<int> starts;
+    app.on_stop([&]() -> Task<> { starts = co_await db.one<int>("select count(*) from starts"); });
+    EXPECT_EQ(app.run(), 0);
+    EXPECT_EQ(starts, run);
+  }
+  EXPECT_TRUE(std::filesystem::exists(directory.path("data/test.db")));
+}
+
+TEST(Service, invalid_or_late_migration_fails_startup) {
+  const disk::TemporaryDirectory directory;
+  for (const bool late : {false, true}) {
+    Arguments arguments({"--database", directory.path("other.db")});
+    Service app("test", arguments.count(), arguments.values());
+    if (!late) app.database({{1, "misspelled", "crate table t (n bigint)"}});
+    app.on_start([&]() -> Task<> {
+      EXPECT_TRUE(late);
+      app.database({"create table t (n bigint)"});
+      co_return;
+    });
+    EXPECT_EQ(app.run(), 1);
+  }
+  EXPECT_TRUE(std::filesystem::exists(directory.path("other.db")));
 }
 
 TEST(Service, serves_custom_and_standard_admin_routes) {

@@ -102,6 +102,7 @@ ServiceState::ServiceState(std::string service, int argc, char** argv)
   telemetry.log.level = options_.log_level;
   telemetry.log.sink = make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
   telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(telemetry));
+  database_options_ = {.path = (options_.data / (name_ + ".db")).string(), .url = options_.database, .schema = name_};
   load_certificates();
   connect_registry();
 }
@@ -182,6 +183,26 @@ const std::filesystem::path& ServiceState::data_directory() {
     refuse(system_error(failed.value(), fmt::format("--data: cannot create {}", options_.data.string())));
   }
   return options_.data;
+}
+
+sql::Database& ServiceState::database(std::vector<sql::Migration> migrations) {
+  std::lock_guard lock(clients_mutex_);
+  if (server_ == nullptr) {
+    std::ranges::move(migrations, std::back_inserter(migrations_));
+  } else if (database_ == nullptr || !migrations.empty()) {
+    refuse(Error::failed_precondition("database() was called too late to open or migrate it; call it before run()"));
+  }
+  if (database_ == nullptr) database_ = sql::Database::create(database_options_);
+  return *database_;
+}
+
+Task<> ServiceState::open_database() {
+  if (database_ == nullptr) co_return;
+  if (database_options_.url.empty()) data_directory();
+  co_await check_setup();
+  Result<> connected = co_await database_->connect().result();
+  if (!connected) co_await std::move(connected).error().annotate("--database");
+  if (!migrations_.empty()) co_await database_->migrate(std::move(migrations_));
 }
 
 std::shared_ptr<http::Resolver> ServiceState::resolver() {
@@ -361,6 +382,7 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
     });
   });
   co_await load_configs();
+  co_await open_database();
   co_await run_start_hooks();
   http::internal::log_route_warnings(routes_);
   co_await listen();

@@ -27,6 +27,7 @@
 #include "skerry/process/admin_routes.h"
 #include "skerry/service/lifecycle/task_queue.h"
 #include "skerry/service/service.h"
+#include "skerry/sql/database.h"
 
 namespace skerry::internal {
 
@@ -48,6 +49,8 @@ class ServiceState {
   http::Routes& admin_routes() { return admin_routes_; }
   http::ServerOptions& server_options() { return server_options_; }
   const std::filesystem::path& data_directory();
+  sql::DatabaseOptions& database_options() { return database_options_; }
+  sql::Database& database(std::vector<sql::Migration> migrations);
   http::Client& http_client();
   std::shared_ptr<grpc::Channel> grpc_channel(std::string service, grpc::ClientInterceptors interceptors);
 
@@ -72,6 +75,7 @@ class ServiceState {
   Task<> serve();
   Task<> serve_observed();
   Task<> start_and_stay(Scope& scope);
+  Task<> open_database();
   Task<> run_start_hooks();
   /// Fails with the first error in the options, routes or configuration.
   Result<> check_setup();
@@ -101,6 +105,11 @@ class ServiceState {
   std::unique_ptr<telemetry::Telemetry> telemetry_;
   Readiness readiness_;
   Live<bool> started_;
+
+  // Declared before the routes and hooks, whose captures may refer to the database.
+  sql::DatabaseOptions database_options_;
+  std::vector<sql::Migration> migrations_;
+  std::unique_ptr<sql::Database> database_;  // null unless the service asks for it
 
   http::Routes routes_;
   http::Routes admin_routes_;
