@@ -13,7 +13,7 @@ skerry_library(events
        dead_letters/writer.cc outbox/record_storage.cc outbox/relay.cc outbox/store.cc subscriber/attempts.cc
        subscriber/group_handler.cc subscriber/handling.cc subscriber/keyed_dispatcher.cc subscriber/offset_tracker.cc
        subscriber/ordering.cc subscriber/ordering_guard.cc subscriber/record_source.cc subscriber/subscriber.cc
-       telemetry/flow.cc telemetry/metrics.cc telemetry/span.cc
+       subscriber/database_check.cc telemetry/flow.cc telemetry/metrics.cc telemetry/span.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc
@@ -21,7 +21,8 @@ skerry_library(events
         subscriber/model_test.cc subscriber/offset_tracker_test.cc subscriber/ordered_delivery_test.cc
         subscriber/ordering_guard_test.cc subscriber/ordering_test.cc subscriber/span_test.cc
         subscriber/subscriber_test.cc testing/simulated_kafka.cc
-  TEST_DEPS skerry::disk skerry::kafka_testing skerry_events_guide_proto protobuf::libprotobuf)
+  ON_POSTGRES InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.handles_every*
+  TEST_DEPS skerry::disk skerry_sql_testing skerry::kafka_testing skerry_events_guide_proto protobuf::libprotobuf)
 
 skerry_fuzzer(cloud_event
   SRC cloud_event_fuzzer.cc

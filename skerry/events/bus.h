@@ -15,7 +15,7 @@
 // to BusOptions::max_parallel per group. An offset is committed once every earlier record is handled or dead-lettered.
 //
 // All instances of a group must share one database, so that a partition's next owner finds its inbox, attempt counts
-// and parked events.
+// and parked events. run() fails with FAILED_PRECONDITION if a running member of the group uses another database.
 #pragma once
 
 #include <chrono>

@@ -11,8 +11,8 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
-#include "skerry/disk/temporary_directory.h"
 #include "skerry/kafka/testing/cluster.h"
+#include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
 #include "skerry/testing/eventually.h"
 
@@ -60,8 +60,8 @@ class BusTest : public ::testing::Test {
     Runtime runtime({.workers = 2});
     const Result<> ended = runtime.run([&]() -> Task<> {
       telemetry::AttachTelemetry attached(telemetry);
-      database_ = co_await sql::Database::open({.path = folder_.path("service.db")});
-      co_await database_->execute("create table if not exists seen (n integer primary key, value text) strict");
+      database_ = co_await databases_.open("service.db");
+      co_await sql::create_test_tables(*database_, "create table seen (n {serial}, value text) {strict}");
       co_await body();
       database_.reset();
     });
@@ -84,7 +84,7 @@ class BusTest : public ::testing::Test {
   }
 
   Cluster cluster_;
-  disk::TemporaryDirectory folder_;
+  sql::TestDatabases databases_;
   std::unique_ptr<sql::Database> database_;
 };
 

@@ -4,14 +4,16 @@
 #include <utility>
 
 #include "skerry/events/bus/wall_clock.h"
+#include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::events {
 
 Task<> Inbox::create_tables() {
   co_await database_.fill_once("skerry_inbox_1", [](sql::Transaction& tx) -> Task<> {
-    co_await tx.script(
+    co_await sql::internal::portable_script(
+        tx,
         "create table skerry_inbox (consumer text not null, source text not null, id text not null, "
-        "handled_at integer not null, primary key (consumer, source, id)) strict, without rowid;"
+        "handled_at {int64} not null, primary key (consumer, source, id)) {clustered};"
         "create index skerry_inbox_by_age on skerry_inbox (handled_at);");
   });
 }

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "skerry/async/sleep.h"
 #include "skerry/events/outbox/relay.h"
 #include "skerry/events/outbox/store.h"
 #include "skerry/events/telemetry/metrics.h"
@@ -14,8 +15,9 @@ namespace skerry::events {
 Outbox::Outbox(sql::Database& database, OutboxOptions options)
     : options_(std::move(options)),
       store_(std::make_unique<internal::OutboxStore>(database)),
-      metrics_(std::make_unique<internal::EventMetrics>(telemetry::current().metrics())),
-      wake_(1) {}
+      metrics_(std::make_unique<internal::EventMetrics>(telemetry::current().metrics())) {
+  for (std::size_t shard = 0; shard < store_->shards(); ++shard) wakes_.emplace_back(1);
+}
 Outbox::~Outbox() = default;
 
 Task<std::unique_ptr<Outbox>> Outbox::create(sql::Database& database, OutboxOptions options) {
@@ -31,20 +33,40 @@ Task<> Outbox::store(sql::Transaction& tx, Result<OutgoingEvent> event) {
   outgoing.event.trace = span.context();
   internal::describe_publish(span, outgoing);
   const std::string topic = outgoing.topic;
-  Result<> stored = co_await store_->insert(tx, std::move(outgoing)).result();
+  Result<std::size_t> stored = co_await store_->insert(tx, std::move(outgoing)).result();
   if (!stored) span.fail(stored.error());
   span.end();
-  co_await std::move(stored);
+  const std::size_t shard = co_await std::move(stored);
   // There is nothing to relay before the commit. An already pending wakeup covers this event too.
-  tx.on_commit([wake = wake_, sent = metrics_->sent.with({topic})]() mutable {
+  tx.on_commit([wake = wakes_[shard], sent = metrics_->sent.with({topic})]() mutable {
     sent.increment();
     wake.try_send(true);
   });
 }
 
 Task<> Outbox::relay(Send send) {
-  internal::OutboxRelay relay(*store_, options_, std::move(send), wake_, *metrics_);
-  co_await relay.run();
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    for (std::size_t shard = 0; shard < wakes_.size(); ++shard) {
+      scope.go([this, shard, &send]() -> Task<> {
+        internal::OutboxRelay relay(*store_, shard, options_, std::ref(send), wakes_[shard], *metrics_);
+        co_await relay.run();
+      });
+    }
+    co_await report_backlog();
+  });
+}
+
+Task<> Outbox::report_backlog() {
+  for (;;) {
+    // The relays log an outage of the database.
+    const Result<OutboxBacklog> unsent = co_await backlog().result();
+    if (unsent) {
+      metrics_->outbox_events.set(static_cast<double>(unsent->events));
+      const std::chrono::duration<double> age = unsent->oldest_age.value_or(std::chrono::milliseconds(0));
+      metrics_->outbox_oldest.set(age.count());
+    }
+    co_await sleep(options_.sweep_interval);
+  }
 }
 
 Task<OutboxBacklog> Outbox::backlog() { return store_->backlog(); }

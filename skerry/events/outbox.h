@@ -12,12 +12,13 @@
 // Delivery is at least once, and events with the same key are sent in commit order. After a crash between the
 // acknowledgement and the deletion, the event is sent again with the same id, and subscribers with an inbox drop it.
 //
-// Several processes may share the database. One relays at a time, under a lease in the database that another takes over
-// if the holder dies or stalls (OutboxOptions::lease). A commit wakes the relay immediately. A periodic sweep finds
-// rows left by other processes.
+// Several processes may share the database. The keys are divided into shards: eight on PostgreSQL, one on SQLite. One
+// process relays a shard at a time, under a lease in the database that another takes over if the holder dies or stalls
+// (OutboxOptions::lease). A commit wakes the relay immediately. A periodic sweep finds rows left by other processes.
 //
 // Invariants:
-//  1. SQLite runs one write transaction at a time, so `position` order is commit order.
+//  1. Within a key, `position` order is commit order: SQLite has one writer, and on PostgreSQL publish() locks the key
+//     until the transaction ends.
 //  2. For each topic and key, only the row with the lowest position is in flight. The next row is sent after that one
 //     is acknowledged.
 //  3. Only the lease holder deletes a row, and only after Kafka has acknowledged it.
@@ -30,6 +31,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "skerry/async/channel.h"
 #include "skerry/async/task.h"
@@ -96,11 +98,12 @@ class Outbox {
  private:
   Outbox(sql::Database& database, OutboxOptions options);
   Task<> store(sql::Transaction& tx, Result<OutgoingEvent> event);
+  Task<> report_backlog();
 
   const OutboxOptions options_;
   const std::unique_ptr<internal::OutboxStore> store_;
   const std::unique_ptr<internal::EventMetrics> metrics_;
-  const Channel<bool> wake_;
+  std::vector<Channel<bool>> wakes_;  // by shard
 };
 
 }  // namespace skerry::events

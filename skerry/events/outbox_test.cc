@@ -103,7 +103,12 @@ TEST_F(OutboxTest, sends_in_order_per_key_and_concurrently_across_keys) {
       expected.push_back(std::to_string(i));
       for (const char* key : {"a", "b", "c"}) co_await user.publish(std::to_string(i), key);
     }
-    co_await relaying(user, kafka, [&] { return until_empty(user); });
+    kafka.silent = true;
+    co_await relaying(user, kafka, [&]() -> Task<> {
+      co_await eventually([&] { return kafka.under_way.size() == 3; });
+      kafka.silent = false;
+      co_await until_empty(user);
+    });
     for (const char* key : {"a", "b", "c"}) EXPECT_EQ(kafka.texts(key), expected);
     EXPECT_EQ(kafka.most_under_way, 3u);
   });

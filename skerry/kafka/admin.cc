@@ -118,6 +118,21 @@ Result<std::vector<std::string>> list_groups(rd_kafka_t* client, int timeout_ms)
   return names;
 }
 
+Result<std::vector<std::string>> list_group_clients(rd_kafka_t* client, const std::string& group, int timeout_ms) {
+  const rd_kafka_group_list* answer = nullptr;
+  auto code = rd_kafka_list_groups(client, group.c_str(), &answer, timeout_ms);
+  const std::unique_ptr<const rd_kafka_group_list, GroupListDelete> list(answer);
+  std::vector<std::string> clients;
+  // All brokers are asked, but only the response of the group's coordinator matters.
+  if (list && list->group_cnt > 0) {
+    const rd_kafka_group_info& found = list->groups[0];
+    code = found.err;
+    for (int i = 0; i < found.member_cnt; ++i) clients.emplace_back(found.members[i].client_id);
+  }
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "describe group " + group));
+  return clients;
+}
+
 template <class Number>
 bool parse_count(std::string_view text, Number& count) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
@@ -254,6 +269,12 @@ Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {
 }
 
 Task<std::vector<std::string>> Admin::groups() { return AdminCore::run_blocking(core_, list_groups); }
+
+Task<std::vector<std::string>> Admin::group_clients(std::string group, std::chrono::milliseconds timeout) {
+  return AdminCore::run_blocking(core_, [group = std::move(group), timeout](rd_kafka_t* client, int) {
+    return list_group_clients(client, group, static_cast<int>(timeout.count()));
+  });
+}
 
 Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {
   const std::string what = fmt::format("read the offsets of group {}", group);

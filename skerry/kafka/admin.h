@@ -48,6 +48,8 @@ struct TopicSpec {
 /// Properties with these prefixes configure new topics and new dead letter topics. Clients ignore them.
 inline constexpr std::string_view kTopicPropertyPrefix = "skerry.topic.";
 inline constexpr std::string_view kDeadLetterPropertyPrefix = "skerry.dlq.";
+/// "false" lets the members of an event bus's consumer groups use different databases. Clients ignore it too.
+inline constexpr const char* kCheckDatabaseProperty = "skerry.check.database";
 
 /// Overrides `spec` with the properties that start with `prefix`: "partitions", "replication.factor", and any topic
 /// setting, such as "min.insync.replicas". INVALID_ARGUMENT for a count that is neither positive nor -1.
@@ -118,6 +120,8 @@ class Admin {
 
   /// Returns the names of all consumer groups.
   Task<std::vector<std::string>> groups();
+  /// Returns the client ids of a group's members. Empty for an unknown group. `timeout` replaces that of the options.
+  Task<std::vector<std::string>> group_clients(std::string group, std::chrono::milliseconds timeout);
   /// Returns all of a group's committed offsets, sorted by partition. Empty for an unknown group.
   Task<std::vector<PartitionOffset>> committed(std::string group);
   /// Sets the committed offsets of a group without members. FAILED_PRECONDITION while it has members.

@@ -56,6 +56,12 @@ Task<> BusState::connect() {
   outbox_ = co_await Outbox::create(*options_.database, std::move(outbox));
   GroupStore store(*options_.database, "");
   co_await store.create_tables();
+  const auto check = connection_.properties.find(kafka::kCheckDatabaseProperty);
+  if (check == connection_.properties.end() || check->second == "true") {
+    database_check_.emplace(*admin_, co_await DatabaseCheck::identify(*options_.database));
+  } else if (check->second != "false") {
+    co_await Error::invalid_argument("the Kafka property {} must be true or false", check->first);
+  }
 }
 
 void BusState::refuse(Error error) {
@@ -135,7 +141,6 @@ Task<> BusState::run() {
   });
 }
 
-// The groups are shielded: they see cancellation as `stop` and shut down gracefully.
 Task<> BusState::work(Scope& scope, Channel<bool> stop) {
   if (outbox_) scope.go([this] { return relay(); });
   if (outbox_) scope.go([this] { return prune(); });
@@ -145,20 +150,26 @@ Task<> BusState::work(Scope& scope, Channel<bool> stop) {
       if (!outbox_ || subscription.options.after_dead_letter != AfterDeadLetter::kHoldKey) continue;
       scope.go([this, topic, group] { return check_holds(topic, group); });
     }
-    scope.go(
-        [this](std::string name, Topics of_group, Channel<bool> stopping) {
-          return shielded(std::chrono::nanoseconds::max(),
-                          serve_group(std::move(name), std::move(of_group), std::move(stopping)));
-        },
-        group, topics, stop);
+    scope.go([this, group, topics, stop] { return join_group(group, topics, stop); });
   }
   Event never;
   co_await never.wait();
 }
 
+Task<> BusState::join_group(std::string group, Topics topics, Channel<bool> stop) {
+  if (database_check_) co_await database_check_->verify(group, false);
+  // A member is shielded: it sees cancellation as `stop` and shuts down gracefully.
+  co_await shielded(std::chrono::nanoseconds::max(), serve_group(std::move(group), std::move(topics), std::move(stop)));
+}
+
 Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop) {
   kafka::ConsumerOptions options{.connection = connection_, .group = group, .detect_recreated_topics = true};
   for (const auto& [topic, subscription] : topics) options.topics.push_back(topic);
+  Admission admission;
+  if (database_check_) {
+    database_check_->label(options.connection);
+    admission = [this, group] { return database_check_->verify(group, true); };
+  }
   std::unique_ptr<GroupStore> store;
   if (options_.database != nullptr) store = std::make_unique<GroupStore>(*options_.database, group);
   GroupHandler handler({.group = std::move(group),
@@ -167,7 +178,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                         .bury = [this](kafka::Record record) { return dead_letter_writer_->write(std::move(record)); },
                         .metrics = &metrics_});
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
-  Subscriber subscriber(source_of(std::move(consumer)), handler,
+  Subscriber subscriber(source_of(std::move(consumer), std::move(admission)), handler,
                         {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},
                          .stop_limit = options_.stop_limit});
   co_await subscriber.run(std::move(stop));

@@ -13,6 +13,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/events/bus.h"
 #include "skerry/events/dead_letters/writer.h"
+#include "skerry/events/subscriber/database_check.h"
 #include "skerry/events/subscriber/group_handler.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/producer.h"
@@ -39,6 +40,7 @@ class BusState {
 
   void refuse(Error error);
   Task<> work(Scope& scope, Channel<bool> stop);
+  Task<> join_group(std::string group, Topics topics, Channel<bool> stop);
   Task<> serve_group(std::string group, Topics topics, Channel<bool> stop);
   Task<> relay();
   Task<> prune();
@@ -55,6 +57,7 @@ class BusState {
   std::unique_ptr<Outbox> outbox_;  // null without a database
   std::unique_ptr<DeadLetters> dead_letters_;
   std::unique_ptr<DeadLetterWriter> dead_letter_writer_;
+  std::optional<DatabaseCheck> database_check_;
   std::map<std::string, Topics> groups_;
   std::optional<Error> refusal_;
 };

@@ -7,9 +7,10 @@
 #include <optional>
 
 #include "skerry/async/timeout.h"
-#include "skerry/events/bus/wall_clock.h"
 #include "skerry/events/dead_letter.h"
 #include "skerry/events/outbox/record_storage.h"
+#include "skerry/sql/internal/database_clock.h"
+#include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -35,9 +36,10 @@ bool is_outage(const Error& error) {
 
 Task<> DeadLetterWriter::create_tables() {
   co_await database_->fill_once("skerry_unsent_dead_letters_1", [](sql::Transaction& tx) -> Task<> {
-    co_await tx.script(
-        "create table skerry_unsent_dead_letters (id integer primary key autoincrement, topic text not null, "
-        "leased_until integer not null default 0, record blob not null) strict;"
+    co_await sql::internal::portable_script(
+        tx,
+        "create table skerry_unsent_dead_letters (id {serial}, topic text not null, "
+        "leased_until {int64} not null default 0, record {blob} not null) {strict};"
         "create index skerry_unsent_dead_letters_by_topic on skerry_unsent_dead_letters (topic, id);");
   });
 }
@@ -116,11 +118,12 @@ Task<std::int64_t> DeadLetterWriter::send_unsent() {
 Task<> DeadLetterWriter::send_unsent_of(std::string queue) {
   for (;;) {
     const auto guard = co_await sending_.lock();
-    const std::optional<UnsentRow> row = co_await database_->transaction([&queue](sql::Transaction& tx) {
+    const std::int64_t now = co_await sql::internal::DatabaseClock::read(*database_);
+    const std::optional<UnsentRow> row = co_await database_->transaction([&queue, now](sql::Transaction& tx) {
       return tx.one<UnsentRow>(
           "update skerry_unsent_dead_letters set leased_until = ? where leased_until <= ? and "
           "id = (select min(id) from skerry_unsent_dead_letters where topic = ?) returning id, record",
-          now_ms() + kUnsentLease.count(), now_ms(), queue);
+          now + kUnsentLease.count(), now, queue);
     });
     if (!row) co_return;
     kafka::Record letter = co_await load_record(row->record.bytes);

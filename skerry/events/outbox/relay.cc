@@ -21,9 +21,10 @@ constexpr std::chrono::milliseconds kDatabaseRetryPause{500};
 
 }  // namespace
 
-OutboxRelay::OutboxRelay(OutboxStore& store, const OutboxOptions& options, Outbox::Send send, Channel<bool> wake,
-                         EventMetrics& metrics)
+OutboxRelay::OutboxRelay(OutboxStore& store, std::size_t shard, const OutboxOptions& options, Outbox::Send send,
+                         Channel<bool> wake, EventMetrics& metrics)
     : store_(store),
+      shard_(shard),
       options_(options),
       // Includes the PID: after a fork, both processes generate the same random IDs.
       owner_(fmt::format("{}-{}", ::getpid(), random_id())),
@@ -48,7 +49,10 @@ Task<> OutboxRelay::run() {
 Task<> OutboxRelay::work(Scope& scope) {
   const Moment now = steady_now();
   wake_lanes(now);
-  if (now >= next_sweep_) co_await sweep(now);
+  if (now >= next_sweep_) {
+    co_await sweep();
+    next_sweep_ = now + options_.sweep_interval;
+  }
   if (!leased_ && unread_) co_await take_lease();
   if (leased_) co_await settle();
   if (can_read()) co_await read_on(scope);
@@ -61,16 +65,16 @@ bool OutboxRelay::can_read() const {
 }
 
 // Polls for rows that no commit in this process has signalled.
-Task<> OutboxRelay::sweep(Moment now) {
-  next_sweep_ = now + options_.sweep_interval;
-  const OutboxBacklog backlog = co_await store_.backlog();
-  metrics_.outbox_events.set(static_cast<double>(backlog.events));
-  const std::chrono::duration<double> age = backlog.oldest_age.value_or(std::chrono::milliseconds(0));
-  metrics_.outbox_oldest.set(age.count());
-  if (!in_flight_.empty()) co_return;
+Task<> OutboxRelay::sweep() {
+  if (!in_flight_.empty()) {
+    // A slow lane keeps the lease here, so this relay has to send the rows of other processes too.
+    unread_ = true;
+    co_return;
+  }
   // Rows that were awaiting a retry and are now gone were sent by another relay.
   std::erase_if(lanes_, [](const auto& lane) { return lane.second.retry_at == Moment(); });
-  if (backlog.events == 0) co_return;
+  const std::vector<OutboxRow> first = co_await store_.rows(shard_, {}, 1);
+  if (first.empty()) co_return;
   unread_ = true;
   cursor_ = 0;
 }
@@ -78,14 +82,14 @@ Task<> OutboxRelay::sweep(Moment now) {
 Task<> OutboxRelay::take_lease() {
   const Moment now = steady_now();
   if (now < lease_end_) co_return;  // another relay holds the lease and knows that work is pending
-  const auto left = co_await store_.acquire(owner_, options_.lease);
+  const auto left = co_await store_.acquire(shard_, owner_, options_.lease);
   leased_ = !left;
   lease_end_ = now + left.value_or(options_.lease);
   if (leased_) cursor_ = 0;
 }
 
 Task<> OutboxRelay::give_back_lease() {
-  if (co_await store_.release(owner_)) {
+  if (co_await store_.release(shard_, owner_)) {
     leased_ = false;
     lease_end_ = {};
   } else {
@@ -96,7 +100,15 @@ Task<> OutboxRelay::give_back_lease() {
 
 // Reads the next rows and sends those whose lane is free.
 Task<> OutboxRelay::read_on(Scope& scope) {
-  std::vector<OutboxRow> rows = co_await store_.rows(cursor_, options_.max_batch);
+  OutboxCursor cursor{.after = cursor_};
+  if (!store_.commits_in_order()) {
+    for (auto& [name, lane] : lanes_) {
+      if (!lane.blocked()) continue;
+      lane.passed_over = true;
+      cursor.blocked_lanes.push_back(lane.hash);
+    }
+  }
+  std::vector<OutboxRow> rows = co_await store_.rows(shard_, std::move(cursor), options_.max_batch);
   unread_ = rows.size() == options_.max_batch;
   std::map<std::string, std::deque<OutboxRow>> batch;
   for (OutboxRow& row : rows) {
@@ -105,7 +117,7 @@ Task<> OutboxRelay::read_on(Scope& scope) {
     const auto known = lanes_.find(row.lane);
     if (known != lanes_.end()) {
       known->second.passed_over = true;
-      if (known->second.busy || known->second.retry_at != Moment()) continue;
+      if (known->second.blocked()) continue;
     }
     std::string lane = row.lane;
     batch[std::move(lane)].push_back(std::move(row));
@@ -115,6 +127,7 @@ Task<> OutboxRelay::read_on(Scope& scope) {
 
 void OutboxRelay::start_lane(Scope& scope, std::string lane, std::deque<OutboxRow> rows) {
   LaneState& state = lanes_[lane];
+  state.hash = rows.front().lane_hash;
   state.busy = true;
   state.passed_over = false;
   for (const OutboxRow& row : rows) in_flight_.insert(row.position);
@@ -154,7 +167,7 @@ Task<> OutboxRelay::settle() {
                         end.positions.begin() + static_cast<std::ptrdiff_t>(end.acknowledged));
   }
   const auto relayed = static_cast<double>(acknowledged.size());
-  leased_ = co_await store_.finish(std::move(acknowledged), owner_, options_.lease);
+  leased_ = co_await store_.finish(shard_, std::move(acknowledged), owner_, options_.lease);
   lease_end_ = leased_ ? now + options_.lease : Moment();
   if (!leased_) unread_ = true;
   metrics_.outbox_relayed.add(relayed);

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OutboxRelay sends outbox rows to Kafka, sequentially within a lane (a topic and key) and concurrently across lanes.
-// One task owns the state. Each send runs in its own task and reports back through a channel.
+// OutboxRelay sends a shard's rows to Kafka, sequentially within a lane (a topic and key) and concurrently across
+// lanes. One task owns the state. Each send runs in its own task and reports back through a channel.
 //
 // A cursor reads the table in position order. It skips rows whose lane is busy or backing off, and restarts when that
-// lane is free, so blocked lanes never delay the others, however many rows they have.
+// lane is free, so blocked lanes never delay the others, however many rows they have. Where positions do not commit in
+// order, a cursor would miss rows, so every read starts from the beginning and the database skips the blocked lanes.
 #pragma once
 
 #include <chrono>
@@ -30,8 +31,8 @@ inline constexpr std::size_t kMaxRelayBatches = 4;
 class OutboxRelay {
  public:
   /// The store and metrics must outlive the relay. `wake` is signalled after a commit that wrote to the outbox.
-  OutboxRelay(OutboxStore& store, const OutboxOptions& options, Outbox::Send send, Channel<bool> wake,
-              EventMetrics& metrics);
+  OutboxRelay(OutboxStore& store, std::size_t shard, const OutboxOptions& options, Outbox::Send send,
+              Channel<bool> wake, EventMetrics& metrics);
   OutboxRelay(const OutboxRelay&) = delete;
   OutboxRelay& operator=(const OutboxRelay&) = delete;
 
@@ -48,10 +49,13 @@ class OutboxRelay {
     std::optional<Error> error;
   };
   struct LaneState {
+    std::int64_t hash = 0;
     bool busy = false;
     bool passed_over = false;  // rows of this lane were skipped in the meantime
     std::uint32_t failures = 0;
     Moment retry_at = {};
+
+    bool blocked() const { return busy || retry_at != Moment(); }
   };
 
   Task<> work(Scope& scope);
@@ -61,7 +65,7 @@ class OutboxRelay {
   Task<> settle();
   Task<> wait();
   Task<> send_lane(std::string lane, std::deque<OutboxRow> rows);
-  Task<> sweep(Moment now);
+  Task<> sweep();
 
   void start_lane(Scope& scope, std::string lane, std::deque<OutboxRow> rows);
   void end_lane(LaneEnd end);
@@ -70,6 +74,7 @@ class OutboxRelay {
   Moment next_wake() const;
 
   OutboxStore& store_;
+  const std::size_t shard_;
   const OutboxOptions options_;
   const std::string owner_;
   const Outbox::Send send_;
@@ -80,7 +85,7 @@ class OutboxRelay {
   std::vector<LaneEnd> ended_;
   bool leased_ = false;
   Moment lease_end_ = {};  // when our lease expires, or when to retry if another process holds it
-  bool unread_ = true;     // there may be rows after the cursor
+  bool unread_ = false;    // there may be rows after the cursor
   std::int64_t cursor_ = 0;
   std::unordered_map<std::string, LaneState> lanes_;
   std::unordered_set<std::int64_t> in_flight_;

@@ -88,8 +88,10 @@ TEST_F(OutboxRelayTest, takes_over_when_the_holder_of_the_lease_is_gone) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     internal::OutboxStore dead(*user.database);
-    const auto left = co_await dead.acquire("dead", milliseconds(50));
-    EXPECT_EQ(left, std::nullopt);
+    for (std::size_t shard = 0; shard < dead.shards(); ++shard) {
+      const auto left = co_await dead.acquire(shard, "dead", milliseconds(50));
+      EXPECT_EQ(left, std::nullopt);
+    }
     RecordingKafka kafka;
     co_await user.publish("x", "k");
     co_await relaying(user, kafka, [&] { return until_empty(user); });
@@ -214,7 +216,7 @@ TEST_F(OutboxRelayTest, loses_nothing_and_keeps_the_order_when_its_process_is_ki
   options.lease = milliseconds(100);
   run([&]() -> Task<> {
     OutboxUser user = co_await join(options);
-    co_await user.database->execute("create table published (n integer primary key) strict");
+    co_await user.database->execute("create table published (n integer primary key)");
   });
   for (int life = 0; life < 4; ++life) {
     int ready[2];
@@ -247,6 +249,98 @@ TEST_F(OutboxRelayTest, loses_nothing_and_keeps_the_order_when_its_process_is_ki
     for (int i = rest; i < published; i += 3) expected.push_back(std::to_string(i));
     EXPECT_EQ(first_occurrences(by_key["k" + std::to_string(rest)]), expected);
   }
+}
+
+TEST_F(OutboxRelayTest, holder_with_a_slow_key_relays_the_rows_of_other_processes) {
+  run([this]() -> Task<> {
+    OutboxOptions options = quick_options();
+    options.sweep_interval = milliseconds(20);
+    OutboxUser holder = co_await join(options);
+    OutboxUser other = co_await join();
+    RecordingKafka kafka;
+    kafka.silent = true;
+    co_await holder.publish("x", "slow");
+    co_await relaying(holder, kafka, [&]() -> Task<> {
+      co_await eventually([&] { return kafka.under_way.size() == 1; });
+      for (const std::string& key : numbers(20)) co_await other.publish("x", key);
+      co_await eventually([&] { return kafka.under_way.size() == 21; });
+    });
+  });
+}
+
+class OutboxOnPostgres : public OutboxRelayTest {
+ protected:
+  OutboxOnPostgres() { databases_.use(sql::Engine::kPostgres); }
+
+  /// Publishes "0" with the key "k", and commits it after meanwhile() has ended.
+  static Task<> publish_slowly(OutboxUser& user, std::function<Task<>()> meanwhile) {
+    co_await user.database->transaction({.attempts = 1}, [&](sql::Transaction& tx) -> Task<> {
+      testing::StringValue message;
+      message.set_value("0");
+      co_await user.outbox->publish(tx, message, "k", {.topic = "orders"});
+      co_await meanwhile();
+    });
+  }
+};
+
+TEST_F(OutboxOnPostgres, relays_a_row_that_commits_after_higher_positions) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    RecordingKafka kafka;
+    kafka.silent = true;  // keeps the relays in their current pass
+    co_await relaying(user, kafka, [&]() -> Task<> {
+      co_await publish_slowly(user, [&]() -> Task<> {
+        for (const std::string& key : numbers(20)) co_await user.publish("x", key);
+        co_await eventually([&] { return kafka.under_way.size() == 20; });
+      });
+      co_await user.publish("1", "k");
+      co_await eventually([&] { return kafka.under_way.contains("k"); });
+      kafka.silent = false;
+      co_await until_empty(user);
+    });
+    EXPECT_EQ(kafka.texts("k"), numbers(2));
+  });
+}
+
+TEST_F(OutboxOnPostgres, publisher_waits_for_an_uncommitted_event_with_its_key) {
+  run([this]() -> Task<> {
+    OutboxUser first = co_await join();
+    OutboxUser second = co_await join();
+    RecordingKafka kafka;
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      co_await publish_slowly(first, [&]() -> Task<> {
+        scope.go([&] { return second.publish("1", "k"); });
+        co_await eventually([&] { return sql::is_any_transaction_waiting(*first.database); });
+      });
+    });
+    co_await relaying(second, kafka, [&] { return until_empty(second); });
+    EXPECT_EQ(kafka.texts("k"), numbers(2));
+  });
+}
+
+TEST_F(OutboxOnPostgres, instances_relay_different_shards_at_the_same_time) {
+  run([this]() -> Task<> {
+    OutboxOptions options = quick_options();
+    options.lease = std::chrono::hours(1);
+    OutboxUser first = co_await join(options);
+    OutboxUser second = co_await join(options);
+    RecordingKafka of_first;
+    RecordingKafka of_second;
+    of_first.silent = true;
+    co_await first.publish("x", "k");
+    co_await relaying(first, of_first, [&]() -> Task<> {
+      co_await eventually([&] { return of_first.under_way.size() == 1; });
+      co_await relaying(second, of_second, [&]() -> Task<> {
+        co_await second.publish("y", "k");
+        for (const std::string& key : numbers(40)) co_await second.publish("x", key);
+        co_await eventually([&] { return of_second.records.size() >= 10; });
+        of_first.silent = false;
+        co_await until_empty(first);
+      });
+    });
+    EXPECT_EQ(of_first.texts("k"), (Texts{"x", "y"}));
+    EXPECT_EQ(of_first.records.size() + of_second.records.size(), 42U);
+  });
 }
 
 }  // namespace

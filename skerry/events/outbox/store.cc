@@ -2,21 +2,37 @@
 #include "skerry/events/outbox/store.h"
 
 #include <boost/describe/class.hpp>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "skerry/events/bus/wall_clock.h"
+#include "skerry/base/encoding.h"
+#include "skerry/base/ids.h"
 #include "skerry/events/outbox/record_storage.h"
 
 namespace skerry::events::internal {
 namespace {
 
+// Both numbers are part of the stored format: all instances must map a key to the same shard and lock.
+constexpr std::uint32_t kPostgresShards = 8;
+// Keys share locks, so that a transaction with many events does not overflow the server's lock table.
+constexpr std::uint32_t kKeyLocks = 1'024;
+
+constexpr const char* kPostgresOutbox = R"(
+create table skerry_outbox (position bigint generated always as identity primary key, created_at bigint not null,
+  record bytea not null, shard integer not null, lane bigint not null);
+create index skerry_outbox_by_shard on skerry_outbox (shard, position);
+create table skerry_outbox_lease (shard integer primary key, owner text, expires_at bigint not null default 0,
+  wanted integer not null default 0);
+)";
+
 struct StoredRow {
   std::int64_t position = 0;
+  std::int64_t lane = 0;
   sql::Blob record;
 };
-BOOST_DESCRIBE_STRUCT(StoredRow, (), (position, record))
+BOOST_DESCRIBE_STRUCT(StoredRow, (), (position, lane, record))
 
 struct BacklogRow {
   std::int64_t events = 0;
@@ -30,8 +46,25 @@ std::string lane_of(std::int64_t position, const kafka::Record& record) {
 
 }  // namespace
 
+std::size_t OutboxStore::shards() const { return on_sqlite() ? 1 : kPostgresShards; }
+
+std::string OutboxStore::lease_of(std::size_t shard) const {
+  return on_sqlite() ? "true" : fmt::format("shard = {}", shard);
+}
+
+// A batch reaches the server together with its commit, so a relay that freezes leaves no lease locked.
+Task<sql::StatementResult> OutboxStore::run_batch(std::vector<sql::Statement> statements) {
+  auto results = co_await database_.batch({.isolation = sql::Isolation::kReadCommitted}, std::move(statements));
+  co_return std::move(results.back());
+}
+
 Task<> OutboxStore::create_tables() {
   co_await database_.fill_once("skerry_outbox_1", [](sql::Transaction& tx) -> Task<> {
+    if (tx.engine() == sql::Engine::kPostgres) {
+      co_await tx.script(kPostgresOutbox);
+      co_await tx.execute("insert into skerry_outbox_lease (shard) select generate_series(0, ?)", kPostgresShards - 1);
+      co_return;
+    }
     // autoincrement: a deleted row's position is never reused.
     co_await tx.script(
         "create table skerry_outbox (position integer primary key autoincrement, created_at integer not null, "
@@ -42,36 +75,61 @@ Task<> OutboxStore::create_tables() {
   });
 }
 
-Task<> OutboxStore::insert(sql::Transaction& tx, OutgoingEvent event) {
-  co_await tx.execute("insert into skerry_outbox (created_at, record) values (?, ?)", now_ms(),
-                      sql::Blob{store_record(to_record(std::move(event)))});
+Task<std::size_t> OutboxStore::insert(sql::Transaction& tx, OutgoingEvent event) {
+  const kafka::Record record = to_record(std::move(event));
+  sql::Blob stored{store_record(record)};
+  const std::int64_t now = co_await clock_.synchronize(tx);
+  if (on_sqlite()) {
+    co_await tx.execute("insert into skerry_outbox (created_at, record) values (?, ?)", now, std::move(stored));
+    co_return std::size_t{0};
+  }
+  const std::uint32_t hash = record.key ? crc32c(*record.key) : static_cast<std::uint32_t>(random_u64());
+  // The position is drawn under the key's lock. A row without a key has no order, and a null locks nothing.
+  const auto lock = record.key ? std::optional(hash % kKeyLocks) : std::nullopt;
+  co_await tx.execute(
+      "insert into skerry_outbox (created_at, record, shard, lane) select ?, ?, ?, ? "
+      "from pg_advisory_xact_lock('skerry_outbox'::regclass::integer, ?)",
+      now, std::move(stored), hash % kPostgresShards, crc32c(record.topic, hash), lock);
+  co_return std::size_t{hash % kPostgresShards};
 }
 
-Task<std::vector<OutboxRow>> OutboxStore::rows(std::int64_t after, std::size_t limit) {
-  const auto stored = co_await database_.query<StoredRow>(
-      "select position, record from skerry_outbox where position > ? order by position limit ?", after,
-      static_cast<std::int64_t>(limit));
+Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor cursor, std::size_t limit) {
+  std::vector<StoredRow> stored;
+  if (on_sqlite()) {
+    stored = co_await database_.query<StoredRow>(
+        "select position, 0 as lane, record from skerry_outbox where position > ? order by position limit ?",
+        cursor.after, static_cast<std::int64_t>(limit));
+  } else {
+    sql::StatementResult found =
+        co_await run_batch({{"select position, lane, record from skerry_outbox where shard = ? "
+                             "and lane not in (select unnest(cast(? as bigint[]))) order by position limit ?",
+                             sql::values(static_cast<std::int64_t>(shard), std::move(cursor.blocked_lanes),
+                                         static_cast<std::int64_t>(limit))}});
+    stored = co_await sql::rows_as<StoredRow>(std::move(found.rows));
+  }
   std::vector<OutboxRow> rows;
   rows.reserve(stored.size());
   for (const StoredRow& row : stored) {
     kafka::Record record = co_await load_record(row.record.bytes);
     std::string lane = lane_of(row.position, record);
-    rows.push_back({.position = row.position, .lane = std::move(lane), .record = std::move(record)});
+    rows.push_back(
+        {.position = row.position, .lane = std::move(lane), .lane_hash = row.lane, .record = std::move(record)});
   }
   co_return rows;
 }
 
-Task<bool> OutboxStore::finish(std::vector<std::int64_t> positions, std::string owner,
+Task<bool> OutboxStore::finish(std::size_t shard, std::vector<std::int64_t> positions, std::string owner,
                                std::chrono::milliseconds lease) {
-  return database_.transaction(
-      [positions = std::move(positions), owner = std::move(owner), lease](sql::Transaction& tx) -> Task<bool> {
-        std::vector<std::vector<sql::Value>> lists;
-        for (const std::int64_t position : positions) lists.push_back(sql::values(position));
-        co_await tx.execute_each("delete from skerry_outbox where position = ?", std::move(lists));
-        const auto kept = co_await tx.execute("update skerry_outbox_lease set expires_at = ? where owner = ?",
-                                              now_ms() + lease.count(), owner);
-        co_return kept == 1;
-      });
+  const std::int64_t now = co_await clock_.synchronize(database_);
+  const char* const remove = on_sqlite()
+                                 ? "delete from skerry_outbox where position in (select value from json_each(?))"
+                                 : "delete from skerry_outbox where position = any(?)";
+  const std::string list = fmt::format(fmt::runtime(on_sqlite() ? "[{}]" : "{{{}}}"), fmt::join(positions, ","));
+  const sql::StatementResult renewed =
+      co_await run_batch({{remove, sql::values(list)},
+                          {"update skerry_outbox_lease set expires_at = ? where owner = ? and " + lease_of(shard),
+                           sql::values(now + lease.count(), owner)}});
+  co_return renewed.changes == 1;
 }
 
 Task<OutboxBacklog> OutboxStore::backlog() {
@@ -79,35 +137,35 @@ Task<OutboxBacklog> OutboxStore::backlog() {
       co_await database_.one<BacklogRow>("select count(*) as events, min(created_at) as oldest from skerry_outbox");
   OutboxBacklog backlog{.events = row->events, .oldest_age = {}};
   if (row->oldest) {
-    backlog.oldest_age = std::max(std::chrono::milliseconds(now_ms() - *row->oldest), std::chrono::milliseconds(0));
+    const std::int64_t now = co_await clock_.synchronize(database_);
+    backlog.oldest_age = std::max(std::chrono::milliseconds(now - *row->oldest), std::chrono::milliseconds(0));
   }
   co_return backlog;
 }
 
-Task<std::optional<std::chrono::milliseconds>> OutboxStore::acquire(std::string owner,
+Task<std::optional<std::chrono::milliseconds>> OutboxStore::acquire(std::size_t shard, std::string owner,
                                                                     std::chrono::milliseconds lease) {
-  using Left = std::optional<std::chrono::milliseconds>;
-  return database_.transaction([owner = std::move(owner), lease](sql::Transaction& tx) -> Task<Left> {
-    const std::int64_t now = now_ms();
-    const auto taken = co_await tx.execute(
-        "update skerry_outbox_lease set owner = ?, expires_at = ?, wanted = 0 "
-        "where owner is null or owner = ? or expires_at <= ?",
-        owner, now + lease.count(), owner, now);
-    if (taken == 1) co_return std::nullopt;
-    const auto expires =
-        co_await tx.one<std::int64_t>("update skerry_outbox_lease set wanted = 1 returning expires_at");
-    co_return std::chrono::milliseconds(expires.value_or(now) - now);
-  });
+  const std::int64_t now = co_await clock_.synchronize(database_);
+  const std::string row = lease_of(shard);
+  // The first statement also locks the row, so the holder cannot release the lease between the statements.
+  const sql::StatementResult held =
+      co_await run_batch({{"update skerry_outbox_lease set wanted = 1 where " + row},
+                          {"update skerry_outbox_lease set owner = ?, expires_at = ?, wanted = 0 "
+                           "where (owner is null or owner = ? or expires_at <= ?) and " +
+                               row,
+                           sql::values(owner, now + lease.count(), owner, now)},
+                          {"select expires_at from skerry_outbox_lease where wanted = 1 and " + row}});
+  if (held.rows.empty()) co_return std::nullopt;
+  const std::int64_t expires = co_await held.rows.front().as<std::int64_t>();
+  co_return std::chrono::milliseconds(expires - now);
 }
 
-Task<bool> OutboxStore::release(std::string owner) {
-  return database_.transaction([owner = std::move(owner)](sql::Transaction& tx) -> Task<bool> {
-    const auto freed =
-        co_await tx.execute("update skerry_outbox_lease set owner = null where owner = ? and wanted = 0", owner);
-    if (freed == 1) co_return true;
-    const auto kept = co_await tx.execute("update skerry_outbox_lease set wanted = 0 where owner = ?", owner);
-    co_return kept == 0;  // another owner holds the lease, so there is nothing to release
-  });
+Task<bool> OutboxStore::release(std::size_t shard, std::string owner) {
+  const std::string own = "owner = ? and " + lease_of(shard);
+  const sql::StatementResult kept = co_await run_batch(
+      {{"update skerry_outbox_lease set owner = null where wanted = 0 and " + own, sql::values(owner)},
+       {"update skerry_outbox_lease set wanted = 0 where " + own, sql::values(owner)}});
+  co_return kept.changes == 0;
 }
 
 }  // namespace skerry::events::internal

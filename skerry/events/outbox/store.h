@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OutboxStore accesses the outbox tables: the events, and the lease that selects the relaying process.
+// OutboxStore accesses the outbox tables: the events, and for each shard the lease that selects its relay.
 //
 // A relay acquires the lease, renews it while it works, and releases it when idle. A process that fails to acquire it
 // sets `wanted`, which forces the holder to check for rows again before releasing. The holder therefore relays
@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "skerry/events/outbox.h"
+#include "skerry/sql/internal/database_clock.h"
 
 namespace skerry::events::internal {
 
@@ -23,7 +24,17 @@ struct OutboxRow {
   std::int64_t position = 0;
   /// Topic and key. Rows in a lane are sent sequentially. Each keyless row has its own lane.
   std::string lane;
+  /// PostgreSQL: identifies the lane in queries. Lanes with the same hash wait for each other.
+  std::int64_t lane_hash = 0;
   kafka::Record record;
+};
+
+/// The rows that a relay does not need to read again.
+struct OutboxCursor {
+  /// Applies if positions commit in order.
+  std::int64_t after = 0;
+  /// Applies otherwise: the hashes of the lanes that are in flight or backing off.
+  std::vector<std::int64_t> blocked_lanes = {};
 };
 
 /// Safe to use from any worker.
@@ -33,22 +44,36 @@ class OutboxStore {
   OutboxStore(const OutboxStore&) = delete;
   OutboxStore& operator=(const OutboxStore&) = delete;
 
-  Task<> create_tables();
-  Task<> insert(sql::Transaction& tx, OutgoingEvent event);
+  std::size_t shards() const;
+  /// False on PostgreSQL, where a row may become visible after rows with higher positions and other keys.
+  bool commits_in_order() const { return on_sqlite(); }
 
-  /// Returns up to `limit` rows after a position, in order.
-  Task<std::vector<OutboxRow>> rows(std::int64_t after, std::size_t limit);
+  Task<> create_tables();
+  /// Returns the row's shard.
+  Task<std::size_t> insert(sql::Transaction& tx, OutgoingEvent event);
+
+  /// Returns up to `limit` rows in order.
+  Task<std::vector<OutboxRow>> rows(std::size_t shard, OutboxCursor cursor, std::size_t limit);
   /// Deletes the rows and renews the owner's lease. Returns false if the lease has another owner now.
-  Task<bool> finish(std::vector<std::int64_t> positions, std::string owner, std::chrono::milliseconds lease);
+  Task<bool> finish(std::size_t shard, std::vector<std::int64_t> positions, std::string owner,
+                    std::chrono::milliseconds lease);
   Task<OutboxBacklog> backlog();
 
   /// Returns nullopt if `owner` now holds the lease, otherwise the current holder's remaining time.
-  Task<std::optional<std::chrono::milliseconds>> acquire(std::string owner, std::chrono::milliseconds lease);
+  Task<std::optional<std::chrono::milliseconds>> acquire(std::size_t shard, std::string owner,
+                                                         std::chrono::milliseconds lease);
   /// Returns false and keeps the lease if another relay has requested it in the meantime.
-  Task<bool> release(std::string owner);
+  Task<bool> release(std::size_t shard, std::string owner);
 
  private:
+  bool on_sqlite() const { return database_.engine() == sql::Engine::kSqlite; }
+  /// The SQL condition for a shard's lease.
+  std::string lease_of(std::size_t shard) const;
+  /// Runs the statements as one transaction and returns the result of the last.
+  Task<sql::StatementResult> run_batch(std::vector<sql::Statement> statements);
+
   sql::Database& database_;
+  sql::internal::DatabaseClock clock_;
 };
 
 }  // namespace skerry::events::internal

@@ -43,6 +43,12 @@ bool is_passing(const Error& error) {
          error.code() == Code::kDeadlineExceeded || error.code() == Code::kAborted;
 }
 
+// A conflict between transactions or an unconfirmed commit. Neither is the handler's fault, and the inbox makes it safe
+// to try again.
+bool is_unsettled_transaction(const Error& error) {
+  return !error.detail("sqlstate").empty() && (error.code() == Code::kAborted || error.code() == Code::kUnknown);
+}
+
 }  // namespace
 
 Task<Outcome> GroupHandler::handle(Delivery delivery) {
@@ -171,7 +177,9 @@ Task<std::optional<GroupHandler::Failure>> GroupHandler::run_handler(Handling& h
   parts_.metrics->process_duration.with({handling.position().topic, parts_.group, error_type})
       .observe(steady_now() - started);
   if (!failure) co_return std::nullopt;
-  if (!failure->of_handler && is_passing(failure->error)) co_await std::move(failure->error);
+  if (is_unsettled_transaction(failure->error) || (!failure->of_handler && is_passing(failure->error))) {
+    co_await std::move(failure->error);
+  }
   co_return classified(*std::move(failure), options);
 }
 

@@ -32,19 +32,26 @@ AggregateKey Handling::aggregate() const {
   return {.topic = position_.topic, .source = event_.source, .subject = event_.subject};
 }
 
-Task<Verdict> Handling::judge(sql::Executor& executor, AggregatePosition* position) const {
-  *position = co_await parts_.store->ordering.position(executor, aggregate());
-  const Verdict verdict = internal::judge(parts_.options.ordering, *position, event_);
-  if (verdict == Verdict::kEarly && parts_.delivery.gap_given_up) co_return Verdict::kDue;
-  co_return verdict;
+Verdict Handling::judge(const AggregatePosition& position) const {
+  const Verdict verdict = internal::judge(parts_.options.ordering, position, event_);
+  return verdict == Verdict::kEarly && parts_.delivery.gap_given_up ? Verdict::kDue : verdict;
+}
+
+// Locks the aggregate. The transaction may be a retry, so the results of one that did not commit are dropped.
+Task<> Handling::enter_order(sql::Transaction& tx) const {
+  if (!progress_.claimed) {
+    progress_.gave_up_gap = false;
+    progress_.released.reset();
+  }
+  if (ordered()) progress_.position = co_await parts_.store->ordering.lock_position(tx, aggregate());
 }
 
 // Returns true if the handler must be skipped; all bookkeeping is then already done.
 Task<bool> Handling::turn_away(sql::Transaction& tx) const {
   const GroupStore& store = *parts_.store;
+  co_await enter_order(tx);
   if (ordered()) {
-    AggregatePosition position;
-    const Verdict verdict = co_await judge(tx, &position);
+    const Verdict verdict = judge(progress_.position);
     if (verdict == Verdict::kEarly) {
       co_await store.ordering.park(tx, aggregate(), *event_.sequence, parts_.delivery.record);
       progress_.fate = Fate::kParked;
@@ -60,12 +67,11 @@ Task<bool> Handling::turn_away(sql::Transaction& tx) const {
   co_return false;
 }
 
-// The event is done: advances its aggregate and deletes the state stored for it.
+// The event is done: advances its aggregate and deletes the state stored for it. Follows enter_order().
 Task<> Handling::leave_order(sql::Transaction& tx) const {
   const GroupStore& store = *parts_.store;
   if (ordered()) {
-    AggregatePosition position;
-    co_await judge(tx, &position);
+    const AggregatePosition position = progress_.position;
     if (parts_.options.ordering == Ordering::kBySequence) {
       progress_.gave_up_gap = *event_.sequence > position.sequence + 1;
     }
@@ -99,9 +105,8 @@ Task<bool> Handling::is_clear() const {
     co_return false;
   }
   if (!ordered()) co_return true;
-  AggregatePosition position;
-  const Verdict verdict = co_await judge(database, &position);
-  co_return verdict == Verdict::kDue;
+  const AggregatePosition position = co_await parts_.store->ordering.position(database, aggregate());
+  co_return judge(position) == Verdict::kDue;
 }
 
 Task<bool> Handling::begin() {
@@ -133,6 +138,7 @@ Task<> Handling::run() {
   sql::Database& database = parts_.store->database;
   if (parts_.handler.transactional) {
     co_await database.transaction([this](sql::Transaction& tx) -> Task<> {
+      in_handler_ = false;
       if (!co_await claim(tx)) co_return;
       co_await call_handler(&tx);
     });
@@ -148,6 +154,7 @@ Task<> Handling::record_death(bool hold_key) {
   progress_.fate = Fate::kDead;
   if (parts_.store == nullptr) co_return;
   co_await parts_.store->database.transaction([this, hold_key](sql::Transaction& tx) -> Task<> {
+    co_await enter_order(tx);
     co_await leave_order(tx);
     if (hold_key) co_await parts_.store->held_keys.hold(tx, key_, position_);
   });

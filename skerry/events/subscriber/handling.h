@@ -88,6 +88,7 @@ class Handling final : public HandledEvent {
  private:
   /// A transaction's results. Valid only once the transaction is durable.
   struct Progress {
+    AggregatePosition position;
     Fate fate = Fate::kHandled;
     bool claimed = false;
     bool gave_up_gap = false;
@@ -96,7 +97,8 @@ class Handling final : public HandledEvent {
 
   bool ordered() const;
   AggregateKey aggregate() const;
-  Task<Verdict> judge(sql::Executor& executor, AggregatePosition* position) const;
+  Verdict judge(const AggregatePosition& position) const;
+  Task<> enter_order(sql::Transaction& tx) const;
   Task<bool> turn_away(sql::Transaction& tx) const;
   Task<> leave_order(sql::Transaction& tx) const;
   Task<> call_handler(sql::Transaction* tx);

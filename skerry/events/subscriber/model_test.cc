@@ -103,7 +103,7 @@ class SubscriberModelTest : public testing::EventsTest {
 
   static Task<> run_group(Bench& bench, unsigned seed) {
     Random random(seed);
-    co_await bench.database.execute("create table effects (n integer primary key autoincrement, effect text) strict");
+    co_await sql::create_test_tables(bench.database, "create table effects (n {serial}, effect text) {strict}");
     bench.options.ordering = Ordering::kBySequence;
     bench.options.retry.max_attempts = 1'000;
     bench.options.park_limit = std::chrono::hours(1);
@@ -142,7 +142,8 @@ class SubscriberModelTest : public testing::EventsTest {
 };
 
 TEST_F(SubscriberModelTest, applies_each_version_once_and_in_order_under_random_faults) {
-  for (unsigned seed = 1; seed <= 12 && !HasFailure(); ++seed) {
+  const unsigned seeds = sql::TestDatabases::configured_engine() == sql::Engine::kSqlite ? 12 : 4;
+  for (unsigned seed = 1; seed <= seeds && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     run([seed](Bench& bench) { return run_group(bench, seed); }, fmt::format("seed{}.db", seed));
   }

@@ -7,6 +7,8 @@
 
 #include "skerry/events/bus/wall_clock.h"
 #include "skerry/events/outbox/record_storage.h"
+#include "skerry/sql/internal/database_clock.h"
+#include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::events::internal {
 namespace {
@@ -23,22 +25,32 @@ struct ReleaseRow {
 };
 BOOST_DESCRIBE_STRUCT(ReleaseRow, (), (record, early))
 
+AggregatePosition position_in(const std::optional<PositionRow>& row) {
+  AggregatePosition position;
+  if (!row) return position;
+  position.sequence = row->sequence;
+  if (row->time) position.time = Time(std::chrono::nanoseconds(*row->time));
+  return position;
+}
+
 }  // namespace
 
 Task<> OrderingGuard::create_tables(sql::Database& database) {
   co_await database.fill_once("skerry_ordering_1", [](sql::Transaction& tx) -> Task<> {
-    co_await tx.script(
+    co_await sql::internal::portable_script(
+        tx,
         "create table skerry_ordering (consumer text not null, topic text not null, source text not null, "
-        "subject text not null, sequence integer not null, time integer, "
-        "primary key (consumer, topic, source, subject)) strict, without rowid;"
+        "subject text not null, sequence {int64} not null, time {int64}, "
+        "primary key (consumer, topic, source, subject)) {clustered};"
         "create table skerry_parked (consumer text not null, topic text not null, source text not null, "
-        "subject text not null, sequence integer not null, partition integer not null, parked_at integer not null, "
-        "record blob not null, primary key (consumer, topic, source, subject, sequence)) strict;"
+        "subject text not null, sequence {int64} not null, partition {int64} not null, parked_at {int64} not null, "
+        "record {blob} not null, primary key (consumer, topic, source, subject, sequence)) {strict};"
         "create index skerry_parked_by_partition on skerry_parked (consumer, topic, partition);");
   });
   co_await database.fill_once("skerry_ordering_2", [](sql::Transaction& tx) -> Task<> {
-    co_await tx.script(
-        "alter table skerry_ordering add column changed_at integer not null default 0;"
+    co_await sql::internal::portable_script(
+        tx,
+        "alter table skerry_ordering add column changed_at {int64} not null default 0;"
         "create index skerry_ordering_by_age on skerry_ordering (changed_at);");
     // The age of existing rows is unknown.
     co_await tx.execute("update skerry_ordering set changed_at = ?", now_ms());
@@ -49,29 +61,37 @@ Task<AggregatePosition> OrderingGuard::position(sql::Executor& executor, Aggrega
   const auto row = co_await executor.one<PositionRow>(
       "select sequence, time from skerry_ordering where consumer = ? and topic = ? and source = ? and subject = ?",
       group_, std::move(aggregate.topic), std::move(aggregate.source), std::move(aggregate.subject));
-  AggregatePosition position;
-  if (!row) co_return position;
-  position.sequence = row->sequence;
-  if (row->time) position.time = Time(std::chrono::nanoseconds(*row->time));
-  co_return position;
+  co_return position_in(row);
+}
+
+// Unlike a select, an upsert also locks an aggregate that has no row yet, and takes no predicate lock, which would make
+// the serializable transactions of unrelated aggregates abort each other.
+Task<AggregatePosition> OrderingGuard::lock_position(sql::Transaction& tx, AggregateKey aggregate) const {
+  if (tx.engine() == sql::Engine::kSqlite) co_return co_await position(tx, std::move(aggregate));
+  const auto row = co_await tx.one<PositionRow>(
+      "insert into skerry_ordering as o values (?, ?, ?, ?, 0, null, ?) on conflict (consumer, topic, source, subject) "
+      "do update set sequence = o.sequence returning sequence, time",
+      group_, std::move(aggregate.topic), std::move(aggregate.source), std::move(aggregate.subject), now_ms());
+  co_return position_in(row);
 }
 
 Task<> OrderingGuard::set_position(sql::Transaction& tx, AggregateKey aggregate, AggregatePosition position) const {
   std::optional<std::int64_t> time;
   if (position.time) time = position.time->time_since_epoch().count();
   co_await tx.execute(
-      "insert into skerry_ordering values (?, ?, ?, ?, ?, ?, ?) on conflict do update set "
-      "sequence = excluded.sequence, time = excluded.time, changed_at = excluded.changed_at",
+      "insert into skerry_ordering values (?, ?, ?, ?, ?, ?, ?) on conflict (consumer, topic, source, subject) "
+      "do update set sequence = excluded.sequence, time = excluded.time, changed_at = excluded.changed_at",
       group_, std::move(aggregate.topic), std::move(aggregate.source), std::move(aggregate.subject), position.sequence,
       time, now_ms());
 }
 
 Task<bool> OrderingGuard::park(sql::Transaction& tx, AggregateKey aggregate, std::int64_t sequence,
                                kafka::Record record) const {
+  const std::int64_t now = co_await sql::internal::DatabaseClock::read(tx);
   const auto inserted =
       co_await tx.execute("insert into skerry_parked values (?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing", group_,
                           std::move(aggregate.topic), std::move(aggregate.source), std::move(aggregate.subject),
-                          sequence, record.partition.value_or(0), now_ms(), sql::Blob{store_record(record)});
+                          sequence, record.partition.value_or(0), now, sql::Blob{store_record(record)});
   co_return inserted == 1;
 }
 
@@ -93,13 +113,14 @@ Task<std::optional<kafka::Record>> OrderingGuard::parked(sql::Executor& executor
 
 Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafka::TopicPartition partition,
                                                    SubscribeOptions options) const {
-  const std::int64_t horizon = now_ms() - options.park_limit.count();
+  const std::int64_t now = co_await sql::internal::DatabaseClock::read(executor);
+  const std::int64_t horizon = now - options.park_limit.count();
   const auto limit = static_cast<std::int64_t>(options.max_parked);
   const std::string topic = partition.topic;
   const auto rows = co_await executor.query<ReleaseRow>(
       "select first.record, waiting.sequence > waiting.position + 1 as early from ("
       "  select p.source, p.subject, min(p.sequence) as sequence, min(p.parked_at) as since, count(*) as events,"
-      "         coalesce(o.sequence, 0) as position"
+      "         coalesce(max(o.sequence), 0) as position"
       "  from skerry_parked p left join skerry_ordering o using (consumer, topic, source, subject)"
       "  where p.consumer = ? and p.topic = ? and p.partition = ? group by p.source, p.subject) as waiting "
       "join skerry_parked first on first.consumer = ? and first.topic = ? and first.source = waiting.source "
@@ -115,11 +136,11 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
 
 Task<std::int64_t> OrderingGuard::prune(sql::Database& database, Time horizon) {
   return database.execute(
-      "delete from skerry_ordering where (consumer, topic, source, subject) in "
+      "delete from skerry_ordering where changed_at < ? and (consumer, topic, source, subject) in "
       "(select consumer, topic, source, subject from skerry_ordering o where changed_at < ? and not exists "
       "(select 1 from skerry_parked p where p.consumer = o.consumer and p.topic = o.topic and p.source = o.source and "
       "p.subject = o.subject) order by changed_at limit ?)",
-      to_ms(horizon), kMaxPrunedAggregates);
+      to_ms(horizon), to_ms(horizon), kMaxPrunedAggregates);
 }
 
 Task<std::int64_t> OrderingGuard::count(sql::Executor& executor, kafka::TopicPartition partition) const {

@@ -50,6 +50,8 @@ class OrderingGuard {
   static Task<> create_tables(sql::Database& database);
 
   Task<AggregatePosition> position(sql::Executor& executor, AggregateKey aggregate) const;
+  /// Like position(), but other transactions on this aggregate wait until `tx` ends.
+  Task<AggregatePosition> lock_position(sql::Transaction& tx, AggregateKey aggregate) const;
   Task<> set_position(sql::Transaction& tx, AggregateKey aggregate, AggregatePosition position) const;
 
   /// Stores an early event. Returns false if it is already parked.

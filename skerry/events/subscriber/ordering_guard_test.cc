@@ -159,5 +159,65 @@ TEST_F(OrderingGuardTest, migration_marks_existing_positions_as_recent) {
   });
 }
 
+class SubscriberOnPostgres : public testing::EventsTest {
+ protected:
+  SubscriberOnPostgres() { databases_.use(sql::Engine::kPostgres); }
+};
+
+TEST_F(SubscriberOnPostgres, members_take_turns_on_a_new_aggregate_at_any_isolation) {
+  run([](Bench& bench) -> Task<> {
+    for (const sql::Isolation isolation : {sql::Isolation::kReadCommitted, sql::Isolation::kSerializable}) {
+      const OrderingGuard guard(random_id());
+      const auto advance = [&](sql::Transaction& tx) -> Task<> {  // tidy: allow(capture) outlives the scope
+        AggregatePosition position = co_await guard.lock_position(tx, kOrder);
+        ++position.sequence;
+        co_await guard.set_position(tx, kOrder, position);
+      };
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        for (int i = 0; i < 10; ++i) {
+          scope.go([&] { return bench.database.transaction({.isolation = isolation}, advance); });
+        }
+        co_return;
+      });
+      const AggregatePosition reached = co_await guard.position(bench.database, kOrder);
+      EXPECT_EQ(reached.sequence, 10);
+    }
+  });
+}
+
+TEST_F(SubscriberOnPostgres, handler_that_loses_a_conflict_takes_effect_once_and_uses_no_attempt) {
+  run([](Bench& bench) -> Task<> {
+    int runs = 0;
+    bench.options.retry.max_attempts = 1;
+    bench.options.ordering = Ordering::kBySequence;
+    bench.on<testing::StringValue>(
+        [&](testing::StringValue message, EventContext context, sql::Transaction& tx) -> Task<> {
+          co_await testing::see(std::move(message), context, tx);
+          if (++runs == 1) co_await tx.script("do 'begin raise serialization_failure; end'");
+          // The database does not retry this kind of rollback by itself.
+          if (runs == 2) co_await tx.script("do 'begin raise transaction_rollback; end'");
+        });
+    bench.publish("once", "o-1", {.sequence = 1});
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    const auto seen = co_await testing::all_seen(bench.database);
+    EXPECT_EQ(seen, std::vector<std::string>{"once"});
+    EXPECT_EQ(runs, 3);
+    EXPECT_TRUE(bench.buried.empty());
+  });
+}
+
+TEST_F(SubscriberOnPostgres, holds_a_key_that_is_too_long_for_an_index) {
+  run([](Bench& bench) -> Task<> {
+    std::string key("\0\xff", 2);
+    while (key.size() < 20'000) key += random_id();
+    co_await bench.database.transaction([&](sql::Transaction& tx) -> Task<> {
+      co_await bench.store.held_keys.hold(tx, key, {"orders", 0, 1});
+      co_await bench.store.held_keys.release(tx, key, {"\xff", 0, 1});
+    });
+    const bool held = co_await bench.store.held_keys.is_held(bench.database, "orders", key);
+    EXPECT_TRUE(held);
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events::internal

@@ -3,14 +3,29 @@
 
 #include <utility>
 
+#include "skerry/async/scope.h"
+
 namespace skerry::events::internal {
 namespace {
 
 class KafkaSource final : public RecordSource {
  public:
-  explicit KafkaSource(std::shared_ptr<kafka::Consumer> consumer) : consumer_(std::move(consumer)) {}
+  KafkaSource(std::shared_ptr<kafka::Consumer> consumer, Admission admission)
+      : consumer_(std::move(consumer)), admission_(std::move(admission)) {}
 
-  Task<std::optional<kafka::Incoming>> receive() override { return consumer_->receive(); }
+  Task<std::optional<kafka::Incoming>> receive() override {
+    std::optional<kafka::Incoming> next = co_await consumer_->receive();
+    if (!next || !admission_) co_return next;
+    // A consumer that the group has expelled comes back as a new member.
+    if (const auto* revoked = std::get_if<kafka::Revoked>(&*next); revoked != nullptr && revoked->lost)
+      admitted_ = false;
+    if (!admitted_ && std::holds_alternative<kafka::Assigned>(*next)) {
+      Result<bool> admitted = co_await admission_().result();
+      if (!admitted) (void)co_await leave().result();
+      admitted_ = co_await std::move(admitted);
+    }
+    co_return next;
+  }
   void confirm(const kafka::Revoked& revoked) override { consumer_->confirm(revoked); }
   void pause(const std::vector<kafka::TopicPartition>& partitions) override { consumer_->pause(partitions); }
   void resume(const std::vector<kafka::TopicPartition>& partitions) override { consumer_->resume(partitions); }
@@ -19,13 +34,24 @@ class KafkaSource final : public RecordSource {
   Task<> close() override { return consumer_->close(); }
 
  private:
+  Task<> leave() {
+    co_await with_scope([this](Scope& scope) -> Task<> {
+      scope.go([this] { return consumer_->close(); });
+      while (const std::optional<kafka::Incoming> next = co_await consumer_->receive()) {
+        if (const auto* revoked = std::get_if<kafka::Revoked>(&*next)) consumer_->confirm(*revoked);
+      }
+    });
+  }
+
   const std::shared_ptr<kafka::Consumer> consumer_;
+  const Admission admission_;
+  bool admitted_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer) {
-  return std::make_unique<KafkaSource>(std::move(consumer));
+std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer, Admission admission) {
+  return std::make_unique<KafkaSource>(std::move(consumer), std::move(admission));
 }
 
 }  // namespace skerry::events::internal

@@ -4,6 +4,7 @@
 // as kafka::Consumer (skerry/kafka/consumer.h).
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -29,6 +30,11 @@ class RecordSource {
   virtual Task<> close() = 0;
 };
 
-std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer);
+/// Decides whether a consumer that has become a member may read. Returns false to be asked again at the next
+/// assignment. After an error, the consumer leaves its group and receive() returns the error.
+using Admission = std::function<Task<bool>()>;
+
+/// `admission` may be null.
+std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer, Admission admission);
 
 }  // namespace skerry::events::internal

@@ -7,6 +7,7 @@
 #include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/events/subscriber/database_check.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -50,7 +51,9 @@ Task<> Subscriber::feed() {
       co_await incoming_.send(**std::move(next));
       continue;
     }
-    const bool fatal = next.error().code() == Code::kPermissionDenied || next.error().code() == Code::kUnauthenticated;
+    const bool fatal = next.error().code() == Code::kPermissionDenied ||
+                       next.error().code() == Code::kUnauthenticated ||
+                       next.error().detail("reason") == kDifferentDatabase;
     if (fatal) {
       co_await incoming_.send(fail(std::move(next)));
       break;

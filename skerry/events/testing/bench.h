@@ -19,6 +19,7 @@
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/testing/simulated_kafka.h"
+#include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
 #include "skerry/testing/eventually.h"
 
@@ -132,16 +133,17 @@ class EventsTest : public ::testing::Test {
     Runtime runtime({.workers = 1});
     const Result<> ended = runtime.run([&]() -> Task<> {
       telemetry::AttachTelemetry attached(telemetry);
-      auto database = co_await sql::Database::open({.path = folder_.path(file)});
+      auto database = co_await databases_.open(file);
       Bench bench(*database, telemetry);
       co_await bench.store.create_tables();
-      co_await database->execute("create table if not exists seen (n integer primary key, value text) strict");
+      co_await sql::create_test_tables(*database, "create table seen (n {serial}, value text) {strict}");
       co_await body(bench);
     });
     EXPECT_TRUE(ended.has_value()) << ended.error().to_string();
   }
 
   disk::TemporaryDirectory folder_;
+  sql::TestDatabases databases_;
 };
 
 /// A handler that writes the message's text into the table `seen`.

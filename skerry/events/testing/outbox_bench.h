@@ -19,6 +19,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/events/outbox.h"
+#include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
 #include "skerry/testing/eventually.h"
 
@@ -99,7 +100,7 @@ class OutboxBench : public ::testing::Test {
   }
   Task<OutboxUser> join(OutboxOptions options = quick_options()) const {
     OutboxUser user;
-    user.database = co_await sql::Database::open({.path = folder_.path("outbox.db")});
+    user.database = co_await databases_.open("outbox.db");
     user.outbox = co_await Outbox::create(*user.database, std::move(options));
     co_return user;
   }
@@ -131,6 +132,7 @@ class OutboxBench : public ::testing::Test {
   }
 
   disk::TemporaryDirectory folder_;
+  sql::TestDatabases databases_;
 };
 
 }  // namespace skerry::events::testing
