@@ -4,6 +4,8 @@
 #include <boost/describe/class.hpp>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/utf8.h"
+#include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::saga {
 namespace {
@@ -20,7 +22,26 @@ std::int64_t to_ms(std::chrono::system_clock::time_point time) {
 
 std::string run_of(const Key& key) { return Key{key.saga, key.step}.text(); }
 
+// Reads a run's row, and makes other transactions on the run wait. On PostgreSQL, an unknown run gets a row without a
+// state, so that there is something to lock.
+Task<std::optional<Remembered>> lock_run(sql::Transaction& tx, std::string run) {
+  if (tx.engine() == sql::Engine::kSqlite) {
+    co_return co_await tx.one<Remembered>("select state, reason from skerry_saga_barrier where run = ?", run);
+  }
+  auto known = co_await tx.one<Remembered>(
+      "insert into skerry_saga_barrier as b values (?, '', '', ?) "
+      "on conflict (run) do update set state = b.state returning state, reason",
+      run, to_ms(system_now()));
+  if (known && known->state.empty()) known.reset();
+  co_return known;
+}
+
 Task<> write(sql::Transaction& tx, std::string run, std::string state, std::string reason) {
+  if (tx.engine() == sql::Engine::kPostgres) {
+    // A text column takes only UTF-8 without NUL.
+    append_valid_utf8(reason, std::exchange(reason, {}));
+    std::erase(reason, '\0');
+  }
   co_await tx.execute(
       "insert into skerry_saga_barrier values (?, ?, ?, ?) on conflict (run) do update set state = excluded.state, "
       "reason = excluded.reason, changed_ms = excluded.changed_ms",
@@ -31,16 +52,16 @@ Task<> write(sql::Transaction& tx, std::string run, std::string state, std::stri
 
 Task<> Barrier::create_tables() {
   co_await database_.fill_once("skerry_saga_barrier_1", [](sql::Transaction& tx) -> Task<> {
-    co_await tx.script(
+    co_await sql::internal::portable_script(
+        tx,
         "create table skerry_saga_barrier (run text primary key, state text not null, reason text not null, "
-        "changed_ms integer not null) strict, without rowid;"
+        "changed_ms {int64} not null) {clustered};"
         "create index skerry_saga_barrier_by_age on skerry_saga_barrier (changed_ms);");
   });
 }
 
 Task<std::optional<Reply>> Barrier::recall(sql::Transaction& tx, Key key) {
-  const auto known =
-      co_await tx.one<Remembered>("select state, reason from skerry_saga_barrier where run = ?", run_of(key));
+  const std::optional<Remembered> known = co_await lock_run(tx, run_of(key));
   if (!key.compensates()) {
     if (!known) co_return std::nullopt;
     if (known->state == "done") co_return Reply::done();
@@ -63,9 +84,9 @@ Task<> Barrier::remember(sql::Transaction& tx, Key key, Reply reply) {
 
 Task<std::int64_t> Barrier::prune(std::chrono::system_clock::time_point horizon) {
   return database_.execute(
-      "delete from skerry_saga_barrier where run in "
+      "delete from skerry_saga_barrier where changed_ms < ? and run in "
       "(select run from skerry_saga_barrier where changed_ms < ? order by changed_ms limit ?)",
-      to_ms(horizon), kMaxPrunedKeys);
+      to_ms(horizon), to_ms(horizon), kMaxPrunedKeys);
 }
 
 }  // namespace skerry::saga

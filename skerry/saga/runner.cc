@@ -44,12 +44,17 @@ Task<> Runner::start_erased(sql::Transaction& tx, std::string definition, std::s
   if (found->type != type)
     co_await Error::internal("cannot start saga \"{}\": the data type does not match its definition", definition);
   co_await internal::check_data(data);
-  if (co_await state(tx, id)) co_await Error::already_exists("saga \"{}\" already exists", id);
+  co_await state_->synchronize_clock(tx);
+  const bool is_new = co_await internal::reserve_id(tx, id);
+  if (!is_new) co_await Error::already_exists("saga \"{}\" already exists", id);
   // The saga stores this span's context, so all later spans are its descendants.
   telemetry::Span span = telemetry::Span::start(fmt::format("saga {}", definition));
   span.set("saga.id", std::string_view(id));
-  auto turn = internal::Turn::create(*state_, tx, *found, std::move(id), std::move(data));
-  co_await turn.feed({EventKind::kStart});
+  auto turn = internal::Turn::create(*state_, tx, *found, id, std::move(data));
+  Result<bool> started = co_await turn.feed({EventKind::kStart}).result();
+  // The caller may handle the error and commit.
+  if (!started) (void)co_await internal::free_id(tx, id).result();
+  co_await std::move(started);
   co_await turn.save();
 }
 

@@ -42,7 +42,7 @@ struct RunnerOptions {
   /// How long a saga with running calls stays with an unresponsive instance. Renewed after a third of this time.
   std::chrono::milliseconds lease{10'000};
   /// The maximum interval between table scans. Scans find work missed because of a clock change, another instance or a
-  /// lost wake-up.
+  /// lost wake-up. On PostgreSQL, the interval is at most a second.
   std::chrono::milliseconds sweep{30'000};
   /// The maximum number of sagas with running calls in this process.
   std::size_t max_active = 256;

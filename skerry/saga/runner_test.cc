@@ -113,7 +113,8 @@ TEST_F(RunnerCalls, update_saga_data_even_when_concurrent) {
     co_return;
   });
   definition.on_end([](sql::Transaction& tx, Ended<Order> ended) -> Task<> {
-    co_await tx.execute("insert into ends values (?, '', '', ?)", ended.saga, ended.data.tracking);
+    co_await tx.execute("insert into ends (id, state, reason, tracking) values (?, '', '', ?)", ended.saga,
+                        ended.data.tracking);
   });
   run_with(definition, [&](sql::Database& db, Runner& runner) -> Task<> {
     co_await start(db, runner, "o1");
@@ -138,7 +139,9 @@ TEST_F(RunnerCalls, an_update_that_cannot_be_stored_fails_the_attempt) {
   run_with(definition, [&](sql::Database& db, Runner& runner) -> Task<> {
     co_await start(db, runner, "o1");
     co_await until(db, runner, "o1", State::kCompleted);
-    stored = co_await db.one<std::string>("select json_extract(data, '$.tracking') from skerry_saga");
+    const auto data = co_await db.one<std::string>("select data from skerry_saga");
+    const Order order = co_await parse_json<Order>(data.value_or(""));
+    stored = order.tracking;
   });
   EXPECT_EQ(last_attempt, 3);
   EXPECT_EQ(stored, "T3");

@@ -21,22 +21,21 @@ constexpr int kSagas = 60;
 /// The service of one process.
 class Process {
  public:
-  Process(std::string folder) : folder_(std::move(folder)) {}
+  explicit Process(const sql::TestDatabases& databases) : databases_(databases) {}
 
   /// Runs until killed.
   void run() {
     Runtime runtime({.workers = 1});
     const Result<> ended = runtime.run([this]() -> Task<> {
-      db_ = co_await sql::Database::open({.path = folder_ + "/order.db"});
-      world_ = co_await sql::Database::open({.path = folder_ + "/world.db"});
+      db_ = co_await databases_.open("order.db");
+      world_ = co_await databases_.open("world.db");
       Runner runner(*db_, {.lease = milliseconds(200), .sweep = milliseconds(20)});
       Barrier barrier(*world_);
       barrier_ = &barrier;
       co_await runner.create_tables();
       co_await barrier.create_tables();
-      co_await world_->fill_once("effects", [](sql::Transaction& tx) -> Task<> {
-        co_await tx.script("create table effects (saga text, step text, amount integer) strict");
-      });
+      co_await sql::create_test_tables(
+          *world_, "create table effects (n {serial}, saga text, step text, amount integer) {strict}");
       co_await runner.add(definition());
       co_await db_->fill_once("sagas", [&](sql::Transaction& tx) -> Task<> {
         for (int i = 0; i < kSagas; ++i) co_await runner.start(tx, "order", fmt::format("o{}", i), Order());
@@ -67,14 +66,14 @@ class Process {
         co_await world_->transaction([this, key, of, amount, refuses](sql::Transaction& tx) -> Task<Reply> {
           co_return co_await barrier_->once(tx, key, [&]() -> Task<Reply> {
             if (refuses) co_return Reply::refused("address not served");
-            co_await tx.execute("insert into effects values (?, ?, ?)", of.saga, of.step, amount);
+            co_await tx.execute("insert into effects (saga, step, amount) values (?, ?, ?)", of.saga, of.step, amount);
             co_return Reply::done();
           });
         });
     co_await reply.result();
   }
 
-  std::string folder_;
+  const sql::TestDatabases& databases_;
   std::unique_ptr<sql::Database> db_;
   std::unique_ptr<sql::Database> world_;
   Barrier* barrier_ = nullptr;
@@ -85,7 +84,7 @@ class SagaCrash : public RunnerTest {
   pid_t spawn() {
     const pid_t child = ::fork();
     if (child == 0) {
-      Process(folder_.path("")).run();
+      Process(databases_).run();
       ::_exit(0);
     }
     return child;
@@ -97,7 +96,7 @@ class SagaCrash : public RunnerTest {
   /// Waits until a table in one of the processes' databases has `count` rows.
   void until_count(const char* file, const char* sql, std::int64_t count) {
     run([&]() -> Task<> {
-      auto db = co_await sql::Database::open({.path = folder_.path(file)});
+      auto db = co_await databases_.open(file);
       for (;;) {
         // The child processes create the tables.
         const auto found = co_await db->one<std::int64_t>(sql).result();
@@ -122,8 +121,8 @@ TEST_F(SagaCrash, processes_killed_at_random_moments_leave_every_saga_done_once_
   for (const pid_t child : children) kill(child);
 
   run([&]() -> Task<> {
-    auto db = co_await sql::Database::open({.path = folder_.path("order.db")});
-    auto world = co_await sql::Database::open({.path = folder_.path("world.db")});
+    auto db = co_await databases_.open("order.db");
+    auto world = co_await databases_.open("world.db");
     int cancelled = 0;
     for (int i = 0; i < kSagas; ++i) {
       const std::string id = fmt::format("o{}", i);
@@ -133,7 +132,7 @@ TEST_F(SagaCrash, processes_killed_at_random_moments_leave_every_saga_done_once_
       EXPECT_EQ(completed, std::hash<std::string>()(id) % 3 != 0) << id;
       for (const char* step : {"reserve", "charge", "points", "logistics"}) {
         const auto amounts = co_await world->query<std::int64_t>(
-            "select amount from effects where saga = ? and step = ? order by rowid", id, step);
+            "select amount from effects where saga = ? and step = ? order by n", id, step);
         if (completed) {
           EXPECT_EQ(amounts, std::vector<std::int64_t>{1}) << id << " " << step;
         } else {

@@ -18,6 +18,12 @@ constexpr milliseconds kMaxPause{10'000};
 /// How often open sagas are counted and old ones are removed.
 constexpr milliseconds kHouseInterval{5'000};
 
+/// How soon an instance learns of the timers and leases of instances on other machines.
+constexpr milliseconds kPostgresSweepInterval{1'000};
+
+// SQLSTATE 08007 is "transaction resolution unknown".
+bool may_have_committed(const Error& error) { return error.detail("sqlstate") == "08007"; }
+
 milliseconds pause_after(int failures) { return std::min(kMaxPause, kFirstPause * (1 << std::min(failures - 1, 10))); }
 
 }  // namespace
@@ -37,6 +43,7 @@ Task<> RunnerLoop::look_for_due() {
     state_.begin_look();
     const Result<std::int64_t> next_ms = co_await begin_turns().result();
     milliseconds pause = state_.options().sweep;
+    if (state_.database().engine() == sql::Engine::kPostgres) pause = std::min(pause, kPostgresSweepInterval);
     if (next_ms) {
       failures = 0;
       state_.plan(*next_ms);
@@ -51,6 +58,7 @@ Task<> RunnerLoop::look_for_due() {
 }
 
 Task<std::int64_t> RunnerLoop::begin_turns() {
+  co_await state_.synchronize_clock(state_.database());
   passed_over_ = false;
   std::int64_t next_ms = kNever;
   const std::int64_t now_ms = state_.now_ms();
@@ -87,20 +95,25 @@ Task<std::int64_t> RunnerLoop::begin_turns_of(const Plan* plan, std::int64_t now
 }
 
 Task<> RunnerLoop::take_turn(std::string id) {
-  Result<std::vector<PendingCall>> calls = co_await panic_as_error(turn_transaction(id)).result();
+  auto calls = co_await panic_as_error(turn_transaction(id)).result();
+  if (!calls && may_have_committed(calls.error())) co_await disown(id);
   in_turn_.erase(id);
-  if (calls) {
+  if (calls && *calls) {
     deferred_.erase(id);
-    begin(*std::move(calls));
-  } else {
-    defer(id, calls.error());
+    begin(**std::move(calls));
+  } else if (const milliseconds pause = defer(id); !calls) {
+    log::warning("cannot advance a saga; retrying",
+                 {{"id", id}, {"error", calls.error().to_string()}, {"pause_ms", pause.count()}});
   }
   if (passed_over_) state_.wake();
 }
 
-Task<std::vector<PendingCall>> RunnerLoop::turn_transaction(std::string id) {
+Task<std::optional<std::vector<PendingCall>>> RunnerLoop::turn_transaction(std::string id) {
   return state_.database().transaction(
-      [this, id = std::move(id)](sql::Transaction& tx) -> Task<std::vector<PendingCall>> {
+      [this, id = std::move(id)](sql::Transaction& tx) -> Task<std::optional<std::vector<PendingCall>>> {
+        // All instances find the same due sagas. Skipping the locked ones shares them out.
+        const bool locked = co_await try_lock_row(tx, id);
+        if (!locked) co_return std::nullopt;
         std::optional<Turn> turn = co_await Turn::load(state_, tx, id);
         if (!turn) co_return std::vector<PendingCall>();
         const bool claimed = co_await turn->claim();
@@ -111,12 +124,24 @@ Task<std::vector<PendingCall>> RunnerLoop::turn_transaction(std::string id) {
       });
 }
 
-void RunnerLoop::defer(const std::string& id, const Error& error) {
+milliseconds RunnerLoop::defer(const std::string& id) {
   Deferral& deferral = deferred_[id];
   const milliseconds pause = pause_after(++deferral.failures);
   deferral.until_ms = state_.now_ms() + pause.count();
-  log::warning("cannot advance a saga; retrying",
-               {{"id", id}, {"error", error.to_string()}, {"pause_ms", pause.count()}});
+  state_.wake_for(deferral.until_ms);
+  return pause;
+}
+
+// After an unconfirmed commit, the row may say that this runner is making calls that it never started. Without the
+// lease, the saga recovers as it does after a crash.
+Task<> RunnerLoop::disown(std::string id) {
+  for (int failures = 0;;) {
+    const Result<> released = co_await release_lease(state_.database(), state_.owner(), id).result();
+    if (released) break;
+    log::warning("cannot release a saga's lease; retrying", {{"id", id}, {"error", released.error().to_string()}});
+    co_await sleep(pause_after(++failures));
+  }
+  state_.wake();
 }
 
 void RunnerLoop::begin(std::vector<PendingCall> calls) {
@@ -159,6 +184,10 @@ Task<> RunnerLoop::conclude(PendingCall call, SagaEvent event, Change change) {
     auto calls = co_await panic_as_error(conclude_transaction(call, event, change)).result();
     if (calls) {
       begin(*std::move(calls));
+      co_return;
+    }
+    if (may_have_committed(calls.error())) {
+      co_await disown(call.input.key.saga);
       co_return;
     }
     const milliseconds pause = pause_after(++failures);
@@ -209,6 +238,7 @@ Task<> RunnerLoop::keep_house() {
 }
 
 Task<> RunnerLoop::refresh_metrics() {
+  co_await state_.synchronize_clock(state_.database());
   const std::vector<OpenCount> open = co_await count_open(state_.database());
   state_.metrics().show_open(state_.plans(), open, state_.now_ms());
   std::map<std::pair<std::string, int>, std::int64_t> unknown;

@@ -41,8 +41,10 @@ class RunnerLoop {
   Task<std::int64_t> begin_turns();
   Task<std::int64_t> begin_turns_of(const Plan* plan, std::int64_t now_ms);
   Task<> take_turn(std::string id);
-  Task<std::vector<PendingCall>> turn_transaction(std::string id);
-  void defer(const std::string& id, const Error& error);
+  /// Returns nullopt if another transaction is working on the saga.
+  Task<std::optional<std::vector<PendingCall>>> turn_transaction(std::string id);
+  std::chrono::milliseconds defer(const std::string& id);
+  Task<> disown(std::string id);
 
   void begin(std::vector<PendingCall> calls);
   Task<> make_call(PendingCall call);
@@ -58,7 +60,7 @@ class RunnerLoop {
   bool passed_over_ = false;
   /// The number of in-flight calls per saga.
   std::unordered_map<std::string, std::size_t> calling_;
-  /// Sagas whose turn failed, such as one whose command cannot be published.
+  /// Sagas whose turn failed, such as one whose command cannot be published, and sagas that were locked.
   std::unordered_map<std::string, Deferral> deferred_;
   std::map<std::pair<std::string, int>, std::int64_t> reported_unknown_;
 };

@@ -4,7 +4,12 @@
 // processes.
 #include <algorithm>
 
+#include "tests/support/fault_proxy.h"
+
+#include "skerry/async/race.h"
+#include "skerry/base/clock.h"
 #include "skerry/saga/admin.h"
+#include "skerry/saga/barrier.h"
 #include "skerry/saga/testing/runner.h"
 #include "skerry/testing/eventually.h"
 
@@ -130,7 +135,7 @@ TEST_F(RunnerRecovery, renews_lease_during_call_to_prevent_duplicates) {
 TEST_F(RunnerRecovery, two_runners_share_the_work_and_make_no_call_twice) {
   run([&]() -> Task<> {
     auto db = co_await open();
-    auto other_db = co_await sql::Database::open({.path = folder_.path("order.db")});
+    auto other_db = co_await databases_.open("order.db");
     Shop shop;
     const RunnerOptions options{.sweep = milliseconds(2)};
     Runner first(*db, options);
@@ -235,6 +240,149 @@ TEST_F(RunnerRecovery, two_versions_coexist_and_new_sagas_use_latest) {
     }).result();
     EXPECT_EQ(shop.calls().size(), 5U);
     EXPECT_EQ(shop.count("o2/only"), 1);
+  });
+}
+
+TEST_F(RunnerRecovery, saga_that_is_cancelled_while_it_has_no_runner_still_ends) {
+  run([&]() -> Task<> {
+    auto db = co_await open();
+    Shop shop;
+    skerry::Event gate;
+    Runner runner(*db);
+    co_await runner.create_tables();
+    co_await runner.add(waiting_definition(shop, gate));
+    co_await start(*db, runner, "o1");
+    co_await race(runner.run(), until_called(shop, "o1/wait"));
+    co_await db->transaction([&](sql::Transaction& tx) { return runner.cancel(tx, "o1", "not needed"); });
+    gate.set();
+    co_await race(runner.run(), until(*db, runner, "o1", State::kCancelled));
+  });
+}
+
+class SagasOnPostgres : public RunnerRecovery {
+ protected:
+  SagasOnPostgres() { databases_.use(sql::Engine::kPostgres); }
+};
+
+TEST_F(SagasOnPostgres, idle_instance_runs_the_sagas_that_a_busy_instance_started) {
+  Shop busy_shop;
+  Shop idle_shop;
+  skerry::Event gate;
+  run_with(waiting_definition(idle_shop, gate),
+           [&](sql::Database&, Runner&) -> Task<> {
+             auto db = co_await open();
+             Runner busy(*db, {.max_active = 2});
+             co_await busy.add(waiting_definition(busy_shop, gate));
+             for (int i = 0; i < 5; ++i) co_await start(*db, busy, fmt::format("o{}", i));
+             co_await race(busy.run(), skerry::testing::eventually([&] {
+                             return busy_shop.calls().size() == 2 && idle_shop.calls().size() == 3;
+                           }));
+             for (const std::string& key : busy_shop.calls()) EXPECT_EQ(idle_shop.count(key), 0);
+           },
+           {.sweep = std::chrono::hours(1), .max_active = 3});
+}
+
+TEST_F(SagasOnPostgres, sagas_that_a_frozen_instance_has_locked_hold_up_no_others) {
+  run([&]() -> Task<> {
+    auto db = co_await open();
+    auto frozen = co_await open();
+    Shop shop;
+    Runner runner(*db);
+    co_await runner.create_tables();
+    co_await runner.add(call_definition(shop));
+    constexpr int kLocked = 12;  // more than the pool has connections
+    for (int i = 0; i < kLocked; ++i) co_await start(*db, runner, fmt::format("o{}", i));
+    co_await start(*db, runner, "free");
+    co_await frozen->transaction({.attempts = 1}, [&](sql::Transaction& tx) -> Task<> {
+      for (int i = 0; i < kLocked; ++i) co_await runner.retry(tx, fmt::format("o{}", i));
+      co_await race(runner.run(), until(*db, runner, "free", State::kCompleted));
+    });
+    EXPECT_EQ(shop.calls().size(), 4U);
+    co_await race(runner.run(), until(*db, runner, "o0", State::kCompleted));
+  });
+}
+
+TEST_F(SagasOnPostgres, saga_continues_after_a_commit_that_was_not_confirmed) {
+  conformance::FaultProxy proxy(sql::PostgresServer::shared().port());
+  Shop shop;
+  Definition<Order> definition("order", 1);
+  // The update runs in the transaction that starts the second step, so that commit is the next one.
+  std::atomic<bool> armed = false;
+  definition.step("first").run([&](Call<Order>& call) -> Task<> {
+    call.update([&](Order&) {
+      if (!armed.exchange(true)) proxy.drop_reply_to("commit");
+    });
+    co_await shop.call(call.key);
+  });
+  definition.step("second").run([&](Call<Order>& call) -> Task<> { co_await shop.call(call.key); }).retry(kFastRetry);
+  run([&]() -> Task<> {
+    sql::DatabaseOptions options = databases_.options("order.db");
+    options.url = sql::PostgresServer::url_at(fmt::format("127.0.0.1:{}", proxy.port()));
+    options.postgres.max_connections = 1;
+    options.postgres.session_state = false;  // sends the text of every statement
+    auto db = co_await sql::Database::open(options);
+    Runner runner(*db);
+    co_await runner.create_tables();
+    co_await runner.add(definition);
+    co_await start(*db, runner, "o1");
+    co_await race(runner.run(), until(*db, runner, "o1", State::kCompleted));
+  });
+  EXPECT_GT(proxy.accepted_connections(), 1U);
+  EXPECT_EQ(shop.calls(), (Strings{"o1/first", "o1/second"}));
+}
+
+TEST_F(SagasOnPostgres, leases_follow_the_clock_of_the_server) {
+  run([&]() -> Task<> {
+    auto setup = co_await open();
+    // With this schema ahead of pg_catalog, the server's clock is a day ahead of this machine's.
+    co_await setup->execute("create schema ahead");
+    co_await setup->execute(
+        "create function ahead.clock_timestamp() returns timestamptz "
+        "return pg_catalog.clock_timestamp() + interval '1 day'");
+    auto db =
+        co_await sql::Database::open({.url = databases_.options("").url + "?options=-csearch_path%3Dahead,pg_catalog"});
+    Shop shop;
+    skerry::Event gate;
+    Runner runner(*db);
+    co_await runner.create_tables();
+    co_await runner.add(waiting_definition(shop, gate));
+    co_await start(*db, runner, "o1");
+    std::int64_t end = 0;
+    co_await race(runner.run(), skerry::testing::eventually([&]() -> Task<bool> {
+                    end = co_await lease_end(*db);
+                    co_return end != 0;
+                  }));
+    EXPECT_TRUE(Time(milliseconds(end)) > system_now() + std::chrono::hours(23));
+  });
+}
+
+TEST_F(SagasOnPostgres, concurrent_duplicates_take_effect_once_at_any_isolation) {
+  run_with(command_definition(), [&](sql::Database& db, Runner& runner) -> Task<> {
+    Barrier barrier(db);
+    co_await barrier.create_tables();
+    for (const sql::Isolation isolation : {sql::Isolation::kReadCommitted, sql::Isolation::kSerializable}) {
+      const std::string id = random_id();
+      const std::vector<std::function<Task<>(sql::Transaction&)>> duplicates{
+          [&](sql::Transaction& tx) -> Task<> {  // tidy: allow(capture) the vector keeps it
+            (void)co_await runner.start(tx, "order", id, Order()).result();
+          },
+          [&](sql::Transaction& tx) -> Task<> {
+            co_await barrier.once(tx, id + "/reserve", [&]() -> Task<Reply> {
+              co_await tx.execute("insert into sent (key) values ('work')");
+              co_return Reply::refused("not UTF-8: \xff");
+            });
+          },
+          [&](sql::Transaction& tx) -> Task<> { co_await runner.reply(tx, id + "/reserve", Reply::done()); }};
+      for (const auto& body : duplicates) {
+        co_await with_scope([&](Scope& scope) -> Task<> {
+          for (int i = 0; i < 8; ++i) scope.go([&] { return db.transaction({.isolation = isolation}, body); });
+          co_return;
+        });
+      }
+      const Strings keys = co_await sent(db, 3);
+      EXPECT_EQ(keys, (Strings{id + "/reserve", "work", id + "/charge"}));
+      co_await db.execute("delete from sent");
+    }
   });
 }
 

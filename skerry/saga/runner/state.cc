@@ -3,7 +3,6 @@
 
 #include <unistd.h>
 
-#include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -15,7 +14,7 @@ RunnerState::RunnerState(sql::Database& database, RunnerOptions options)
 
 Time RunnerState::now() const {
   if (options_.now) return options_.now();
-  return std::chrono::floor<std::chrono::milliseconds>(system_now());
+  return Time(std::chrono::milliseconds(clock_.now_ms()));
 }
 
 SagaMetrics& RunnerState::metrics() {

@@ -18,6 +18,7 @@
 #include "skerry/saga/runner.h"
 #include "skerry/saga/runner/metrics.h"
 #include "skerry/sql/database.h"
+#include "skerry/sql/internal/database_clock.h"
 
 namespace skerry::saga::internal {
 
@@ -34,6 +35,8 @@ class RunnerState {
   const RunnerOptions& options() const { return options_; }
   /// This runner's lease owner ID. Changes on restart.
   const std::string& owner() const { return owner_; }
+  /// Call before now(), which follows the database's clock so that all machines agree on leases and timers.
+  Task<std::int64_t> synchronize_clock(sql::Executor& executor) { return clock_.synchronize(executor); }
   Time now() const;
   std::int64_t now_ms() const { return now().time_since_epoch().count(); }
   SagaMetrics& metrics();
@@ -62,6 +65,7 @@ class RunnerState {
   const RunnerOptions options_;
   const std::string owner_;
   std::map<std::pair<std::string, int>, AnyDefinition> definitions_;
+  sql::internal::DatabaseClock clock_;
   std::once_flag metrics_once_;
   std::optional<SagaMetrics> metrics_;
   skerry::Event wake_;

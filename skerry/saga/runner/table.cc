@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/saga/key.h"
+#include "skerry/sql/internal/portable_script.h"
+
 namespace skerry::saga::internal {
 namespace {
 
@@ -11,20 +14,20 @@ constexpr const char* kScript = R"(
 create table skerry_saga (
   id text primary key,
   definition text not null,
-  version integer not null,
+  version {int64} not null,
   state text not null,
   data text not null,
   progress text not null,
   traceparent text not null,
   tracestate text not null,
   baggage text not null,
-  created_ms integer not null,
-  changed_ms integer not null,
-  due_ms integer,
+  created_ms {int64} not null,
+  changed_ms {int64} not null,
+  due_ms {int64},
   owner text,
-  lease_until_ms integer,
-  fence integer not null
-) strict, without rowid;
+  lease_until_ms {int64},
+  fence {int64} not null
+) {clustered};
 create index skerry_saga_due on skerry_saga (definition, version, due_ms) where due_ms is not null;
 create index skerry_saga_leased on skerry_saga (definition, version, lease_until_ms) where owner is not null;
 create index skerry_saga_open on skerry_saga (definition, version, state, created_ms)
@@ -33,27 +36,69 @@ create index skerry_saga_ended on skerry_saga (changed_ms) where state in ('comp
 create index skerry_saga_by_age on skerry_saga (created_ms);
 )";
 
+// On PostgreSQL, turns read and write their row through upserts. A select or update would take a predicate lock on a
+// whole index page, and the serializable transactions of unrelated sagas would keep aborting each other.
+constexpr const char* kLockOrInsertPlaceholder =
+    "insert into skerry_saga as s select ?1, '', 0, '', '', '', '', '', '', 0, 0, null, null, null, 0 "
+    "from pg_advisory_xact_lock('skerry_saga'::regclass::integer, hashtext(?2)) "
+    "on conflict (id) do update set fence = s.fence returning *";
+
+constexpr const char* kReleaseLeases =
+    "update skerry_saga set owner = null, lease_until_ms = null, due_ms = 0 where owner = ?";
+
+// For statements on many rows, which would keep conflicting with turns if they were serializable.
+Task<std::int64_t> execute_read_committed(sql::Database& database, sql::Statement statement) {
+  const auto results = co_await database.batch({.isolation = sql::Isolation::kReadCommitted}, {std::move(statement)});
+  co_return results.front().changes;
+}
+
 }  // namespace
 
 Task<> create_tables(sql::Database& database) {
-  co_await database.fill_once("skerry_saga_1", [](sql::Transaction& tx) -> Task<> { co_await tx.script(kScript); });
+  co_await database.fill_once(
+      "skerry_saga_1", [](sql::Transaction& tx) -> Task<> { co_await sql::internal::portable_script(tx, kScript); });
 }
 
-Task<> insert_row(sql::Transaction& tx, SagaRow row) {
+Task<> save_row(sql::Transaction& tx, SagaRow row) {
   co_await tx.execute(
       "insert into skerry_saga (id, definition, version, state, data, progress, traceparent, tracestate, baggage, "
       "created_ms, changed_ms, due_ms, owner, lease_until_ms, fence) "
-      "values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      "values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict (id) do update set "
+      "definition = excluded.definition, version = excluded.version, state = excluded.state, data = excluded.data, "
+      "progress = excluded.progress, traceparent = excluded.traceparent, tracestate = excluded.tracestate, "
+      "baggage = excluded.baggage, created_ms = excluded.created_ms, changed_ms = excluded.changed_ms, "
+      "due_ms = excluded.due_ms, owner = excluded.owner, lease_until_ms = excluded.lease_until_ms, "
+      "fence = excluded.fence",
       row.id, row.definition, row.version, row.state, row.data, row.progress, row.traceparent, row.tracestate,
       row.baggage, row.created_ms, row.changed_ms, row.due_ms, row.owner, row.lease_until_ms, row.fence);
 }
 
-Task<> update_row(sql::Transaction& tx, SagaRow row) {
-  co_await tx.execute(
-      "update skerry_saga set state = ?, data = ?, progress = ?, baggage = ?, changed_ms = ?, due_ms = ?, owner = ?, "
-      "lease_until_ms = ?, fence = ? where id = ?",
-      row.state, row.data, row.progress, row.baggage, row.changed_ms, row.due_ms, row.owner, row.lease_until_ms,
-      row.fence, row.id);
+Task<bool> reserve_id(sql::Transaction& tx, std::string id) {
+  // Without the advisory lock, since a transaction may start any number of sagas.
+  auto read =
+      tx.engine() == sql::Engine::kSqlite ? find_row(tx, id) : tx.one<SagaRow>(kLockOrInsertPlaceholder, id, nullptr);
+  const std::optional<SagaRow> row = co_await std::move(read);
+  co_return !row || row->state.empty();
+}
+
+Task<> free_id(sql::Transaction& tx, std::string id) {
+  co_await tx.execute("delete from skerry_saga where id = ? and state = ''", std::move(id));
+}
+
+Task<std::optional<SagaRow>> lock_row(sql::Transaction& tx, std::string id) {
+  if (tx.engine() == sql::Engine::kSqlite) co_return co_await find_row(tx, std::move(id));
+  if (!valid_id(id)) co_return std::nullopt;
+  std::optional<SagaRow> row = co_await tx.one<SagaRow>(kLockOrInsertPlaceholder, id, id);
+  if (row && !row->state.empty()) co_return row;
+  co_await free_id(tx, std::move(id));
+  co_return std::nullopt;
+}
+
+Task<bool> try_lock_row(sql::Transaction& tx, std::string id) {
+  if (tx.engine() == sql::Engine::kSqlite) co_return true;
+  const auto locked = co_await tx.one<bool>(
+      "select pg_try_advisory_xact_lock('skerry_saga'::regclass::integer, hashtext(?))", std::move(id));
+  co_return locked.value_or(false);
 }
 
 Task<std::optional<SagaRow>> find_row(sql::Executor& executor, std::string id) {
@@ -62,9 +107,9 @@ Task<std::optional<SagaRow>> find_row(sql::Executor& executor, std::string id) {
 
 Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, const ListQuery& query) {
   return executor.query<SagaRow>(
-      "select * from skerry_saga where (? is null or state = ?) and (? is null or definition = ?) "
+      "select * from skerry_saga where state = coalesce(?, state) and definition = coalesce(?, definition) "
       "order by created_ms desc limit ? offset ?",
-      query.state, query.state, query.definition, query.definition, query.limit, query.offset);
+      query.state, query.definition, query.limit, query.offset);
 }
 
 Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query) {
@@ -97,19 +142,31 @@ Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery 
 }
 
 Task<> renew_leases(sql::Database& database, std::string owner, std::int64_t until_ms) {
-  co_await database.execute("update skerry_saga set lease_until_ms = ? where owner = ?", until_ms, std::move(owner));
+  // One row that a frozen instance has locked must not cost the leases of all the others.
+  const char* const renew = database.engine() == sql::Engine::kSqlite
+                                ? "update skerry_saga set lease_until_ms = ? where owner = ?"
+                                : "update skerry_saga set lease_until_ms = ? "
+                                  "where id in (select id from skerry_saga where owner = ? for update skip locked)";
+  co_await execute_read_committed(database, {renew, sql::values(until_ms, owner)});
 }
 
 Task<> release_leases(sql::Database& database, std::string owner) {
-  co_await database.execute("update skerry_saga set owner = null, lease_until_ms = null, due_ms = 0 where owner = ?",
-                            std::move(owner));
+  co_await execute_read_committed(database, {kReleaseLeases, sql::values(owner)});
+}
+
+Task<> release_lease(sql::Database& database, std::string owner, std::string id) {
+  co_await database.transaction({.isolation = sql::Isolation::kReadCommitted}, [&](sql::Transaction& tx) -> Task<> {
+    co_await lock_row(tx, id);
+    co_await tx.execute(std::string(kReleaseLeases) + " and id = ?", owner, id);
+  });
 }
 
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms) {
-  return database.execute(
-      "delete from skerry_saga where id in (select id from skerry_saga where state in ('completed', 'cancelled') "
-      "and changed_ms < ? order by changed_ms limit ?)",
-      before_ms, kMaxPurged);
+  // The outer condition keeps a saga that is cancelled while this statement runs.
+  return execute_read_committed(
+      database, {"delete from skerry_saga where changed_ms < ? and id in (select id from skerry_saga "
+                 "where state in ('completed', 'cancelled') and changed_ms < ? order by changed_ms limit ?)",
+                 sql::values(before_ms, before_ms, kMaxPurged)});
 }
 
 Task<std::vector<OpenCount>> count_open(sql::Executor& executor) {

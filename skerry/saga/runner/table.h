@@ -71,10 +71,15 @@ struct ListQuery {
 };
 
 Task<> create_tables(sql::Database& database);
-/// Fails with ALREADY_EXISTS for a duplicate ID.
-Task<> insert_row(sql::Transaction& tx, SagaRow row);
-/// Writes the mutable columns: all except id, definition, version, created_ms and the trace.
-Task<> update_row(sql::Transaction& tx, SagaRow row);
+/// Returns false if the saga exists. Otherwise call save_row() or free_id() before `tx` commits.
+Task<bool> reserve_id(sql::Transaction& tx, std::string id);
+Task<> free_id(sql::Transaction& tx, std::string id);
+/// Reads the row. Other transactions on the saga wait until `tx` ends.
+Task<std::optional<SagaRow>> lock_row(sql::Transaction& tx, std::string id);
+/// Returns false if lock_row() would have to wait for another turn.
+Task<bool> try_lock_row(sql::Transaction& tx, std::string id);
+/// Inserts or replaces the row.
+Task<> save_row(sql::Transaction& tx, SagaRow row);
 Task<std::optional<SagaRow>> find_row(sql::Executor& executor, std::string id);
 Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, const ListQuery& query);
 
@@ -85,6 +90,8 @@ Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery 
 Task<> renew_leases(sql::Database& database, std::string owner, std::int64_t until_ms);
 /// Releases all the owner's rows so that they can be claimed immediately.
 Task<> release_leases(sql::Database& database, std::string owner);
+/// The same for one row, after any transaction that is still working on it.
+Task<> release_lease(sql::Database& database, std::string owner, std::string id);
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms);
 Task<std::vector<OpenCount>> count_open(sql::Executor& executor);
 

@@ -23,7 +23,7 @@ class SagaTable : public RunnerTest {
     row.definition = "order";
     row.version = 1;
     if (row.state.empty()) row.state = "running";
-    co_await db.transaction([&](sql::Transaction& tx) { return internal::insert_row(tx, row); });
+    co_await db.transaction([&](sql::Transaction& tx) { return internal::save_row(tx, row); });
   }
   static Task<Strings> due(sql::Database& db, std::int64_t now_ms, std::int64_t limit = 10) {
     return internal::due_ids(db, {"order", 1, "me", now_ms, limit});
@@ -99,6 +99,7 @@ TEST_F(SagaTable, counts_open_sagas) {
 }
 
 TEST_F(SagaTable, poll_queries_use_indexes) {
+  databases_.use(sql::Engine::kSqlite);
   with_table([](sql::Database& db) -> Task<> {
     const auto plan = co_await db.query<sql::Row>(
         "explain query plan select id from skerry_saga where definition = ? and version = ? and due_ms <= ? "

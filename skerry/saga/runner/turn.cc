@@ -61,8 +61,9 @@ Turn::Turn(RunnerState& state, sql::Transaction& tx, const AnyDefinition& defini
 }
 
 Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, std::string id) {
-  std::optional<SagaRow> row = co_await find_row(tx, std::move(id));
+  std::optional<SagaRow> row = co_await lock_row(tx, std::move(id));
   if (!row) co_return std::nullopt;
+  co_await state.synchronize_clock(tx);
   const AnyDefinition* definition = state.find(row->definition, row->version);
   if (definition == nullptr) co_return unknown_definition(*row);
   Result<Progress> progress = parse_json<Progress>(row->progress);
@@ -88,9 +89,7 @@ Turn Turn::create(RunnerState& state, sql::Transaction& tx, const AnyDefinition&
     row.traceparent = telemetry::format_traceparent(span);
     row.tracestate = span.state.header();
   }
-  Turn turn(state, tx, definition, std::move(row), new_progress(definition.plan));
-  turn.new_ = true;
-  return turn;
+  return {state, tx, definition, std::move(row), new_progress(definition.plan)};
 }
 
 std::optional<std::size_t> Turn::find_step(const std::string& name) const {
@@ -104,6 +103,8 @@ Task<bool> Turn::claim() {
   if (owned()) co_return keep_lease(row_.fence);
   const std::int64_t now = state_->now_ms();
   if (row_.owner && row_.lease_until_ms.value_or(0) > now) co_return false;
+  // Another instance may have done the work since this one found it due.
+  if (!row_.owner && row_.due_ms.value_or(kNever) > now) co_return false;
   row_.owner = state_->owner();
   ++row_.fence;
   may_call_ = true;
@@ -184,11 +185,9 @@ Task<> Turn::save() {
   const auto due = next_due(progress_);
   row_.due_ms = due ? std::optional(due->time_since_epoch().count()) : std::nullopt;
   if (may_call_) set_lease();
-  if (new_) {
-    co_await insert_row(*tx_, row_);
-  } else {
-    co_await update_row(*tx_, row_);
-  }
+  // Calls whose runner gave up its lease stay due until another runner repeats them.
+  if (!row_.owner && has_calls_under_way(definition_->plan, progress_)) row_.due_ms = 0;
+  co_await save_row(*tx_, row_);
   tx_->on_commit([state = state_, saga = row_.definition, before = before_, after = progress_, due_ms = row_.due_ms] {
     state->metrics().count_changes(saga, before, after);
     state->wake_for(due_ms);

@@ -67,7 +67,7 @@ class Turn {
   std::optional<std::size_t> find_step(const std::string& name) const;
 
   /// Leases the saga to this runner if it is unleased or its lease has expired, and lets the turn dispatch calls.
-  /// Returns false if another runner holds the lease.
+  /// Returns false if another runner holds the lease or nothing is due.
   Task<bool> claim();
   /// Lets the turn dispatch calls under the lease with this fencing token. Returns false if that lease is lost.
   bool keep_lease(std::int64_t fence);
@@ -103,7 +103,6 @@ class Turn {
   std::vector<PendingCall> calls_;
   // Set only in turns of the runner's loop, which makes the calls after the commit.
   bool may_call_ = false;
-  bool new_ = false;
 };
 
 template <class T>

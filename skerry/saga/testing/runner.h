@@ -19,9 +19,9 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/timeout.h"
-#include "skerry/disk/temporary_directory.h"
 #include "skerry/saga/runner.h"
 #include "skerry/sql/database.h"
+#include "skerry/sql/testing/test_databases.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::saga {
@@ -77,8 +77,8 @@ inline Definition<Order> call_definition(Shop& shop, int version = 1) {
   order.step("points").run(call).compensate(call).retry(kFastRetry);
   order.beside("logistics").run(call).compensate(call).retry(kFastRetry);
   order.on_end([](sql::Transaction& tx, Ended<Order> ended) -> Task<> {
-    co_await tx.execute("insert into ends values (?, ?, ?, ?)", ended.saga, state_name(ended.state), ended.reason,
-                        ended.data.tracking);
+    co_await tx.execute("insert into ends (id, state, reason, tracking) values (?, ?, ?, ?)", ended.saga,
+                        state_name(ended.state), ended.reason, ended.data.tracking);
   });
   return order;
 }
@@ -91,8 +91,8 @@ inline Definition<Order> command_definition() {
   };
   for (const char* step : {"reserve", "charge"}) order.step(step).run(send).compensate(send).retry(kFastRetry);
   order.on_end([](sql::Transaction& tx, Ended<Order> ended) -> Task<> {
-    co_await tx.execute("insert into ends values (?, ?, ?, ?)", ended.saga, state_name(ended.state), ended.reason,
-                        ended.data.tracking);
+    co_await tx.execute("insert into ends (id, state, reason, tracking) values (?, ?, ?, ?)", ended.saga,
+                        state_name(ended.state), ended.reason, ended.data.tracking);
   });
   return order;
 }
@@ -101,12 +101,11 @@ class RunnerTest : public ::testing::Test {
  protected:
   /// Opens the database of the test.
   Task<std::unique_ptr<sql::Database>> open() {
-    auto db = co_await sql::Database::open({.path = folder_.path("order.db")});
-    co_await db->fill_once("test", [](sql::Transaction& tx) -> Task<> {
-      co_await tx.script(
-          "create table ends (id text, state text, reason text, tracking text) strict;"
-          "create table sent (position integer primary key, key text) strict;");
-    });
+    auto db = co_await databases_.open("order.db");
+    co_await sql::create_test_tables(
+        *db,
+        "create table ends (id text, state text, reason text, tracking text, position {serial}) {strict};"
+        "create table sent (position {serial}, key text) {strict};");
     co_return std::move(db);
   }
 
@@ -160,10 +159,10 @@ class RunnerTest : public ::testing::Test {
     co_return keys;
   }
   static Task<std::vector<std::string>> ends(sql::Database& db) {
-    return db.query<std::string>("select id || ' ' || state || ' ' || reason from ends order by rowid");
+    return db.query<std::string>("select id || ' ' || state || ' ' || reason from ends order by position");
   }
 
-  disk::TemporaryDirectory folder_;
+  sql::TestDatabases databases_;
 };
 
 }  // namespace skerry::saga
