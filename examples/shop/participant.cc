@@ -30,7 +30,7 @@ constexpr std::string_view kSeparator = ": ";
 // True for a business rejection. Database errors use the same codes but do not count.
 bool is_no(const Error& error) {
   const bool definite = is_refusal(error) || error.code() == Code::kAborted || error.code() == Code::kAlreadyExists;
-  return definite && error.detail("sqlite").empty();
+  return definite && error.detail("sqlite").empty() && error.detail("sqlstate").empty();
 }
 
 Task<Reply> reply_of(Task<> work) {

@@ -9,10 +9,29 @@ using skerry::Task;
 using skerry::sql::Database;
 using skerry::sql::Migration;
 
-Task<std::unique_ptr<Database>> open_database(std::filesystem::path file, std::vector<Migration> steps) {
-  std::unique_ptr<Database> database = co_await Database::open({.path = file.string()});
-  co_await database->migrate(std::move(steps));
-  co_return std::move(database);
+StoreDatabase::StoreDatabase(Database& of_service) : database_(&of_service, [](Database*) {}) {}
+StoreDatabase::StoreDatabase(const std::filesystem::path& file)
+    : database_(Database::create({.path = file.string()})) {}
+
+Task<std::shared_ptr<Database>> StoreDatabase::open(std::vector<Migration> steps) const {
+  co_await database_->connect();
+  co_await database_->migrate(std::move(steps));
+  co_return database_;
+}
+
+Migration migration(int version, std::string name, std::string sqlite_script) {
+  // Applied migrations must not change, so neither may this list. The collation sorts keys by bytes, as SQLite does.
+  constexpr std::pair<std::string_view, std::string_view> kReplacements[] = {{" integer ", " bigint "},
+                                                                             {" blob ", " bytea "},
+                                                                             {" text ", " text collate \"C\" "},
+                                                                             {" strict, without rowid", ""}};
+  std::string script = sqlite_script;
+  for (const auto& [from, to] : kReplacements) {
+    for (std::size_t at = script.find(from); at != std::string::npos; at = script.find(from, at + to.size())) {
+      script.replace(at, from.size(), to);
+    }
+  }
+  return {version, std::move(name), std::move(sqlite_script), std::move(script)};
 }
 
 namespace internal {

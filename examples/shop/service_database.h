@@ -2,7 +2,7 @@
 //
 // Opens a service's database and seeds it from the data files on first start.
 //
-//   database_ = co_await open_database(path, {{1, "accounts and payments", kSchema}});
+//   database_ = co_await database.open({migration(1, "accounts and payments", kSchema)});
 //   co_await fill_table<AccountRow>(*database_, "accounts", data_folder() / "accounts.jsonl");
 #pragma once
 
@@ -22,9 +22,21 @@
 
 namespace shop {
 
-/// Opens the file and creates missing tables.
-skerry::Task<std::unique_ptr<skerry::sql::Database>> open_database(std::filesystem::path file,
-                                                                   std::vector<skerry::sql::Migration> steps);
+/// Where a store keeps its data: in `app.database()`, which must outlive the store, or in an SQLite file of its own.
+class StoreDatabase {
+ public:
+  StoreDatabase(skerry::sql::Database& of_service);
+  StoreDatabase(const std::filesystem::path& file);
+
+  /// Connects if necessary and creates missing tables.
+  skerry::Task<std::shared_ptr<skerry::sql::Database>> open(std::vector<skerry::sql::Migration> steps) const;
+
+ private:
+  std::shared_ptr<skerry::sql::Database> database_;
+};
+
+/// Makes a migration for both engines from a script that needs only other type names and table options on PostgreSQL.
+skerry::sql::Migration migration(int version, std::string name, std::string sqlite_script);
 
 namespace internal {
 /// "insert into accounts (user_id, balance_cents) values (?, ?)"

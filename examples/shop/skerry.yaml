@@ -1,4 +1,7 @@
 # The shop: `skerry dev examples/shop/skerry.yaml` starts it together with the platform.
+
+# Each service keeps its data in an SQLite file. This line moves them to PostgreSQL, with a schema for each:
+# platform: {database: "postgres://shop:${SHOP_DATABASE_PASSWORD}@127.0.0.1/shop"}
 gateway:
   # GET /openapi.json describes the APIs behind these routes.
   openapi: true

@@ -9,7 +9,6 @@
 namespace shop {
 
 using skerry::Task;
-using skerry::sql::Database;
 using skerry::sql::Transaction;
 using skerry::sql::Value;
 using skerry::sql::values;
@@ -44,10 +43,10 @@ constexpr const char* kSchema = R"(
 
 }  // namespace
 
-Task<> InventoryStore::open(std::filesystem::path database, std::filesystem::path seed) {
-  database_ = co_await Database::open({.path = database.string()});
-  co_await database_->migrate({{1, "products and reservations", kSchema},
-                               {2, "versions", "alter table products add column version integer not null default 1"}});
+Task<> InventoryStore::open(StoreDatabase database, std::filesystem::path seed) {
+  database_ = co_await database.open(
+      {migration(1, "products and reservations", kSchema),
+       migration(2, "versions", "alter table products add column version integer not null default 1")});
   co_await database_->fill_once("products", [seed](Transaction& transaction) -> Task<> {
     std::vector<std::vector<Value>> rows;
     for (ProductRow& product : co_await read_json_lines<ProductRow>(seed)) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "examples/shop/inventory/reservation.h"
+#include "examples/shop/service_database.h"
 
 #include "skerry/sql/database.h"
 
@@ -25,7 +26,7 @@ class InventoryStore {
  public:
   /// Opens the database, creates its tables, and seeds them from the file in one exclusive transaction unless an
   /// instance has already done so.
-  skerry::Task<> open(std::filesystem::path database, std::filesystem::path seed);
+  skerry::Task<> open(StoreDatabase database, std::filesystem::path seed);
 
   skerry::sql::Database& database() { return *database_; }
 
@@ -43,7 +44,7 @@ class InventoryStore {
   skerry::Task<std::size_t> sweep(WallTime now);
 
  private:
-  std::unique_ptr<skerry::sql::Database> database_;
+  std::shared_ptr<skerry::sql::Database> database_;
 };
 
 }  // namespace shop

@@ -16,10 +16,9 @@ int main(int argc, char** argv) {
 
   skerry::Service app("inventory", argc, argv);
   auto config = app.config<shop::ServiceConfig>({.group = "shop"});
+  skerry::sql::Database& database = app.database();
   auto store = std::make_shared<shop::InventoryStore>();
-  app.on_start([&app, store] {
-    return store->open(app.data_directory() / "inventory.db", shop::data_folder() / "products.jsonl");
-  });
+  app.on_start([&database, store] { return store->open(database, shop::data_folder() / "products.jsonl"); });
   const shop::Topics topics;
   auto events = std::make_shared<shop::ServiceEvents>(app.name());
   auto participant =

@@ -15,10 +15,9 @@ int main(int argc, char** argv) {
 
   skerry::Service app("logistics", argc, argv);
   auto config = app.config<shop::LogisticsConfig>({.group = "shop"});
+  skerry::sql::Database& database = app.database();
   auto store = std::make_shared<shop::ShipmentStore>();
-  app.on_start([&app, store] {
-    return store->open(app.data_directory() / "logistics.db", shop::data_folder() / "addresses.jsonl");
-  });
+  app.on_start([&database, store] { return store->open(database, shop::data_folder() / "addresses.jsonl"); });
   const shop::Topics topics;
   auto events = std::make_shared<shop::ServiceEvents>(app.name());
   auto participant =

@@ -6,7 +6,6 @@
 
 #include "examples/shop/accepted_requests.h"
 #include "examples/shop/refusal.h"
-#include "examples/shop/service_database.h"
 
 namespace shop {
 
@@ -106,9 +105,9 @@ Task<ShipmentRow> cancel_shipment(Transaction& transaction, std::string order_id
   co_return *std::move(shipment);
 }
 
-Task<> ShipmentStore::open(std::filesystem::path database, std::filesystem::path seed) {
-  database_ = co_await open_database(
-      database, {{1, "addresses and shipments", kSchema}, {2, "accepted requests", kAcceptedRequestsSchema}});
+Task<> ShipmentStore::open(StoreDatabase database, std::filesystem::path seed) {
+  database_ = co_await database.open(
+      {migration(1, "addresses and shipments", kSchema), migration(2, "accepted requests", kAcceptedRequestsSchema)});
   co_await fill_table<AddressRow>(*database_, "addresses", seed);
 }
 

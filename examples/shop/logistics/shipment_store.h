@@ -16,6 +16,8 @@
 #include <string>
 #include <vector>
 
+#include "examples/shop/service_database.h"
+
 #include "skerry/base/json.h"
 #include "skerry/sql/database.h"
 
@@ -67,13 +69,13 @@ skerry::Task<ShipmentRow> cancel_shipment(skerry::sql::Transaction& transaction,
 class ShipmentStore {
  public:
   /// Opens the database, creates its tables, and seeds the addresses from the file unless already seeded.
-  skerry::Task<> open(std::filesystem::path database, std::filesystem::path seed);
+  skerry::Task<> open(StoreDatabase database, std::filesystem::path seed);
 
   skerry::sql::Database& database() { return *database_; }
   skerry::Task<std::optional<ShipmentRow>> find(std::string order_id);
 
  private:
-  std::unique_ptr<skerry::sql::Database> database_;
+  std::shared_ptr<skerry::sql::Database> database_;
 };
 
 }  // namespace shop

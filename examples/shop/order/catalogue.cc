@@ -57,7 +57,7 @@ Result<std::int64_t> total_of(const std::vector<OrderLine>& lines) {
 }  // namespace
 
 Task<> save_user(Transaction& transaction, UserChanged user) {
-  co_await transaction.execute("insert or ignore into known_users (user_id) values (?)", user.user_id());
+  co_await transaction.execute("insert into known_users (user_id) values (?) on conflict do nothing", user.user_id());
 }
 
 Task<> save_product(Transaction& transaction, ProductChanged product) {

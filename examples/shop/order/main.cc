@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The `shop-order` program. In sync mode only one process may use the database, since recovery treats every pending
-// order that this process is not placing as abandoned. In events mode several may share it.
+// The `shop-order` program. Several instances may share the database, except in sync mode on SQLite, where recovery
+// treats every pending order that this process is not placing as abandoned.
 #include "examples/shop/order/order_routes.h"
 
 #include "skerry/http/compress.h"
@@ -14,11 +14,12 @@ int main(int argc, char** argv) {
 
   skerry::Service app("order", argc, argv);
   auto config = app.config<shop::OrderConfig>({.group = "shop"});
+  skerry::sql::Database& database = app.database();
   auto store = std::make_shared<shop::OrderStore>();
   auto events = std::make_shared<shop::ServiceEvents>(app.name());
   auto events_flow = std::make_shared<shop::EventsFlow>(store, events);
-  app.on_start([&app, store, events, events_flow]() -> Task<> {
-    co_await store->open(app.data_directory() / "order.db");
+  app.on_start([&app, &database, store, events, events_flow]() -> Task<> {
+    co_await store->open(database);
     co_await events->open(store->database(), app.kafka(), app.kafka_properties());
     co_await events_flow->open();
     co_await skerry::saga::add_admin_routes(app.admin_routes(), events_flow->sagas());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "examples/shop/order/order_schema.h"
 
+#include "examples/shop/service_database.h"
+
 namespace shop {
 
 namespace {
@@ -74,6 +76,14 @@ constexpr const char* kSteps = R"(
     where state = 'pending' or (state = 'cancelled' and begun <> 0);
 )";
 
+// No PostgreSQL database has orders in the first format.
+constexpr const char* kPostgresSteps = R"(
+  alter table orders drop constraint orders_state_check, drop column stock_returned,
+    add column begun bigint not null, add column reason text not null default '';
+  create index orders_unsettled on orders (order_id)
+    where state = 'pending' or (state = 'cancelled' and begun <> 0);
+)";
+
 // `mode` is how the order was made, `version` the sequence of the last event about it.
 constexpr const char* kEvents = R"(
   alter table orders add column mode text not null default 'sync';
@@ -91,7 +101,10 @@ constexpr const char* kEvents = R"(
 }  // namespace
 
 std::vector<skerry::sql::Migration> order_migrations() {
-  return {{1, "orders", kOrders}, {2, "steps", kSteps}, {3, "events", kEvents}};
+  return {migration(1, "orders", kOrders),
+          {2, "steps", kSteps, kPostgresSteps},
+          migration(3, "events", kEvents),
+          {4, "abandoned", "alter table orders add column abandoned integer not null default 0"}};
 }
 
 }  // namespace shop

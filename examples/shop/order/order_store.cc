@@ -10,7 +10,6 @@ namespace shop {
 using skerry::Error;
 using skerry::Result;
 using skerry::Task;
-using skerry::sql::Database;
 using skerry::sql::Transaction;
 
 namespace {
@@ -23,10 +22,7 @@ Result<> check_pending(std::int64_t changed, const std::string& order_id) {
 
 }  // namespace
 
-Task<> OrderStore::open(std::filesystem::path database) {
-  database_ = co_await Database::open({.path = database.string()});
-  co_await database_->migrate(order_migrations());
-}
+Task<> OrderStore::open(StoreDatabase database) { database_ = co_await database.open(order_migrations()); }
 
 Task<std::optional<StoredOrder>> OrderStore::find(std::string order_id) {
   co_return co_await find_order(*database_, std::move(order_id));
@@ -46,14 +42,19 @@ Task<> OrderStore::insert_pending(StoredOrder order, std::string idempotency_key
 
 Task<> OrderStore::begin(std::string order_id, StepSet steps) {
   const std::int64_t changed = co_await database_->execute(
-      "update orders set begun = begun | ? where order_id = ? and state = 'pending'", steps.bits(), order_id);
+      "update orders set begun = begun | ? where order_id = ? and state = 'pending' and abandoned = 0", steps.bits(),
+      order_id);
   co_await check_pending(changed, order_id);
 }
 
 Task<> OrderStore::complete(std::string order_id) {
   const std::int64_t changed = co_await database_->execute(
-      "update orders set state = 'completed' where order_id = ? and state = 'pending'", order_id);
+      "update orders set state = 'completed' where order_id = ? and state = 'pending' and abandoned = 0", order_id);
   co_await check_pending(changed, order_id);
+}
+
+Task<> OrderStore::abandon(std::string order_id) {
+  co_await database_->execute("update orders set abandoned = 1 where order_id = ? and state = 'pending'", order_id);
 }
 
 Task<StoredOrder> OrderStore::cancel(std::string order_id, std::string reason) {
@@ -73,7 +74,7 @@ Task<StoredOrder> OrderStore::cancel(std::string order_id, std::string reason) {
 
 Task<> OrderStore::undone(std::string order_id, StepSet steps) {
   co_await database_->transaction([&](Transaction& transaction) -> Task<> {
-    co_await transaction.execute("update orders set begun = begun & ~? where order_id = ?", steps.bits(), order_id);
+    co_await transaction.execute("update orders set begun = begun & ? where order_id = ?", ~steps.bits(), order_id);
     co_await transaction.execute("delete from orders where order_id = ? and state = 'pending' and begun = 0", order_id);
   });
 }

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "examples/shop/order/order_rows.h"
+#include "examples/shop/service_database.h"
 
 namespace shop {
 
@@ -28,7 +29,7 @@ namespace shop {
 class OrderStore {
  public:
   /// Opens the database and creates its tables.
-  skerry::Task<> open(std::filesystem::path database);
+  skerry::Task<> open(StoreDatabase database);
   /// Precondition: open.
   skerry::sql::Database& database() { return *database_; }
 
@@ -42,6 +43,8 @@ class OrderStore {
   skerry::Task<> begin(std::string order_id, StepSet steps);
   /// Marks a pending order completed. Returns ABORTED if it is not pending.
   skerry::Task<> complete(std::string order_id);
+  /// Makes begin() and complete() fail for a pending order from now on, whichever instance is placing it.
+  skerry::Task<> abandon(std::string order_id);
   /// Cancels a completed order with this reason and returns it; a no-op if already cancelled. Errors: NOT_FOUND if
   /// unknown, ABORTED if pending. Precondition: it is a sync order.
   skerry::Task<StoredOrder> cancel(std::string order_id, std::string reason);
@@ -54,7 +57,7 @@ class OrderStore {
   skerry::Task<std::vector<std::string>> unsettled(std::string order_id, std::size_t count);
 
  private:
-  std::unique_ptr<skerry::sql::Database> database_;
+  std::shared_ptr<skerry::sql::Database> database_;
 };
 
 }  // namespace shop

@@ -93,6 +93,10 @@ Task<std::optional<StoredOrder>> Orders::find_earlier(std::string idempotency_ke
   }
   std::optional<StoredOrder> order = co_await store_->find(key->order_id);
   if (order && order->state == OrderState::kPending) {
+    if (recovery_.may_be_placed_elsewhere(*order)) {
+      co_return Error::unavailable("the order with the idempotency key \"{}\" is still being placed; try again",
+                                   idempotency_key);
+    }
     // Placement was interrupted, and the order was never reported to a caller.
     co_await recovery_.settle(order->order_id);
     co_return std::nullopt;

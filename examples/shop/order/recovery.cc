@@ -41,7 +41,13 @@ std::deque<std::string> Recovery::take_abandoned() {
   return std::exchange(abandoned_, {});
 }
 
+bool Recovery::may_be_placed_elsewhere(const StoredOrder& order) const {
+  return has_peers() && order.state == OrderState::kPending &&
+         std::chrono::system_clock::now() < order.created_at + kPlacingTimeout;
+}
+
 Task<> Recovery::settle(std::string order_id) {
+  co_await store_->abandon(order_id);
   const std::optional<StoredOrder> order = co_await store_->find(order_id);
   if (!order) {
     co_await downstream_->undo(OrderStep::kStock, order_id);
@@ -94,6 +100,8 @@ Task<bool> Recovery::settle_stored() {
     for (const std::string& order_id : batch) {
       // The row was read before this check and may be stale if its attempt just ended; settle rereads it.
       if (is_in_flight(order_id)) continue;
+      const std::optional<StoredOrder> order = co_await store_->find(order_id);
+      if (!order || may_be_placed_elsewhere(*order)) continue;
       const bool settled = co_await try_to_settle(order_id);
       all_settled = all_settled && settled;
     }
@@ -107,7 +115,7 @@ Task<> Recovery::run() {
     wake_.reset();
     const bool abandoned_settled = co_await settle_abandoned();
     const Result<bool> stored_settled = co_await settle_stored().result();
-    if (abandoned_settled && stored_settled && *stored_settled) {
+    if (abandoned_settled && stored_settled && *stored_settled && !has_peers()) {
       co_await wake_.wait();
     } else {
       co_await skerry::sleep(kRecoveryPause);

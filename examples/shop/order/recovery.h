@@ -12,6 +12,9 @@
 //
 // Compensations are correct whether or not their step arrived (order_steps.h), and are retried until they succeed. If a
 // step fails and the process survives, the order is rolled back the same way immediately.
+//
+// On PostgreSQL, several instances may place orders. Each takes over the orders that have been pending for
+// kPlacingTimeout. It marks them as abandoned first, so an instance that was only slow cannot complete them.
 #pragma once
 
 #include <cstddef>
@@ -32,6 +35,8 @@ namespace shop {
 inline constexpr std::size_t kMaxAbandoned = 1'000;
 /// Retry delay after a service fails to respond.
 inline constexpr std::chrono::milliseconds kRecoveryPause{1'000};
+/// How long a pending order is left to the instance that is placing it.
+inline constexpr std::chrono::seconds kPlacingTimeout{10};
 /// Unsettled orders that are read at a time.
 inline constexpr std::size_t kUnsettledBatch = 100;
 
@@ -61,9 +66,10 @@ class Recovery {
 
   /// Runs outstanding compensations based on the stored state: all for a pending order, which is then deleted, the
   /// remaining ones for a cancelled order, none for a completed order, and the reservation for an unknown order. If a
-  /// service does not respond, the others are still called and its error is returned. Precondition: the order is not
-  /// being placed.
+  /// service does not respond, the others are still called and its error is returned.
   skerry::Task<> settle(std::string order_id);
+  /// Whether another instance may still be placing the order.
+  bool may_be_placed_elsewhere(const StoredOrder& order) const;
 
   /// Settles abandoned orders and those left by earlier processes, until cancelled.
   skerry::Task<> run();
@@ -74,6 +80,7 @@ class Recovery {
   skerry::Task<bool> settle_stored();
   skerry::Task<bool> try_to_settle(std::string order_id);
   std::deque<std::string> take_abandoned();
+  bool has_peers() const { return store_->database().engine() == skerry::sql::Engine::kPostgres; }
   bool is_in_flight(const std::string& order_id) const;
 
   const std::shared_ptr<OrderStore> store_;

@@ -189,5 +189,18 @@ TEST_F(RecoveryTest, cancelled_order_is_compensated_despite_outages_and_restart)
   });
 }
 
+TEST_F(RecoveryTest, order_that_another_instance_is_rolling_back_cannot_complete) {
+  run([this]() -> Task<> {
+    const TestShop shop = co_await open_shop();
+    const Books before = co_await shop.books(kBuyer, kSku);
+    shop.inventory->confirm.before = [&shop]() -> Task<> {  // tidy: allow(capture) the shop outlives the service
+      for (const std::string& order_id : co_await shop.store->unsettled("", 1)) co_await shop.store->abandon(order_id);
+    };
+    const std::string failure = co_await failure_of(shop.orders->create(order_of_two(), ""));
+    EXPECT_EQ(failure.substr(0, 7), "ABORTED");
+    co_await recover_until_books_are(shop, kBuyer, kSku, before);
+  });
+}
+
 }  // namespace
 }  // namespace shop

@@ -14,10 +14,9 @@ int main(int argc, char** argv) {
 
   skerry::Service app("payment", argc, argv);
   auto config = app.config<shop::ServiceConfig>({.group = "shop"});
+  skerry::sql::Database& database = app.database();
   auto store = std::make_shared<shop::PaymentStore>();
-  app.on_start([&app, store] {
-    return store->open(app.data_directory() / "payment.db", shop::data_folder() / "accounts.jsonl");
-  });
+  app.on_start([&database, store] { return store->open(database, shop::data_folder() / "accounts.jsonl"); });
   const shop::Topics topics;
   auto events = std::make_shared<shop::ServiceEvents>(app.name());
   auto participant =

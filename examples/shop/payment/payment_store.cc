@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "examples/shop/refusal.h"
-#include "examples/shop/service_database.h"
 
 namespace shop {
 
@@ -88,8 +87,8 @@ Task<PaymentRow> refund(Transaction& transaction, std::string order_id) {
   co_return *std::move(payment);
 }
 
-Task<> PaymentStore::open(std::filesystem::path database, std::filesystem::path seed) {
-  database_ = co_await open_database(database, {{1, "accounts and payments", kSchema}});
+Task<> PaymentStore::open(StoreDatabase database, std::filesystem::path seed) {
+  database_ = co_await database.open({migration(1, "accounts and payments", kSchema)});
   co_await fill_table<AccountRow>(*database_, "accounts", seed);
 }
 

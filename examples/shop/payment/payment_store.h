@@ -18,6 +18,8 @@
 #include <optional>
 #include <string>
 
+#include "examples/shop/service_database.h"
+
 #include "skerry/base/json.h"
 #include "skerry/sql/database.h"
 
@@ -56,14 +58,14 @@ skerry::Task<PaymentRow> refund(skerry::sql::Transaction& transaction, std::stri
 class PaymentStore {
  public:
   /// Opens the database, creates its tables, and seeds the accounts from the file unless already seeded.
-  skerry::Task<> open(std::filesystem::path database, std::filesystem::path seed);
+  skerry::Task<> open(StoreDatabase database, std::filesystem::path seed);
 
   skerry::sql::Database& database() { return *database_; }
   skerry::Task<std::optional<PaymentRow>> find(std::string order_id);
   skerry::Task<std::optional<AccountRow>> account(std::string user_id);
 
  private:
-  std::unique_ptr<skerry::sql::Database> database_;
+  std::shared_ptr<skerry::sql::Database> database_;
 };
 
 }  // namespace shop

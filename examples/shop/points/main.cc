@@ -14,8 +14,9 @@ int main(int argc, char** argv) {
 
   skerry::Service app("points", argc, argv);
   auto config = app.config<shop::PointsConfig>({.group = "shop"});
+  skerry::sql::Database& database = app.database();
   auto store = std::make_shared<shop::PointsStore>();
-  app.on_start([&app, store] { return store->open(app.data_directory() / "points.db"); });
+  app.on_start([&database, store] { return store->open(database); });
   const shop::Topics topics;
   auto events = std::make_shared<shop::ServiceEvents>(app.name());
   auto participant =

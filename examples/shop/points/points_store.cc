@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "examples/shop/accepted_requests.h"
-#include "examples/shop/service_database.h"
 
 namespace shop {
 
@@ -58,7 +57,7 @@ Task<GrantRow> grant(Transaction& transaction, WantedGrant wanted) {
                                wanted.user_id, points);
   co_await transaction.execute(
       "insert into balances (user_id, points) values (?, ?) "
-      "on conflict (user_id) do update set points = points + excluded.points",
+      "on conflict (user_id) do update set points = balances.points + excluded.points",
       wanted.user_id, points);
   co_return GrantRow{std::move(wanted.order_id), std::move(wanted.user_id), points, false};
 }
@@ -79,9 +78,9 @@ Task<GrantRow> revoke(Transaction& transaction, std::string order_id) {
   co_return *std::move(existing);
 }
 
-Task<> PointsStore::open(std::filesystem::path database) {
-  database_ = co_await open_database(
-      database, {{1, "balances and grants", kSchema}, {2, "accepted requests", kAcceptedRequestsSchema}});
+Task<> PointsStore::open(StoreDatabase database) {
+  database_ = co_await database.open(
+      {migration(1, "balances and grants", kSchema), migration(2, "accepted requests", kAcceptedRequestsSchema)});
 }
 
 Task<std::optional<GrantRow>> PointsStore::find(std::string order_id) {

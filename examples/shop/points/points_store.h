@@ -18,6 +18,8 @@
 #include <optional>
 #include <string>
 
+#include "examples/shop/service_database.h"
+
 #include "skerry/base/json.h"
 #include "skerry/sql/database.h"
 
@@ -56,7 +58,7 @@ skerry::Task<GrantRow> revoke(skerry::sql::Transaction& transaction, std::string
 class PointsStore {
  public:
   /// Opens the database and creates its tables.
-  skerry::Task<> open(std::filesystem::path database);
+  skerry::Task<> open(StoreDatabase database);
 
   skerry::sql::Database& database() { return *database_; }
   skerry::Task<std::optional<GrantRow>> find(std::string order_id);
@@ -64,7 +66,7 @@ class PointsStore {
   skerry::Task<std::int64_t> balance(std::string user_id);
 
  private:
-  std::unique_ptr<skerry::sql::Database> database_;
+  std::shared_ptr<skerry::sql::Database> database_;
 };
 
 }  // namespace shop

@@ -14,11 +14,12 @@ int main(int argc, char** argv) {
 
   skerry::Service app("user", argc, argv);
   auto config = app.config<shop::ServiceConfig>({.group = "shop"});
+  skerry::sql::Database& database = app.database();
   auto store = std::make_shared<shop::UserStore>();
   auto events = std::make_shared<shop::ServiceEvents>(app.name());
   auto changes = std::make_shared<shop::UserChanges>(store, events);
-  app.on_start([&app, store, events, changes]() -> Task<> {
-    co_await store->open(app.data_directory() / "user.db", shop::data_folder() / "users.jsonl");
+  app.on_start([&app, &database, store, events, changes]() -> Task<> {
+    co_await store->open(database, shop::data_folder() / "users.jsonl");
     co_await events->open(store->database(), app.kafka(), app.kafka_properties());
     co_await changes->publish_all();
   });

@@ -9,20 +9,19 @@
 namespace shop {
 
 using skerry::Task;
-using skerry::sql::Database;
 using skerry::sql::Transaction;
 using skerry::sql::Value;
 using skerry::sql::values;
 
-Task<> UserStore::open(std::filesystem::path database, std::filesystem::path seed) {
-  database_ = co_await Database::open({.path = database.string()});
-  co_await database_->migrate({{1, "users", R"(
+Task<> UserStore::open(StoreDatabase database, std::filesystem::path seed) {
+  database_ = co_await database.open(
+      {migration(1, "users", R"(
       create table users (
         user_id text primary key,
         name    text not null,
         age     integer not null check (age >= 0)
-      ) strict, without rowid)"},
-                               {2, "versions", "alter table users add column version integer not null default 1"}});
+      ) strict, without rowid)"),
+       migration(2, "versions", "alter table users add column version integer not null default 1")});
   co_await database_->fill_once("users", [seed](Transaction& transaction) -> Task<> {
     std::vector<std::vector<Value>> rows;
     for (User& user : co_await read_json_lines<User>(seed)) {

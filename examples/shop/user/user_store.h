@@ -9,6 +9,8 @@
 #include <optional>
 #include <string>
 
+#include "examples/shop/service_database.h"
+
 #include "skerry/base/json.h"
 #include "skerry/sql/database.h"
 
@@ -27,7 +29,7 @@ BOOST_DESCRIBE_STRUCT(User, (), (user_id, name, age))
 class UserStore {
  public:
   /// Opens the database, creates its tables, and seeds them from the file unless already seeded.
-  skerry::Task<> open(std::filesystem::path database, std::filesystem::path seed);
+  skerry::Task<> open(StoreDatabase database, std::filesystem::path seed);
 
   /// Precondition: open.
   skerry::sql::Database& database() { return *database_; }
@@ -36,7 +38,7 @@ class UserStore {
   skerry::Task<std::optional<User>> find(std::string user_id);
 
  private:
-  std::unique_ptr<skerry::sql::Database> database_;
+  std::shared_ptr<skerry::sql::Database> database_;
 };
 
 }  // namespace shop
