@@ -23,6 +23,7 @@ endforeach()
 configure_file(support/dev_session.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/dev_session.py COPYONLY)
 
 add_subdirectory(async)
+add_subdirectory(auth)
 add_subdirectory(etcd)
 add_subdirectory(grpc)
 add_subdirectory(http)

@@ -17,7 +17,7 @@ SUITES = ("release", "clang-tidy", "tsan", "asan", "plain")
 SANITIZERS = ("tsan", "asan")
 # ThreadSanitizer covers the folders in which several threads share an object.
 TSAN_FOLDERS = ("skerry/async", "skerry/net", "skerry/http", "skerry/grpc", "platform/kafka", "skerry/saga",
-                "skerry/kafka", "skerry/events")
+                "skerry/kafka", "skerry/events", "skerry/auth")
 # Folders that only group other folders.
 GROUPS = (".", "skerry", "platform", "cmd", "examples", "tests", "tests/conformance")
 # The test presets do not build these.

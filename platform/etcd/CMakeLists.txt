@@ -19,7 +19,7 @@ skerry_library(platform_etcd
     watch/watch_hub.cc watch/watch_output.cc
   DEPS skerry::async skerry::base skerry::disk skerry::grpc skerry::grpc_services skerry::http skerry::net
     skerry::resilience skerry::telemetry skerry_platform_etcd_storage
-  PRIVATE_DEPS crypt OpenSSL::Crypto
+  PRIVATE_DEPS skerry::auth OpenSSL::Crypto
   TESTS
     server_test.cc
     api/auth_service_test.cc api/health_pages_test.cc api/json_gateway_test.cc api/range_pieces_test.cc

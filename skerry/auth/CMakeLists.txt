@@ -1,3 +1,11 @@
 skerry_library(auth
-  SRCS identity.cc
-  DEPS skerry::base)
+  SRCS api_keys.cc authenticator.cc basic_authenticator.cc claims.cc guard.cc identity.cc identity_headers.cc
+       identity_provider.cc introspection.cc jwt.cc jwt_authenticator.cc key.cc password.cc policy.cc
+       internal/bcrypt.cc internal/crypto.cc internal/identity_cache.cc internal/provider_client.cc
+  DEPS skerry::grpc skerry::http
+  PRIVATE_DEPS skerry::etcd crypt OpenSSL::Crypto
+  TESTS authenticator_test.cc guide_test.cc jwt_test.cc
+  TEST_DEPS skerry::grpc_testing skerry::testing)
+skerry_header_samples(auth SRC header_samples.cc)
+
+skerry_fuzzer(jwt SRC jwt_fuzzer.cc DEPS skerry::auth CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/jwt)

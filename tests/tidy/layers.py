@@ -17,6 +17,7 @@ def allowed_below():
         allowed[name] = set(STACK)
     for name in MIDDLE:
         allowed[name] = set(STACK) | set(CLIENTS)
+    allowed["auth"] = set(STACK) | {"etcd"}
     allowed["saga"] = set(STACK) | set(CLIENTS) | {"events"}
     allowed["queue"] = set(STACK) | set(CLIENTS) | {"events"}
     allowed["process"] = set(STACK) | set(CLIENTS)

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Guard protects a service's HTTP routes and gRPC methods with an authenticator and a policy.
+//
+//   const auth::Guard guard(tokens, {.scopes = {"orders:read"}});
+//   routes.use(guard.middleware());
+//   auth::IdentityPtr caller = co_await guard.check(request);
+#pragma once
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "skerry/auth/authenticator.h"
+#include "skerry/auth/policy.h"
+#include "skerry/grpc/dispatcher.h"
+#include "skerry/http/middleware.h"
+
+namespace skerry::auth {
+
+/// Thread-safe. Copies share the authenticator and its cache.
+class Guard {
+ public:
+  explicit Guard(std::shared_ptr<Authenticator> authenticator, Policy policy = {})
+      : authenticator_(std::move(authenticator)), policy_(std::move(policy)) {}
+
+  /// Returns the caller, never null. Fails with UNAUTHENTICATED, PERMISSION_DENIED or the authenticator's error. The
+  /// guard and the argument must outlive the task.
+  Task<IdentityPtr> check(const http::Request& request) const { return check_request(&request); }
+  Task<IdentityPtr> check(grpc::ServerCall& call) const;
+
+  /// Rejects requests that fail check(). A 401 response has a WWW-Authenticate header.
+  http::Middleware middleware() const;
+  /// Rejects calls that fail check(), including local ones, unless the method's path starts with a public prefix.
+  grpc::ServerInterceptor interceptor(std::vector<std::string> public_prefixes = {"/grpc.health.v1.Health/"}) const;
+
+ private:
+  Task<IdentityPtr> check_request(const http::Request* request) const;
+  Result<IdentityPtr> admit(IdentityPtr identity, const http::PathParameters& parameters) const;
+
+  std::shared_ptr<Authenticator> authenticator_;
+  Policy policy_;
+};
+
+}  // namespace skerry::auth
