@@ -1,5 +1,7 @@
 skerry_library(platform_gateway
   SRCS gateway.cc gateway_options.cc route.cc route_table.cc settings.cc trusted_proxies.cc
+       auth/authentication.cc auth/authorization.cc auth/forward_auth.cc auth/oidc_login.cc auth/provider.cc
+       auth/provider_settings.cc auth/reserved_headers.cc
        chain/arrival.cc chain/chain.cc chain/features.cc chain/request_context.cc chain/setup.cc chain/stage.cc
        access_log/access_log_stage.cc access_log/access_log_writer.cc access_log/access_record.cc access_log/log_file.cc
        cache/cache_control.cc cache/cache_entry.cc cache/cache_fetch.cc cache/cache_key.cc cache/cache_stage.cc
@@ -25,6 +27,7 @@ skerry_library(platform_gateway
   TEST_DEPS skerry::grpc skerry::grpc_testing skerry::platform_gateway_testing)
 
 if(SKERRY_BUILD_TESTS)
+  skerry_test(gateway_auth_test SRCS auth/authentication_test.cc DEPS skerry::auth skerry::platform_gateway_testing)
   skerry_library(platform_gateway_testing SRCS testing/gateway_fixture.cc
     DEPS skerry::platform_gateway skerry::testing GTest::gtest)
   skerry_test(gateway_transcoding_test SRCS transcoding/transcoding_test.cc

@@ -7,6 +7,9 @@
 namespace skerry::platform::gateway {
 
 // auth/
+Feature authentication_feature();
+Feature authorization_feature();
+Feature reserved_headers_feature();
 
 // cache/, edge/ and access_log/
 Feature access_log_feature();
@@ -43,6 +46,9 @@ std::span<const Feature> request_features() {
       // Limit anonymous callers.
       address_limits_feature(),
       // Identify and authorise the caller.
+      reserved_headers_feature(),
+      authentication_feature(),
+      authorization_feature(),
       // Limit known callers.
       caller_limits_feature(),
       // Respond, or choose the path and the upstream.

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/auth/provider_settings.h"
+
+#include <algorithm>
+
+#include "skerry/auth/internal/crypto.h"
+#include "skerry/auth/internal/text.h"
+#include "skerry/http/headers.h"
+#include "skerry/http/uri.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+constexpr std::size_t kBcryptHashBytes = 60;
+
+void declare_claim_names(Fields& fields, auth::ClaimNames& names) {
+  fields.add("subject_claim", names.subject, "The claim that identifies the caller.");
+  fields.add("scopes_claim", names.scopes, "The claim that lists the scopes.");
+  fields.add("roles_claim", names.roles, "The claim that lists the roles, such as `realm_access.roles` or `groups`.");
+}
+
+Result<> check_provider_url(std::string_view field, std::string_view url) {
+  if (http::Uri::parse(url)) return {};
+  return fail(invalid_field(field, "expected an http or https URL without credentials"));
+}
+
+Result<> check_auth_header_names(std::string_view field, const std::vector<std::string>& names) {
+  if (std::ranges::all_of(names, http::is_valid_field_name)) return {};
+  return fail(invalid_field(field, "invalid header name"));
+}
+
+}  // namespace
+
+void JwtSettings::declare(Fields& fields) {
+  fields.required("issuer", rules.issuer, "The token's `iss`. Its keys are discovered unless a source is given.");
+  fields.add("audience", rules.audience, "Must be in the token's `aud`. If unset, a token must have no audience.");
+  fields.add("jwks_url", jwks.url, "Where to fetch the keys. The host may be a service name.");
+  fields.add("public_keys", public_keys, "Fixed keys, each PEM or a JWKS document.");
+  fields.add("secret", secret, "A shared secret for HS256, HS384 or HS512.");
+  fields.add("algorithms", rules.algorithms, "The accepted algorithms. By default, all that fit the key.");
+  fields.add("clock_skew", rules.clock_skew, "The tolerance for `exp` and `nbf`.");
+  fields.add("refresh_interval", jwks.refresh_interval, "How often the keys are fetched.");
+  fields.add("min_refresh_interval", jwks.min_refresh_interval, "The minimum time between two fetches.");
+  fields.add("max_key_age", jwks.max_age, "How long keys are trusted while they cannot be refreshed.");
+  declare_claim_names(fields, rules.claim_names);
+}
+
+Result<> JwtSettings::validate() const {
+  const auto sources =
+      std::ranges::count(std::array{jwks.url.empty(), public_keys.empty(), secret.value.empty()}, false);
+  if (sources > 1) return fail(Error::invalid_argument("set only one of jwks_url, public_keys and secret"));
+  if (!std::ranges::all_of(rules.algorithms, auth::is_supported_algorithm)) {
+    return fail(invalid_field("algorithms", "expected EdDSA, or RS, PS, ES or HS followed by 256, 384 or 512"));
+  }
+  if (jwks.min_refresh_interval.count() <= 0) return fail(invalid_field("min_refresh_interval", "must be positive"));
+  if (jwks.max_age < jwks.refresh_interval)
+    return fail(invalid_field("max_key_age", "must be at least refresh_interval"));
+  if (!jwks.url.empty()) return check_provider_url("jwks_url", jwks.url);
+  return sources == 0 ? check_provider_url("issuer", rules.issuer) : Result<>();
+}
+
+void ApiKeySettings::declare(Fields& fields) {
+  fields.add("header", header, "The header with the key. In `authorization`, the key follows `Bearer`.");
+}
+
+Result<> ApiKeySettings::validate() const { return check_auth_header_names("header", {header}); }
+
+void BasicUserSettings::declare(Fields& fields) {
+  fields.required("password_hash", password_hash, "A bcrypt hash, as from `htpasswd -nB NAME`.");
+  fields.add("scopes", scopes, "The user's scopes.");
+  fields.add("roles", roles, "The user's roles.");
+}
+
+Result<> BasicUserSettings::validate() const {
+  if (password_hash.value.starts_with("$2") && password_hash.value.size() == kBcryptHashBytes) return {};
+  return fail(invalid_field("password_hash", "expected a bcrypt hash; create one with `htpasswd -nB NAME`"));
+}
+
+void BasicSettings::declare(Fields& fields) { fields.required("users", users, "The users by name."); }
+
+void IntrospectionSettings::declare(Fields& fields) {
+  fields.required("url", url, "The introspection endpoint.");
+  fields.required("client_id", client_id, "The gateway's client ID at the identity provider.");
+  fields.required("client_secret", client_secret, "The gateway's client secret.");
+  fields.add("audience", audience, "If set, it must be in the token's `aud`.");
+  fields.add("cache_ttl", cache_ttl, "How long an active token is cached, which delays its revocation.");
+  declare_claim_names(fields, claim_names);
+}
+
+Result<> IntrospectionSettings::validate() const { return check_provider_url("url", url); }
+
+void ForwardAuthSettings::declare(Fields& fields) {
+  fields.required("url", url, "Receives a GET for each request. The host may be a service name.");
+  fields.add("request_headers", request_headers, "The client's headers that the service receives.");
+  fields.add("upstream_headers", upstream_headers, "The service's response headers that the upstream receives.");
+  fields.add("subject_header", subject_header, "The response header with the subject, instead of the standard one.");
+}
+
+Result<> ForwardAuthSettings::validate() const {
+  if (Result<> valid = check_provider_url("url", url); !valid) return valid;
+  if (Result<> valid = check_auth_header_names("request_headers", request_headers); !valid) return valid;
+  return check_auth_header_names("upstream_headers", upstream_headers);
+}
+
+void OidcSettings::declare(Fields& fields) {
+  fields.required("issuer", issuer, "The identity provider's issuer URL.");
+  fields.required("client_id", client_id, "The gateway's client ID at the identity provider.");
+  fields.add("client_secret", client_secret, "The client secret. A public client has none.");
+  fields.required("redirect_url", redirect_url, "The public callback URL. The gateway serves its path.");
+  fields.required("cookie_secret", cookie_secret, "Encrypts the cookies. At least 32 random bytes.");
+  fields.add("scopes", scopes, "The scopes to request.");
+  fields.add("userinfo", userinfo, "Adds the claims from the UserInfo endpoint to the ID token's.");
+  fields.add("session_claims", session_claims, "If set, a session keeps only these claims, subject, scopes and roles.");
+  fields.add("session_lifetime", session_lifetime, "The time until the user must sign in again.");
+  fields.add("logout_path", logout_path, "The path that ends the session.");
+  fields.add("post_logout_url", post_logout_url, "Where the browser goes after logout.");
+  fields.add("trusted_origins", trusted_origins, "Other origins whose pages may use the session.");
+  declare_claim_names(fields, claim_names);
+}
+
+Result<> OidcSettings::validate() const {
+  if (cookie_secret.value.size() < auth::internal::kSecretBytes) {
+    return fail(invalid_field("cookie_secret", "needs at least 32 bytes; create one with `openssl rand -base64 32`"));
+  }
+  if (!auth::internal::is_listed(scopes, "openid")) return fail(invalid_field("scopes", "must include openid"));
+  if (!logout_path.starts_with('/')) return fail(invalid_field("logout_path", "must start with /"));
+  if (session_lifetime < std::chrono::seconds(1)) return fail(invalid_field("session_lifetime", "must be at least 1s"));
+  if (Result<> valid = check_provider_url("issuer", issuer); !valid) return valid;
+  if (Result<> valid = check_provider_url("redirect_url", redirect_url); !valid) return valid;
+  return post_logout_url.empty() ? Result<>() : check_provider_url("post_logout_url", post_logout_url);
+}
+
+void ProviderSettings::declare(Fields& fields) {
+  fields.add("jwt", jwt, "Verifies signed bearer tokens.");
+  fields.add("api_key", api_key, "Accepts the keys that `skerry ctl keys` issues.");
+  fields.add("basic", basic, "Accepts user names and passwords.");
+  fields.add("client_certificate", client_certificate, "Accepts certificates signed by `tls.client_ca`.");
+  fields.add("introspection", introspection, "Asks the identity provider about bearer tokens.");
+  fields.add("forward", forward, "Lets an external service decide.");
+  fields.add("oidc", oidc, "Signs browsers in with OpenID Connect.");
+  fields.add("forward_claims", forward_claims, "The claims that services receive in `x-skerry-auth-claims`.");
+  fields.add("timeout", timeout, "The timeout for each call to the identity provider or external service.");
+  fields.add("ca", ca, "The CAs for those calls, instead of the system's.");
+}
+
+Result<> ProviderSettings::validate() const {
+  const std::array kinds{jwt.has_value(),           api_key.has_value(), basic.has_value(), client_certificate,
+                         introspection.has_value(), forward.has_value(), oidc.has_value()};
+  if (std::ranges::count(kinds, true) != 1) {
+    return fail(Error::invalid_argument(
+        "set exactly one of jwt, api_key, basic, client_certificate, introspection, forward and oidc"));
+  }
+  if (timeout.count() <= 0) return fail(invalid_field("timeout", "must be positive"));
+  return {};
+}
+
+}  // namespace skerry::platform::gateway
