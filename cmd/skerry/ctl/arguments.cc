@@ -39,10 +39,18 @@ void add_kafka_client_options(CLI::App& command, CtlOptions& options) {
       ->allow_extra_args(false);
 }
 
-void add_etcd_tls_options(CLI::App& command, CtlOptions& options) {
+void add_etcd_options(CLI::App& command, CtlOptions& options) {
+  command.add_option("--etcd", options.etcd, "URL of the registry; default: SKERRY_ETCD, then endpoints.json");
   command.add_option("--etcd-ca", options.etcd_ca, "CA certificates (PEM) of the registry (default: SKERRY_ETCD_CA)");
   command.add_option("--etcd-cert", options.etcd_cert, "Client certificate (PEM) (default: SKERRY_ETCD_CERT)");
   command.add_option("--etcd-key", options.etcd_key, "Client key (PEM) (default: SKERRY_ETCD_KEY)");
+}
+
+void read_etcd_variables(CtlOptions& options) {
+  if (options.etcd.empty()) options.etcd = process_variable("SKERRY_ETCD").value_or("");
+  if (options.etcd_ca.empty()) options.etcd_ca = process_variable("SKERRY_ETCD_CA").value_or("");
+  if (options.etcd_cert.empty()) options.etcd_cert = process_variable("SKERRY_ETCD_CERT").value_or("");
+  if (options.etcd_key.empty()) options.etcd_key = process_variable("SKERRY_ETCD_KEY").value_or("");
 }
 
 // Every mutating command must select its targets, by id or with --all.
@@ -69,6 +77,7 @@ void CtlArguments::add_to(CLI::App& app) {
   CLI::App* ctl = app.add_subcommand("ctl", "Inspect and manage a running system");
   ctl->require_subcommand(1);
   add_dead_letters(*ctl);
+  add_keys(*ctl);
   add_sagas(*ctl);
 }
 
@@ -108,6 +117,28 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
   release->add_option("KEY", options.key, "The record key")->required();
 }
 
+void CtlArguments::add_keys(CLI::App& ctl) {
+  constexpr int kMaxValidDays = 36'500;
+  keys_command_ = ctl.add_subcommand("keys", "Issue, list and revoke API keys");
+  keys_command_->require_subcommand(1);
+  const auto add = [this](const char* name, const char* what, KeysAction action) {
+    CLI::App* command = keys_command_->add_subcommand(name, what);
+    add_common_options(*command, keys_);
+    add_etcd_options(*command, keys_);
+    command->preparse_callback([this, action](std::size_t) { keys_.action = action; });
+    return command;
+  };
+  CLI::App* issue = add("issue", "Create a key and print it; only its hash is stored", KeysAction::kIssue);
+  issue->add_option("SUBJECT", keys_.subject, "The caller that the key identifies")->required();
+  issue->add_option("--scope", keys_.scopes, "A scope of the key; may be repeated")->allow_extra_args(false);
+  issue->add_option("--role", keys_.roles, "A role of the key; may be repeated")->allow_extra_args(false);
+  issue->add_option("--days", keys_.valid_days, "Days until the key expires; default: never")
+      ->check(CLI::Range(1, kMaxValidDays));
+  add("list", "List the keys", KeysAction::kList)->add_option("SUBJECT", keys_.subject, "Only this caller's keys");
+  CLI::App* revoke = add("revoke", "Revoke keys; running gateways refuse them at once", KeysAction::kRevoke);
+  revoke->add_option("ID", keys_.ids, "The key's ID, as `list` shows it")->required();
+}
+
 void CtlArguments::add_sagas(CLI::App& ctl) {
   SagaArguments& options = sagas_;
   saga_command_ = ctl.add_subcommand("saga", "Inspect and manage running and stuck sagas");
@@ -115,8 +146,7 @@ void CtlArguments::add_sagas(CLI::App& ctl) {
   const auto add = [&](const char* name, const char* what, SagaAction action) {
     CLI::App* command = saga_command_->add_subcommand(name, what);
     add_common_options(*command, options);
-    command->add_option("--etcd", options.etcd, "URL of the registry; default: SKERRY_ETCD, then endpoints.json");
-    add_etcd_tls_options(*command, options);
+    add_etcd_options(*command, options);
     command->add_option("--service", options.service, "The service to query; default: all services with sagas");
     command->preparse_callback([&options, action](std::size_t) { options.action = action; });
     return command;
@@ -147,13 +177,17 @@ std::optional<DeadLetterArguments> CtlArguments::dead_letters() const {
   return arguments;
 }
 
+std::optional<KeysArguments> CtlArguments::keys() const {
+  if (keys_command_ == nullptr || !keys_command_->parsed()) return std::nullopt;
+  KeysArguments arguments = keys_;
+  read_etcd_variables(arguments);
+  return arguments;
+}
+
 std::optional<SagaArguments> CtlArguments::sagas() const {
   if (saga_command_ == nullptr || !saga_command_->parsed()) return std::nullopt;
   SagaArguments arguments = sagas_;
-  if (arguments.etcd.empty()) arguments.etcd = process_variable("SKERRY_ETCD").value_or("");
-  if (arguments.etcd_ca.empty()) arguments.etcd_ca = process_variable("SKERRY_ETCD_CA").value_or("");
-  if (arguments.etcd_cert.empty()) arguments.etcd_cert = process_variable("SKERRY_ETCD_CERT").value_or("");
-  if (arguments.etcd_key.empty()) arguments.etcd_key = process_variable("SKERRY_ETCD_KEY").value_or("");
+  read_etcd_variables(arguments);
   return arguments;
 }
 

@@ -7,6 +7,7 @@
 //   skerry ctl dlq redrive TOPIC GROUP ID...   skerry ctl saga retry ID...
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
+//   skerry ctl keys issue SUBJECT | list [SUBJECT] | revoke ID...
 //
 // Commands that make changes require either ids or --all.
 #pragma once
@@ -18,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/skerry/ctl/keys_command.h"
 #include "cmd/skerry/ctl/targets.h"
 
 #include "skerry/events/dead_letters.h"
@@ -71,15 +73,19 @@ class CtlArguments {
   /// The selected subcommand, with missing options taken from the environment; both empty without `ctl`. (The parser's
   /// own fallback would apply the variable for every subcommand sharing the option, overriding it.)
   std::optional<DeadLetterArguments> dead_letters() const;
+  std::optional<KeysArguments> keys() const;
   std::optional<SagaArguments> sagas() const;
 
  private:
   void add_dead_letters(CLI::App& ctl);
+  void add_keys(CLI::App& ctl);
   void add_sagas(CLI::App& ctl);
 
   DeadLetterArguments dead_letters_;
+  KeysArguments keys_;
   SagaArguments sagas_;
   CLI::App* dead_letter_command_ = nullptr;
+  CLI::App* keys_command_ = nullptr;
   CLI::App* saga_command_ = nullptr;
 };
 

@@ -35,6 +35,10 @@ int run_ctl(const CtlArguments& arguments) {
     const Result<> outcome = runtime.run([&] { return run_dead_letter_command(*dead_letters, output); });
     return finish("dlq", outcome, output);
   }
+  if (const auto keys = arguments.keys()) {
+    const Result<> outcome = runtime.run([&] { return run_keys_command(*keys, output); });
+    return finish("keys", outcome, output);
+  }
   const auto sagas = arguments.sagas();
   SKERRY_CHECK(sagas.has_value(), "run_ctl requires a parsed ctl subcommand");
   const Result<> outcome = runtime.run([&] { return run_saga_command(*sagas, output); });
