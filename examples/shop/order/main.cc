@@ -3,6 +3,7 @@
 // The `shop-order` program. Several instances may share the database, except in sync mode on SQLite, where recovery
 // treats every pending order that this process is not placing as abandoned.
 #include "examples/shop/order/order_routes.h"
+#include "examples/shop/order/ownership.h"
 
 #include "skerry/http/compress.h"
 #include "skerry/saga/admin.h"
@@ -34,10 +35,13 @@ int main(int argc, char** argv) {
   auto orders = std::make_shared<shop::Orders>(store, downstream, events_flow, config);
   app.serve<shop::OrderService>(orders);
   app.routes().use(http::decompress(shop::kMaxOrderBytes));
-  app.post("/api/orders", [orders](http::Request request) { return shop::create_order(orders, std::move(request)); });
-  app.get("/api/orders/{id}", [orders](http::Request request) { return shop::get_order(orders, std::move(request)); });
+  app.post("/api/orders", [orders](http::Request request) { return shop::create_order(orders, std::move(request)); },
+           {shop::require_own_user_id});
+  app.get("/api/orders/{id}", [orders](http::Request request) { return shop::get_order(orders, std::move(request)); },
+          {shop::require_own_order(orders)});
   app.post("/api/orders/{id}/cancel",
-           [orders](http::Request request) { return shop::cancel_order(orders, std::move(request)); });
+           [orders](http::Request request) { return shop::cancel_order(orders, std::move(request)); },
+           {shop::require_own_order(orders)});
   app.background("events", [events] { return events->run(); });
   app.background("sagas", [events_flow] { return events_flow->run(); });
   app.background("recovery of unfinished orders", [orders] { return orders->recover(); });

@@ -1,4 +1,5 @@
 shop_service(user
-  SRCS user_changes.cc user_store.cc users.cc
+  SRCS sign_in.cc user_changes.cc user_store.cc users.cc
   MAIN main.cc
   TESTS user_changes_test.cc users_test.cc)
+target_link_libraries(shop_user PUBLIC skerry::auth)

@@ -2,10 +2,12 @@
 //
 // The program `shop-user`.
 #include "examples/shop/seed.h"
+#include "examples/shop/user/sign_in.h"
 #include "examples/shop/user/user_changes.h"
 #include "examples/shop/user/users.h"
 
 #include "skerry/http/compress.h"
+#include "skerry/process/options.h"
 #include "skerry/service/service.h"
 
 int main(int argc, char** argv) {
@@ -28,5 +30,15 @@ int main(int argc, char** argv) {
   app.routes().use(http::decompress(shop::kMaxUserBytes));
   app.put("/api/users/{id}", [changes](http::Request request) { return shop::put_user(changes, std::move(request)); });
   app.background("events", [events] { return events->run(); });
+
+  // Only secured.yaml sets this variable.
+  if (const auto admin_password = skerry::process_variable("SHOP_ADMIN_PASSWORD")) {
+    auto sign_in = std::make_shared<shop::SignIn>(store);
+    app.on_start([sign_in, admin_password] { return sign_in->open(*admin_password); });
+    app.post("/api/login", [sign_in](http::Request request) { return sign_in->log_in(std::move(request)); });
+    app.put("/api/users/{id}/password",
+            [sign_in](http::Request request) { return sign_in->set_password(std::move(request)); });
+    app.get("/.well-known/jwks.json", [sign_in] { return sign_in->public_keys(); });
+  }
   return app.run();
 }
