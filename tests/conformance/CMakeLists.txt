@@ -1,5 +1,6 @@
 # Clients and servers that others wrote, and the servers as processes: ./dev conformance runs these alone.
 set_directory_properties(PROPERTIES LABELS conformance)
+add_subdirectory(auth)
 add_subdirectory(registry)
 add_subdirectory(etcd)
 add_subdirectory(otlp)
