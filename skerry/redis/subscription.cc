@@ -49,7 +49,7 @@ Task<Subscription> Subscription::open(std::shared_ptr<internal::Dispatchers> dis
 
 Task<> Subscription::subscribe() {
   std::vector<Reply> replies(state_->commands.size());
-  // In a cluster, this is the node to which PUBLISH for the first channel goes.
+  // Any node of a cluster would do; the slot spreads the subscriptions over them.
   internal::Request request{.batch = {.commands = state_->commands, .replies = replies, .subscribes = true},
                             .operation = "SUBSCRIBE",
                             .slot = internal::slot_of(state_->commands.front()[1]),

@@ -61,7 +61,13 @@ Result<> Dispatcher::classify(Request& request, std::span<const Command> command
           upper_case(name)));
     }
     if (!traits.is_read_only()) request.is_repeatable = false;
-    if (is_cluster() && request.slot == 0) request.slot = traits.slot(command);
+    if (const std::uint16_t slot = is_cluster() ? traits.slot(command) : 0; slot != 0) {
+      // The nodes would redirect such a transaction back and forth.
+      if (request.is_atomic && request.slot != 0 && request.slot != slot) {
+        return fail(Error::invalid_argument("the keys of a transaction in a Redis cluster need the same {{hash tag}}"));
+      }
+      request.slot = slot;
+    }
     if (const auto block_time = traits.block_time(command)) {
       request.needs_dedicated_connection = true;
       request.batch.block_time = std::min(request.batch.block_time + *block_time, kBlocksForever);

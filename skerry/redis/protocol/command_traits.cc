@@ -19,7 +19,8 @@ constexpr std::string_view kStatefulCommands =
     "ASKING AUTH DISCARD EXEC HELLO MONITOR MULTI PSUBSCRIBE PSYNC PUNSUBSCRIBE QUIT READONLY READWRITE REPLCONF RESET "
     "SELECT SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE SYNC UNSUBSCRIBE UNWATCH WATCH";
 constexpr std::string_view kKeylessCommands =
-    "ACL CLIENT CLUSTER COMMAND CONFIG ECHO FLUSHALL FLUSHDB FUNCTION INFO KEYS PING PUBSUB SCAN SCRIPT SLOWLOG WAIT";
+    "ACL CLIENT CLUSTER COMMAND CONFIG ECHO FLUSHALL FLUSHDB FUNCTION INFO KEYS PING PUBLISH PUBSUB SCAN SCRIPT "
+    "SLOWLOG WAIT";
 constexpr std::string_view kSecondArgumentIsKey =
     "BITOP LMPOP MEMORY OBJECT SINTERCARD XGROUP XINFO ZDIFF ZINTER ZINTERCARD ZMPOP ZUNION";
 constexpr std::string_view kThirdArgumentIsKey = "BLMPOP BZMPOP EVAL EVALSHA EVALSHA_RO EVAL_RO FCALL FCALL_RO";
@@ -82,6 +83,7 @@ bool CommandTraits::changes_connection(const Command& command) const {
 
 std::uint16_t CommandTraits::slot(const Command& command) const {
   if (kind_ == Kind::kStreamRead) return slot_of(stream_option(command, "STREAMS").value_or(""));
+  if (key_index_ == 3 && command[2] == "0") return 0;  // a script without keys
   return key_index_ == 0 ? 0 : slot_of(command[key_index_]);
 }
 
