@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/cache/tiers/memory_tier.h"
+
+#include <algorithm>
+
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+
+namespace skerry::cache::internal {
+namespace {
+
+constexpr std::size_t kMaxShards = 32;
+// Smaller shards would fill unevenly and evict early.
+constexpr std::size_t kMinEntriesPerShard = 256;
+
+std::size_t shard_count(std::size_t max_entries) {
+  return max_entries == 0 ? kMaxShards : std::clamp<std::size_t>(max_entries / kMinEntriesPerShard, 1, kMaxShards);
+}
+
+}  // namespace
+
+MemoryTier::MemoryTier(std::size_t max_entries, bool coherent)
+    : shards_(shard_count(max_entries)), max_entries_per_shard_(max_entries / shards_.size()) {
+  clear(coherent);
+}
+
+MemoryTier::Lookup MemoryTier::look_up(const std::string& key) {
+  const auto now = steady_now();
+  Shard& shard = shard_of(key);
+  const std::lock_guard lock(shard.mutex);
+  Lookup lookup{.is_coherent = shard.coherent};
+  if (const auto found = shard.index.find(key); found != shard.index.end()) {
+    shard.entries.splice(shard.entries.begin(), shard.entries, found->second);
+    lookup.entry = found->second->second;
+    if (now < lookup.entry->fresh_until) return lookup;
+  }
+  std::shared_ptr<Flight>& flight = shard.flights[key];
+  lookup.leads = flight == nullptr;
+  if (lookup.leads) flight = std::make_shared<Flight>();
+  lookup.flight = flight;
+  return lookup;
+}
+
+bool MemoryTier::finish(const std::string& key, Flight& flight) {
+  const Defer wake_followers([&] { flight.ended.set(); });
+  const auto now = steady_now();
+  Shard& shard = shard_of(key);
+  const std::lock_guard lock(shard.mutex);
+  const auto current = shard.flights.find(key);
+  if (current == shard.flights.end() || current->second.get() != &flight) return false;
+  shard.flights.erase(current);
+  if (!flight.entry) return false;
+  shard.erase(key);
+  if (!shard.coherent || flight.entry->usable_until <= now) return false;
+
+  shard.entries.emplace_front(key, *flight.entry);
+  shard.index.emplace(shard.entries.front().first, shard.entries.begin());
+  if (shard.entries.size() <= max_entries_per_shard_) return false;
+  shard.erase(shard.entries.back().first);
+  return true;
+}
+
+void MemoryTier::invalidate(const std::string& key) {
+  Shard& shard = shard_of(key);
+  const std::lock_guard lock(shard.mutex);
+  shard.erase(key);
+  shard.flights.erase(key);
+}
+
+void MemoryTier::clear(std::optional<bool> coherent) {
+  for (Shard& shard : shards_) {
+    const std::lock_guard lock(shard.mutex);
+    shard.coherent = coherent.value_or(shard.coherent);
+    shard.index.clear();
+    shard.entries.clear();
+    shard.flights.clear();
+  }
+}
+
+void MemoryTier::Shard::erase(std::string_view key) {
+  if (const auto node = index.extract(key)) entries.erase(node.mapped());
+}
+
+MemoryTier::Shard& MemoryTier::shard_of(const std::string& key) {
+  return shards_[std::hash<std::string>()(key) % shards_.size()];
+}
+
+}  // namespace skerry::cache::internal

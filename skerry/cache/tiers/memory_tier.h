@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The entries in this process, and the fetches in progress ("flights"). Thread-safe. One lock covers both for a key, so
+// an invalidation detaches the key's flight: later calls do not join it, and its result is not stored.
+#pragma once
+
+#include <chrono>
+#include <list>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "skerry/async/sync.h"
+#include "skerry/base/result.h"
+
+namespace skerry::cache::internal {
+
+struct Entry {
+  Result<std::shared_ptr<const void>> outcome;
+  std::chrono::steady_clock::time_point fresh_until = {};
+  /// Until then, the entry may stand in for a failing source.
+  std::chrono::steady_clock::time_point usable_until = {};
+};
+
+struct Flight {
+  /// Written before `ended` is set. Empty if the leader was cancelled or panicked.
+  std::optional<Entry> entry;
+  Event ended;
+};
+
+class MemoryTier {
+ public:
+  struct Lookup {
+    /// Fresh if there is no flight, and otherwise expired or missing.
+    std::optional<Entry> entry;
+    std::shared_ptr<Flight> flight;
+    /// The caller has started the flight and must call finish().
+    bool leads = false;
+    bool is_coherent = false;
+  };
+
+  /// A tier is coherent while it hears of all invalidations. Only then does it keep entries.
+  MemoryTier(std::size_t max_entries, bool coherent);
+
+  Lookup look_up(const std::string& key);
+  /// Ends the flight and stores its entry if that is usable. Returns true if another entry was evicted.
+  bool finish(const std::string& key, Flight& flight);
+  void invalidate(const std::string& key);
+  /// Invalidates all keys, and changes whether the tier is coherent if that is given.
+  void clear(std::optional<bool> coherent = std::nullopt);
+
+ private:
+  using Entries = std::list<std::pair<std::string, Entry>>;
+  struct alignas(64) Shard {
+    void erase(std::string_view key);
+
+    std::mutex mutex;
+    bool coherent = false;
+    /// The most recently used first.
+    Entries entries;
+    std::unordered_map<std::string_view, Entries::iterator> index;
+    std::unordered_map<std::string, std::shared_ptr<Flight>> flights;
+  };
+
+  Shard& shard_of(const std::string& key);
+
+  std::vector<Shard> shards_;
+  const std::size_t max_entries_per_shard_;
+};
+
+}  // namespace skerry::cache::internal
