@@ -32,10 +32,7 @@ struct Child {
 };
 
 [[noreturn]] void become(const std::vector<std::string>& command, int processor) {
-  cpu_set_t processors;
-  CPU_ZERO(&processors);
-  CPU_SET(processor, &processors);
-  sched_setaffinity(0, sizeof(processors), &processors);
+  pin_to(processor);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   std::vector<char*> arguments;
   for (const std::string& argument : command) arguments.push_back(const_cast<char*>(argument.c_str()));  // NOLINT
@@ -172,6 +169,13 @@ double number_before(const std::string& output, const std::string& text) {
 
 double number_behind(const std::string& output, const std::string& text) {
   return std::stod(output.substr(find_in(output, text) + text.size()));
+}
+
+void pin_to(int processor) {
+  cpu_set_t processors;
+  CPU_ZERO(&processors);
+  CPU_SET(processor, &processors);
+  sched_setaffinity(0, sizeof(processors), &processors);
 }
 
 std::uint16_t free_port() {

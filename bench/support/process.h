@@ -44,6 +44,9 @@ std::string run(const std::vector<std::string>& command, int processor);
 double number_before(const std::string& output, const std::string& text);
 double number_behind(const std::string& output, const std::string& text);
 
+/// Restricts the calling thread, and those that it starts, to one CPU.
+void pin_to(int processor);
+
 /// A port that nobody listens on now.
 std::uint16_t free_port();
 
