@@ -297,6 +297,7 @@ Task<http::Response> ServiceState::handle(http::Request request) {
 discovery::Instance ServiceState::instance() const {
   discovery::Instance entry{
       .id = options_.instance, .service = name_, .address = address_, .admin_address = admin_address_};
+  if (const auto alias = process_variable("SKERRY_REGISTER_AS"); alias && !alias->empty()) entry.service = *alias;
   entry.started_at = discovery::utc_now();
   if (!rest_paths_.empty()) entry.metadata.emplace(kRestPathsKey, rest_paths_);
   return entry;
