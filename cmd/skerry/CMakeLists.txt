@@ -2,12 +2,12 @@
 skerry_library(cmd
   SRCS dev/dev_command.cc dev/dev_finder.cc dev/dev_session.cc dev/dev_settings.cc dev/endpoints_file.cc
        dev/platform.cc dev/process.cc dev/supervised_instance.cc dev/terminal.cc project/project_file.cc
-       project/project_routes.cc servers/server_commands.cc servers/server_process.cc
+       servers/server_commands.cc servers/server_process.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
        skerry::process
   TESTS dev/dev_finder_test.cc dev/endpoints_file_test.cc dev/process_test.cc dev/supervised_instance_test.cc
-        dev/terminal_test.cc project/project_file_test.cc project/project_routes_test.cc)
+        dev/terminal_test.cc project/project_file_test.cc)
 
 add_subdirectory(ctl)
 

@@ -20,6 +20,8 @@ using namespace skerry::cmd;
 /// Exit code for usage errors.
 constexpr int kWrongUse = 2;
 constexpr const char* kRestore = "restore";
+constexpr const char* kCheck = "check";
+constexpr const char* kReference = "reference";
 
 void add_server_options(CLI::App& command, ServerCommand& options, const std::string& listen, const std::string& data) {
   options.listen = listen;
@@ -107,8 +109,16 @@ CLI::App* add_kafka_command(CLI::App& app, KafkaCommand& options) {
 CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
   CLI::App* command = app.add_subcommand("gateway", "Run a standalone API gateway");
   add_server_options(*command, options, "127.0.0.1:8080", "");
-  command->add_option("FILE", options.project_file, "The project file with the routes")->required();
-  command->add_option("--etcd", options.etcd, "URL of the registry; default: platform.etcd, else http://127.0.0.1:2379")
+  command->add_option("FILE", options.project_file,
+                      "The project file with the routes; changes apply without a restart");
+  command->add_subcommand(kCheck, "Validate a project file without serving it")
+      ->fallthrough()
+      ->add_option("FILE", options.project_file, "The project file")
+      ->required();
+  command->add_subcommand(kReference, "Print the configuration reference as Markdown");
+  command
+      ->add_option("--etcd", options.etcd,
+                   "URL of the registry, or 'none'; default: platform.etcd, else http://127.0.0.1:2379")
       ->envname("SKERRY_ETCD");
   command
       ->add_option("--etcd-user", options.etcd_user,
@@ -188,6 +198,12 @@ int main(int argc, char** argv) {
   if (etcd_command->parsed()) return run_etcd(etcd);
   if (kafka_command->parsed()) return run_kafka(kafka);
   if (collector_command->parsed()) return run_collector(collector);
+  if (gateway_command->got_subcommand(kCheck)) return check_gateway(gateway);
+  if (gateway_command->got_subcommand(kReference)) return print_gateway_reference();
+  if (gateway_command->parsed() && gateway.project_file.empty()) {
+    app.exit(CLI::RequiredError("FILE"));
+    return kWrongUse;
+  }
   if (gateway_command->parsed()) return run_gateway(gateway);
   return run_ctl(ctl);
 }

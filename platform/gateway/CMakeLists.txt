@@ -1,5 +1,5 @@
 skerry_library(platform_gateway
-  SRCS gateway.cc gateway_options.cc route.cc route_table.cc settings.cc trusted_proxies.cc
+  SRCS admin.cc gateway.cc gateway_options.cc live_gateway.cc route.cc route_table.cc settings.cc trusted_proxies.cc
        auth/authentication.cc auth/authorization.cc auth/forward_auth.cc auth/oidc_login.cc auth/provider.cc
        auth/provider_settings.cc auth/reserved_headers.cc
        chain/arrival.cc chain/chain.cc chain/features.cc chain/request_context.cc chain/setup.cc chain/stage.cc
@@ -15,10 +15,11 @@ skerry_library(platform_gateway
        protection/breaker.cc protection/health_checker.cc protection/mechanism.cc protection/mechanism_board.cc
        protection/protection_settings.cc protection/route_breakers.cc
        openapi/api_document.cc openapi/openapi_stage.cc
+       releases/fault.cc releases/mirror.cc releases/split.cc
        routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
-       routing/target_template.cc routing/upstream.cc
-       settings/fields.cc
        transcoding/transcoding.cc
+       routing/advertised_routes.cc routing/target_template.cc routing/upstream.cc
+       settings/documents.cc settings/fields.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::grpc skerry::grpc_services skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
@@ -37,11 +38,15 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(gateway_protection_test
     SRCS limits/limits_test.cc limits/shared_counters_test.cc protection/protection_test.cc
     DEPS skerry::grpc_services skerry::platform_gateway_testing skerry::redis skerry::redis_testing skerry::sim)
+  skerry_test(gateway_routing_test DEPS skerry::platform_gateway_testing
+    SRCS releases/releases_test.cc routing/advertised_routes_test.cc routing/routing_test.cc)
 endif()
 
 skerry_fuzzer(gateway_edge SRC edge/edge_fuzzer.cc DEPS skerry::platform_gateway
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_edge)
 skerry_fuzzer(gateway_path SRC routing/path_fuzzer.cc DEPS skerry::platform_gateway
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_path)
+skerry_fuzzer(gateway_settings SRC settings/settings_fuzzer.cc DEPS skerry::platform_gateway
+  CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_settings)
 
 skerry_header_samples(platform_gateway SRC header_samples.cc)

@@ -37,7 +37,7 @@ struct GatewayOptions {
   /// Like `trust_forwarded`, but only for these peers. Services then find the client's address in X-Real-IP.
   TrustedProxies trusted_proxies = {};
   /// For features that keep data in the registry. May be null.
-  std::shared_ptr<etcd::Client> registry = nullptr;
+  std::shared_ptr<skerry::etcd::Client> registry = nullptr;
   Sections settings = {};
 
   void declare(Fields& fields);

@@ -3,8 +3,11 @@
 // The live state and the switches of a gateway's mechanisms, as its admin listener serves them.
 #pragma once
 
+#include <boost/describe/class.hpp>
+
 #include <map>
 #include <string>
+#include <vector>
 
 namespace skerry::platform::gateway {
 
@@ -21,6 +24,12 @@ struct MechanismState {
   std::string position = {};
   std::map<std::string, std::string> details = {};
 };
+BOOST_DESCRIBE_STRUCT(MechanismState, (), (kind, name, state, reason, position, details))
+
+struct MechanismStates {
+  std::vector<MechanismState> mechanisms;
+};
+BOOST_DESCRIBE_STRUCT(MechanismStates, (), (mechanisms))
 
 /// The body of POST /gateway/switch.
 struct SwitchRequest {
@@ -28,5 +37,6 @@ struct SwitchRequest {
   std::string name;
   std::string position;
 };
+BOOST_DESCRIBE_STRUCT(SwitchRequest, (), (kind, name, position))
 
 }  // namespace skerry::platform::gateway

@@ -80,9 +80,9 @@ std::string settings_reference() {
 
 `skerry gateway reference` prints this page. [The gateway](../gateway.md) explains how the keys work together.
 
-A duration has a unit: `250ms`, `1.5s`, `2m`, `1h`, `7d`. A size is a number of bytes, or `64KiB`, `8MiB`, `1GiB`. A path is
-relative to the project file. Any value may contain `${{NAME}}` or `${{file:PATH}}`, and a secret may also be `file:PATH`. An
-optional mapping accepts `true` for its defaults and `false` for none. Unknown keys are errors.
+A duration has a unit: `250ms`, `1.5s`, `2m`, `1h`, `7d`. A size is a number of bytes, or `64KiB`, `8MiB`, `1GiB`. A
+path is relative to the project file. Any value may contain `${{NAME}}` or `${{file:PATH}}`, and a secret may also be
+`file:PATH`. An optional mapping accepts `true` for its defaults and `false` for none. Unknown keys are errors.
 
 These keys change only with a restart: {}.
 

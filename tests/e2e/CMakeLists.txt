@@ -21,7 +21,7 @@ target_include_directories(e2e-patterns PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(e2e-patterns PRIVATE skerry::service)
 skerry_use_pch(e2e-patterns)
 
-foreach(test gateway_test.py project_file_test.py secured_shop_test.py)
+foreach(test gateway_configuration_test.py gateway_test.py project_file_test.py secured_shop_test.py)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

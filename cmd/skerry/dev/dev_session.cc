@@ -65,7 +65,10 @@ Result<> DevSession::lock_data_directory() {
 
 Task<> DevSession::start(Scope& scope) {
   for (const std::string& warning : settings_.project.warnings) terminal_->say("warning: " + warning);
-  PlatformOptions platform{.data = settings_.data, .gateway = settings_.project.gateway, .terminal = terminal_};
+  PlatformOptions platform{.data = settings_.data,
+                           .project_file = settings_.project_file,
+                           .gateway = settings_.project.gateway,
+                           .terminal = terminal_};
   if (settings_.free_ports) platform.ports = PlatformPorts::free();
   platform.etcd = settings_.project.platform.etcd;
   platform.etcd_tls = settings_.etcd_tls;
@@ -191,14 +194,14 @@ Task<> DevSession::check_routes() {
   known.erase("gateway");
   for (const ServiceEntry& service : settings_.project.services) known.insert(service.name);
   const std::string names = known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "));
-  const std::vector<RouteEntry>& routes = settings_.project.gateway.routes;
+  const std::vector<platform::gateway::Route>& routes = platform_->gateway_routes();
   for (std::size_t index = 0; index < routes.size(); ++index) {
-    const RouteEntry& route = routes[index];
+    const platform::gateway::Route& route = routes[index];
     if (route.service.empty() || known.contains(route.service)) continue;
     terminal_->say(
         fmt::format("warning: gateway.routes[{}] ({}) leads to the service {}, which is neither in the project file "
                     "nor registered; known services: {}",
-                    index, route.path_prefix.empty() ? "REST paths" : route.path_prefix, route.service, names));
+                    index, route.pattern().empty() ? "REST paths" : route.pattern(), route.service, names));
   }
 }
 

@@ -155,8 +155,10 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   const auto set_default = [&options](const char* name, const std::string& value) {
     if (!value.empty()) options.environment.try_emplace(name, value);
   };
-  // All instances of a service share its directory.
-  set_default("SKERRY_DATA", (settings.data / "services" / service.name).string());
+  const bool is_release = !service.release_of.empty();
+  if (is_release) set_default("SKERRY_REGISTER_AS", service.name);
+  // All instances and releases of a service share its directory.
+  set_default("SKERRY_DATA", (settings.data / "services" / (is_release ? service.release_of : service.name)).string());
   set_default("SKERRY_ETCD", endpoints.etcd);
   set_default("SKERRY_ETCD_CA", settings.etcd_tls.ca);
   set_default("SKERRY_ETCD_CERT", settings.etcd_tls.cert);

@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/dev/platform.h"
 
-#include "cmd/skerry/project/project_routes.h"
-
 #include "platform/dashboard/etcd_registry.h"
+#include "platform/gateway/admin.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
-#include "skerry/discovery/balancer.h"
-#include "skerry/discovery/resolver.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/otlp/connect.h"
 #include "skerry/process/options.h"
@@ -120,14 +117,13 @@ Task<> Platform::open_gateway() {
   telemetry::AttachTelemetry attached(*gateway_telemetry_);
   exporter_ = std::make_unique<otlp::Exporter>(*gateway_telemetry_, co_await otlp::connect(endpoints_.otlp_grpc));
   exporter_->start();
-  gateway::GatewayOptions settings = co_await gateway_options_of(options_.gateway);
-  const bool https = settings.server.tls != nullptr;
-  settings.resolver = std::make_shared<discovery::RegistryResolver>(directory_);
-  settings.balancer = std::make_shared<discovery::PowerOfTwoBalancer>();
-  gateway_ = co_await gateway::Gateway::make(std::move(settings));
-  const net::Address address = co_await gateway_->listen(loopback(options_.ports.gateway));
+  gateway_ = co_await gateway::LiveGateway::make({.file = options_.project_file,
+                                                  .section = options_.gateway,
+                                                  .base = {.registry = registry_},
+                                                  .directory = directory_});
+  const net::Address address = co_await gateway_->gateway().listen(loopback(options_.ports.gateway));
   gateway_instance_.address = address.to_string();
-  endpoints_.gateway = (https ? "https://" : "http://") + address.to_string();
+  endpoints_.gateway = (gateway_->gateway().uses_tls() ? "https://" : "http://") + address.to_string();
 }
 
 Task<> Platform::open_dashboard() {
@@ -142,6 +138,7 @@ Task<> Platform::open_admin() {
   metrics_ = telemetry::add_runtime_metrics(gateway_telemetry_->metrics(), Runtime::current());
   add_health_routes(admin_routes_, *gateway_telemetry_, readiness_);
   add_debug_routes(admin_routes_);
+  gateway::add_admin_routes(admin_routes_, gateway::AdministeredGateway(gateway_));
   admin_server_ = std::make_unique<http::Server>(admin_routes_.handler());
   const net::Address address = co_await admin_server_->listen(loopback(0));
   gateway_instance_.admin_address = address.to_string();
@@ -154,25 +151,29 @@ Task<> Platform::register_gateway() {
   co_await registrar.run(Live(gateway_instance_));
 }
 
+Task<> Platform::follow_gateway_configuration() {
+  const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  co_await gateway_->run();
+}
+
 Task<> Platform::run() {
   co_await with_scope([this](Scope& servers) -> Task<> {
     if (etcd_ != nullptr) servers.go([this] { return etcd_->run(); });
     if (kafka_ != nullptr) servers.go([this] { return kafka_->run(); });
-    Result<> followed =
-        co_await with_scope([this](Scope& followers) -> Task<> {
-          followers.go([this] { return directory_->run(); });
-          followers.go([this] { return register_gateway(); });
-          followers.go([this] { return follow_rest_paths(gateway_.get(), &options_.gateway, directory_.get()); });
-          co_await stopping_.wait();
-          followers.cancel();
-        }).result();
+    Result<> followed = co_await with_scope([this](Scope& followers) -> Task<> {
+                          followers.go([this] { return directory_->run(); });
+                          followers.go([this] { return register_gateway(); });
+                          followers.go([this] { return follow_gateway_configuration(); });
+                          co_await stopping_.wait();
+                          followers.cancel();
+                        }).result();
     if (!stopping_.is_set()) co_await std::move(followed);
   });
 }
 
 Task<> Platform::stop_gateway(std::chrono::nanoseconds limit) {
   readiness_.stop();
-  if (gateway_ != nullptr) co_await gateway_->stop(limit);
+  if (gateway_ != nullptr) co_await gateway_->gateway().stop(limit);
 }
 
 Task<> Platform::stop() {

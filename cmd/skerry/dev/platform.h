@@ -23,7 +23,7 @@
 #include "platform/collector/collector.h"
 #include "platform/dashboard/dashboard.h"
 #include "platform/etcd/server.h"
-#include "platform/gateway/gateway.h"
+#include "platform/gateway/live_gateway.h"
 #include "platform/kafka/server.h"
 #include "skerry/async/sync.h"
 #include "skerry/discovery/directory.h"
@@ -58,7 +58,9 @@ struct PlatformOptions {
   std::optional<std::string> etcd;
   /// host:port of an external event broker. If unset, an embedded one is started.
   std::optional<std::string> kafka;
-  GatewayEntry gateway = {};
+  /// The file that the gateway follows, and its `gateway` section.
+  std::string project_file;
+  boost::json::value gateway;
   /// The dashboard's page; need not exist.
   std::filesystem::path page;
   std::shared_ptr<Terminal> terminal;
@@ -77,6 +79,7 @@ class Platform {
 
   const Endpoints& endpoints() const { return endpoints_; }
   discovery::Directory& directory() { return *directory_; }
+  const std::vector<platform::gateway::Route>& gateway_routes() const { return gateway_->routes(); }
   /// The URL of the registry.
   const std::string& etcd() const { return endpoints_.etcd; }
 
@@ -97,6 +100,7 @@ class Platform {
   Task<> open_dashboard();
   Task<> open_admin();
   Task<> register_gateway();
+  Task<> follow_gateway_configuration();
 
   const PlatformOptions options_;
   Endpoints endpoints_;
@@ -112,7 +116,7 @@ class Platform {
   std::unique_ptr<platform::kafka::Server> kafka_;
   std::unique_ptr<platform::collector::Collector> collector_;
   std::unique_ptr<otlp::Exporter> exporter_;
-  std::unique_ptr<platform::gateway::Gateway> gateway_;
+  std::shared_ptr<platform::gateway::LiveGateway> gateway_;
   std::unique_ptr<platform::dashboard::Dashboard> dashboard_;
   std::unique_ptr<http::Server> admin_server_;
   std::vector<telemetry::MetricCallback> metrics_;

@@ -9,13 +9,13 @@
 #include <span>
 #include <utility>
 
-#include "cmd/skerry/project/project_routes.h"
 #include "cmd/skerry/this_program.h"
 
+#include "platform/gateway/route_table.h"
+#include "platform/gateway/settings.h"
 #include "skerry/config/internal/references.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
-#include "skerry/http/internal/characters.h"
 #include "skerry/process/options.h"
 
 namespace skerry::cmd {
@@ -27,39 +27,9 @@ bool is_service_name(std::string_view name) {
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == std::string_view::npos;
 }
 
-bool is_known_method(std::string_view method) {
-  constexpr std::string_view kMethods[] = {"GET",     "HEAD",  "POST",  "PUT",      "PATCH",     "DELETE",
-                                           "OPTIONS", "QUERY", "PURGE", "PROPFIND", "PROPPATCH", "MKCOL",
-                                           "COPY",    "MOVE",  "LOCK",  "UNLOCK",   "REPORT",    "SEARCH"};
-  return std::ranges::any_of(
-      kMethods, [&](std::string_view known) { return http::internal::equals_ignoring_case(known, method); });
-}
-
 bool is_file(const std::filesystem::path& path) {
   std::error_code ignored;
   return std::filesystem::is_regular_file(path, ignored);
-}
-
-void add_warnings(ProjectFile& project) {
-  if (project.gateway.max_body_bytes == 0) {
-    project.warnings.emplace_back("gateway.max_body_bytes: 0 does not mean unlimited; every request body is refused");
-  }
-  std::set<std::string_view> without_prefix;
-  for (std::size_t i = 0; i < project.gateway.routes.size(); ++i) {
-    const RouteEntry& route = project.gateway.routes[i];
-    const auto warn = [&](std::string_view text) {
-      project.warnings.push_back(fmt::format("gateway.routes[{}]: {}", i, text));
-    };
-    for (const std::string& method : route.methods) {
-      if (!is_known_method(method)) warn(fmt::format("\"{}\" is not a common HTTP method; check its spelling", method));
-    }
-    if (route.url.ends_with('/') && route.path_prefix != "/") {
-      warn("the url's trailing slash does not strip the prefix; the path is forwarded unchanged");
-    }
-    if (route.path_prefix.empty() && !without_prefix.insert(route.service).second) {
-      warn("this route is shadowed by an earlier route to the same service; remove one");
-    }
-  }
 }
 
 namespace json = boost::json;
@@ -67,12 +37,9 @@ using config::internal::expand_references;
 using config::internal::kFileReference;
 using config::internal::read_secret;
 
-/// What to write instead of a key from nginx, Traefik, Envoy, Spring, Kong or Compose.
+/// What to write instead of a key from Compose.
 std::string_view advice_on_key(std::string_view key) {
   constexpr std::pair<std::string_view, std::string_view> kAdvice[] = {
-      {" path paths prefix pathPrefix location match rule predicates ", "a route matches by path_prefix and methods"},
-      {" proxy_pass upstream uri target backend cluster ", "a route leads to a service or a url"},
-      {" strip_prefix stripPrefix strip_path rewrite prefix_rewrite filters ", "paths are forwarded unchanged"},
       {" command args entrypoint image build ", "program names an executable; put arguments in a script"},
       {" port ports expose ", "services choose free ports and register them"},
       {" depends_on ", "services start together and find each other in the registry"},
@@ -267,19 +234,12 @@ class ProjectReader {
   }
 
   void read_gateway(const Setting& section) {
-    expect_keys(section, skerry::internal::json_keys<GatewayEntry>());
-    expand(section);
-    for (const char* key : {"max_body_bytes", "openapi", "idle_timeout_ms", "stream_idle_timeout_ms"}) {
-      convert(section[key]);
-    }
-    expect_list(section["trusted_proxies"], "[10.0.0.0/8]");
-    const Setting tls = section["tls"];
-    if (!tls.is_unset()) expect_keys(tls, skerry::internal::json_keys<GatewayTlsEntry>());
-    for (const std::string& key : tls.keys()) resolve_path(tls[key]);
-    for (const Setting& route : expect_list(section["routes"], "[{path_prefix: /api, service: order}]")) {
-      expect_keys(route, skerry::internal::json_keys<RouteEntry>());
-      if (!route["methods"].is_unset()) expect_list(route["methods"], "[GET, POST]");
-      convert(route["deadline_ms"]);
+    if (section.is_unset() || error_) return;
+    auto options = platform::gateway::read_settings(*section.value, {.folder = folder_, .warnings = &warnings_});
+    if (!options) {
+      error_ = std::move(options).error();
+    } else if (const auto table = platform::gateway::RouteTable::make(std::move(options->routes)); !table) {
+      refuse(section["routes"], table.error().message());
     }
   }
 
@@ -330,7 +290,7 @@ class ProjectReader {
 
   void read_service(const Setting& service, const Setting& typed) {
     expect_keys(service, skerry::internal::json_keys<ServiceEntry>());
-    for (const char* key : {"name", "program", "instances"}) expand(service[key]);
+    for (const char* key : {"name", "program", "instances", "release_of"}) expand(service[key]);
     convert(service["instances"]);
     read_environment(service["env"]);
     if (const Setting settings = service["config"]; !settings.is_unset()) {
@@ -350,46 +310,10 @@ Result<ProjectFile> project_of(std::string_view text, const std::filesystem::pat
   if (!typed) return fail(std::move(typed));
   Result<json::value> strings = config::parse_yaml_as_strings(text);
   if (!strings) return fail(std::move(strings));
-  Result<ProjectFile> project = ProjectReader(folder).read({&*strings, ""}, {&*typed, ""}, use);
-  if (project) add_warnings(*project);
-  return project;
+  return ProjectReader(folder).read({&*strings, ""}, {&*typed, ""}, use);
 }
 
 }  // namespace
-
-Result<> RouteEntry::validate() const {
-  if (!path_prefix.empty() && !path_prefix.starts_with('/')) {
-    return fail(invalid_field("path_prefix",
-                              "expected a literal path that begins with /, such as /api; hosts, rules and regular "
-                              "expressions are not supported"));
-  }
-  if (path_prefix.empty() && !methods.empty()) {
-    return fail(
-        invalid_field("methods", "requires a path_prefix; without one, the service's REST paths define the methods"));
-  }
-  if (!url.empty() && path_prefix.empty()) {
-    return fail(invalid_field("path_prefix", "a route with a url needs one; / matches every path"));
-  }
-  if (url.empty() && !is_service_name(service)) {
-    return fail(invalid_field("service",
-                              "expected the name of a service in lower case (a-z, 0-9, - and _); for an address, write "
-                              "url: http://host:port"));
-  }
-  if (deadline_ms == 0U) return fail(invalid_field("deadline_ms", "expected at least 1"));
-  return {};
-}
-
-Result<> GatewayEntry::validate() const {
-  if (idle_timeout_ms == 0U) return fail(invalid_field("idle_timeout_ms", "expected at least 1"));
-  if (stream_idle_timeout_ms == 0U) return fail(invalid_field("stream_idle_timeout_ms", "expected at least 1"));
-  if (const auto proxies = platform::gateway::TrustedProxies::parse(trusted_proxies); !proxies) {
-    return fail(invalid_field("trusted_proxies", proxies.error().message()));
-  }
-  if (const auto table = platform::gateway::RouteTable::make(routes_of(*this)); !table) {
-    return fail(invalid_field("routes", table.error().message()));
-  }
-  return {};
-}
 
 Result<> ServiceEntry::validate() const {
   if (!is_service_name(name)) {
@@ -408,6 +332,9 @@ Result<> ProjectFile::validate() const {
   }
   std::set<std::string_view> names;
   for (std::size_t i = 0; i < services.size(); ++i) {
+    if (!services[i].release_of.empty() && !names.contains(services[i].release_of)) {
+      return fail(invalid_field(fmt::format("services[{}].release_of", i), "expected the name of an earlier service"));
+    }
     if (names.insert(services[i].name).second) continue;
     return fail(
         invalid_field(fmt::format("services[{}].name", i),

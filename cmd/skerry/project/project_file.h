@@ -22,7 +22,6 @@
 #include <vector>
 
 #include "skerry/base/json.h"
-#include "skerry/http/server.h"
 
 namespace skerry::cmd {
 
@@ -43,53 +42,6 @@ struct PlatformEntry {
 };
 BOOST_DESCRIBE_STRUCT(PlatformEntry, (), (etcd, kafka, database, redis, amqp))
 
-enum class RouteProtocol : std::uint8_t { kHttp1, kHttp2 };
-BOOST_DESCRIBE_ENUM(RouteProtocol, kHttp1, kHttp2)
-
-struct RouteEntry {
-  /// If empty, the prefixes are derived from the REST paths of the service's gRPC methods.
-  std::string path_prefix;
-  /// Empty: every method.
-  std::vector<std::string> methods;
-  std::string service;
-  /// The timeout for the service's response.
-  std::optional<std::uint32_t> deadline_ms;
-  /// A server that is not in the registry, such as "http://127.0.0.1:3000". `service` is then empty.
-  std::string url = {};
-  /// Absent: HTTP/2 for a service, HTTP/1.1 for a URL.
-  std::optional<RouteProtocol> protocol = std::nullopt;
-  Result<> validate() const;
-};
-BOOST_DESCRIBE_STRUCT(RouteEntry, (), (path_prefix, methods, service, deadline_ms, url, protocol))
-
-/// PEM files, which are looked up beside the project file.
-struct GatewayTlsEntry {
-  std::string cert;
-  std::string key;
-  /// If set, clients must present a certificate signed by these CAs.
-  std::string client_ca;
-  static constexpr std::array<std::string_view, 2> kRequiredFields{"cert", "key"};
-};
-BOOST_DESCRIBE_STRUCT(GatewayTlsEntry, (), (cert, key, client_ca))
-
-struct GatewayEntry {
-  std::vector<RouteEntry> routes;
-  std::optional<GatewayTlsEntry> tls;
-  /// The maximum size of a request body.
-  std::uint64_t max_body_bytes = http::ServerOptions().max_body_bytes;
-  /// Whether GET /openapi.json describes the routed services.
-  bool openapi = false;
-  /// Addresses and CIDR ranges of the load balancers whose X-Forwarded-* headers are trusted.
-  std::vector<std::string> trusted_proxies = {};
-  /// How long a client's connection stays open without a request.
-  std::optional<std::uint32_t> idle_timeout_ms = std::nullopt;
-  /// How long a WebSocket or a response body may be silent.
-  std::optional<std::uint32_t> stream_idle_timeout_ms = std::nullopt;
-  Result<> validate() const;
-};
-BOOST_DESCRIBE_STRUCT(GatewayEntry, (),
-                      (routes, tls, max_body_bytes, openapi, trusted_proxies, idle_timeout_ms, stream_idle_timeout_ms))
-
 struct ServiceEntry {
   std::string name;
   /// Looked up beside the project file, then beside the skerry binary.
@@ -98,14 +50,17 @@ struct ServiceEntry {
   std::map<std::string, std::string> env;
   /// The service's configuration, an object: the layer above its defaults.
   boost::json::value config;
+  /// Another service of the file, whose data this one shares while it registers under its own name.
+  std::string release_of = {};
   static constexpr std::array<std::string_view, 2> kRequiredFields{"name", "program"};
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(ServiceEntry, (), (name, program, instances, env, config))
+BOOST_DESCRIBE_STRUCT(ServiceEntry, (), (name, program, instances, env, config, release_of))
 
 struct ProjectFile {
   PlatformEntry platform;
-  GatewayEntry gateway;
+  /// Validated, but as written, with every scalar as a string (see platform/gateway/settings.h).
+  boost::json::value gateway;
   std::vector<ServiceEntry> services;
   /// Settings that are valid but probably do not do what their author meant. The caller prints them.
   std::vector<std::string> warnings = {};

@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "platform/gateway/settings.h"
+
 namespace skerry::cmd {
 namespace {
 
@@ -30,12 +32,12 @@ services:
   ASSERT_TRUE(project) << project.error().to_string();
   EXPECT_EQ(project->platform.etcd, "http://127.0.0.1:2379");
   EXPECT_EQ(project->platform.kafka, "127.0.0.1:9092");
-  ASSERT_EQ(project->gateway.routes.size(), 1U);
-  EXPECT_EQ(project->gateway.routes[0].methods, (std::vector<std::string>{"GET", "POST"}));
-  EXPECT_EQ(project->gateway.routes[0].deadline_ms, 2000U);
-  ASSERT_TRUE(project->gateway.tls);
-  EXPECT_EQ(project->gateway.tls->cert, "a.crt");
-  EXPECT_EQ(project->gateway.max_body_bytes, 1000U);
+  const auto gateway = platform::gateway::read_settings(project->gateway, {}).value();
+  ASSERT_EQ(gateway.routes.size(), 1U);
+  EXPECT_EQ(gateway.routes[0].methods, (std::vector<std::string>{"GET", "POST"}));
+  EXPECT_EQ(gateway.routes[0].deadline, std::chrono::seconds(2));
+  EXPECT_EQ(project->gateway.at("tls").at("cert").as_string(), "a.crt");
+  EXPECT_EQ(gateway.server.max_body_bytes, 1000U);
   ASSERT_EQ(project->services.size(), 2U);
   EXPECT_EQ(project->services[0].instances, 2U);
   EXPECT_EQ(project->services[0].env.at("A"), "b");
@@ -101,6 +103,7 @@ TEST(ProjectFile, explains_routes_that_could_not_take_effect) {
 TEST(ProjectFile, explains_other_settings_without_printing_secrets) {
   const std::pair<std::string, std::string> causes[] = {
       {"services: {web: {image: x}}", "expected a list"},
+      {"services: [{name: a, program: a, release_of: b}]", "an earlier service"},
       {"- a", "top level"},
       {"services: [{name: a, replicas: 2}]", "use instances"},
       {"services: [{name:hunter2}]", "space after the colon"},

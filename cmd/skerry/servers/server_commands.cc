@@ -5,21 +5,20 @@
 #include <utility>
 
 #include "cmd/skerry/project/project_file.h"
-#include "cmd/skerry/project/project_routes.h"
 #include "cmd/skerry/servers/server_process.h"
 
 #include "platform/collector/collector.h"
 #include "platform/etcd/database_restore.h"
 #include "platform/etcd/server.h"
-#include "platform/gateway/gateway.h"
+#include "platform/gateway/admin.h"
+#include "platform/gateway/live_gateway.h"
+#include "platform/gateway/settings.h"
 #include "platform/kafka/server.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
-#include "skerry/discovery/balancer.h"
 #include "skerry/discovery/directory.h"
-#include "skerry/discovery/resolver.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
@@ -168,35 +167,66 @@ class GatewayRegistry {
   bool failing_ = false;
 };
 
-Task<> serve_gateway(GatewayCommand command, ServerProcess& process, GatewayEntry entry) {
-  const std::shared_ptr<net::TlsClient> etcd_tls = co_await make_etcd_tls_client(command.etcd_tls, command.tls);
-  std::shared_ptr<etcd::Client> client =
-      co_await etcd::connect({.endpoints = {command.etcd}, .tls = etcd_tls, .user = command.etcd_user});
-  GatewayRegistry registry(std::move(client), command.etcd);
+using platform::gateway::AdministeredGateway;
+using platform::gateway::LiveGateway;
+
+struct LoadedGateway {
+  // Null with --etcd none.
+  std::unique_ptr<GatewayRegistry> registry;
+  std::shared_ptr<LiveGateway> live;
+};
+
+// Uses no network: the registry client connects with its first call.
+Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
+  if (command.etcd.empty()) command.etcd = project.platform.etcd.value_or("http://127.0.0.1:2379");
+  LoadedGateway loaded;
+  platform::gateway::LiveGatewayOptions options{.file = command.project_file, .section = std::move(project.gateway)};
+  if (command.etcd != "none") {
+    const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(command.etcd_tls, command.tls);
+    options.base.registry =
+        co_await etcd::connect({.endpoints = {command.etcd}, .tls = tls, .user = command.etcd_user});
+    loaded.registry = std::make_unique<GatewayRegistry>(options.base.registry, command.etcd);
+  }
+  options.directory = loaded.registry ? loaded.registry->directory() : std::make_shared<discovery::Directory>(nullptr);
   // The command line overrides the file.
-  if (!command.tls.cert.empty()) entry.tls.reset();
-  platform::gateway::GatewayOptions options = co_await gateway_options_of(entry);
-  if (!entry.tls) options.server.tls = co_await make_tls_server(command.tls);
-  const std::string_view scheme = options.server.tls ? "https" : "http";
-  options.upstream_tls = co_await make_tls_client(command.tls);
-  options.resolver = std::make_shared<discovery::RegistryResolver>(registry.directory());
-  options.balancer = std::make_shared<discovery::PowerOfTwoBalancer>();
-  std::unique_ptr<platform::gateway::Gateway> gateway = co_await platform::gateway::Gateway::make(std::move(options));
-  const net::Address address = co_await gateway->listen(co_await address_of(command.listen));
+  const bool file_has_tls = options.section.is_object() && options.section.get_object().contains("tls");
+  if (!file_has_tls || !command.tls.cert.empty()) options.base.server.tls = co_await make_tls_server(command.tls);
+  options.base.upstream_tls = co_await make_tls_client(command.tls);
+  Result<std::shared_ptr<LiveGateway>> live = LiveGateway::make(std::move(options));
+  if (!live) co_return std::move(live).error().annotate(command.project_file);
+  loaded.live = *std::move(live);
+  co_return std::move(loaded);
+}
+
+// A gateway that started with routes to URLs only must keep serving them if the registry refuses it later.
+Task<> follow_registry_when_needed(LoadedGateway* loaded) {
+  co_await loaded->live->uses_services().wait();
+  const Result<> ended = co_await loaded->registry->run().result();
+  if (!ended) log::error("services cannot be resolved", {{"error", ended.error().message()}});
+}
+
+Task<> serve_gateway(GatewayCommand command, ServerProcess& process, ProjectFile project, AdministeredGateway admin) {
+  LoadedGateway loaded = co_await load_gateway(command, std::move(project));
+  platform::gateway::Gateway& gateway = loaded.live->gateway();
+  admin.set(loaded.live);
+  const bool needs_registry = loaded.registry && loaded.live->uses_services().is_set();
+  const net::Address address = co_await gateway.listen(co_await address_of(command.listen));
   Task<> serving = with_scope([&](Scope& scope) -> Task<> {
-    // Routes to URLs need no registry.
-    if (std::ranges::any_of(entry.routes, [](const RouteEntry& route) { return !route.service.empty(); })) {
-      process.readiness().add("registry", registry.listed());
-      scope.go([&] { return registry.run(); });
-      scope.go([&] { return follow_rest_paths(gateway.get(), &entry, registry.directory().get()); });
-      (void)co_await with_timeout(kFirstContactTimeout, registry.first_contact()).result();
+    if (!*loaded.live->configured().get()) process.readiness().add("configuration", loaded.live->configured());
+    scope.go([&] { return loaded.live->run(); });
+    if (needs_registry) {
+      process.readiness().add("registry", loaded.registry->listed());
+      scope.go([&] { return loaded.registry->run(); });
+      (void)co_await with_timeout(kFirstContactTimeout, loaded.registry->first_contact()).result();
+    } else if (loaded.registry) {
+      scope.go(follow_registry_when_needed, &loaded);
     }
-    process.announce(fmt::format("gateway {}://{}", scheme, address.to_string()));
+    process.announce(fmt::format("gateway {}://{}", gateway.uses_tls() ? "https" : "http", address.to_string()));
     co_await Event().wait();
   });
   Result<> ended = co_await race(std::move(serving), process.stop_requested()).result();
   process.readiness().stop();
-  co_await gateway->stop(kServerGrace);
+  co_await gateway.stop(kServerGrace);
   co_await std::move(ended);
 }
 
@@ -209,17 +239,37 @@ int run_gateway(const GatewayCommand& command) {
     options.telemetry_name = settings->service_name;
     options.sampling_rule = settings->sampling;
   }
+  const AdministeredGateway admin{std::weak_ptr<LiveGateway>()};
+  options.add_admin_routes = [&](http::Routes& routes) { platform::gateway::add_admin_routes(routes, admin); };
   return run_server(std::move(options), [&](ServerProcess& process) -> Task<> {
     if (!settings) co_await Error::invalid_argument("{}", settings.error().message());
     ProjectFile project = co_await read_project_file(command.project_file, ProjectUse::kGateway);
     for (const std::string& warning : project.warnings) log::warning(warning, {{"file", command.project_file}});
-    GatewayCommand resolved = command;
-    if (resolved.etcd.empty()) resolved.etcd = project.platform.etcd.value_or("http://127.0.0.1:2379");
     const std::unique_ptr<otlp::Exporter> exporter = otlp::start_export(process.telemetry(), *settings);
-    Result<> ended = co_await serve_gateway(std::move(resolved), process, project.gateway).result();
+    Result<> ended = co_await serve_gateway(command, process, std::move(project), admin).result();
     if (exporter != nullptr) co_await exporter->stop(kServerGrace);
     co_await std::move(ended);
   });
+}
+
+int check_gateway(const GatewayCommand& command) {
+  telemetry::Telemetry telemetry({.service = "gateway"});
+  Runtime runtime({.workers = 1});
+  const Result<> checked = runtime.run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(telemetry);
+    ProjectFile project = co_await read_project_file(command.project_file, ProjectUse::kGateway);
+    for (const std::string& warning : project.warnings) print_to(stderr, "warning: {}\n", warning);
+    const LoadedGateway loaded = co_await load_gateway(command, std::move(project));
+    const std::size_t routes = loaded.live->routes().size();
+    print_to(stdout, "{} is valid: {} route{}\n", command.project_file, routes, routes == 1 ? "" : "s");
+  });
+  if (!checked) print_to(stderr, "skerry gateway: {}\n", checked.error().message());
+  return checked ? 0 : 2;
+}
+
+int print_gateway_reference() {
+  print_to(stdout, "{}", platform::gateway::settings_reference());
+  return 0;
 }
 
 }  // namespace skerry::cmd

@@ -67,7 +67,7 @@ int run_collector(const CollectorCommand& command);
 struct GatewayCommand : ServerCommand {
   /// The project file with the routes.
   std::string project_file;
-  /// Empty: platform.etcd of the file, or else the local default.
+  /// Empty: platform.etcd of the file, or else the local default. "none": no registry.
   std::string etcd;
   /// "name:password".
   std::string etcd_user;
@@ -77,5 +77,8 @@ struct GatewayCommand : ServerCommand {
 };
 
 int run_gateway(const GatewayCommand& command);
+/// Loads the file like run_gateway(), but neither listens nor connects. Returns 2 if it is invalid.
+int check_gateway(const GatewayCommand& command);
+int print_gateway_reference();
 
 }  // namespace skerry::cmd

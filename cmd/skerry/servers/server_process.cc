@@ -41,6 +41,7 @@ Task<> ServerProcess::run(std::function<Task<>(ServerProcess&)> serve) {
       telemetry::add_runtime_metrics(telemetry_.metrics(), Runtime::current());
   add_health_routes(admin_routes_, telemetry_, readiness_);
   add_debug_routes(admin_routes_);
+  if (options_.add_admin_routes) options_.add_admin_routes(admin_routes_);
   http::Server admin(admin_routes_.handler());
   const net::Address listening = co_await admin.listen(co_await address_of(options_.admin));
   admin_address_ = listening.to_string();

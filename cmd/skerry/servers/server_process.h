@@ -37,6 +37,8 @@ struct ServerProcessOptions {
   /// Replaces `name` in logs and traces.
   std::optional<std::string> telemetry_name = {};
   std::optional<telemetry::SamplingRule> sampling_rule = {};
+  /// Adds the server's own routes to the admin listener.
+  std::function<void(http::Routes&)> add_admin_routes = {};
 };
 
 class ServerProcess {

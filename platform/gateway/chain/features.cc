@@ -29,7 +29,10 @@ Feature shedding_feature();
 
 // releases/ and routing/
 Feature answer_feature();
+Feature fault_feature();
+Feature mirror_feature();
 Feature rewrite_feature();
+Feature split_feature();
 
 // transcoding/
 Feature transcoding_feature();
@@ -52,9 +55,12 @@ std::span<const Feature> request_features() {
       // Limit known callers.
       caller_limits_feature(),
       // Respond, or choose the path and the upstream.
+      fault_feature(),
       answer_feature(),
       rewrite_feature(),
       request_headers_feature(),
+      mirror_feature(),
+      split_feature(),
   };
   return kFeatures;
 }

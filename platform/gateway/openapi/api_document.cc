@@ -43,7 +43,7 @@ Result<> ApiDocument::add(std::string_view service, std::string_view text) {
   for (const auto& [path, operations] : *paths) {
     if (!path.starts_with('/') || !operations.is_object()) continue;
     for (const auto& [method, operation] : operations.as_object()) {
-      const RouteTable::Match match = table_.find(upper_case(method), path);
+      const RouteTable::Match match = table_.find(upper_case(method), path, request_);
       if (match.route == nullptr || match.route->service != service) continue;
       make_object_at(paths_, path)[method] = operation;
       add_components(operation, *source);

@@ -20,8 +20,9 @@ namespace skerry::platform::gateway {
 
 class ApiDocument {
  public:
-  /// The table must outlive this.
-  explicit ApiDocument(const RouteTable& table) : table_(table) {}
+  /// The table must outlive this. `host` selects among routes with hosts.
+  explicit ApiDocument(const RouteTable& table, std::string host = {})
+      : table_(table), request_{.authority = std::move(host)} {}
 
   /// Adds the operations routed to this service and the components they reference. Returns INVALID_ARGUMENT and adds
   /// nothing if `text` is not an OpenAPI document.
@@ -35,6 +36,7 @@ class ApiDocument {
   void add_components(const boost::json::value& user, const boost::json::object& source);
 
   const RouteTable& table_;
+  const http::RequestHead request_;
   std::string missing_;
   boost::json::object paths_;
   boost::json::object components_;

@@ -17,7 +17,7 @@ constexpr std::size_t kMaxDescriptionBytes = std::size_t{4} << 20;
 struct OpenApiStage final : Stage {
   Task<http::Response> handle(RequestContext* context, Next) const override {
     context->request.set_route(kOpenApiPath);
-    ApiDocument document(*table);
+    ApiDocument document(*table, context->request.authority);
     for (std::size_t i = 0; i < services.size(); ++i) {
       const Result<std::string> text = co_await with_timeout(kDescriptionTime, fetch(context, i)).result();
       if (!text || !document.add(services[i]->service, *text)) document.miss(services[i]->service);

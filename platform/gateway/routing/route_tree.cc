@@ -10,11 +10,14 @@
 namespace skerry::platform::gateway {
 namespace {
 
-bool lists_method(const Route& route, std::string_view method) { return std::ranges::count(route.methods, method) > 0; }
+bool lists_method(const Route& route, std::string_view method) {
+  // Some frameworks ignore the case, so "delete" must not get past a route for DELETE.
+  return std::ranges::any_of(route.methods, [&](const std::string& listed) { return IgnoringCase()(listed, method); });
+}
 
 bool allows_method(const Route& route, std::string_view method) {
   if (route.methods.empty()) return !is_never_routed(method);
-  return lists_method(route, method) || (method == "HEAD" && lists_method(route, "GET"));
+  return lists_method(route, method) || (IgnoringCase()(method, "HEAD") && lists_method(route, "GET"));
 }
 
 bool entries_overlap(const RouteTree::Entry& first, const RouteTree::Entry& second) {

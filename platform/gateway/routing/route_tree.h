@@ -63,6 +63,8 @@ inline bool value_matches(std::string_view wanted, std::string_view value) {
 }
 
 /// CONNECT opens a tunnel, and TRACE echoes headers that the client must not see (RFC 9110 section 9.3).
-inline bool is_never_routed(std::string_view method) { return method == "CONNECT" || method == "TRACE"; }
+inline bool is_never_routed(std::string_view method) {
+  return IgnoringCase()(method, "CONNECT") || IgnoringCase()(method, "TRACE");
+}
 
 }  // namespace skerry::platform::gateway

@@ -85,13 +85,14 @@ Result<> load_upstream_tls(Setup& setup, Route& route) {
   if (!route.url.starts_with("https://")) {
     return fail(invalid_field("upstream_tls", "needs an https url; services are called with the --tls-* flags"));
   }
-  auto loaded = setup.component<UpstreamTlsClient>(tls->server_name, *tls, [&]() -> Result<std::shared_ptr<UpstreamTlsClient>> {
-    auto client = net::TlsClient::make({.ca = tls->ca.value,
-                                 .certificate = {.chain = tls->cert.value, .key = tls->key.value},
-                                 .server_name = tls->server_name});
- if (!client) return fail(std::move(client));
- return std::make_shared<UpstreamTlsClient>(*std::move(client));
-  });
+  auto loaded =
+      setup.component<UpstreamTlsClient>(tls->server_name, *tls, [&]() -> Result<std::shared_ptr<UpstreamTlsClient>> {
+        auto client = net::TlsClient::make({.ca = tls->ca.value,
+                                            .certificate = {.chain = tls->cert.value, .key = tls->key.value},
+                                            .server_name = tls->server_name});
+        if (!client) return fail(std::move(client));
+        return std::make_shared<UpstreamTlsClient>(*std::move(client));
+      });
   if (!loaded) return fail(std::move(loaded).error().annotate("upstream_tls"));
   route.tls = (*loaded)->client;
   return {};

@@ -107,7 +107,7 @@ std::string refusal_of(std::string_view yaml) {
   std::string refusal;
   with_gateway([&](Fixture* fixture) -> Task<> {
     Result<GatewayOptions> options = fixture->options_of(yaml);
- const auto made = options ? Gateway::make(*std::move(options)) : fail(std::move(options));
+    const auto made = options ? Gateway::make(*std::move(options)) : fail(std::move(options));
     if (!made) refusal = made.error().message();
     co_return;
   });

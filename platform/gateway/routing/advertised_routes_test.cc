@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cmd/skerry/project/project_routes.h"
+#include "platform/gateway/routing/advertised_routes.h"
 
+#include <boost/json/value.hpp>
 #include <gtest/gtest.h>
 
-namespace skerry::cmd {
+#include "platform/gateway/route_table.h"
+#include "platform/gateway/settings.h"
+#include "skerry/config/yaml.h"
+
+namespace skerry::platform::gateway {
 namespace {
 
-using platform::gateway::RouteTable;
-
-GatewayEntry gateway_of(const std::string& routes) {
-  Result<ProjectFile> project = parse_project_file("gateway: {routes: [" + routes + "]}");
-  EXPECT_TRUE(project) << project.error().to_string();
-  return project ? project->gateway : GatewayEntry();
+std::vector<Route> written_routes(const std::string& routes) {
+  return read_settings(config::parse_yaml_as_strings("routes: [" + routes + "]").value(), {}).value().routes;
 }
 
 /// The service that a request goes to, or the outcome's name.
@@ -21,13 +22,14 @@ std::string service_for(const RouteTable& table, std::string_view method, std::s
   return match.outcome == RouteTable::Outcome::kNotFound ? "(404)" : "(405)";
 }
 
-TEST(ProjectRoutes, routes_service_without_path_by_advertised_rest_paths) {
-  const GatewayEntry gateway = gateway_of("{path_prefix: /api, service: rest}, {service: user, deadline_ms: 7}");
-  const RouteTable before = *RouteTable::make(routes_of(gateway));
+TEST(AdvertisedRoutes, routes_service_without_path_by_advertised_rest_paths) {
+  const std::vector<Route> routes =
+      written_routes("{path_prefix: /api, service: rest}, {service: user, deadline_ms: 7}");
+  const RouteTable before = *RouteTable::make(routes);
   EXPECT_EQ(service_for(before, "GET", "/api/users/u1"), "rest");
   const RestPaths told{{"user", {"GET /api/users/{user_id}", "GET /api/users/{user_id}/age", "* /v1/all"}},
                        {"other", {"GET /other"}}};
-  const RouteTable table = *RouteTable::make(routes_of(gateway, told));
+  const RouteTable table = *RouteTable::make(with_advertised_routes(routes, told));
   EXPECT_EQ(service_for(table, "GET", "/api/users/u1"), "user");
   EXPECT_EQ(service_for(table, "PUT", "/api/users/u1"), "(405)");
   EXPECT_EQ(service_for(table, "DELETE", "/v1/all"), "user");
@@ -36,11 +38,11 @@ TEST(ProjectRoutes, routes_service_without_path_by_advertised_rest_paths) {
   EXPECT_EQ(table.find("GET", "/api/users/u1").route->deadline, std::chrono::milliseconds(7));
 }
 
-TEST(ProjectRoutes, advertised_paths_cannot_override_or_break_configured_routes) {
-  const GatewayEntry gateway =
-      gateway_of("{path_prefix: /api/users/, methods: [GET], service: first}, {service: late}");
+TEST(AdvertisedRoutes, advertised_paths_cannot_override_or_break_configured_routes) {
+  const std::vector<Route> routes =
+      written_routes("{path_prefix: /api/users/, methods: [GET], service: first}, {service: late}");
   const RestPaths told{{"late", {"GET /api/users/{id}", "PUT /api/users/{id}", "GET /metrics", "nonsense", ""}}};
-  const Result<RouteTable> table = RouteTable::make(routes_of(gateway, told));
+  const Result<RouteTable> table = RouteTable::make(with_advertised_routes(routes, told));
   ASSERT_TRUE(table) << table.error().to_string();
   EXPECT_EQ(service_for(*table, "GET", "/api/users/u1"), "first");
   EXPECT_EQ(service_for(*table, "PUT", "/api/users/u1"), "late");
@@ -48,4 +50,4 @@ TEST(ProjectRoutes, advertised_paths_cannot_override_or_break_configured_routes)
 }
 
 }  // namespace
-}  // namespace skerry::cmd
+}  // namespace skerry::platform::gateway

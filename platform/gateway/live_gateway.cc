@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/live_gateway.h"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <utility>
+
+#include "platform/gateway/routing/advertised_routes.h"
+#include "platform/gateway/settings/documents.h"
+#include "platform/gateway/settings/registry_config.h"
+#include "skerry/async/blocking.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/config/registry_source.h"
+#include "skerry/config/yaml.h"
+#include "skerry/discovery/balancer.h"
+#include "skerry/discovery/resolver.h"
+#include "skerry/telemetry/log.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+/// A changed file is read once it has stayed the same for this long, so that its writer can finish.
+constexpr std::chrono::milliseconds kFilePollInterval{250};
+
+/// Changes when the file is written, touched or replaced, also behind a symbolic link. Empty for a missing file or a
+/// pipe.
+std::string file_signature(const std::string& path) {
+  struct stat status{};
+  if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return {};
+  return fmt::format("{} {} {} {}", status.st_ino, status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec);
+}
+
+bool needs_registry(const GatewayOptions& settings) {
+  return settings.settings.get<RegistryConfigKeys>().registry_config ||
+         std::ranges::any_of(settings.routes, [](const Route& route) { return !route.service.empty(); });
+}
+
+/// Notices services that only a feature names, such as a mirror or an identity provider.
+class NoticingResolver final : public http::Resolver {
+ public:
+  NoticingResolver(std::shared_ptr<discovery::Directory> directory, std::shared_ptr<Event> used)
+      : registry_(std::move(directory)), used_(std::move(used)) {}
+
+  Task<Live<http::Endpoints>> resolve(std::string authority) override {
+    if (authority.find_first_of(".:") == std::string::npos) used_->set();
+    return registry_.resolve(std::move(authority));
+  }
+
+ private:
+  discovery::RegistryResolver registry_;
+  const std::shared_ptr<Event> used_;
+};
+
+}  // namespace
+
+LiveGateway::LiveGateway(LiveGatewayOptions options)
+    : options_(std::move(options)), folder_(std::filesystem::absolute(options_.file).parent_path()) {
+  options_.base.resolver = std::make_shared<NoticingResolver>(options_.directory, uses_services_);
+  options_.base.balancer = std::make_shared<discovery::PowerOfTwoBalancer>();
+  file_.applied = options_.section;
+}
+
+Result<std::shared_ptr<LiveGateway>> LiveGateway::make(LiveGatewayOptions options) {
+  std::shared_ptr<LiveGateway> live(new LiveGateway(std::move(options)));
+  Result<GatewayOptions> settings = read_settings(live->file_.applied, {.folder = live->folder_}, live->options_.base);
+  if (!settings) return fail(std::move(settings));
+  if (Result<> usable = live->check_registry(*settings); !usable) return fail(std::move(usable));
+  Result<std::unique_ptr<Gateway>> gateway = Gateway::make(*settings);
+  if (!gateway) return fail(std::move(gateway));
+  live->gateway_ = *std::move(gateway);
+  live->settings_ = *std::move(settings);
+  if (live->settings_.settings.get<RegistryConfigKeys>().registry_config) {
+    live->registry_ = Document{"registry"};
+    live->configured_.set(false);
+  }
+  live->report();
+  return live;
+}
+
+Task<> LiveGateway::run() {
+  return with_scope([this](Scope& scope) { return follow(&scope); });
+}
+
+Task<> LiveGateway::follow(Scope* scope) {
+  scope->go([this] { return watch_file(); });
+  if (registry_) scope->go([this] { return watch_registry(); });
+  while (true) {
+    for (const Route& route : settings_.routes) {
+      if (!route.pattern().empty() || !rest_paths_.try_emplace(route.service).second) continue;
+      scope->go([this, service = route.service] { return watch_rest_paths(service); });
+    }
+    co_await changed_.wait();
+    changed_.reset();
+    co_await take(&file_);
+    if (registry_) co_await take(&*registry_);
+    report();
+  }
+}
+
+Task<> LiveGateway::watch_file() {
+  const auto sign = [file = options_.file] { return file_signature(file); };
+  const auto read = [file = options_.file] { return read_gateway_section(file); };
+  const std::string first = co_await blocking(sign);
+  std::string seen = first;
+  std::string loaded;
+  while (true) {
+    co_await sleep(kFilePollInterval);
+    const std::string now = co_await blocking(sign);
+    if (std::exchange(seen, now) != now || now == loaded) continue;
+    Result<boost::json::value> section = co_await blocking(read).result();
+    const std::string after = co_await blocking(sign);
+    if (after != now) continue;
+    // The first reading only catches a change during startup.
+    const bool is_first = std::exchange(loaded, now).empty() && now == first;
+    if (is_first && section.value_or(nullptr) == options_.section) continue;
+    file_.incoming = std::move(section);
+    changed_.set();
+  }
+}
+
+Task<> LiveGateway::watch_registry() {
+  const config::ConfigKey key = settings_.settings.get<RegistryConfigKeys>().registry_config->key;
+  config::RegistrySource source(options_.base.registry, key, [this](const std::optional<std::string>& text) {
+    registry_->incoming = config::parse_yaml_as_strings(text.value_or(""));
+    changed_.set();
+  });
+  Result<> ended = co_await source.run().result();
+  if (!ended) co_await std::move(ended).error().annotate("cannot read " + key.path() + " from the registry");
+}
+
+/// A service keeps its routes while it has no instances.
+Task<> LiveGateway::watch_rest_paths(std::string service) {
+  const Live<discovery::Endpoints> live = options_.directory->endpoints(service);
+  Live<discovery::Endpoints>::Watcher watcher = live.watch();
+  for (auto endpoints = live.get();; endpoints = co_await watcher.changed()) {
+    std::set<std::string> paths = rest_paths_of(*endpoints);
+    if (paths.empty() || paths == rest_paths_[service]) continue;
+    rest_paths_[service].swap(paths);
+    if (const Result<> published = publish(settings_); !published) {
+      rest_paths_[service].swap(paths);
+      log::error("gateway route update failed, keeping the previous routes", {{"error", published.error().message()}});
+    }
+  }
+}
+
+Task<> LiveGateway::take(Document* document) {
+  if (!document->incoming) co_return;
+  Result<boost::json::value> version = *std::exchange(document->incoming, std::nullopt);
+  document->candidate.reset();
+  Result<> outcome;
+  if (version) {
+    document->candidate = *std::move(version);
+    if (file_.candidate && registry_ && registry_->candidate) outcome = co_await apply({&file_, &*registry_}).result();
+    if (document->candidate) outcome = co_await apply({document}).result();
+  } else {
+    outcome = fail(std::move(version));
+  }
+  telemetry::current()
+      .metrics()
+      .counter("gateway_config_reloads_total", "Versions of the configuration, by source and outcome",
+               {{"source", document->name}, {"outcome", outcome ? "applied" : "refused"}})
+      .increment();
+  if (outcome) co_return;
+  document->refusal = outcome.error().message();
+  log::error("gateway configuration refused, keeping the previous version",
+             {{"source", document->name}, {"error", document->refusal}});
+}
+
+Task<> LiveGateway::apply(std::vector<Document*> changed) {
+  const auto version = [&](const Document& of) {
+    return std::ranges::count(changed, &of) > 0 ? *of.candidate : of.applied;
+  };
+  const auto warnings = std::make_shared<std::vector<std::string>>();
+  auto read = [section = version(file_), document = registry_ ? version(*registry_) : boost::json::value(),
+               folder = folder_, base = options_.base, warnings] {
+    return read_layered_settings(section, document, {.folder = folder, .warnings = warnings.get()}, base);
+  };
+  GatewayOptions settings = co_await blocking(std::move(read));
+  co_await check_registry(settings);
+  co_await publish(settings);
+  settings_ = std::move(settings);
+  for (const std::string& warning : *warnings) log::warning(warning);
+  for (Document* document : changed) {
+    document->applied = *std::exchange(document->candidate, std::nullopt);
+    document->refusal.clear();
+    if (document != &file_) configured_.set(true);
+    log::info("gateway configuration applied", {{"source", document->name}});
+  }
+  const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
+  if (!keys.empty()) log::warning("these gateway settings take effect after a restart", {{"keys", keys}});
+}
+
+Result<> LiveGateway::publish(GatewayOptions settings) {
+  settings.routes = with_advertised_routes(settings.routes, rest_paths_);
+  return gateway_->reconfigure(std::move(settings));
+}
+
+Result<> LiveGateway::check_registry(const GatewayOptions& settings) const {
+  if (options_.base.registry || !needs_registry(settings)) return {};
+  return fail(Error::invalid_argument("routes to services and registry_config need a registry; set --etcd"));
+}
+
+void LiveGateway::report() {
+  if (needs_registry(settings_)) uses_services_->set();
+  std::vector<MechanismState> states;
+  const auto add = [&](const Document& document, std::string state, std::string reason) {
+    const bool is_refused = !document.refusal.empty();
+    states.push_back({.kind = "configuration",
+                      .name = document.name,
+                      .state = is_refused ? "refused" : std::move(state),
+                      .reason = is_refused ? std::string(document.refusal) : std::move(reason)});
+    telemetry::current()
+        .metrics()
+        .gauge("gateway_config_valid", "Whether the latest version of the configuration is valid",
+               {{"source", document.name}})
+        .set(is_refused ? 0 : 1);
+  };
+  const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
+  add(file_, keys.empty() ? "applied" : "restart_needed", keys);
+  if (registry_)
+    add(*registry_, *configured_.get() ? "applied" : "waiting", registry_->applied.is_null() ? "no document" : "");
+  states_.set(std::move(states));
+}
+
+std::vector<MechanismState> LiveGateway::states() const {
+  std::vector<MechanismState> states = *states_.get();
+  for (MechanismState& state : gateway_->states()) states.push_back(std::move(state));
+  return states;
+}
+
+}  // namespace skerry::platform::gateway

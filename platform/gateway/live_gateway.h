@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// LiveGateway is a gateway that follows its configuration: the project file, a document in the registry, and the REST
+// paths that services advertise. It refuses an invalid version of either document and keeps the last valid one, so a
+// mistake in one does not block changes to the other. Belongs to one worker, except where noted.
+#pragma once
+
+#include <boost/json/value.hpp>
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "platform/gateway/gateway.h"
+
+namespace skerry {
+class Scope;
+namespace discovery {
+class Directory;
+}
+}  // namespace skerry
+
+namespace skerry::platform::gateway {
+
+struct LiveGatewayOptions {
+  /// The project file and its `gateway` section, with every scalar as a string.
+  std::string file;
+  boost::json::value section;
+  /// What the process supplies: `registry`, `upstream_tls` and `server.tls`.
+  GatewayOptions base = {};
+  /// The caller runs it.
+  std::shared_ptr<discovery::Directory> directory;
+};
+
+class LiveGateway {
+ public:
+  /// Like Gateway::make(). Uses no network.
+  static Result<std::shared_ptr<LiveGateway>> make(LiveGatewayOptions options);
+
+  Gateway& gateway() { return *gateway_; }
+  /// The configured routes. Valid until the caller suspends.
+  const std::vector<Route>& routes() const { return settings_.routes; }
+  /// Applies changes until cancelled. Fails if the registry refuses access to the document.
+  Task<> run();
+
+  /// False until the registry's document, if one is configured, has been applied or found missing.
+  const Live<bool>& configured() const { return configured_; }
+  /// Set once a configuration needs the directory.
+  Event& uses_services() { return *uses_services_; }
+  /// Gateway::states(), and the state of each document. Thread-safe.
+  std::vector<MechanismState> states() const;
+
+ private:
+  struct Document {
+    std::string name;
+    boost::json::value applied = {};
+    /// A version that has not been looked at.
+    std::optional<Result<boost::json::value>> incoming = std::nullopt;
+    /// A version that is not applied. A change of the other document may still make it valid.
+    std::optional<boost::json::value> candidate = std::nullopt;
+    std::string refusal = {};
+  };
+
+  explicit LiveGateway(LiveGatewayOptions options);
+  Task<> watch_file();
+  Task<> watch_registry();
+  Task<> watch_rest_paths(std::string service);
+  Task<> follow(Scope* scope);
+  Task<> take(Document* document);
+  Task<> apply(std::vector<Document*> changed);
+  Result<> publish(GatewayOptions settings);
+  Result<> check_registry(const GatewayOptions& settings) const;
+  void report();
+
+  LiveGatewayOptions options_;
+  const std::string folder_;
+  std::unique_ptr<Gateway> gateway_;
+  /// Without the advertised routes.
+  GatewayOptions settings_;
+  std::map<std::string, std::set<std::string>> rest_paths_;
+  Document file_{"file"};
+  std::optional<Document> registry_;
+  Event changed_;
+  const std::shared_ptr<Event> uses_services_ = std::make_shared<Event>();
+  const Live<bool> configured_{true};
+  const Live<std::vector<MechanismState>> states_{std::vector<MechanismState>()};
+};
+
+}  // namespace skerry::platform::gateway

@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/settings.h"
+#include "platform/gateway/settings/documents.h"
+#include "platform/gateway/settings/fields.h"
+#include "platform/gateway/settings/reading.h"
+#include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/config/yaml.h"
+#include "skerry/testing/certificate_authority.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+/// The body of a 200, the status and target of a redirect, and otherwise the status.
+Task<std::string> outcome_of(Task<Answer> asking) {
+  const Answer answer = co_await std::move(asking);
+  co_return answer.status == 200 ? answer.body : std::to_string(answer.status) + answer.header("location");
+}
+
+Task<> expect_outcomes(Fixture* f, std::map<std::string, std::string> outcomes) {
+  for (const auto& [target, expected] : outcomes) EXPECT_EQ(co_await outcome_of(f->get(target)), expected) << target;
+}
+
+Task<http::Response> echo_target_or_redirect(http::Request request) {
+  const std::optional<std::string> to = co_await request.query_param("to");
+  http::Response response = http::text(request.target, to ? 302 : 200);
+  if (to) co_await response.headers.add("location", *to);
+  co_return std::move(response);
+}
+
+TEST(GatewayRouting, the_most_specific_path_wins) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->start_yaml(R"(routes:
+      - {path_prefix: /, respond: {body: root}}
+      - {path_prefix: /users, respond: {body: prefix}}
+      - {path: /users, respond: {body: exact}}
+      - {path: "/users/{id}", methods: [GET], respond: {body: one}}
+      - {path: /users/me, respond: {body: me}}
+      - {path: /users/*/files/**, respond: {body: files}})");
+    co_await expect_outcomes(f, {{"/users", "exact"},
+                                 {"/users/", "exact"},
+                                 {"/users/7", "one"},
+                                 {"/users/%6De", "me"},
+                                 {"/users/7/age", "prefix"},
+                                 {"/users/me/files/a/b", "files"},
+                                 {"/users2", "root"}});
+    EXPECT_EQ(co_await outcome_of(f->ask("DELETE", "/users/7")), "405");
+  });
+}
+
+TEST(GatewayRouting, matches_hosts_headers_and_queries) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->start_yaml(R"(routes:
+      - {path_prefix: /, respond: {body: any}}
+      - {path_prefix: /, hosts: ["*.shop.example"], respond: {body: wildcard}}
+      - {path_prefix: /a, hosts: [api.shop.example], respond: {body: exact}}
+      - {path_prefix: /, match_headers: {X-Version: "2*"}, respond: {body: header}}
+      - {path_prefix: /, match_headers: {X-Version: "*"}, match_query: {q: a b}, respond: {body: both}})");
+    EXPECT_EQ(co_await outcome_of(f->get("/a", {{"host", "API.shop.example.:81"}})), "exact");
+    EXPECT_EQ(co_await outcome_of(f->get("/b", {{"host", "api.shop.example"}})), "wildcard");
+    EXPECT_EQ(co_await outcome_of(f->get("/a", {{"host", "x.y.shop.example"}})), "wildcard");
+    EXPECT_EQ(co_await outcome_of(f->get("/a", {{"host", "shop.example"}})), "any");
+    EXPECT_EQ(co_await outcome_of(f->get("/", {{"x-version", "2.1"}})), "header");
+    EXPECT_EQ(co_await outcome_of(f->get("/", {{"x-version", "1"}})), "any");
+    EXPECT_EQ(co_await outcome_of(f->get("/?q=a+b", {{"x-version", "2"}})), "both");
+    EXPECT_EQ(co_await outcome_of(f->get("/?q=a+b&q=c", {{"x-version", "2"}})), "400");
+    EXPECT_EQ(co_await outcome_of(f->get("/", {{"x-version", "1"}, {"x-version", "2"}})), "400");
+  });
+}
+
+TEST(GatewayRouting, finds_each_of_ten_thousand_hosts_and_decodes_parameters) {
+  std::vector<Route> routes;
+  for (std::size_t i = 0; i < kMaxRoutes; ++i) {
+    routes.push_back({.service = "a", .path = "/{id}/{file...}", .hosts = {fmt::format("h{}.example", i)}});
+  }
+  const RouteTable table = RouteTable::make(std::move(routes)).value();
+  for (const Route& route : table.routes()) {
+    const RouteTable::Match match = table.match_request("GET", "/a%2520b/c/d", {.authority = route.hosts[0]}).value();
+    ASSERT_EQ(match.route, &route);
+    ASSERT_EQ(match.parameters, (http::PathParameters{{"id", "a%20b"}, {"file", "c/d"}}));
+  }
+}
+
+TEST(GatewayRouting, no_spelling_of_a_path_gets_around_its_route) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->start_yaml(R"(routes:
+      - {path_prefix: /, respond: {body: open}}
+      - {path: /, methods: [DELETE], respond: {status: 403}}
+      - {path: "/a/{id}", respond: {body: open}}
+      - {path: "/a/{id}/secret", respond: {status: 403}})");
+    co_await expect_outcomes(f, {{"/a/1/secret/", "403"}, {"/a/1/%73ecret", "403"}, {"/b%2Fc", "open"}});
+    EXPECT_EQ(co_await outcome_of(f->ask("delete", "/")), "403");
+    for (const char* path : {"/a/1%2Fsecret", "/a/1/secret;x", "/a//1/secret", "/a/1/secret//", "/a/1/SECRET",
+                             "/a/1/SECRET;x", "/a/1%2F2/secret;x", "/a/1%5C2//secret"}) {
+      EXPECT_EQ(co_await outcome_of(f->get(path)), "400") << path;
+    }
+  });
+}
+
+TEST(GatewayRouting, rewrites_paths_but_never_into_admin_paths) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->serve("a", echo_target_or_redirect);
+    co_await f->start_yaml(R"(
+      defaults: {service: a}
+      routes:
+      - {path_prefix: /old, rewrite: {prefix: /}}
+      - {path_prefix: /v1, rewrite: {prefix: /api/v2/}}
+      - {path: "/u/{id}", rewrite: {path: "/user.php?id={id}"}}
+      - {path: "/f/{dir}/{file...}", rewrite: {path: "/{dir}/x/{file}"}})");
+    co_await expect_outcomes(f, {{"/old", "/"},
+                                 {"/old?a=1", "/?a=1"},
+                                 {"/%6Fld/a%20b", "/a%20b"},
+                                 {"/v1", "/api/v2"},
+                                 {"/v1/x/", "/api/v2/x/"},
+                                 {"/u/1&admin=1?b=2", "/user.php?id=1%26admin%3D1&b=2"},
+                                 {"/f/a%3F/b/c", "/a%3F/x/b/c"},
+                                 {"/v1?to=/api/v2/login", "302/v1/login"},
+                                 {"/v1?to=/api/v22", "302/api/v22"},
+                                 {"/old?to=/login", "302/old/login"},
+                                 {"/old//x", "400"}});
+    for (const char* path : {"/old/metrics", "/old/%6Detrics", "/old/debug%2Ftasks", "/old/;x/ready", "/f/debug/y"}) {
+      EXPECT_EQ(co_await outcome_of(f->get(path)), "404") << path;
+    }
+  });
+}
+
+TEST(GatewayRouting, redirects_and_responds) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->start_yaml(R"(routes:
+      - {path_prefix: /, redirect: {to: "https://{host}{path}", status: 308}}
+      - {path_prefix: /old, redirect: "/{rest}#top"}
+      - {path: "/t/{name}", redirect: {to: "https://{name}.shop.example/", keep_query: false}}
+      - {path: /gone, respond: {status: 410, body: "{}", headers: {Content-Type: application/json}}})");
+    co_await expect_outcomes(f, {{"/a?b", "308https://127.0.0.1/a?b"},
+                                 {"/old/a/b?c", "302/a/b?c#top"},
+                                 {"/old//other.example", "400"},
+                                 {"/t/a@b?c", "302https://a%40b.shop.example/"}});
+    const Answer gone = co_await f->get("/gone");
+    EXPECT_EQ(fmt::format("{} {} {}", gone.status, gone.header("content-type"), gone.body), "410 application/json {}");
+  });
+}
+
+TEST(GatewayRouting, calls_a_url_with_its_own_ca_and_client_certificate) {
+  with_gateway([](Fixture* f) -> Task<> {
+    const skerry::testing::CertificateAuthority ca;
+    const net::TlsCertificate own = ca.issue({.common_name = "gateway"});
+    const auto tls =
+        net::TlsServer::make({.certificates = {ca.issue({.names = {"billing"}})}, .client_ca = ca.certificate()});
+    http::Server server(
+        [](http::Request request) -> Task<http::Response> {
+          co_return http::text(request.connection->tls->peer->common_name);
+        },
+        {.tls = tls.value()});
+    const net::Address at = co_await server.listen(http::testing::any_port());
+    co_await f->start_yaml(fmt::format(R"(
+      defaults: {{url: "https://{0}", upstream_tls: {{ca: {1}, cert: {2}, key: {3}, server_name: billing}}}}
+      routes:
+      - {{path: /h1}}
+      - {{path: /h2, protocol: http2}}
+      - {{path: /no-cert, upstream_tls: {{ca: {1}, server_name: billing}}}}
+      - {{path: /no-ca, upstream_tls: null}})",
+                                       at.to_string(), to_json(ca.certificate()), to_json(own.chain),
+                                       to_json(own.key)));
+    co_await expect_outcomes(f, {{"/h1", "gateway"}, {"/h2", "gateway"}, {"/no-cert", "503"}, {"/no-ca", "503"}});
+    co_await server.stop(std::chrono::seconds(1));
+  });
+}
+
+TEST(GatewaySettings, explains_invalid_routes) {
+  const std::pair<std::string, std::string> causes[] = {
+      {"path: '/{a}/{a}', service: a", "unique name"},
+      {"path: /**/a, service: a", "must end"},
+      {"path: /*.png, service: a", "literal text"},
+      {"path: /a, path_prefix: /a, service: a", "not both"},
+      {"path: '/{a}', service: a}, {path: /*, service: b", "same path"},
+      {"name: n, path: /a, service: a}, {name: n, path: /b, service: b", "the name n"},
+      {"hosts: ['a.example:80'], service: a", "without scheme and port"},
+      {"path: /a, service: a, respond: {}", "exactly one"},
+      {"path: /a, rewrite: {prefix: /}", "exactly one"},
+      {"path: /a, redirect: '/{id}'", "{id} is unknown"},
+      {"path: /a, redirect: {too: /b}", "gateway.routes[0].redirect.too: unknown field"},
+      {"path: /a, redirect: {}", "redirect.to: this field is required"},
+      {"service: a, rewrite: {path: /metrics}", "admin path"},
+      {"service: a, upstream_tls: {}", "https url"},
+      {"service: a, split: [{service: b, percent: 60}, {service: c, percent: 41}]", "more than 100"},
+      {"service: a, sticky: user", "cookie:NAME"},
+      {"service: a, mirror: {}", "mirror: the service name"},
+      {"service: a, fault: {delay: 5}", "fault.delay: expected a duration"},
+      {"service: a, fault: {delay: 99999999d}", "expected a duration"}};
+  for (const auto& [route, cause] : causes) {
+    const std::string refusal = refusal_of("routes: [{" + route + "}]");
+    EXPECT_TRUE(refusal.contains(cause)) << route << ": " << refusal;
+  }
+  EXPECT_TRUE(
+      refusal_of("{defaults: {falt: 1}, routes: [{service: a}]}").starts_with("gateway.defaults.falt: unknown"));
+}
+
+template <class T>
+Result<T> setting_from(const char* text, std::vector<std::string> remote_keys = {}) {
+  const SettingsSource source{.folder = "/no/such", .remote_keys = std::move(remote_keys)};
+  SettingsReading reading{.source = &source};
+  const boost::json::value value(text);
+  T out{};
+  SettingValue(&reading, &value, "gateway.key").read(out);
+  return reading.error ? Result<T>(fail(*reading.error)) : out;
+}
+
+TEST(GatewaySettings, reads_units_references_and_paths) {
+  EXPECT_EQ(setting_from<std::chrono::milliseconds>("1.5s")->count(), 1500);
+  EXPECT_EQ(setting_from<std::chrono::milliseconds>("${NO_SUCH_NAME:-2m}")->count(), 120'000);
+  EXPECT_EQ(setting_from<ByteSize>("64KiB")->value, 65'536U);
+  EXPECT_EQ(setting_from<FilePath>("ca.pem")->value, "/no/such/ca.pem");
+  EXPECT_TRUE(setting_from<Secret>("file:key").error().message().contains("/no/such/key"));
+  EXPECT_TRUE(setting_from<Secret>("file:key", {"key"}).error().message().contains("allow_local_references"));
+  EXPECT_FALSE(setting_from<std::uint8_t>("256"));
+}
+
+TEST(GatewaySettings, a_registry_document_reads_local_files_and_variables_only_if_allowed) {
+  const auto problem = [](std::string_view file, std::string_view document) {
+    const auto read = read_layered_settings(config::parse_yaml_as_strings(file).value(),
+                                            config::parse_yaml_as_strings(document).value(), {}, {});
+    return read ? "" : read.error().message();
+  };
+  const char* variable = "routes: [{path: /, respond: {body: '${NO_SUCH_NAME:-x}'}}]";
+  for (const std::string_view document :
+       {variable, "routes: [{service: '${file:name}'}]", "defaults: {upstream_tls: {ca: ca.pem}}"}) {
+    EXPECT_TRUE(problem("routes: [{service: a}]", document).contains("allow_local_references")) << document;
+  }
+  EXPECT_EQ(problem("registry_config: {allow_local_references: true}", variable), "");
+  EXPECT_EQ(problem("defaults: {service: '${NO_SUCH_NAME:-a}'}", "routes: [{path: /}]"), "");
+  EXPECT_TRUE(problem("{}", "registry_config: {allow_local_references: true}").contains("only the project file"));
+}
+
+}  // namespace
+
+}  // namespace skerry::platform::gateway

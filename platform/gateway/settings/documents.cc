@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/settings/documents.h"
+
+#include "platform/gateway/settings/registry_config.h"
+#include "skerry/config/internal/small_file.h"
+#include "skerry/config/yaml.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+boost::json::value member_or_null(const boost::json::value& mapping, std::string_view key) {
+  const boost::json::value* member = mapping.is_object() ? mapping.get_object().if_contains(key) : nullptr;
+  return member != nullptr ? *member : boost::json::value();
+}
+
+}  // namespace
+
+Result<boost::json::value> read_gateway_section(const std::string& file) {
+  Result<std::string> text = config::internal::read_small_file(file, config::kMaxYamlBytes);
+  if (!text) return fail(std::move(text));
+  Result<boost::json::value> project = config::parse_yaml_as_strings(*text);
+  if (!project) return project;
+  boost::json::value section = member_or_null(*project, "gateway");
+  if (section.is_null())
+    return fail(Error::invalid_argument("the gateway section is missing; write gateway: {{}} to remove all routes"));
+  return section;
+}
+
+Result<GatewayOptions> read_layered_settings(boost::json::value section, const boost::json::value& document,
+                                             SettingsSource source, GatewayOptions base) {
+  Result<GatewayOptions> of_file = read_settings(section, source, base);
+  if (!of_file || document.is_null()) return of_file;
+  if (!document.is_object())
+    return fail(Error::invalid_argument("expected a mapping with keys of the gateway section, such as routes"));
+  if (const std::string keys = changes_that_need_a_restart({}, document); !keys.empty()) {
+    return fail(Error::invalid_argument("{}: only the project file can set this", keys));
+  }
+  if (!section.is_object()) section.emplace_object();
+  const auto& registry = of_file->settings.get<RegistryConfigKeys>().registry_config;
+  for (const auto& member : document.get_object()) {
+    const std::string_view key = member.key();
+    section.as_object()[key] = member.value();
+    if (!registry || !registry->allow_local_references) source.remote_keys.emplace_back(key);
+  }
+  if (source.warnings != nullptr) source.warnings->clear();
+  return read_settings(section, source, std::move(base));
+}
+
+std::string changes_that_need_a_restart(const boost::json::value& before, const boost::json::value& after) {
+  std::string keys;
+  for (const std::string& key : keys_that_need_a_restart()) {
+    if (member_or_null(before, key) != member_or_null(after, key)) keys.append(keys.empty() ? "" : ", ").append(key);
+  }
+  return keys;
+}
+
+}  // namespace skerry::platform::gateway

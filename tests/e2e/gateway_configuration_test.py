@@ -1,0 +1,123 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The gateway's live configuration, its admin routes, and `skerry gateway check` and `reference`."""
+
+import base64
+import json
+import re
+
+from running import ROOT, Answer, EndToEnd, Running, main, request, wait_until
+from standalone import Standalone, binary
+
+
+def says(text: str, **keys: object) -> dict[str, object]:
+    return {"routes": [{"name": "r", "path_prefix": "/", "respond": {"body": text}} | keys]}
+
+
+def until_it_says(gateway: str, text: str) -> None:
+    wait_until(f"the gateway responds with {text}", lambda: request(gateway, "GET", "/").body == text.encode())
+
+
+def until_state(admin: str, source: str, state: str, reason: str = "") -> None:
+    wait_until(f"the {source} is {state}: {reason}", lambda: any(
+        (entry["name"], entry["state"]) == (source, state) and reason in entry["reason"]
+        for entry in request(admin, "GET", "/gateway/state").json["mechanisms"]))
+
+
+def put(registry: str, value: object, key: str = "/skerry/config/public/skerry/gateway") -> None:
+    """None deletes the key."""
+    fields = {"key": key} if value is None else {"key": key, "value": json.dumps(value)}
+    body = {name: base64.b64encode(text.encode()).decode() for name, text in fields.items()}
+    assert request(registry, "POST", "/v3/kv/deleterange" if value is None else "/v3/kv/put", body).status == 200
+
+
+class Configuration(Standalone):
+    def write(self, section: object) -> str:
+        (self.folder / "new").write_text(json.dumps({"gateway": section}))
+        return str((self.folder / "new").replace(self.folder / "skerry.yaml"))
+
+    def test_follows_the_file_and_keeps_the_last_valid_version(self) -> None:
+        gateway = self.server("gateway", self.write(says("one")))
+        for section, reason in [(says("two", hots=[]), "hots: unknown field"), (None, "section is missing")]:
+            self.write(section)
+            until_state(gateway.admin, "file", "refused", reason)
+            self.assertEqual(gateway.get("/").body, b"one")
+        self.assertIn(b'gateway_config_valid{source="file"} 0', request(gateway.admin, "GET", "/metrics").body)
+        (self.folder / "text").write_text("two")
+        self.write(says("${file:text}") | {"max_body_bytes": 5})
+        until_it_says(gateway.url, "two")
+        until_state(gateway.admin, "file", "restart_needed", "max_body_bytes")
+        (self.folder / "text").write_text("three")
+        (self.folder / "skerry.yaml").touch()
+        until_it_says(gateway.url, "three")
+        self.assertEqual(gateway.stop(), 0)
+
+    def test_dev_and_a_standalone_gateway_follow_the_registry(self) -> None:
+        file = self.write(says("file") | {"registry_config": True})
+        with Running(file, EndToEnd.binaries) as dev:
+            registry = dev.endpoints["etcd"]
+            put(registry, says("registry"))
+            alone = self.server("gateway", file, "--etcd", registry)
+            wait_until("the gateway is ready", alone.ready)
+            self.assertEqual(alone.get("/").body, b"registry")
+            until_it_says(dev.endpoints["gateway"], "registry")
+            both = [(alone.url, alone.admin), (dev.endpoints["gateway"], dev.endpoints["admin"])]
+            put(registry, says("${file:skerry.yaml}"))
+            self.write(says("edited") | {"registry_config": True, "idle_timeout_ms": 5000})
+            for url, admin in both:
+                until_state(admin, "registry", "refused", "allow_local_references")
+                until_state(admin, "file", "restart_needed")
+                self.assertEqual(request(url, "GET", "/").body, b"registry")
+            put(registry, None)
+            for url, _ in both:
+                until_it_says(url, "edited")
+
+    def test_a_reload_may_bring_the_first_route_to_a_service(self) -> None:
+        registry = self.server("etcd", "--data", str(self.folder / "etcd"))
+        gateway = self.server("gateway", self.write(says("one")), "--etcd", registry.url)
+        self.start(binary("shop-user"), SKERRY_ETCD=registry.url, SKERRY_REGISTER_AS="user-next")
+        self.write({"routes": [{"service": "user-next"}]})
+        wait_until("the advertised path is routed", lambda: b'"u1"' in gateway.get("/api/users/u1").body)
+
+    def test_web_pages_cannot_set_switches(self) -> None:
+        gateway = self.server("gateway", self.write(says("one", fault={"status": 503})))
+
+        def switch(headers: dict[str, str], name: str = "r") -> Answer:
+            body = json.dumps({"kind": "fault", "name": name, "position": "off"})
+            headers = {"content-type": "application/json"} | headers
+            return request(gateway.admin, "POST", "/gateway/switch", body, headers)
+
+        self.assertEqual(switch({"origin": gateway.admin}).status, 403)
+        self.assertEqual(switch({"content-type": "text/plain"}).status, 415)
+        self.assertEqual(switch({}, "other").status, 404)
+        self.assertEqual(gateway.get("/").status, 503)
+        self.assertEqual(switch({}).status, 200)
+        self.assertEqual(gateway.get("/").status, 200)
+
+    def test_check_finds_what_would_stop_a_gateway(self) -> None:
+        for section, code, text in [(says("one"), 0, "is valid: 1 route"),
+                                    (says("one", redirect="/a"), 2, "route r: set exactly one"),
+                                    ({"routes": [{"service": "a"}]}, 2, "need a registry"),
+                                    ({"tls": {"cert": "missing.crt", "key": "missing.key"}}, 2, "missing.")]:
+            check = self.start(binary("skerry"), "gateway", "check", self.write(section))
+            self.assertEqual(check.wait(), code, check.output())
+            self.assertIn(text, check.output())
+
+    def test_the_documented_configurations_are_valid(self) -> None:
+        registry = self.server("etcd", "--data", str(self.folder / "etcd"))
+        for page in ["gateway.md", "gateway/routing.md", "gateway/releases.md", "gateway/configuration.md"]:
+            samples = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs" / page).read_text(), re.DOTALL)
+            self.assertTrue(samples, page)
+            for sample in samples:
+                (self.folder / "sample.yaml").write_text(sample)
+                check = self.start(binary("skerry"), "gateway", "check", "sample.yaml", "--etcd", registry.url)
+                self.assertEqual(check.wait(), 0, sample + check.output())
+
+    def test_the_reference_matches_the_schema(self) -> None:
+        printed = self.start(binary("skerry"), "gateway", "reference")
+        self.assertEqual(printed.wait(), 0)
+        self.assertEqual((ROOT / "docs/gateway/reference.md").read_text(), printed.output(),
+                         "run: skerry gateway reference > docs/gateway/reference.md")
+
+
+if __name__ == "__main__":
+    main()
