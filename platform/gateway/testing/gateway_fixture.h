@@ -86,12 +86,12 @@ class Fixture {
   std::shared_ptr<http::StaticResolver> resolver = std::make_shared<http::StaticResolver>();
   std::unique_ptr<Gateway> gateway;
   net::Address address;
-  http::Client client;
+  http::Client client{http::ClientOptions{.redirects = {.max = 0}}};
 
  private:
   /// Leads every host name to the gateway.
   std::shared_ptr<http::StaticResolver> host_resolver_ = std::make_shared<http::StaticResolver>();
-  http::Client host_client_{http::ClientOptions{.resolver = host_resolver_}};
+  http::Client host_client_{http::ClientOptions{.resolver = host_resolver_, .redirects = {.max = 0}}};
   std::vector<std::unique_ptr<http::Server>> services_;
   std::map<std::string, http::Endpoints> endpoints_;
 };
