@@ -30,9 +30,10 @@ Task<> Transaction::script(std::string_view sql) { return turn_.run_script(std::
 Task<> Transaction::savepoint(std::function<Task<>()> body) {
   co_await turn_.begin_savepoint();
   co_await finally(std::move(body),
-                   [this, calls = on_commit_.size()](bool succeeded) {
-                     if (!succeeded) on_commit_.resize(calls);
-                     return turn_.end_savepoint(succeeded);
+                   [this, calls = on_commit_.size()](bool succeeded) -> Task<> {
+                     Result<> ended = co_await turn_.end_savepoint(succeeded).result();
+                     if (!succeeded || !ended) on_commit_.resize(calls);
+                     co_await std::move(ended);
                    },
                    {.timeout = internal::kFinishLimit});
 }

@@ -80,7 +80,8 @@ Error PostgresTurn::record_failure(Error error) {
     if (begun_ || !session_.busy()) retry_reason_ = RetryReason::kLostConnection;
   } else if (is_conflict(error)) {
     retry_reason_ = RetryReason::kConflict;
-  } else if (session_.has_stale_statements()) {
+  } else if (session_.has_stale_statements() && repeatable_ && options_.attempts > 1) {
+    // Only a suspicion. If no retry can follow, a savepoint must still be able to undo the error.
     retry_reason_ = RetryReason::kStaleStatement;
   } else if (error.detail("sqlstate") == "25006" && !options_.read_only) {
     session_.retire();  // the server has been demoted

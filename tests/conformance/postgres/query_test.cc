@@ -241,6 +241,27 @@ TEST_F(Postgres, an_error_swallowed_in_a_nested_savepoint_undoes_both_levels) {
   EXPECT_EQ(counter(db), 1);
 }
 
+TEST_F(Postgres, a_savepoint_that_swallowed_an_error_drops_its_commit_calls) {
+  await(open().transaction([](Transaction& tx) -> Task<> {
+    Task<> undone = tx.savepoint([&]() -> Task<> {
+      tx.on_commit([] { ADD_FAILURE() << "called for work that was undone"; });
+      (void)co_await tx.execute("insert into t values ('n', -1)").result();
+    });
+    expect_error(Code::kFailedPrecondition, co_await undone.result());
+  }));
+}
+
+TEST_F(Postgres, a_savepoint_undoes_an_overflow_without_a_second_attempt) {
+  Database& db = open({.postgres = {.max_connections = 1}});
+  await(db.query("select ?::int", 1));
+  await(db.transaction({.attempts = 1}, [](Transaction& tx) -> Task<> {
+    Task<> overflow = tx.savepoint([&] { return discard(tx.query("select ?::int", INT64_MAX)); });
+    expect_error(Code::kInvalidArgument, co_await overflow.result());
+    co_await increment(tx);
+  }));
+  EXPECT_EQ(counter(db), 1);
+}
+
 TEST_F(Postgres, a_conflict_reruns_the_body_even_if_it_replaces_the_error) {
   Database& db = open();
   int runs = 0;
