@@ -117,6 +117,7 @@ Result<CachedStatement*> PostgresTurn::user_statement(std::string_view sql) {
   if (statement.text.kind == StatementKind::kCopy)
     return fail(Error::internal("use Transaction::copy_in() or copy_out() for COPY"));
   if (statement.text.operation == "ALTER" || statement.text.operation == "DROP") session_.invalidate_statements();
+  if (statement.text.changes_settings) session_.retire();
   return &statement;
 }
 
@@ -213,6 +214,7 @@ Task<std::int64_t> PostgresTurn::run_simple(std::string sql, CopySource read, Co
   const auto guard = co_await enter();
   const StatementText text = scan_statement(sql);
   co_await check_allowed(text);
+  if (text.changes_settings) session_.retire();
   if (!read && !consume) session_.invalidate_statements();  // a script may change the schema
   if (!begun_) {
     add_begin();

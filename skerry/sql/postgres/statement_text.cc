@@ -127,6 +127,14 @@ bool has_control_statement(std::span<const Token> tokens) {
   return false;
 }
 
+bool has_session_setting(std::span<const Token> tokens) {
+  for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
+    if (i > 0 && tokens[i - 1].text != ";") continue;
+    if (tokens[i].is({"SET", "RESET"}) && !tokens[i + 1].is({"LOCAL", "TRANSACTION", "CONSTRAINTS"})) return true;
+  }
+  return false;
+}
+
 // `tokens` starts with the operation.
 std::string find_table(std::span<const Token> tokens) {
   auto at = std::ranges::find_if(tokens, [&](const Token& token) {
@@ -173,6 +181,7 @@ StatementText scan_statement(std::string_view sql) {
     if (main != tokens.end()) operation = main;
   }
   out.kind = classify(tokens, *operation);
+  out.changes_settings = has_session_setting(tokens);
   std::ranges::transform(operation->text, std::back_inserter(out.operation), to_upper);
   if (operation->is({"SELECT"})) out.limit = find_limit(tokenize(out.sql));
   out.table = find_table({operation, tokens.end()});

@@ -314,6 +314,17 @@ TEST_F(Postgres, prepared_statements_are_reused_bounded_and_follow_the_schema) {
   EXPECT_LT(await(db.one<int>("select count(*) from pg_prepared_statements")), 512);
 }
 
+TEST_F(Postgres, a_setting_does_not_reach_the_next_caller) {
+  Database& db = open({.schema = "own", .postgres = {.max_connections = 1}});
+  const auto process = await(db.one<int>("select pg_backend_pid()"));
+  await(db.batch({{"set local lock_timeout = 0"}, {"update t set v = 1"}}));
+  EXPECT_EQ(await(db.one<int>("select pg_backend_pid()")), process);
+  await(db.migrate({{2, "setting", "delete from t; set lock_timeout = '1h'"}}));
+  EXPECT_EQ(await(db.one<std::string>("show lock_timeout")), "0");
+  await(db.execute("reset all"));
+  EXPECT_EQ(await(db.one<std::string>("select current_schema()")), "own");
+}
+
 TEST_F(Postgres, a_pipeline_may_exceed_the_socket_buffers_in_both_directions) {
   Database& db = open();
   const std::string large(500'000, 'x');
