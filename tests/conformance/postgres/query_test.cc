@@ -205,6 +205,9 @@ TEST_F(Postgres, errors_name_the_constraint_but_no_value) {
   expect_error(Code::kInternal, db.transaction({.read_only = true}, increment));
   expect_error(Code::kInternal, Database::create({.url = url_})->query("select 1"));
   expect_error(Code::kInvalidArgument, Database::open({.url = "x" + url_}));
+  for (const char* start : {"host=/missing password=", "postgres:/user:"}) {
+    expect_error(Code::kInvalidArgument, Database::open({.url = start + PostgresServer::password()}));
+  }
 
   psql(
       "create table child (k text references t initially deferred); "
