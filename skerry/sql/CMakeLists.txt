@@ -4,7 +4,7 @@ skerry_library(sql
     sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/sqlite_backend.cc sqlite/writer.cc
     postgres/cancel.cc postgres/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
     postgres/postgres_listener.cc postgres/postgres_turn.cc postgres/session.cc postgres/session_pool.cc
-    postgres/socket_watch.cc postgres/statement_text.cc postgres/text_format.cc
+    postgres/pool_metrics.cc postgres/socket_watch.cc postgres/statement_text.cc postgres/text_format.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL PkgConfig::libpq SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc

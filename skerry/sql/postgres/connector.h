@@ -28,6 +28,7 @@ class Connector {
 
   const DatabaseOptions& options() const { return options_; }
   Role role() const { return replicas_.empty() ? Role::kPrimary : Role::kReplica; }
+  std::string_view role_name() const { return role() == Role::kPrimary ? "primary" : "replica"; }
 
  private:
   Connector(DatabaseOptions options, std::vector<Host> primaries, std::vector<Host> replicas);

@@ -7,6 +7,7 @@
 #include "skerry/sql/postgres/postgres_turn.h"
 #include "skerry/sql/postgres/session_pool.h"
 #include "skerry/sql/postgres/text_format.h"
+#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -103,6 +104,7 @@ class PostgresBackend final : public Backend {
       if (reason == RetryReason::kNone || attempts >= options.attempts || reconnects > kMaxReconnects)
         co_await done.error();
       retries_.fetch_add(1, std::memory_order_relaxed);
+      retries_metric_.increment();
       // This session will prepare its statements again, whereas the next one may be stale too.
       if (reason == RetryReason::kStaleStatement && (**lease).reusable()) continue;
       lease.reset();
@@ -114,6 +116,9 @@ class PostgresBackend final : public Backend {
   const std::shared_ptr<SessionPool> pool_;
   std::atomic<std::uint64_t> commits_{0};
   std::atomic<std::uint64_t> retries_{0};
+  telemetry::Counter retries_metric_ = telemetry::current().metrics().counter(
+      "skerry_sql_retries_total", "Retried PostgreSQL transactions and statements",
+      {{"role", connector_->role_name()}});
 };
 
 }  // namespace

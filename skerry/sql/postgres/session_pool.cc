@@ -7,6 +7,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -28,7 +29,13 @@ SessionPool::Lease::~Lease() {
 }
 
 SessionPool::SessionPool(std::shared_ptr<Connector> connector)
-    : connector_(std::move(connector)), options_(connector_->options().postgres), permits_(options_.max_connections) {
+    : connector_(std::move(connector)),
+      options_(connector_->options().postgres),
+      permits_(options_.max_connections),
+      waiting_(telemetry::current().metrics().gauge("skerry_sql_waiting_calls",
+                                                    "Calls that wait for a PostgreSQL connection",
+                                                    {{"role", connector_->role_name()}})),
+      metrics_(std::in_place, connector_->role_name(), options_.max_connections) {
   SKERRY_CHECK(options_.max_connections > 0, "PostgresOptions::max_connections must be at least 1");
 }
 
@@ -44,6 +51,8 @@ Task<SessionPool::Lease> SessionPool::acquire() {
   };
   std::optional<Lease> lease;
   if (permits_.try_acquire() && is_ready(lease.emplace(take(true)))) co_return *std::move(lease);
+  waiting_.add(1);
+  const Defer stop_waiting([this] { waiting_.subtract(1); });
   bool first = true;
   co_await connector_->keep_trying([&]() -> Task<> {
     const bool may_grow = std::exchange(first, false);
@@ -92,12 +101,14 @@ SessionPool::Lease SessionPool::take(bool may_grow) {
   if (found == idle_.rend() && (!may_grow || size_ == options_.max_connections)) found = idle_.rbegin();
   if (found == idle_.rend()) {
     ++size_;
+    update_metrics();
     return lease;
   }
   if (found->session->watch().worker() != here) found->session->watch().detach();
   if (!expired(*found->session, now)) lease.session_ = std::move(found->session);
   lease.needs_ping_ = found->since <= last_failure_ || now - found->since >= options_.health_check_interval;
   idle_.erase(std::next(found).base());
+  update_metrics();
   return lease;
 }
 
@@ -127,6 +138,7 @@ void SessionPool::give_back(std::unique_ptr<Session> session) {
       if (session && !session->reusable()) last_failure_ = now;
       --size_;
     }
+    update_metrics();
   }
   session.reset();
   permits_.release();
@@ -144,6 +156,11 @@ void SessionPool::close_expired() {
     return expired(session, now) || now - idle.since >= options_.idle_timeout ||
            (session.watch().worker() == Worker::current() && !session.attach());
   });
+  update_metrics();
+}
+
+void SessionPool::update_metrics() {
+  if (metrics_) metrics_->update(size_, idle_.size());
 }
 
 Task<> SessionPool::sweep(std::shared_ptr<SessionPool> pool) {
@@ -166,6 +183,7 @@ void SessionPool::close() {
   {
     const std::lock_guard lock(mutex_);
     close_opened_before_ = Time::max();
+    metrics_.reset();
   }
   close_expired();
   closed_.set();

@@ -11,10 +11,12 @@
 #include <chrono>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 #include "skerry/async/sync.h"
 #include "skerry/sql/postgres/connector.h"
+#include "skerry/sql/postgres/pool_metrics.h"
 
 namespace skerry::sql::internal::postgres {
 
@@ -63,6 +65,8 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
   void give_back(std::unique_ptr<Session> session);
   bool expired(const Session& session, Time now) const;
   void close_expired();
+  // The caller holds the mutex.
+  void update_metrics();
   static Task<> recover(Lease lease);
   static Task<> sweep(std::shared_ptr<SessionPool> pool);
 
@@ -70,7 +74,10 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
   const PostgresOptions& options_;
   Semaphore permits_;
   Event closed_;
+  telemetry::Gauge waiting_;
   mutable std::mutex mutex_;
+  // Reset by close(), because background tasks may keep the pool for longer than the Telemetry exists.
+  std::optional<PoolMetrics> metrics_;
   std::vector<Idle> idle_;  // most recently used last
   std::vector<Worker*> sweepers_;
   std::size_t size_ = 0;

@@ -419,6 +419,36 @@ TEST_F(Postgres, idle_old_and_closed_pools_leave_no_connections_or_tasks) {
   wait_until([&] { return runtime_.live_fibers() == 1; });
 }
 
+TEST_F(Postgres, metrics_add_up_the_open_pools) {
+  telemetry::Telemetry recorder;
+  const auto shows = [&](const char* name, int value, const char* role = "primary") {
+    return recorder.metrics().text().contains(fmt::format("skerry_sql_{}{{role=\"{}\"}} {}\n", name, role, value));
+  };
+  std::unique_ptr<Database> db;
+  std::unique_ptr<Database> other;
+  run_all(1, [&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(recorder);
+    db = co_await Database::open({.url = url_, .postgres = {.max_connections = 1, .acquire_timeout = 1h}});
+    other = co_await Database::open({.url = url_, .postgres = {.max_connections = 3, .replica_url = url_}});
+  });
+  ASSERT_TRUE(other);
+  EXPECT_TRUE(shows("max_connections", 4) && shows("connections", 2) && shows("idle_connections", 2));
+  EXPECT_TRUE(shows("max_connections", 3, "replica") && shows("connections", 0, "replica"));
+  other.reset();
+  EXPECT_TRUE(shows("max_connections", 1) && shows("connections", 1) && shows("idle_connections", 1));
+
+  Event release;
+  const auto hold = [&] { return db->transaction([&](Transaction&) -> Task<> { co_await release.wait(); }); };
+  auto first = start(hold());
+  auto second = start(hold());
+  wait_until([&] { return shows("idle_connections", 0) && shows("waiting_calls", 1); });
+  release.set();
+  EXPECT_TRUE(first.get());
+  EXPECT_TRUE(second.get());
+  expect_error(Code::kAborted, db->batch({.attempts = 3}, {{"do $$ begin raise serialization_failure; end $$"}}));
+  EXPECT_TRUE(shows("idle_connections", 1) && shows("waiting_calls", 0) && shows("retries_total", 2));
+}
+
 TEST_F(Postgres, spans_name_the_operation_and_table_but_no_value) {
   Database& db = open();
   telemetry::Telemetry recorder;
