@@ -48,6 +48,7 @@ std::vector<Measurement> measure_all(int seconds, int repetitions) {
   const std::vector<Workload> workloads{
       {"row", "select 1 row"},
       {"rows", "select 100 rows"},
+      {"range", "select 100 rows, no LIMIT"},
       {"transaction", "transaction: select, update"},
       {"batch", "batch of 10 updates", {"pgx"}},  // libpqxx cannot pipeline statements with parameters
   };

@@ -18,8 +18,9 @@ Product to_product(const pqxx::row& row) {
 void operate(pqxx::connection& connection, std::string_view workload, int caller, int key) {
   if (workload == "row") {
     to_product(pqxx::nontransaction(connection).exec_prepared1("one", key));
-  } else if (workload == "rows") {
-    const pqxx::result rows = pqxx::nontransaction(connection).exec_prepared("many", key);
+  } else if (workload == "rows" || workload == "range") {
+    const pqxx::result rows =
+        pqxx::nontransaction(connection).exec_prepared(workload == "rows" ? "many" : "range", key);
     std::vector<Product> products;
     products.reserve(rows.size());
     for (const auto& row : rows) products.push_back(to_product(row));
@@ -36,6 +37,7 @@ void measure(const std::string& url, std::string_view workload, Clock::duration 
     pqxx::connection& connection = connections.emplace_back(url);
     connection.prepare("one", kSelectOne);
     connection.prepare("many", kSelectMany);
+    connection.prepare("range", kSelectRange);
     connection.prepare("update", kUpdate);
   }
   for (const bool warm : {false, true}) {

@@ -23,6 +23,8 @@ inline constexpr std::chrono::milliseconds kWarmUp{500};
 
 inline constexpr const char* kSelectOne = "select id, name, stock from products where id = $1";
 inline constexpr const char* kSelectMany = "select id, name, stock from products where id >= $1 order by id limit 100";
+/// Without a LIMIT, skerry/sql takes the rows from libpq one at a time, to enforce max_rows.
+inline constexpr const char* kSelectRange = "select id, name, stock from products where id >= $1 and id < $1 + 100";
 inline constexpr const char* kUpdate = "update products set stock = $1 where id = $2";
 
 struct Product {

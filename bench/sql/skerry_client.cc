@@ -18,8 +18,8 @@ namespace {
 Task<> operate(sql::Database& db, std::string_view workload, int caller, int key) {
   if (workload == "row") {
     co_await db.one<Product>(kSelectOne, key);
-  } else if (workload == "rows") {
-    co_await db.query<Product>(kSelectMany, key);
+  } else if (workload == "rows" || workload == "range") {
+    co_await db.query<Product>(workload == "rows" ? kSelectMany : kSelectRange, key);
   } else if (workload == "transaction") {
     co_await db.transaction([caller](sql::Transaction& tx) -> Task<> {
       const auto product = co_await tx.one<Product>(kSelectOne, caller);

@@ -18,12 +18,13 @@ import (
 )
 
 const (
-	callers    = 16
-	keys       = 9900
-	warmUp     = 500 * time.Millisecond
-	selectOne  = "select id, name, stock from products where id = $1"
-	selectMany = "select id, name, stock from products where id >= $1 order by id limit 100"
-	update     = "update products set stock = $1 where id = $2"
+	callers     = 16
+	keys        = 9900
+	warmUp      = 500 * time.Millisecond
+	selectOne   = "select id, name, stock from products where id = $1"
+	selectMany  = "select id, name, stock from products where id >= $1 order by id limit 100"
+	selectRange = "select id, name, stock from products where id >= $1 and id < $1 + 100"
+	update      = "update products set stock = $1 where id = $2"
 )
 
 type product struct {
@@ -44,9 +45,13 @@ func operate(pool *pgxpool.Pool, workload string, caller, key int) error {
 	switch workload {
 	case "row":
 		return pool.QueryRow(ctx, selectOne, key).Scan(&p.id, &p.name, &p.stock)
-	case "rows":
-		var products []product
-		rows, _ := pool.Query(ctx, selectMany, key)
+	case "rows", "range":
+		query := selectMany
+		if workload == "range" {
+			query = selectRange
+		}
+		products := make([]product, 0, 100)
+		rows, _ := pool.Query(ctx, query, key)
 		_, err := pgx.ForEachRow(rows, []any{&p.id, &p.name, &p.stock}, func() error {
 			products = append(products, p)
 			return nil
