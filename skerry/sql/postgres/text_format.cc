@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/text_format.h"
 
+#include <algorithm>
 #include <array>
 
 #include "skerry/base/encoding.h"

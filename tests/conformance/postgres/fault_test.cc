@@ -80,7 +80,7 @@ class PostgresFault : public PostgresTest {
             [&, goal = transfers.confirmations + 10 + random_below(30)] { return transfers.confirmations >= goal; });
       }
     }
-    const auto count = [&](const char* sql, auto... arguments) {
+    const auto count = [&](const char* sql, const auto&... arguments) {
       return await(db.one<int>(sql, arguments...)).value();
     };
     const char* among = "select count(*) from transfers where id = any(?)";
