@@ -158,7 +158,8 @@ TEST_F(RedisFaults, verifies_certificates_in_both_directions) {
 // Each transaction increments its own field in two hashes.
 TEST_F(RedisFaults, neither_loses_nor_repeats_nor_splits_transactions_across_kills) {
   const char* const kills = std::getenv("SKERRY_REDIS_KILLS");  // NOLINT(concurrency-mt-unsafe)
-  TestServer durable("appendonly yes\nauto-aof-rewrite-percentage 0");
+  // With the default, everysec, Redis may reply before it has written the log.
+  TestServer durable("appendonly yes\nappendfsync always\nauto-aof-rewrite-percentage 0");
   run([&]() -> Task<> {
     const Client client = client_for(durable.url());
     std::atomic<bool> done = false;
