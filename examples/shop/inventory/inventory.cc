@@ -67,7 +67,7 @@ Inventory::Inventory(std::shared_ptr<InventoryStore> store, Clock clock, skerry:
     : store_(std::move(store)), clock_(std::move(clock)), config_(std::move(config)) {}
 
 Task<ProductRow> Inventory::product(std::string sku) {
-  std::optional<ProductRow> row = co_await store_->product(sku);
+  std::optional<ProductRow> row = co_await cache_.product(sku);
   if (!row) co_return Error::not_found("product {} not found", sku).with_detail("sku", sku);
   co_return *std::move(row);
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "examples/shop/inventory/inventory_store.h"
+#include "examples/shop/inventory/product_cache.h"
 #include "examples/shop/service_config.h"
 #include "inventory.skerry.h"
 
@@ -46,11 +47,13 @@ class Inventory final : public InventoryService {
   skerry::Task<Page> page(std::string after, int limit);
   /// Returns NOT_FOUND for an unknown SKU.
   skerry::Task<ProductRow> product(std::string sku);
+  ProductCache& cache() { return cache_; }
 
  private:
   const std::shared_ptr<InventoryStore> store_;
   const Clock clock_;
   const skerry::Live<ServiceConfig> config_;
+  ProductCache cache_{store_};
 };
 
 }  // namespace shop

@@ -28,6 +28,7 @@ int main(int argc, char** argv) {
   app.on_start([changes] { return changes->publish_all(); });
 
   auto inventory = std::make_shared<shop::Inventory>(store, std::chrono::system_clock::now, config);
+  app.on_start([&app, inventory]() -> skerry::Task<> { co_await inventory->cache().use_redis(app.redis()); });
   app.serve<shop::InventoryService>(inventory);
   app.get("/api/inventory/{sku}",
           [inventory](http::Request request) { return shop::get_product(inventory, std::move(request)); });

@@ -4,7 +4,10 @@
 #include <fstream>
 
 #include "events.pb.h"
+#include "examples/shop/inventory/product_cache.h"
 #include "examples/shop/testing/events.h"
+
+#include "skerry/redis/testing/server.h"
 
 namespace shop {
 namespace {
@@ -53,6 +56,30 @@ TEST_F(ProductChangesTest, two_instances_publish_every_product_once) {
     const OpenProducts second = co_await open_products();
     const std::int64_t events = co_await waiting(second);
     EXPECT_EQ(events, 2);
+  });
+}
+
+TEST_F(ProductChangesTest, the_caches_of_other_instances_return_the_new_price_and_stock_at_once) {
+  const skerry::redis::TestServer redis;
+  run([&]() -> Task<> {
+    const OpenProducts writer = co_await open_products();
+    const OpenProducts reader = co_await open_products();
+    ProductCache in_memory(reader.store);
+    ProductCache on_redis(reader.store);
+    co_await on_redis.use_redis(redis.url());
+    for (ProductCache* cache : {&in_memory, &on_redis}) {
+      const ProductRow before = *co_await cache->product("pear");
+      co_await writer.store->reserve(std::to_string(before.stock), {{"pear", 2}}, std::chrono::system_clock::now());
+      EXPECT_EQ((co_await cache->product("pear"))->stock, before.stock - 2);
+      co_await writer.changes->change("pear", {.price_cents = before.price_cents + 1});
+      EXPECT_EQ((co_await cache->product("pear"))->price_cents, before.price_cents + 1);
+    }
+    EXPECT_EQ(redis.cli({"EXISTS", "cache:products:pear@3"}), "1");
+
+    // A change that skips the version shows that the name comes from the cache.
+    co_await in_memory.product("plum");
+    co_await writer.store->database().execute("update products set name = 'Prune' where sku = 'plum'");
+    EXPECT_EQ((co_await in_memory.product("plum"))->name, "Plum");
   });
 }
 
