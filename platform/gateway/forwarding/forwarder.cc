@@ -249,6 +249,8 @@ http::Response Forwarder::respond(http::ResponseHead head) {
         http::Body(std::make_unique<NoBody>(), number_in<std::uint64_t>(response.headers, "content-length"));
     return response;
   }
+  // A "Trailers-Only" response must remain one header block, even if the client is still sending.
+  if (context_.is_grpc && response.headers.contains("grpc-status")) return response;
   std::optional<http::Body> rest;
   if (pump_) {
     pump_->answered();
