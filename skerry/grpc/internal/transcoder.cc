@@ -30,11 +30,8 @@ class RequestFrames final : public http::BodyReader {
       std::optional<std::string> chunk = co_await body_.read();
       ended_ = !chunk;
       Result<std::string> frames = chunk ? json.decode(*std::move(chunk)) : json.decode_end();
-      if (!frames) {
-        // An explicit status tells a proxy that the client is at fault, not the server.
-        std::string status = std::to_string(http::status_of(frames.error()));
-        co_return std::move(frames).error().with_detail(std::string(http::kStatusDetail), std::move(status));
-      }
+      // An explicit status tells a proxy that the client is at fault, not the server.
+      if (!frames) co_return http::with_status(frames.error(), http::status_of(frames.error()));
       body_.set_kept_bytes(json.undecoded_bytes());
       if (!frames->empty()) co_return *std::move(frames);
     }
