@@ -25,6 +25,7 @@ configure_file(support/dev_session.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/dev_sess
 add_subdirectory(async)
 add_subdirectory(auth)
 add_subdirectory(etcd)
+add_subdirectory(gateway)
 add_subdirectory(grpc)
 add_subdirectory(http)
 add_subdirectory(kafka)

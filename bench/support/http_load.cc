@@ -22,11 +22,12 @@ struct Outcome {
   double per_second() const { return requests / seconds; }
 };
 
-Outcome run_wrk(const std::string& url, const Load& load, int seconds) {
+Outcome run_wrk(const Contender& contender, const Load& load, int seconds) {
   std::vector<std::string> command{
       "wrk", "-t", "1", "-c", std::to_string(load.connections), "-d", fmt::format("{}s", seconds)};
   if (load.closes) command.insert(command.end(), {"-H", "Connection: close"});
-  command.push_back(url);
+  command.insert(command.end(), contender.wrk_options.begin(), contender.wrk_options.end());
+  command.push_back(contender.url);
   const std::string output = run(command, kLoadProcessor);
   if (output.find("Non-2xx") != std::string::npos || output.find("Socket errors") != std::string::npos) {
     throw std::runtime_error("requests failed:\n" + output);
@@ -98,12 +99,12 @@ std::vector<Measurement> compare_rates(const Contest& contest, int seconds, int 
     std::vector<double> efficiencies;
   };
   const auto measure = [&](const Contender& contender, Samples& samples) {
-    const bool is_tls = contender.url.starts_with("https");
+    const bool uses_wrk = contender.url.starts_with("https") || !contender.wrk_options.empty();
     // Warms up, and says how many requests fill the time.
-    const double rate = is_tls ? 0 : run_requests(contender.url, contest.load, kWarmUpRequests).per_second();
+    const double rate = uses_wrk ? 0 : run_requests(contender.url, contest.load, kWarmUpRequests).per_second();
     const double used_before = contender.server->processor_seconds();
-    const Outcome outcome = is_tls ? run_wrk(contender.url, contest.load, seconds)
-                                   : run_requests(contender.url, contest.load, std::lround(rate * seconds));
+    const Outcome outcome = uses_wrk ? run_wrk(contender, contest.load, seconds)
+                                     : run_requests(contender.url, contest.load, std::lround(rate * seconds));
     samples.rates.push_back(outcome.per_second());
     samples.efficiencies.push_back(outcome.requests / (contender.server->processor_seconds() - used_before));
   };

@@ -35,6 +35,8 @@ struct Contender {
   std::string name;
   const Server* server;
   std::string url;
+  /// If set, wrk makes the load with these arguments before the URL, such as a script.
+  std::vector<std::string> wrk_options = {};
 };
 
 struct Contest {

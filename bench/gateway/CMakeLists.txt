@@ -1,0 +1,4 @@
+add_executable(bench_gateway bench_gateway.cc)
+target_link_libraries(bench_gateway PRIVATE skerry_bench_support skerry::auth)
+skerry_use_pch(bench_gateway)
+add_dependencies(bench_gateway skerry http_bench_bare)

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// `skerry gateway` beside nginx and HAProxy as a reverse proxy: HTTP/1.1 with keep-alive on both sides, and each proxy
+// adds X-Forwarded-For, -Host and -Proto and a request id. The proxy has one CPU; wrk, the upstream and the trace
+// collector share the other.
+//
+//   bench_gateway [SECONDS_EACH [REPETITIONS]]
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+#include <list>
+
+#include "bench/support/http_load.h"
+#include "bench/support/nginx.h"
+
+#include "skerry/auth/jwt.h"
+
+namespace skerry::bench {
+namespace {
+
+constexpr int kConnections = 64;
+constexpr int kTokens = 1'000;
+constexpr std::string_view kIssuer = "bench";
+
+std::string on_loopback(std::uint16_t port) { return fmt::format("127.0.0.1:{}", port); }
+
+class Proxies {
+ public:
+  Proxies() { std::filesystem::create_directories(folder_); }
+
+  std::string write(std::string_view text) {
+    const std::string path = fmt::format("{}/{}", folder_, ++files_);
+    std::ofstream(path) << text;
+    return path;
+  }
+
+  /// wrk options that cycle through `count` requests. `arguments` is Lua for the path and headers of request `i`.
+  std::vector<std::string> script(int count, std::string_view arguments, std::string_view preamble = "") {
+    return {"-s", write(fmt::format(R"({2}
+local requests, at = {{}}, 0
+function init() for i = 0, {0} - 1 do requests[i] = wrk.format("GET", {1}) end end
+function request() at = (at + 7919) % {0}; return requests[at] end)",
+                                    count, arguments, preamble))};
+  }
+
+  Contender nginx() {
+    const std::uint16_t port = free_port();
+    nginx_ = start_nginx(folder_, port,
+                         fmt::format(R"(
+upstream service {{ server {}; keepalive 128; keepalive_requests 1000000000; }}
+server {{ listen {}; location / {{
+  proxy_pass http://service; proxy_http_version 1.1; proxy_set_header Connection "";
+  proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header X-Forwarded-Host $host;
+  proxy_set_header X-Forwarded-Proto $scheme; proxy_set_header X-Request-Id $request_id;
+}} }})",
+                                     on_loopback(upstream_.port()), on_loopback(port)));
+    return contender("nginx", *nginx_);
+  }
+
+  Contender haproxy() {
+    const std::uint16_t port = free_port();
+    const std::string settings = write(fmt::format(R"(global
+  nbthread 1
+  maxconn 400
+listen proxy
+  mode http
+  timeout connect 5s
+  timeout client 30s
+  timeout server 30s
+  http-reuse always
+  option forwardfor
+  http-request set-header X-Forwarded-Host %[req.hdr(host)]
+  http-request set-header X-Forwarded-Proto http
+  http-request set-header X-Request-Id %[uuid]
+  server service {}
+  bind {}
+)",
+                                                   on_loopback(upstream_.port()), on_loopback(port)));
+    return contender("HAProxy", start({"haproxy", "-db", "-f", settings}, kServerProcessor, port));
+  }
+
+  /// Starts a gateway with the routes /r0, /r1 and so on, and further `settings` of its section.
+  Contender gateway(std::string name, int routes, std::string_view settings = "", std::string otlp = "none") {
+    std::string yaml = fmt::format("gateway: {{{} routes: [", settings);
+    for (int i = 0; i < routes; ++i) {
+      yaml += fmt::format("\n  {{path_prefix: /r{}, url: 'http://{}'}},", i, on_loopback(upstream_.port()));
+    }
+    const std::uint16_t port = free_port();
+    return contender(std::move(name), start({skerry_, "gateway", write(yaml + "]}\n"), "--listen", on_loopback(port),
+                                             "--etcd", "none", "--otlp", std::move(otlp)},
+                                            kServerProcessor, port));
+  }
+
+  /// Returns the collector's URL.
+  std::string collector() {
+    const std::uint16_t port = free_port();
+    std::filesystem::remove_all(folder_ + "/traces");
+    start({skerry_, "collector", "--data", folder_ + "/traces", "--listen", on_loopback(port), "--listen-http",
+           on_loopback(0), "--listen-query", on_loopback(0)},
+          kLoadProcessor, port);
+    return "http://" + on_loopback(port);
+  }
+
+ private:
+  const Server& start(std::vector<std::string> command, int processor, std::uint16_t port) {
+    return servers_.emplace_front(std::move(command), processor, port);
+  }
+  Contender contender(std::string name, const Server& server) {
+    return {std::move(name), &server, "http://" + on_loopback(server.port()) + "/r0/a", script(1, "'/r0/a'")};
+  }
+
+  const std::string folder_ = std::filesystem::absolute("build/bench/gateway").string();
+  const std::string skerry_ = program_folder() + "/skerry";
+  const Server upstream_{{program_folder() + "/http_bench_bare"}, kLoadProcessor};
+  std::unique_ptr<Server> nginx_;
+  std::list<Server> servers_;
+  int files_ = 0;
+};
+
+std::string rate_limit_by(std::string_view key) {
+  return fmt::format("rate_limit: {{requests: 1000000, per: 1d, by: '{}'}}", key);
+}
+
+Contender secured_gateway(Proxies& proxies) {
+  const auth::Key key = auth::Key::generate("RS256").value();
+  std::string tokens;
+  for (int i = 0; i < kTokens; ++i) {
+    const auth::Identity user{.subject = fmt::format("user-{}", i)};
+    tokens += fmt::format("'{}',", auth::sign_jwt(key, user, {.issuer = std::string(kIssuer)}).value());
+  }
+  const std::string settings =
+      fmt::format("auth: {{main: {{jwt: {{issuer: {}, public_keys: ['file:{}']}}}}}}, defaults: {{auth: main, {}}},",
+                  kIssuer, proxies.write(auth::Key::to_jwks({key})), rate_limit_by("subject"));
+  Contender gateway = proxies.gateway("JWT, rate limit, tracing", 1, settings, proxies.collector());
+  gateway.wrk_options = proxies.script(kTokens, "'/r0/a', {Authorization = 'Bearer ' .. tokens[i + 1]}",
+                                       "local tokens = {" + tokens + "}");
+  return gateway;
+}
+
+Contender gateway_with_routes(Proxies& proxies, int routes) {
+  Contender gateway = proxies.gateway(fmt::format("{} routes", routes), routes);
+  gateway.wrk_options = proxies.script(routes, "'/r' .. i .. '/a'");
+  return gateway;
+}
+
+Contender gateway_with_clients(Proxies& proxies, int clients) {
+  Contender gateway = proxies.gateway(fmt::format("{} limited clients", clients), 1,
+                                      "defaults: {" + rate_limit_by("header:x-client") + "},");
+  gateway.wrk_options = proxies.script(clients, "'/r0/a', {['X-Client'] = 'client-' .. i}");
+  return gateway;
+}
+
+std::vector<Measurement> measure_all(int seconds, int repetitions) {
+  Proxies proxies;
+  std::vector<Measurement> all;
+  const auto compare = [&](auto comparison, std::vector<Contender> ours, std::vector<Contender> peers) {
+    const Contest contest{{.name = "proxy", .connections = kConnections}, std::move(ours), std::move(peers)};
+    for (Measurement& measurement : comparison(contest, seconds, repetitions)) all.push_back(std::move(measurement));
+  };
+  const Contender plain = proxies.gateway("plain", 1);
+  const std::vector<Contender> peers{proxies.nginx(), proxies.haproxy()};
+  compare(compare_rates, {plain, secured_gateway(proxies)}, peers);
+  for (const Contender& peer : peers) compare(compare_latencies, {plain}, {peer});
+  compare(compare_rates, {gateway_with_routes(proxies, 10'000)}, {gateway_with_routes(proxies, 10)});
+  compare(compare_rates, {gateway_with_clients(proxies, 100'000)}, {gateway_with_clients(proxies, 100)});
+  return all;
+}
+
+}  // namespace
+}  // namespace skerry::bench
+
+int main(int argc, char** argv) {
+  return skerry::bench::run_benchmark("gateway", argc, argv, &skerry::bench::measure_all);
+}
