@@ -7,3 +7,5 @@ function(gateway_conformance_test script)
     ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/e2e)
 endfunction()
 
+gateway_conformance_test(nginx_test.py)
+gateway_conformance_test(reflection_test.py)
