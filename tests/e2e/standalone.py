@@ -100,6 +100,6 @@ class Standalone(unittest.TestCase):
         """The files of a self-signed certificate for 127.0.0.1 and of its key."""
         cert, key = str(self.folder / f"{name}.crt"), str(self.folder / f"{name}.key")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                        "-days", "2", "-subj", f"/CN={name}", "-addext", "subjectAltName=IP:127.0.0.1",
+                        "-days", "2", "-subj", f"/CN={name}", "-addext", f"subjectAltName=IP:127.0.0.1,DNS:{name}",
                         "-keyout", key, "-out", cert], check=True, capture_output=True)
         return cert, key

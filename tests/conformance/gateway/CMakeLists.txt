@@ -9,3 +9,4 @@ endfunction()
 
 gateway_conformance_test(nginx_test.py)
 gateway_conformance_test(reflection_test.py)
+gateway_conformance_test(edge_test.py)
