@@ -258,6 +258,18 @@ TEST(GatewayCache, separates_variants_and_forwarded_hosts) {
   });
 }
 
+TEST(GatewayCache, separates_the_releases_of_a_split) {
+  const std::string yaml = R"(routes:
+- {path_prefix: /, service: origin, cache: true, split: [{service: canary, headers: {x-release: next}}]})";
+  with_cache(yaml, [](Origin* o) -> Task<> {
+    EXPECT_EQ(co_await o->get("/", {{"x-release", "next"}}), "1 fwd=uri-miss; stored");
+    EXPECT_EQ(co_await o->get(), "2 fwd=uri-miss; stored");
+    EXPECT_EQ(co_await o->get("/", {{"x-release", "next"}}), "1 hit");
+    co_await o->f->ask("PUT", "/");
+    EXPECT_EQ(co_await o->get("/", {{"x-release", "next"}}), "4 fwd=uri-miss; stored");
+  });
+}
+
 TEST(GatewayCache, revalidates_stale_responses) {
   with_cache(cached_route(), [](Origin* o) -> Task<> {
     o->respond(200, {{"cache-control", "no-cache"}, {"etag", "\"a\""}, {"x-version", "1"}});

@@ -15,6 +15,13 @@ Task<http::Response> list_headers(http::Request request) {
   co_return std::move(response);
 }
 
+Task<Answer> preflight(Fixture* f, std::string target) {
+  http::Request request = f->request("OPTIONS", std::move(target));
+  request.headers.add_validated("origin", "https://shop.example");
+  request.headers.add_validated("access-control-request-method", "PUT");
+  return Fixture::ask(&f->client, std::move(request));
+}
+
 TEST(GatewayEdge, cors_policy_replaces_the_upstreams_and_covers_errors) {
   with_gateway([](Fixture* f) -> Task<> {
     co_await f->serve("up", list_headers);
@@ -35,10 +42,7 @@ routes:
       const Answer other = co_await f->get(target, {{"origin", "https://other.example"}});
       EXPECT_EQ(other.header("access-control-allow-origin"), "") << target;
     }
-    http::Request preflight = f->request("OPTIONS", "/down");
-    preflight.headers.add_validated("origin", "https://shop.example");
-    preflight.headers.add_validated("access-control-request-method", "PUT");
-    const Answer answer = co_await Fixture::ask(&f->client, std::move(preflight));
+    const Answer answer = co_await preflight(f, "/down");
     EXPECT_EQ(answer.status, 204);
     EXPECT_EQ(answer.header("access-control-max-age"), "3600");
   });
@@ -71,6 +75,39 @@ TEST(GatewayEdge, header_rules_change_requests_and_responses) {
     const Answer failed = co_await f->get("/items/7");
     EXPECT_EQ(failed.status, 503);
     EXPECT_EQ(failed.header("nel"), R"({"max_age":1})");
+  });
+}
+
+/// A forward-auth service whose credential does not look like one.
+Task<http::Response> admit_caller(http::Request request) {
+  const std::optional<std::string_view> caller = request.headers.get("x-caller");
+  http::Response response(caller ? 200 : 401);
+  if (caller) response.headers.add_validated("x-skerry-auth-subject", *caller);
+  co_return std::move(response);
+}
+
+TEST(GatewayEdge, cors_runs_before_authentication_and_rules_and_cache_after_it) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->serve("up", list_headers);
+    co_await f->serve("door", admit_caller);
+    co_await f->start_yaml(R"(
+auth: {door: {forward: {url: "http://door/", request_headers: [x-caller]}}}
+routes:
+- path_prefix: /
+  service: up
+  auth: door
+  cors: {origins: ["https://shop.example"]}
+  cache: {default_ttl: 10m}
+  request_headers: {remove: [x-*], set: {x-caller: "is {subject}"}})");
+    EXPECT_EQ((co_await preflight(f, "/")).status, 204);
+    for (const std::string caller : {"user-1", "user-2"}) {
+      const Answer answer = co_await f->get("/", {{"x-caller", caller}});
+      EXPECT_TRUE(answer.body.contains("\nx-caller=is " + caller)) << answer.body;
+      EXPECT_TRUE(answer.body.contains("\nx-skerry-auth-subject=" + caller)) << answer.body;
+    }
+    const Answer refused = co_await f->get("/", {{"origin", "https://shop.example"}});
+    EXPECT_EQ(refused.status, 401);
+    EXPECT_EQ(refused.header("access-control-allow-origin"), "https://shop.example");
   });
 }
 
