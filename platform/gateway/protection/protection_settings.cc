@@ -55,6 +55,10 @@ void RetryBudgetSettings::declare(Fields& fields) {
 
 void UpstreamSettings::declare(Fields& fields) {
   fields.add("addresses", addresses, "Fixed instances as host:port, instead of the registry or the URL's host.");
+  // A document from the registry must not reach local sockets.
+  if (std::ranges::any_of(addresses, &net::HostPort::is_unix)) {
+    fields.check(fail(invalid_field("addresses", "expected host:port; Unix domain sockets are not supported")));
+  }
   add_positive(fields, "connect_timeout", connect_timeout,
                "The timeout for connecting to one instance. By default, 2s.");
   fields.add("health_check", health_check, "Active health checks.");

@@ -7,12 +7,13 @@
 #include <string_view>
 
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/sim/seeds.h"
 #include "skerry/sim/simulation.h"
 
 namespace skerry::platform::gateway {
 
-inline void with_simulated_gateway(const FixtureBody& body) {
-  sim::Simulation simulation;
+inline void simulate_gateway(std::uint64_t seed, const FixtureBody& body) {
+  sim::Simulation simulation({.seed = seed});
   simulation.network().isolate(simulation.add_host("black-hole", [](sim::Host&) -> Task<> { co_return; }));
   telemetry::Telemetry telemetry({.service = "gateway", .log = {.target = telemetry::LogTarget::kNone}});
   const Result<> outcome = simulation.run([&]() -> Task<> {
@@ -23,6 +24,11 @@ inline void with_simulated_gateway(const FixtureBody& body) {
     co_await std::move(ended);
   });
   EXPECT_TRUE(outcome) << outcome.error().to_string();
+}
+
+/// The host "black-hole" drops all packets.
+inline void with_simulated_gateway(const FixtureBody& body) {
+  sim::for_each_seed(1, [&](std::uint64_t seed) { simulate_gateway(seed, body); });
 }
 
 /// "state" or "state: reason", or "absent".
