@@ -79,6 +79,7 @@ void CtlArguments::add_to(CLI::App& app) {
   add_dead_letters(*ctl);
   add_keys(*ctl);
   add_sagas(*ctl);
+  add_gateway(*ctl);
 }
 
 void CtlArguments::add_dead_letters(CLI::App& ctl) {
@@ -168,6 +169,44 @@ void CtlArguments::add_sagas(CLI::App& ctl) {
     command->get_option("--all")->description("Select all stuck sagas, or all that match --state");
     add_filters(*command, "With --all: only sagas ");
   }
+}
+
+void CtlArguments::add_gateway(CLI::App& ctl) {
+  gateway_command_ = ctl.add_subcommand("gateway", "Show and switch a gateway's limits, breakers and health checks");
+  const auto add_target = [this](CLI::App& command) {
+    add_common_options(command, gateway_);
+    command.add_option("--admin", gateway_.admin, "URL of the gateway's admin listener; default: endpoints.json");
+  };
+  add_target(*gateway_command_);
+  gateway_command_->add_option("--kind", gateway_.kind, "Only this kind, such as circuit_breaker");
+  gateway_command_->add_option("--name", gateway_.name, "Only this route, upstream or instance");
+  const auto add = [&](const char* name, const char* what) {
+    CLI::App* command = gateway_command_->add_subcommand(name, what);
+    add_target(*command);
+    command->add_option("KIND", gateway_.kind, "The kind, as `skerry ctl gateway` shows it")->required();
+    return command;
+  };
+  // An empty name would select all, for example because of an unset shell variable.
+  const auto add_name = [this](CLI::App& command) {
+    return command.add_option("NAME", gateway_.name, "The name, or its part before the @")
+        ->check([](const std::string& name) { return std::string(name.empty() ? "must not be empty" : ""); }, "", "");
+  };
+  for (const bool on : {true, false}) {
+    CLI::App* command = on ? add("enable", "Switch mechanisms on") : add("disable", "Switch mechanisms off");
+    command->preparse_callback([this, on](std::size_t) { gateway_.position = on ? "on" : "off"; });
+    CLI::Option_group* selection = command->add_option_group("selection", "Specify a name or --all");
+    add_name(*selection);
+    selection->add_flag("--all")->description("Select all of this kind");
+    selection->require_option(1);
+  }
+  CLI::App* set = add("set", "Set a switch that has more positions than on and off");
+  add_name(*set)->required();
+  set->add_option("POSITION", gateway_.position, "Such as purge, for the cache")->required();
+}
+
+std::optional<GatewayArguments> CtlArguments::gateway() const {
+  if (gateway_command_ == nullptr || !gateway_command_->parsed()) return std::nullopt;
+  return gateway_;
 }
 
 std::optional<DeadLetterArguments> CtlArguments::dead_letters() const {

@@ -7,6 +7,7 @@
 //   skerry ctl dlq redrive TOPIC GROUP ID...   skerry ctl saga retry ID...
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
+//   skerry ctl gateway [enable KIND NAME | disable KIND NAME | set KIND NAME POSITION]
 //   skerry ctl keys issue SUBJECT | list [SUBJECT] | revoke ID...
 //
 // Commands that make changes require either ids or --all.
@@ -19,6 +20,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/skerry/ctl/gateway_command.h"
 #include "cmd/skerry/ctl/keys_command.h"
 #include "cmd/skerry/ctl/targets.h"
 
@@ -75,18 +77,22 @@ class CtlArguments {
   std::optional<DeadLetterArguments> dead_letters() const;
   std::optional<KeysArguments> keys() const;
   std::optional<SagaArguments> sagas() const;
+  std::optional<GatewayArguments> gateway() const;
 
  private:
   void add_dead_letters(CLI::App& ctl);
   void add_keys(CLI::App& ctl);
   void add_sagas(CLI::App& ctl);
+  void add_gateway(CLI::App& ctl);
 
   DeadLetterArguments dead_letters_;
   KeysArguments keys_;
   SagaArguments sagas_;
+  GatewayArguments gateway_;
   CLI::App* dead_letter_command_ = nullptr;
   CLI::App* keys_command_ = nullptr;
   CLI::App* saga_command_ = nullptr;
+  CLI::App* gateway_command_ = nullptr;
 };
 
 /// "0:17" is the dead letter at offset 17 of partition 0. INVALID_ARGUMENT for another form.

@@ -31,6 +31,10 @@ int run_ctl(const CtlArguments& arguments) {
   std::signal(SIGPIPE, SIG_IGN);
   Runtime runtime({.workers = 1});
   std::string output;
+  if (const auto gateway = arguments.gateway()) {
+    const Result<> outcome = runtime.run([&] { return run_gateway_command(*gateway, output); });
+    return finish("gateway", outcome, output);
+  }
   if (const auto dead_letters = arguments.dead_letters()) {
     const Result<> outcome = runtime.run([&] { return run_dead_letter_command(*dead_letters, output); });
     return finish("dlq", outcome, output);

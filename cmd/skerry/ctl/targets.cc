@@ -54,6 +54,10 @@ Result<std::string> broker_of(const CtlOptions& options) {
   return address_of_part(options, "--kafka", options.kafka, &Endpoints::kafka);
 }
 
+Result<std::string> gateway_admin_of(const CtlOptions& options, const std::string& admin) {
+  return address_of_part(options, "--admin", admin, &Endpoints::admin);
+}
+
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options) {
   Result<std::string> url = address_of_part(options, "--etcd", options.etcd, &Endpoints::etcd);
   if (!url) return fail(std::move(url));

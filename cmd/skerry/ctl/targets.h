@@ -38,6 +38,9 @@ struct CtlOptions {
 /// INVALID_ARGUMENT for "none", which means no broker.
 Result<std::string> broker_of(const CtlOptions& options);
 
+/// Returns `admin`, or else the admin listener of `skerry dev`. Errors: as for broker_of.
+Result<std::string> gateway_admin_of(const CtlOptions& options, const std::string& admin);
+
 /// Returns a registry client. Errors: as for broker_of, and INVALID_ARGUMENT for an invalid address.
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options);
 

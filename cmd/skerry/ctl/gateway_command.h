@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// `skerry ctl gateway`. Talks to the admin listener of one gateway.
+#pragma once
+
+#include <string>
+
+#include "cmd/skerry/ctl/targets.h"
+
+#include "skerry/async/task.h"
+
+namespace skerry::cmd {
+
+struct GatewayArguments : CtlOptions {
+  /// The URL of the admin listener. If empty, read from endpoints.json.
+  std::string admin;
+  /// Select the mechanisms to show and to switch. Empty: all.
+  std::string kind;
+  std::string name;
+  /// Such as "off". If empty, the command changes nothing.
+  std::string position;
+};
+
+/// Runs the command and appends to `output`, which must outlive the task.
+Task<> run_gateway_command(GatewayArguments arguments, std::string& output);
+
+}  // namespace skerry::cmd
