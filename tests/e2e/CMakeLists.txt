@@ -8,7 +8,7 @@ skerry_use_pch(e2e-clinic)
 add_executable(e2e-lazy lazy/main.cc)
 target_link_libraries(e2e-lazy PRIVATE skerry::service skerry::grpc_testing)
 skerry_use_pch(e2e-lazy)
-foreach(test gateway_protection_test.py secured_etcd_test.py service_test.py telemetry_test.py)
+foreach(test database_test.py gateway_protection_test.py secured_etcd_test.py service_test.py telemetry_test.py)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
@@ -43,6 +43,11 @@ foreach(test dev_test.py accepted_test.py browser_test.py calls_test.py crash_te
   # They look at times and at processes: one after the other, and with the machine for themselves.
   set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
 endforeach()
+
+add_test(NAME e2e.postgres_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/postgres_test.py
+  ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+set_tests_properties(e2e.postgres_test PROPERTIES TIMEOUT 600 RUN_SERIAL ON
+  ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN};SKERRY_CRASH_ORDERS=40;SKERRY_CRASH_ROUNDS=1")
 
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)

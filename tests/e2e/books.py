@@ -12,12 +12,17 @@ import pathlib
 import sqlite3
 
 import running
+from postgres_server import PostgresServer
 
 DATA = running.ROOT / "examples/shop/data"
 CENTS_PER_POINT = 100
+# The servers of the shops that run on PostgreSQL, by data directory.
+SERVERS: dict[pathlib.Path, PostgresServer] = {}
 
 
 def rows(data, service, query):
+    if data in SERVERS:
+        return SERVERS[data].rows(service, query)
     path = pathlib.Path(data) / "services" / service / f"{service}.db"
     opened = sqlite3.connect(f"file:{path}?mode=ro", uri=True, timeout=running.LIMIT_SECONDS)
     with contextlib.closing(opened) as database:

@@ -42,12 +42,15 @@ class Buyers(running.EndToEnd):
         self.kept = {}
         self.cancelled = {}
 
+    def is_passing(self, answer: running.Answer) -> bool:
+        return answer.status in PASSING
+
     def answered(self, what, ask, status):
         """The answer with this status, asking again as long as something is in the way."""
 
         def attempt():
             answer = ask()
-            if answer.status in PASSING:
+            if self.is_passing(answer):
                 return None
             self.assertEqual(answer.status, status, answer.body)
             return answer

@@ -5,14 +5,14 @@ money, stock, points and shipments add up to the cent and the piece."""
 import buyers
 import running
 
-# Who is killed, one after the other, and how many purchases are waited for before each and after the last.
-VICTIMS = ("order", "payment", "inventory", "points", "order", "logistics", "user", "payment", "order", "points",
-           "logistics", "inventory", "order")
+# How many purchases are waited for before each kill and after the last.
 PURCHASES_BETWEEN = 8
 
 
 class Crash(buyers.Buyers):
     PLACED = "completed"
+    VICTIMS: tuple[str, ...] = ("order", "payment", "inventory", "points", "order", "logistics", "user", "payment",
+                                "order", "points", "logistics", "inventory", "order")
 
     def be_refused(self, user, sku):
         while not self.done.is_set():
@@ -21,7 +21,7 @@ class Crash(buyers.Buyers):
 
     def test_every_purchase_is_made_exactly_once_whoever_is_killed(self):
         with self.buying():
-            for victim in VICTIMS:
+            for victim in self.VICTIMS:
                 self.wait_for_purchases(PURCHASES_BETWEEN)
                 self.kill_one(victim)
             self.wait_for_purchases(PURCHASES_BETWEEN)

@@ -19,7 +19,6 @@ import running
 ORDERS = int(os.environ.get("SKERRY_CRASH_ORDERS", "100"))
 ROUNDS = int(os.environ.get("SKERRY_CRASH_ROUNDS", "2"))
 SEED = int(os.environ.get("SKERRY_CRASH_SEED", random.randrange(1_000_000)))
-VICTIMS = ("broker", "order", "inventory", "payment", "points", "logistics", "user")
 # Between two kills at most.
 MAX_PURCHASES_BETWEEN = 12
 # A service that is killed often is started again only after 10 s.
@@ -28,6 +27,7 @@ LIMIT_SECONDS = 300
 
 class Crash(buyers.Buyers):
     PLACED = "accepted"
+    VICTIMS: tuple[str, ...] = ("broker", "order", "inventory", "payment", "points", "logistics", "user")
 
     @classmethod
     def setUpClass(cls):
@@ -64,10 +64,10 @@ class Crash(buyers.Buyers):
         kills = []
         victims = []
         with self.buying():
-            while not self.failures and (self.purchases() < ORDERS or len(kills) < ROUNDS * len(VICTIMS)):
+            while not self.failures and (self.purchases() < ORDERS or len(kills) < ROUNDS * len(self.VICTIMS)):
                 self.wait_for_purchases(chance.randint(1, MAX_PURCHASES_BETWEEN))
                 if not victims:
-                    victims = chance.sample(VICTIMS, len(VICTIMS))
+                    victims = chance.sample(self.VICTIMS, len(self.VICTIMS))
                 kills.append(victims.pop())
                 self.kill(kills[-1])
         self.check_orders(LIMIT_SECONDS)

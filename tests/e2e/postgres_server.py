@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A PostgreSQL server on a free loopback port and in a temporary directory. It dies with the test."""
+
+import contextlib
+import json
+import os
+import pathlib
+import secrets
+import shutil
+import signal
+import subprocess
+import tempfile
+import typing
+
+import running
+
+PROGRAMS = pathlib.Path(os.environ.get("SKERRY_POSTGRES_BIN", "/usr/lib/postgresql/15/bin"))
+# Without fsync, commits still survive kill -9, because the kernel keeps the written pages.
+SETTINGS = ("--listen-addresses=127.0.0.1", "--unix-socket-directories=", "--fsync=off", "--max-connections=200",
+            "--dynamic-shared-memory-type=mmap")
+
+
+def as_server(program: str) -> list[str]:
+    """PostgreSQL refuses to run as root."""
+    user = ["--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.getuid() == 0 else []
+    return ["setpriv", *user, "--pdeathsig=QUIT", str(PROGRAMS / program)]
+
+
+class PostgresServer:
+    def __init__(self) -> None:
+        self.password = secrets.token_hex(12)
+        self.port = running.free_ports(1)[0]
+        self.url = f"postgres://shop:{self.password}@127.0.0.1:{self.port}/postgres"
+        self.folder = tempfile.TemporaryDirectory(prefix="skerry-e2e-")
+
+    def __enter__(self) -> typing.Self:
+        pathlib.Path(self.folder.name, "password").write_text(self.password)
+        if os.getuid() == 0:
+            shutil.chown(self.folder.name, "postgres")
+        subprocess.run([*as_server("initdb"), "--no-sync", "--no-locale", "--encoding=UTF8", "--auth=md5",
+                        "--username=shop", "--pwfile=password", "data"], cwd=self.folder.name, check=True,
+                       stdout=subprocess.DEVNULL)
+        self.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.process.send_signal(signal.SIGQUIT)
+        self.process.wait()
+        self.folder.cleanup()
+
+    def start(self) -> None:
+        log = pathlib.Path(self.folder.name, "log")
+        with log.open("ab") as output:
+            self.process = subprocess.Popen([*as_server("postgres"), "-D", "data", f"--port={self.port}", *SETTINGS],
+                                            cwd=self.folder.name, stdout=output, stderr=output)
+
+        def is_ready() -> bool:
+            assert self.process.poll() is None, log.read_text()[-2000:]
+            return subprocess.call([PROGRAMS / "pg_isready", "--quiet", "--dbname", self.url]) == 0
+
+        running.wait_until("PostgreSQL accepts connections", is_ready)
+
+    def kill(self) -> None:
+        """Sends SIGKILL to the server and all its backends."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitpid(self.process.pid, os.WUNTRACED)
+        pids = [int(entry.name) for entry in pathlib.Path("/proc").glob("[0-9]*")]
+        children = [pid for pid in pids if running.process_status(pid)[1:2] == [str(self.process.pid)]]
+        for pid in children:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        self.process.kill()
+        self.process.wait()
+        running.wait_until("the backends are gone", lambda: not any(map(running.is_alive, children)))
+
+    def rows(self, schema: str, query: str) -> list[tuple[typing.Any, ...]]:
+        script = f"set search_path = '{schema}'; select coalesce(json_agg(t), '[]') from ({query}) t"
+        output = subprocess.check_output([PROGRAMS / "psql", "-XqAt", "--command", script, self.url],
+                                         timeout=running.LIMIT_SECONDS)
+        return list(json.loads(output, object_pairs_hook=lambda pairs: tuple(value for _, value in pairs)))
