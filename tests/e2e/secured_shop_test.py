@@ -78,12 +78,12 @@ class SecuredShop(running.EndToEnd):
                              [401, 403, 200, 200])
             for path in ("u2/../u1", "u2%2F..%2Fu1", "u2/%2e%2e/u1", "u2?user_id=u1", "u2?userId=u1", "u1/", "%751"):
                 self.assertNotIn(b'"u1"', self.shop.request("GET", f"/api/{kind}/{path}", None, self.u2).body, path)
-        for line in ("PUT /api/users/u1", "POST /api/points", "POST /api/shipments", "PUT /api/products/sku-0002"):
+        for line in ("PUT /api/users/u1", "POST /api/points", "POST /api/shipments", "PUT /api/products/SKU-0002"):
             self.assertEqual(self.status(line, self.u2, {}), 403, line)
 
     def test_api_keys_are_issued_and_revoked_while_the_gateway_runs(self) -> None:
         def change_price(key: str) -> int:
-            return self.status("PUT /api/products/sku-0002", {"x-api-key": key}, {"price_cents": 500})
+            return self.status("PUT /api/products/SKU-0002", {"x-api-key": key}, {"price_cents": 500})
 
         reader = self.keys("issue", "reader").strip()
         issued = json.loads(self.keys("issue", "supplier", "--scope", "products:write", "--days", "2", "--json"))
