@@ -120,6 +120,7 @@ routes: [{path: /1, service: app, protocol: http1}, {path: /2, service: app, pro
       names.append(", ").append(name);
     }
     http::Headers trailers = fields;
+    co_await fields.add("x.forwarded.for", "forged");
     co_await trailers.add("x-checksum", "kept");
     co_await fields.add("trailer", names);
     for (const Protocols protocols : all_protocols()) {

@@ -58,11 +58,12 @@ bool is_forwarding_header(std::string_view name) {
   return name.starts_with(kForwardedPrefix) || name == "forwarded" || name == "x-real-ip";
 }
 
-/// PHP, CGI and WSGI read X_Forwarded_For as X-Forwarded-For. Proxies pass that spelling on, but never set it.
+/// PHP, CGI and WSGI read X_Forwarded_For or X.Forwarded.For as X-Forwarded-For. No proxy sets these spellings.
 bool imitates_forwarding_header(std::string_view name) {
-  if (!name.contains('_')) return false;
+  const auto is_separator = [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-'; };
+  if (!name.starts_with('x') || std::ranges::none_of(name, is_separator)) return false;
   std::string dashed(name);
-  std::ranges::replace(dashed, '_', '-');
+  std::ranges::replace_if(dashed, is_separator, '-');
   return is_forwarding_header(dashed);
 }
 
