@@ -28,7 +28,8 @@ skerry_library(platform_gateway
   TEST_DEPS skerry::grpc skerry::grpc_testing skerry::platform_gateway_testing)
 
 if(SKERRY_BUILD_TESTS)
-  skerry_test(gateway_auth_test SRCS auth/authentication_test.cc DEPS skerry::auth skerry::platform_gateway_testing)
+  skerry_test(gateway_auth_test SRCS auth/authentication_test.cc auth/bypass_test.cc
+    DEPS skerry::auth skerry::platform_gateway_testing)
   skerry_library(platform_gateway_testing SRCS testing/gateway_fixture.cc
     DEPS skerry::platform_gateway skerry::testing GTest::gtest)
   skerry_test(gateway_transcoding_test SRCS transcoding/transcoding_test.cc

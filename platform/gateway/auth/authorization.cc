@@ -2,20 +2,32 @@
 //
 // Admits a caller who satisfies one of the route's `allow` rules, and implements `default_access: deny`.
 #include <algorithm>
+#include <tuple>
 
 #include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/routing/path.h"
+#include "platform/gateway/routing/path_pattern.h"
 #include "skerry/auth/policy.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
+/// An empty list reads as "nobody", but would impose no condition.
+template <class List>
+void add_restriction(Fields& fields, std::string_view key, List& list, std::string_view text) {
+  if (fields.add(key, list, text) && list.empty())
+    fields.check(
+        fail(invalid_field(key, "an empty rule would allow everyone; add an entry, or write null for no restriction")));
+}
+
 struct AllowRule : auth::Policy {
   void declare(Fields& fields) {
-    fields.add("scopes", scopes, "The caller needs all of these scopes.");
-    fields.add("roles", roles, "The caller needs one of these roles.");
-    fields.add("subjects", subjects, "The caller must be one of these. `{name}` stands for a path parameter.");
-    fields.add("claims", claims, "Each claim needs one of the listed values, which may also be `{name}`.");
+    add_restriction(fields, "scopes", scopes, "The caller needs all of these scopes.");
+    add_restriction(fields, "roles", roles, "The caller needs one of these roles.");
+    add_restriction(fields, "subjects", subjects,
+                    "The caller must be one of these. `{name}` stands for a path parameter.");
+    add_restriction(fields, "claims", claims, "Each claim needs one of the listed values, which may also be `{name}`.");
   }
   Result<> validate() const {
     if (!scopes.empty() || !roles.empty() || !subjects.empty() || !claims.empty()) return {};
@@ -26,8 +38,22 @@ struct AllowRule : auth::Policy {
 struct AllowKeys {
   std::vector<AllowRule> allow;
 
-  void declare(Fields& fields) { fields.add("allow", allow, "The caller must satisfy one of these rules."); }
+  void declare(Fields& fields) {
+    add_restriction(fields, "allow", allow, "The caller must satisfy one of these rules.");
+  }
 };
+
+/// Some servers read "/users/a;b" or "/users/a%2Fb" as user "a", so such a value must not prove ownership. Returns
+/// nullopt for a path with a single reading.
+std::optional<http::PathParameters> without_ambiguous_parameters(const http::Request& request) {
+  if (request.parameters.empty()) return std::nullopt;
+  const Result<std::vector<std::string>> readings = other_readings(request.path());
+  if (readings && readings->empty()) return std::nullopt;
+  http::PathParameters parameters = request.parameters;
+  const auto is_ambiguous = [](unsigned char c) { return c == '/' || c == '\\' || c == ';' || c < ' ' || c == 0x7f; };
+  std::erase_if(parameters, [&](const auto& parameter) { return std::ranges::any_of(parameter.second, is_ambiguous); });
+  return parameters;
+}
 
 /// Without rules, it refuses everyone.
 class AuthorizationStage final : public Stage {
@@ -35,9 +61,10 @@ class AuthorizationStage final : public Stage {
   explicit AuthorizationStage(std::vector<AllowRule> rules) : rules_(std::move(rules)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
+    const auto reduced = without_ambiguous_parameters(context->request);
     std::optional<Error> refusal;
     for (const AllowRule& rule : rules_) {
-      Result<> allowed = rule.check(*context->identity, context->request.parameters);
+      Result<> allowed = rule.check(*context->identity, reduced ? *reduced : context->request.parameters);
       if (allowed) return next(context);
       if (!refusal) refusal = std::move(allowed).error();
     }
@@ -67,7 +94,7 @@ Result<StagePtr> make_authorization_stage(Setup& setup, const Route& route) {
     return nullptr;
   if (!rules.empty() && (!wanted || wanted->any_of.empty() || wanted->optional)) {
     return fail(Error::invalid_argument(
-        "allow needs a known caller; set auth to a provider that is not optional, or write `allow: false`"));
+        "allow needs a known caller; set auth to a provider that is not optional, or write `allow: null`"));
   }
   for (const AllowRule& rule : rules) {
     if (Result<> checked = check_rule_parameters(rule, route); !checked) return fail(std::move(checked));
@@ -75,10 +102,45 @@ Result<StagePtr> make_authorization_stage(Setup& setup, const Route& route) {
   return std::make_shared<AuthorizationStage>(rules);
 }
 
+/// Whether `other` might admit a caller whom `route` refuses.
+bool may_admit_more(const Route& other, const Route& route) {
+  const RouteAuth required = route.settings.get<RouteAuthKeys>().auth.value_or(RouteAuth());
+  if (required.any_of.empty() || required.optional) return false;
+  const RouteAuth others = other.settings.get<RouteAuthKeys>().auth.value_or(RouteAuth());
+  const auto conditions = [](const AllowRule& rule) {
+    return std::tie(rule.scopes, rule.roles, rule.subjects, rule.claims);
+  };
+  const std::vector<AllowRule>& rules = route.settings.get<AllowKeys>().allow;
+  return others.optional || others.any_of != required.any_of ||
+         (!rules.empty() &&
+          !std::ranges::equal(rules, other.settings.get<AllowKeys>().allow, {}, conditions, conditions));
+}
+
+/// A service may at any time advertise a path below a protected prefix, and the longer path would win. Adds no stage.
+Result<StagePtr> check_advertised_access(Setup& setup) {
+  for (const Route& pathless : setup.options().routes) {
+    if (!pathless.pattern().empty()) continue;
+    for (const Route& route : setup.options().routes) {
+      // A route with hosts is tried before any without.
+      if (route.optional || route.service != pathless.service || (!route.hosts.empty() && pathless.hosts.empty()))
+        continue;
+      const Result<PathPattern> pattern = PathPattern::of(route);
+      if (!pattern || !pattern->is_prefix || !may_admit_more(pathless, route)) continue;
+      return fail(
+          Error::invalid_argument("route to {}: its advertised paths could bypass the protected route {}; give it a "
+                                  "path_prefix, or the same auth and allow",
+                                  route.service, route.pattern()));
+    }
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 Feature authorization_feature() {
-  return {.route_settings = section<AllowKeys>, .route_stage = make_authorization_stage};
+  return {.route_settings = section<AllowKeys>,
+          .gateway_stage = check_advertised_access,
+          .route_stage = make_authorization_stage};
 }
 
 }  // namespace skerry::platform::gateway

@@ -154,7 +154,8 @@ Task<auth::Claims> OidcLogin::redeem(std::string code, std::string verifier, std
     co_return Error::unauthenticated("the ID token belongs to another login; start again at {}", origin_);
   }
   auth::Claims claims = user->claims;
-  claims["scope"].assign(1, tokens.scope.value_or(auth::internal::join_words(settings_.scopes)));
+  // An omitted scope means "as requested", but the user can edit the request, so that proves nothing.
+  if (tokens.scope) claims["scope"].assign(1, *tokens.scope);
   if (settings_.userinfo) {
     const Result<std::string> text =
         co_await client_.get(urls.userinfo_endpoint, tokens.access_token.value_or("")).result();

@@ -5,26 +5,29 @@
 
 #include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/routing/header_spelling.h"
 #include "skerry/auth/identity_headers.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-/// CGI, PHP and WSGI read X_User and X.User as X-User.
-bool reads_as_header(std::string_view name, std::string_view reserved) {
-  const auto folded = [](char character) {
-    const char lower = http::internal::to_lower(character);
-    return (lower >= 'a' && lower <= 'z') || (lower >= '0' && lower <= '9') ? lower : '-';
-  };
-  return std::ranges::equal(name, reserved, {}, folded, folded);
+struct ReservedName {
+  std::string name;
+  /// A forward auth service may replace a header that it first has to receive, such as Authorization.
+  bool only_other_spellings = false;
+};
+
+bool is_reserved_header(std::string_view name, const std::vector<ReservedName>& names) {
+  return reads_as_header(name.substr(0, auth::kIdentityHeaderPrefix.size()), auth::kIdentityHeaderPrefix) ||
+         std::ranges::any_of(names, [&](const ReservedName& reserved) {
+           return reads_as_header(name, reserved.name) &&
+                  !(reserved.only_other_spellings && http::internal::equals_ignoring_case(name, reserved.name));
+         });
 }
 
-void remove_reserved(http::Headers& headers, const std::vector<std::string>& names) {
-  const auto is_reserved = [&](http::Headers::Field field) {
-    return reads_as_header(field.name.substr(0, auth::kIdentityHeaderPrefix.size()), auth::kIdentityHeaderPrefix) ||
-           std::ranges::any_of(names, [&](const std::string& name) { return reads_as_header(field.name, name); });
-  };
+void remove_reserved(http::Headers& headers, const std::vector<ReservedName>& names) {
+  const auto is_reserved = [&](http::Headers::Field field) { return is_reserved_header(field.name, names); };
   if (std::none_of(headers.begin(), headers.end(), is_reserved)) return;
   http::Headers kept;
   for (const http::Headers::Field field : headers) {
@@ -33,7 +36,7 @@ void remove_reserved(http::Headers& headers, const std::vector<std::string>& nam
   headers = std::move(kept);
 }
 
-using ReservedNames = std::shared_ptr<const std::vector<std::string>>;
+using ReservedNames = std::shared_ptr<const std::vector<ReservedName>>;
 
 class TrailerFilter final : public http::BodyReader {
  public:
@@ -77,13 +80,20 @@ class ReservedHeadersStage final : public Stage {
 };
 
 Result<StagePtr> make_reserved_headers_stage(Setup& setup) {
-  auto names = std::make_shared<std::vector<std::string>>();
+  auto names = std::make_shared<std::vector<ReservedName>>();
   for (const auto& [name, provider] : setup.settings<GatewayAuthKeys>().providers) {
     if (!provider.forward) continue;
     for (const std::string& header : provider.forward->upstream_headers) {
-      // A service may replace a header that it first has to receive, such as Authorization.
       const auto is_same = [&](const std::string& other) { return reads_as_header(other, header); };
-      if (std::ranges::none_of(provider.forward->request_headers, is_same)) names->push_back(header);
+      names->push_back({header, std::ranges::any_of(provider.forward->request_headers, is_same)});
+    }
+  }
+  for (const Route& route : setup.options().routes) {
+    for (const auto& [name, value] : route.match_headers) {
+      if (!is_reserved_header(name, *names)) continue;
+      return fail(Error::invalid_argument(
+          "route {}: match_headers: routing precedes authentication, so only a forged {} could match; use allow",
+          route.pattern(), name));
     }
   }
   return std::make_shared<ReservedHeadersStage>(std::move(names));

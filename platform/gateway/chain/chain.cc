@@ -8,6 +8,7 @@
 #include "platform/gateway/chain/features.h"
 #include "platform/gateway/forwarding/forwarded_head.h"
 #include "platform/gateway/openapi/openapi_stage.h"
+#include "platform/gateway/routing/header_spelling.h"
 #include "platform/gateway/routing/upstream.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/span.h"
@@ -64,6 +65,12 @@ class UnroutedStage final : public Stage {
  private:
   const StagePtr openapi_;
 };
+
+/// Many frameworks take the method from one of these headers.
+bool is_method_override(std::string_view name) {
+  return reads_as_header(name, "x-http-method-override") || reads_as_header(name, "x-http-method") ||
+         reads_as_header(name, "x-method-override");
+}
 
 }  // namespace
 
@@ -137,7 +144,22 @@ Result<RouteTable::Match> Chain::match(const http::Request& request) const {
   std::string_view method = request.method;
   // A CORS preflight is routed like the request that it announces.
   if (method == "OPTIONS") method = request.headers.get("access-control-request-method").value_or(method);
-  return table_.match_request(method, request.path(), request);
+  Result<RouteTable::Match> found = table_.match_request(method, request.path(), request);
+  if (!found || found->route == nullptr) return found;
+  bool is_overridden = false;
+  for (const auto [name, value] : request.headers) {
+    if (!is_method_override(name)) continue;
+    const Result<RouteTable::Match> other = table_.match_request(value, request.path(), request);
+    const Route* route = other ? other->route : nullptr;
+    const bool is_repeated = std::exchange(is_overridden, true);
+    if (route == found->route && !is_repeated) continue;
+    // Between routes without settings, there are no stages to bypass.
+    if (is_repeated || !other || value.contains(',') || !found->route->settings.empty() ||
+        (route != nullptr && !route->settings.empty()))
+      return fail(
+          Error::invalid_argument("the request is ambiguous: its route depends on {}; use the method itself", name));
+  }
+  return found;
 }
 
 Task<http::Response> Chain::handle(std::shared_ptr<const Chain> chain, http::Request request) {

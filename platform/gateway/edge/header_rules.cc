@@ -6,7 +6,7 @@
 
 #include "platform/gateway/chain/feature.h"
 #include "platform/gateway/edge/header_template.h"
-#include "skerry/http/internal/characters.h"
+#include "platform/gateway/routing/header_spelling.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -16,14 +16,13 @@ constexpr std::string_view kManagedHeaders[] = {
     "x-skerry-auth-*", "x-forwarded-*",     "forwarded",  "x-real-ip",  "x-request-id", "x-trace-id", "host",
     "content-length",  "transfer-encoding", "connection", "keep-alive", "upgrade",      "te",         "expect"};
 
-/// A final "*" matches any rest. PHP, CGI and WSGI read X_User as X-User, so '_' matches '-'.
+/// A final "*" matches any rest.
 bool header_name_matches(std::string_view pattern, std::string_view name) {
-  const auto fold = [](char character) { return character == '_' ? '-' : http::internal::to_lower(character); };
   if (pattern.ends_with('*')) {
     pattern.remove_suffix(1);
     name = name.substr(0, pattern.size());
   }
-  return std::ranges::equal(pattern, name, {}, fold, fold);
+  return reads_as_header(name, pattern);
 }
 
 bool is_managed_header(std::string_view name) {

@@ -3,10 +3,12 @@
 // Changes a request's path before it is forwarded. The client chooses parts of the new path, so it is checked like the
 // original one.
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/routing/header_spelling.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/path_pattern.h"
 #include "platform/gateway/routing/target_template.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -52,17 +54,54 @@ Result<> replace_target(RequestContext& context, std::string target) {
   return {};
 }
 
+/// The names in a query as a lenient server reads them: for PHP, "+id", "id[]" and "id%00x" all set `id`.
+std::vector<std::string> lenient_query_names(std::string_view query) {
+  std::vector<std::string> names;
+  while (!query.empty()) {
+    const std::string_view pair = query.substr(0, query.find_first_of("&;"));
+    query.remove_prefix(std::min(pair.size() + 1, query.size()));
+    std::string name;
+    for (std::string_view rest = pair.substr(0, pair.find('=')); !rest.empty();) {
+      const auto escaped = rest.starts_with('%') ? http::percent_decode(rest.substr(0, 3)) : std::nullopt;
+      name += escaped ? escaped->front() : rest.front();
+      rest.remove_prefix(escaped ? 3 : 1);
+    }
+    name.erase(0, name.find_first_not_of(" +"));
+    name.resize(std::min(name.find('\0'), name.size()));
+    if (name.contains(']')) name.resize(std::min(name.find('['), name.size()));
+    if (!name.empty()) names.push_back(std::move(name));
+  }
+  return names;
+}
+
 class PathRewriteStage final : public Stage {
  public:
-  explicit PathRewriteStage(TargetTemplate to) : to_(std::move(to)) {}
+  PathRewriteStage(TargetTemplate to, std::string_view text)
+      : to_(std::move(to)),
+        fixed_names_(lenient_query_names(text.contains('?') ? text.substr(text.find('?') + 1) : "")) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
-    Result<> replaced = replace_target(*context, to_.expand(context->request, context->request.query()));
+    Result<> replaced = check_query(context->request.query());
+    if (replaced) replaced = replace_target(*context, to_.expand(context->request, context->request.query()));
     return replaced ? next(context) : respond_with(std::move(replaced).error());
   }
 
  private:
+  /// Many servers read the last of several values, which would replace the one that the route has authorised.
+  Result<> check_query(std::string_view query) const {
+    if (fixed_names_.empty()) return {};
+    for (const std::string& name : lenient_query_names(query)) {
+      for (const std::string& fixed : fixed_names_) {
+        if (reads_as_header(name, fixed))
+          return fail(
+              Error::invalid_argument("the route sets the query parameter {}; remove it from the request", fixed));
+      }
+    }
+    return {};
+  }
+
   const TargetTemplate to_;
+  const std::vector<std::string> fixed_names_;
 };
 
 class PrefixRewriteStage final : public Stage {
@@ -108,7 +147,7 @@ Result<StagePtr> make_rewrite_stage(Setup&, const Route& route) {
     return std::make_shared<PrefixRewriteStage>(PathPattern::of(route)->segments.size(), rewrite->prefix);
   Result<TargetTemplate> to = TargetTemplate::make(rewrite->path, route);
   if (!to) return fail(std::move(to).error().annotate("rewrite.path"));
-  return std::make_shared<PathRewriteStage>(*std::move(to));
+  return std::make_shared<PathRewriteStage>(*std::move(to), rewrite->path);
 }
 
 }  // namespace

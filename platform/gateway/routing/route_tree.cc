@@ -10,6 +10,8 @@
 namespace skerry::platform::gateway {
 namespace {
 
+constexpr std::string_view kCaseAmbiguity = "whether a server ignores the case of the path";
+
 bool lists_method(const Route& route, std::string_view method) {
   // Some frameworks ignore the case, so "delete" must not get past a route for DELETE.
   return std::ranges::any_of(route.methods, [&](const std::string& listed) { return IgnoringCase()(listed, method); });
@@ -112,6 +114,8 @@ bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
   };
   for (const Entry& entry : entries_) {
     if (allows_method(*entry.route, lookup.method) && matches_case(entry.pattern, lookup.key) && matches(entry)) {
+      // A route without settings may be denied by default, while this one is public.
+      if (lookup.passed_other_case && !entry.route->settings.empty()) lookup.ambiguity = kCaseAmbiguity;
       lookup.found = &entry;
       return true;
     }
@@ -121,7 +125,8 @@ bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
     if (!matches(entry)) continue;
     if (!matches_case(entry.pattern, lookup.key)) {
       // Many servers ignore case, so /ADMIN must not get past the stages of /admin by way of a shorter prefix.
-      if (!route.settings.empty()) lookup.ambiguity = "whether a server ignores the case of the path";
+      if (!route.settings.empty()) lookup.ambiguity = kCaseAmbiguity;
+      lookup.passed_other_case = true;
       continue;
     }
     lookup.allow.insert(route.methods.begin(), route.methods.end());

@@ -40,6 +40,8 @@ class RouteTree {
     std::set<std::string_view> allow = {};
     /// Why an upstream might attribute the request to another route; otherwise empty.
     std::string_view ambiguity = {};
+    /// Whether a more specific route differs from the path only in case.
+    bool passed_other_case = false;
   };
 
   /// Fails if another route matches the same requests. The route must outlive the tree.

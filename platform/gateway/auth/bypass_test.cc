@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Routing, rewrites and header rules must not lead a request around its route's access rules.
+#include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/auth/testing/fake_issuer.h"
+#include "skerry/http/uri.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+/// As a forward auth service, takes the Authorization header for the subject. As an upstream, lists the header values.
+Task<http::Response> vouch_and_echo(http::Request request) {
+  std::string values;
+  for (const auto [name, value] : request.headers) values.append(value).append("\n");
+  http::Response response = http::text(std::move(values));
+  co_await response.headers.add("x-skerry-auth-subject", request.headers.get("authorization").value_or("a"));
+  co_return std::move(response);
+}
+
+struct Probe {
+  int status = 0;
+  std::string target;
+  http::Headers::Field header = {"accept", "*/*"};
+};
+
+void expect_probes(const std::string& routes, const std::vector<Probe>& probes) {
+  with_gateway([&](Fixture* f) -> Task<> {
+    co_await f->serve("app", vouch_and_echo);
+    co_await f->start_yaml(R"(
+default_access: deny
+defaults: {service: app}
+auth:
+  sso:
+    timeout: 100s
+    forward: {url: "http://app", request_headers: [authorization, x-tenant], upstream_headers: [x-tenant]}
+routes: )" + routes);
+    for (const Probe& probe : probes) {
+      const Answer answer = co_await f->get(probe.target, {probe.header});
+      EXPECT_EQ(answer.status, probe.status) << probe.target << ' ' << probe.header.name << ": " << answer.body;
+      EXPECT_FALSE(answer.body.contains("forged")) << probe.header.name;
+    }
+  });
+}
+
+TEST(GatewayBypass, a_query_cannot_replace_an_authorized_parameter) {
+  std::vector<Probe> probes{{200, "/a?page=user_id&user_ids=1&%"}, {403, "/b"}};
+  for (const std::string name : {"user_id", "USER_ID", "user.id", "user%5Bid", "%75ser_id", "+user_id", "user_id%5B%5D",
+                                 "user_id%00%", "x;user_id"})
+    probes.push_back({400, "/a?" + name + "=b"});
+  expect_probes(R"([{path: "/{id}", auth: sso, allow: {subjects: ["{id}"]}, rewrite: {path: "/u?user_id={id}"}}])",
+                probes);
+}
+
+TEST(GatewayBypass, an_ambiguous_parameter_does_not_prove_ownership) {
+  expect_probes(R"([{path: "/{id}/**", auth: sso, allow: {subjects: ["{id}"]}}])",
+                {{200, "/a/x;y"},
+                 {200, "/a%3Bb/x", {"authorization", "a;b"}},
+                 {403, "/a;b/x", {"authorization", "a;b"}},
+                 {403, "/a%2Fb/x", {"authorization", "a/b"}}});
+}
+
+TEST(GatewayBypass, a_method_override_cannot_change_the_route) {
+  expect_probes("[{path: /, methods: [GET, POST], auth: none}, {path: /, methods: [DELETE], auth: sso}]",
+                {{200, "/", {"x-http-method-override", "POST"}},
+                 {400, "/", {"x-http-method-override", "DELETE"}},
+                 {400, "/", {"x_http_method", "delete"}},
+                 {400, "/", {"x-method-override", "PUT"}}});
+}
+
+TEST(GatewayBypass, letter_case_does_not_avoid_the_default_denial) {
+  expect_probes("[{path_prefix: /, auth: none}, {path_prefix: /admin}]",
+                {{200, "/Other"}, {403, "/admin"}, {400, "/ADMIN"}});
+}
+
+TEST(GatewayBypass, replaced_headers_are_removed_in_every_spelling) {
+  expect_probes(
+      R"([{path: /, auth: sso, request_headers: {set: {x-user: "{subject}"}}}])",
+      {{200, "/", {"x.user", "forged"}}, {200, "/", {"x-tenant", "forged"}}, {200, "/", {"x_tenant", "forged"}}});
+}
+
+TEST(GatewayBypass, a_session_has_only_the_scopes_that_the_provider_reports) {
+  auth::FakeIssuer issuer;
+  const auto cookie_of = [](const Answer& answer) {
+    const std::string line = answer.header("set-cookie");
+    return line.substr(0, line.find(';'));
+  };
+  with_gateway([&](Fixture* f) -> Task<> {
+    co_await f->serve("issuer", issuer.handler());
+    co_await f->start_yaml(R"(
+routes: [{path: /, respond: {body: ok}, auth: web, allow: {scopes: [admin]}}]
+auth:
+  web:
+    timeout: 100s
+    oidc: {issuer: "http://issuer", client_id: shop, redirect_url: "https://shop.example/callback",
+           scopes: [openid, admin], cookie_secret: 0123456789abcdef0123456789abcdef})");
+    for (const std::string_view granted : {"", R"(,"scope":"openid admin")"}) {
+      Answer answer = co_await f->get("/", {{"accept", "text/html"}});
+      const http::Uri location = co_await http::Uri::parse(answer.header("location"));
+      const http::Query query = co_await http::Query::parse(location.query);
+      const auth::Identity user{.subject = "user-1", .claims = {{"nonce", {std::string(*query.get("nonce"))}}}};
+      issuer.set("/token", fmt::format(R"({{"id_token":"{}"{}}})", auth::FakeIssuer::token(issuer.key, user), granted));
+      answer = co_await f->get(fmt::format("/callback?state={}&code=c", *query.get("state")),
+                               {{"cookie", cookie_of(answer)}});
+      answer = co_await f->get("/", {{"cookie", cookie_of(answer)}});
+      EXPECT_EQ(answer.status, granted.empty() ? 403 : 200);
+    }
+  });
+}
+
+TEST(GatewayBypass, settings_that_only_seem_to_protect_are_refused) {
+  const std::pair<const char*, std::string_view> cases[] = {
+      {"{path: /, allow: []}", "empty rule"},
+      {"{path: /, allow: false}", "empty rule"},
+      {"{path: /, allow: {scopes: [a], subjects: []}}", "empty rule"},
+      {"{path: /, allow: null}", ""},
+      {"{path: /, match_headers: {X-Skerry-Auth-Roles: admin}}", "forged"},
+      {"{path_prefix: /admin}, {auth: none}", "could bypass"},
+      {"{path_prefix: /admin, allow: {roles: [a]}}, {service: app}", "could bypass"},
+      {"{path_prefix: /admin, allow: {roles: [a]}}, {allow: {roles: [a]}}", ""},
+      {"{path_prefix: /admin}, {service: other, auth: none}", ""},
+      {"{path_prefix: /public, auth: none}, {service: app}", ""}};
+  for (const auto& [routes, problem] : cases) {
+    const std::string refusal = refusal_of(
+        fmt::format("auth: {{keys: {{api_key: true}}}}\ndefaults: {{service: app, auth: keys}}\nroutes: [{}]", routes));
+    EXPECT_TRUE(problem.empty() ? refusal.empty() : refusal.contains(problem)) << routes << ": " << refusal;
+  }
+}
+
+}  // namespace
+
+}  // namespace skerry::platform::gateway
