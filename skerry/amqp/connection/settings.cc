@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/amqp/connection/settings.h"
+
+#include <charconv>
+
+#include "skerry/amqp/protocol/wire.h"
+#include "skerry/http/uri.h"
+
+namespace skerry::amqp::internal {
+namespace {
+
+// Removes and returns the text before the first separator, or all of it.
+std::string_view take_until(std::string_view& text, char separator) {
+  const std::string_view head = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(head.size() + 1, text.size()));
+  return head;
+}
+
+// Precondition: the escapes are well-formed.
+std::string unescaped(std::string_view text) { return *http::percent_decode(text); }
+
+bool apply_parameter(Settings& settings, std::string_view name, const std::string& value) {
+  std::uint16_t number = 0;
+  const auto parsed = std::from_chars(value.data(), value.data() + value.size(), number);
+  const bool is_positive = number > 0 && parsed.ptr == value.data() + value.size();
+  if (name == "heartbeat" && is_positive) {
+    settings.heartbeat_seconds = number;
+  } else if (name == "connection_timeout" && is_positive) {
+    settings.connect_timeout = std::chrono::milliseconds(number);
+  } else if (name == "auth_mechanism" && (value == "plain" || value == "external")) {
+    settings.external_login = value == "external";
+  } else if (name == "cacertfile" && settings.tls) {
+    settings.tls->ca = value;
+  } else if (name == "certfile" && settings.tls) {
+    settings.tls->certificate.chain = value;
+  } else if (name == "keyfile" && settings.tls) {
+    settings.tls->certificate.key = value;
+  } else if (name == "server_name_indication" && settings.tls) {
+    settings.tls->server_name = value;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+std::unexpected<Error> invalid_url(std::string_view problem) {
+  return fail(Error::invalid_argument("invalid AMQP URL: {}", problem));
+}
+
+}  // namespace
+
+Result<Settings> parse_url(std::string_view url) {
+  Settings settings;
+  if (url.starts_with("amqps://")) {
+    settings.tls = net::TlsClientOptions{.protocols = {}};
+  } else if (!url.starts_with("amqp://")) {
+    return invalid_url("it must start with amqp:// or amqps://");
+  }
+  url.remove_prefix(url.find("//") + 2);
+  if (!http::percent_decode(url)) return invalid_url("write % as %25");
+  std::string_view path = take_until(url, '?');
+  std::string_view hosts = take_until(path, '/');
+  if (path.contains('@') || url.contains('@')) return invalid_url("write /, ? and @ in values as %2F, %3F and %40");
+  if (const std::size_t at = hosts.rfind('@'); at != std::string_view::npos) {
+    std::string_view credentials = hosts.substr(0, at);
+    settings.user = unescaped(take_until(credentials, ':'));
+    settings.password = unescaped(credentials);
+    hosts.remove_prefix(at + 1);
+  }
+  if (!path.empty()) settings.virtual_host = unescaped(path);
+  if (settings.virtual_host.size() > kMaxShortStringBytes) return invalid_url("the virtual host is too long");
+  do {
+    std::string host(take_until(hosts, ','));
+    if (!host.contains(':') || host.ends_with(']')) host += settings.tls ? ":5671" : ":5672";
+    Result<net::HostPort> parsed = net::HostPort::parse(host);
+    if (!parsed || parsed->host.empty()) return invalid_url("expected HOST or HOST:PORT, separated by commas");
+    settings.hosts.push_back(*std::move(parsed));
+  } while (!hosts.empty());
+  while (!url.empty()) {
+    std::string_view value = take_until(url, '&');
+    const std::string_view name = take_until(value, '=');
+    if (!apply_parameter(settings, name, unescaped(value))) {
+      return invalid_url(
+          "the parameters are heartbeat and connection_timeout (1 to 65535), auth_mechanism (plain or external), and "
+          "with amqps:// cacertfile, certfile, keyfile and server_name_indication");
+    }
+  }
+  return settings;
+}
+
+}  // namespace skerry::amqp::internal

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The settings of a connection, and the URL that they come from.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "skerry/net/tls.h"
+
+namespace skerry::amqp::internal {
+
+struct Settings {
+  std::vector<net::HostPort> hosts;
+  std::string user = "guest";
+  std::string password = "guest";
+  std::string virtual_host = "/";
+  /// Logs in with the client certificate instead of the password.
+  bool external_login = false;
+  std::optional<net::TlsClientOptions> tls;
+  std::uint16_t heartbeat_seconds = 10;
+  /// For each host, including the handshakes.
+  std::chrono::milliseconds connect_timeout{5'000};
+  /// From ClientOptions.
+  std::string name;
+  std::chrono::milliseconds timeout{};
+};
+
+/// Errors quote no part of the URL, since any part of a malformed one may belong to the password.
+Result<Settings> parse_url(std::string_view url);
+
+}  // namespace skerry::amqp::internal
