@@ -5,3 +5,8 @@ skerry_library(service
   TESTS service_options_test.cc service_test.cc
   TEST_DEPS skerry::disk skerry_grpc_testing skerry::testing)
 skerry_header_samples(service SRC header_samples.cc)
+
+# For services that call Service::queue.
+skerry_library(service_queue
+  SRCS queues.cc
+  DEPS skerry::queue skerry::service)

@@ -60,8 +60,13 @@ struct DatabaseOptions;
 struct Migration;
 }  // namespace sql
 
+class Service;
+
 namespace internal {
 class ServiceState;
+
+/// Returns a broker that closes when the service stops.
+Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app);
 
 /// Applies a document from the registry to one configuration. Fails if the document is invalid.
 using ConfigurationApply = std::function<Result<>(const std::optional<std::string>& document)>;
@@ -105,7 +110,7 @@ class Service {
   sql::DatabaseOptions& database_options();
 
   /// Returns a work queue for tasks of type T, on RabbitMQ if --amqp is set and otherwise on the Kafka broker. Include
-  /// skerry/queue/queue.h (docs/queues.md). Call before run() or in on_start.
+  /// skerry/queue/queue.h and link skerry::service_queue (docs/queues.md). Call before run() or in on_start.
   template <class T>
   queue::Queue<T> queue(std::string name, typename queue::Queue<T>::Options options = {}) {
     return queue::Queue<T>(queue_broker(), std::move(name), options);
@@ -216,7 +221,13 @@ class Service {
                       config::Reporter& reporter);
   void follow_config(config::ConfigKey key, internal::ConfigurationApply apply);
   void refuse(Error error);
-  std::shared_ptr<queue::Broker> queue_broker();
+  // Inline, so that only its callers need skerry::service_queue.
+  std::shared_ptr<queue::Broker> queue_broker() {
+    if (queue_broker_) return queue_broker_;
+    auto made = internal::make_queue_broker(*this);
+    if (!made) refuse(made.error());
+    return queue_broker_ = made.value_or(nullptr);
+  }
 
   std::unique_ptr<internal::ServiceState> state_;
   grpc::ClientInterceptors client_interceptors_;

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/queue/internal/untyped_queue.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "skerry/base/ids.h"
+#include "skerry/queue/worker/queue_worker.h"
+#include "skerry/queue/worker/span.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::queue::internal {
+namespace {
+
+bool is_queue_name(std::string_view name) {
+  const auto allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '-'; };
+  return !name.empty() && name.size() <= kMaxNameBytes && std::ranges::all_of(name, allowed);
+}
+
+}  // namespace
+
+UntypedQueue::UntypedQueue(std::shared_ptr<Broker> broker, std::string name, QueueOptions options)
+    : broker_(std::move(broker)), name_(std::move(name)), span_name_("send " + name_) {
+  if (!broker_) {
+    usable_ = fail(Error::failed_precondition("queue {} has no broker", name_));
+  } else if (!is_queue_name(name_)) {
+    usable_ = fail(Error::invalid_argument("invalid queue name \"{}\": use 1 to {} letters, digits, '.', '_' or '-'",
+                                           name_, kMaxNameBytes));
+  } else {
+    storage_ = broker_->storage(name_, options);
+  }
+}
+
+UntypedQueue::~UntypedQueue() = default;
+
+Task<std::string> UntypedQueue::push(std::string body, const char* content_type, PushOptions options) {
+  co_await usable_;
+  if (body.size() > kMaxTaskBytes) {
+    co_return Error::invalid_argument("the task has {} bytes, more than {}: store the data elsewhere and push its key",
+                                      body.size(), kMaxTaskBytes);
+  }
+  if (options.id.size() > kMaxNameBytes)
+    co_return Error::invalid_argument("the task id exceeds {} bytes", kMaxNameBytes);
+  if (options.delay > kMaxDelay) co_return Error::invalid_argument("the delay exceeds {} days", kMaxDelay.count());
+
+  std::string id = options.id.empty() ? time_ordered_id() : std::move(options.id);
+  telemetry::Span span =
+      telemetry::Span::start(telemetry::SpanName::outliving(span_name_), {.kind = telemetry::SpanKind::kProducer});
+  describe_span(span, "send", *storage_, id);
+  Envelope task{.id = id, .body = std::move(body), .content_type = content_type, .priority = options.priority};
+  if (span.context().valid()) task.traceparent = telemetry::format_traceparent(span.context());
+  task.tracestate = span.context().state.header();
+  task.baggage = telemetry::current_baggage().header();
+  const Time now = current_time();
+  if (options.delay.count() > 0) task.due = due_after(now, options.delay);
+  const Lane lane = route(task, now);
+  const Result<> stored = co_await storage_->put(lane, std::move(task)).result();
+  if (!stored) {
+    span.fail(stored.error());
+    co_return stored.error();
+  }
+  telemetry::current()
+      .metrics()
+      .counter("skerry_queue_pushed_total", "Tasks that the broker has confirmed", {{"queue", name_}})
+      .increment();
+  co_return id;
+}
+
+Task<> UntypedQueue::work(UntypedHandler handler, WorkOptions options) {
+  co_await usable_;
+  if (options.concurrency < 1 || options.concurrency > kMaxConcurrency) {
+    co_await Error::invalid_argument("concurrency must be between 1 and {}", kMaxConcurrency);
+  }
+  if (options.max_attempts < 1 || options.attempt_timeout.count() <= 0) {
+    co_await Error::invalid_argument("max_attempts and attempt_timeout must be positive");
+  }
+  if (options.drain_timeout > kMaxDrainTimeout) {
+    co_await Error::invalid_argument("drain_timeout must be at most {} s", kMaxDrainTimeout.count());
+  }
+  QueueWorker worker(*storage_, std::move(handler), options);
+  co_await worker.run();
+}
+
+Task<std::vector<DeadTask>> UntypedQueue::dead_tasks(std::size_t limit) {
+  co_await usable_;
+  std::vector<DeadTask> found;
+  co_await storage_->sweep_dead(std::min(limit, kMaxDeadTasks), [&](Envelope task) -> Task<bool> {
+    found.push_back({std::move(task.id), std::move(task.body), task.attempts, std::move(task.error)});
+    co_return false;
+  });
+  co_return found;
+}
+
+Task<std::size_t> UntypedQueue::take_dead(std::optional<std::string> id, bool redrive) {
+  co_await usable_;
+  std::size_t taken = 0;
+  co_await storage_->sweep_dead(kMaxDeadTasks, [&](Envelope task) -> Task<bool> {
+    if (id && task.id != *id) co_return false;
+    if (redrive) {
+      task.attempts = 0;
+      task.isolated = false;
+      task.error.clear();
+      const Lane lane = route(task, current_time());
+      co_await storage_->put(lane, std::move(task));
+    }
+    ++taken;
+    co_return true;
+  });
+  co_return taken;
+}
+
+Task<> UntypedQueue::remove_dead(std::string id, bool redrive) {
+  const std::size_t taken = co_await take_dead(id, redrive);
+  if (taken == 0) co_await Error::not_found("queue {} has no dead task {}", name_, id);
+}
+
+Task<std::size_t> UntypedQueue::redrive_all() { return take_dead(std::nullopt, true); }
+
+}  // namespace skerry::queue::internal

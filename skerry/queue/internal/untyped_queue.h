@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The part of Queue<T> that does not depend on T.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "skerry/queue/broker.h"
+
+namespace skerry::queue::internal {
+
+/// The body outlives the returned task.
+using UntypedHandler = std::function<Task<>(std::string_view body, Attempt attempt)>;
+
+class UntypedQueue {
+ public:
+  /// If the broker is null or the name is invalid, every call fails.
+  UntypedQueue(std::shared_ptr<Broker> broker, std::string name, QueueOptions options);
+  ~UntypedQueue();
+
+  const std::string& name() const { return name_; }
+  Task<std::string> push(std::string body, const char* content_type, PushOptions options);
+  Task<> work(UntypedHandler handler, WorkOptions options);
+  Task<std::vector<DeadTask>> dead_tasks(std::size_t limit);
+  Task<> remove_dead(std::string id, bool redrive);
+  Task<std::size_t> redrive_all();
+
+ private:
+  /// Without an id, takes all dead tasks.
+  Task<std::size_t> take_dead(std::optional<std::string> id, bool redrive);
+
+  const std::shared_ptr<Broker> broker_;
+  const std::string name_;
+  const std::string span_name_;
+  Result<> usable_;
+  std::unique_ptr<Storage> storage_;
+};
+
+}  // namespace skerry::queue::internal

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The options and value types of work queues (skerry/queue/queue.h).
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "skerry/resilience/backoff.h"
+
+namespace skerry::queue {
+
+/// The largest encoded task. With its headers, it fits the default record size of Kafka.
+inline constexpr std::size_t kMaxTaskBytes = 900'000;
+/// The longest queue name and the longest task id.
+inline constexpr std::size_t kMaxNameBytes = 200;
+/// The running tasks of a Kafka partition must fit into the metadata of its committed offset.
+inline constexpr std::uint32_t kMaxConcurrency = 256;
+inline constexpr std::chrono::days kMaxDelay{30};
+/// How many dead tasks one call looks at, oldest first.
+inline constexpr std::size_t kMaxDeadTasks = 100'000;
+
+/// How the queue is created. All users of a queue must agree.
+struct QueueOptions {
+  /// RabbitMQ: replicated quorum queues, or classic queues.
+  bool quorum = true;
+  /// Kafka: the number of workers that can share the tasks.
+  std::int32_t partitions = 4;
+};
+
+enum class Priority : std::uint8_t { kNormal, kHigh };
+
+struct PushOptions {
+  /// The task does not start before this time has passed. At most kMaxDelay.
+  std::chrono::milliseconds delay{0};
+  /// High-priority tasks overtake the backlog of normal ones.
+  Priority priority = Priority::kNormal;
+  /// Identifies the task in all its attempts; generated if empty. The queue does not deduplicate by id.
+  std::string id = {};
+};
+
+struct WorkOptions {
+  /// How many tasks this worker handles at once, up to kMaxConcurrency.
+  std::uint32_t concurrency = 16;
+  /// A task is set aside after this many failed attempts.
+  std::uint32_t max_attempts = 6;
+  /// The delay between attempts. A longer retry_after() hint on the handler's error replaces it.
+  BackoffPolicy backoff = {.first = std::chrono::seconds(1), .max = std::chrono::minutes(10), .factor = 4};
+  /// An attempt is cancelled and counted as failed after this time.
+  std::chrono::milliseconds attempt_timeout = std::chrono::minutes(5);
+  /// How long running handlers may continue when the worker stops or must give up its tasks. At most one minute.
+  std::chrono::milliseconds drain_timeout = std::chrono::seconds(3);
+};
+
+struct Attempt {
+  /// The task's id. Use it as an idempotency key.
+  std::string id;
+  /// Starts at 1.
+  std::uint32_t number = 1;
+};
+
+/// A task that was set aside.
+struct DeadTask {
+  std::string id;
+  /// The encoded task, which may be malformed; see Queue::decode.
+  std::string body;
+  std::uint32_t attempts = 0;
+  /// The error of the last attempt.
+  std::string error;
+};
+
+}  // namespace skerry::queue

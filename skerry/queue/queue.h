@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Queue<T> hands tasks to workers in any process, through RabbitMQ, Kafka or the embedded broker (docs/queues.md). A
+// task runs at least once, so its handler must tolerate duplicates. Failed tasks are retried and finally set aside.
+//
+//   co_await emails.push({.to = "buyer@example.com"});
+//   co_await emails.work([](SendEmail email) { return send(std::move(email)); });
+#pragma once
+
+#include <concepts>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "skerry/base/json.h"
+#include "skerry/queue/broker.h"
+#include "skerry/queue/internal/untyped_queue.h"
+#include "skerry/queue/options.h"
+
+namespace skerry::queue {
+
+/// A thread-safe handle that is cheap to copy and must outlive the coroutines that it returns. T is a protobuf message,
+/// or a described struct, which travels as JSON.
+template <class T>
+class Queue {
+  static constexpr bool kIsProtobuf = requires(T task) { task.SerializeAsString(); };
+
+ public:
+  using Options = QueueOptions;
+  using WorkOptions = queue::WorkOptions;
+
+  /// A function that takes (T) or (T, Attempt) and returns Task<>.
+  class Handler {
+   public:
+    template <class F>
+      requires std::invocable<F&, T> || std::invocable<F&, T, Attempt>
+    Handler(F function)
+        : erased_(
+              [call = std::move(function)](std::string_view body, [[maybe_unused]] Attempt attempt) mutable -> Task<> {
+                T task = co_await Queue::decode(body);
+                if constexpr (std::invocable<F&, T>) {
+                  co_await call(std::move(task));
+                } else {
+                  co_await call(std::move(task), std::move(attempt));
+                }
+              }) {}
+
+   private:
+    friend class Queue;
+    internal::UntypedHandler erased_;
+  };
+
+  /// The queue is created in the broker on first use. The name consists of letters, digits, '.', '_' and '-'.
+  Queue(std::shared_ptr<Broker> broker, std::string name, Options options = {})
+      : queue_(std::make_shared<internal::UntypedQueue>(std::move(broker), std::move(name), options)) {}
+
+  const std::string& name() const { return queue_->name(); }
+
+  /// Waits until the broker has stored the task, and returns the task's id. After UNAVAILABLE, RESOURCE_EXHAUSTED or
+  /// cancellation, the task may still run. INVALID_ARGUMENT if it exceeds a limit in skerry/queue/options.h.
+  SKERRY_COPIES_ARGUMENTS Task<std::string> push(const T& task, PushOptions options = {}) const {
+    if constexpr (kIsProtobuf) {
+      return queue_->push(task.SerializeAsString(), "application/protobuf", std::move(options));
+    } else {
+      return queue_->push(skerry::to_json(task), "application/json", std::move(options));
+    }
+  }
+
+  /// Handles tasks on the calling worker thread until cancelled, and waits out broker outages. Fails if the options are
+  /// invalid, or if the broker rejects the credentials, the permissions or the queue's settings.
+  Task<> work(Handler handler, WorkOptions options = {}) const {
+    return queue_->work(std::move(handler.erased_), options);
+  }
+
+  /// Returns the oldest tasks that were set aside.
+  Task<std::vector<DeadTask>> dead_tasks(std::size_t limit = 100) const { return queue_->dead_tasks(limit); }
+  /// Returns the dead task with this id to the queue, with a fresh count of attempts. Errors: NOT_FOUND.
+  Task<> redrive(std::string id) const { return queue_->remove_dead(std::move(id), /*redrive=*/true); }
+  /// Redrives all dead tasks and returns their number.
+  Task<std::size_t> redrive_all() const { return queue_->redrive_all(); }
+  /// Deletes the dead task with this id. Errors: NOT_FOUND.
+  Task<> discard(std::string id) const { return queue_->remove_dead(std::move(id), /*redrive=*/false); }
+
+  /// Decodes DeadTask::body. Errors: INVALID_ARGUMENT.
+  static Result<T> decode(std::string_view body) {
+    if constexpr (kIsProtobuf) {
+      T task;
+      if (task.ParseFromArray(body.data(), static_cast<int>(body.size()))) return task;
+      return fail(Error::invalid_argument("the task is not a valid {}", task.GetTypeName()));
+    } else {
+      return parse_json<T>(body);
+    }
+  }
+
+ private:
+  std::shared_ptr<internal::UntypedQueue> queue_;
+};
+
+}  // namespace skerry::queue

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/queue/storage/kafka_storage.h"
+
+#include <algorithm>
+#include <set>
+
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/kafka/producer.h"
+#include "skerry/queue/storage/kafka_subscription.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::queue::internal {
+namespace {
+
+constexpr std::string_view kContentTypeHeader = "content-type";
+// A dead task is removed by appending a record without a value, whose key is the task's offset.
+constexpr std::string_view kRemovalHeader = "skerry-removal";
+// A metadata request cannot be cancelled, so a worker's shutdown may have to wait this long.
+constexpr std::chrono::seconds kTopicRequestTimeout{2};
+
+Task<> read_partition(kafka::Admin& admin, kafka::TopicPartition partition, kafka::Watermarks range,
+                      std::function<Task<bool>(kafka::Record)> wants_more) {
+  while (range.first < range.end) {
+    std::vector<kafka::Record> records = co_await admin.read_range(partition, range.first, range.end);
+    if (records.empty()) break;
+    range.first = records.back().offset + 1;
+    for (kafka::Record& record : records) {
+      const bool more = co_await wants_more(std::move(record));
+      if (!more) co_return;
+    }
+  }
+}
+
+}  // namespace
+
+class KafkaBroker final : public Broker {
+ public:
+  explicit KafkaBroker(BrokerOptions options)
+      : connection{std::move(options.kafka), std::move(options.name), std::move(options.kafka_properties)},
+        timeout(options.timeout) {}
+
+  Task<kafka::Producer*> producer() {
+    co_await created_.run([this]() -> Task<> {
+      producer_ = co_await kafka::Producer::create(
+          {.connection = connection, .delivery_timeout = timeout, .close_limit = kHandBackTimeout});
+    });
+    co_return producer_.get();
+  }
+
+  Task<> close() override {
+    if (created_.is_done()) co_await producer_->close();
+  }
+
+  const kafka::ConnectionOptions connection;
+  const std::chrono::milliseconds timeout;
+
+ private:
+  std::unique_ptr<Storage> storage(const std::string& name, QueueOptions options) override {
+    return std::make_unique<KafkaStorage>(*this, name, options.partitions);
+  }
+
+  Once created_;
+  std::shared_ptr<kafka::Producer> producer_;
+};
+
+std::shared_ptr<Broker> make_kafka_broker(BrokerOptions options) {
+  return std::make_shared<KafkaBroker>(std::move(options));
+}
+
+Envelope unpack_record(kafka::Record record) {
+  Envelope task{.id = std::move(record.key).value_or(""), .body = std::move(record.value).value_or("")};
+  for (const kafka::Header& header : record.headers) {
+    if (header.name == kContentTypeHeader) task.content_type = header.value;
+    read_header(task, header.name, header.value);
+  }
+  return task;
+}
+
+const kafka::ConnectionOptions& KafkaStorage::connection() const { return broker_.connection; }
+
+Result<kafka::TopicSpec> KafkaStorage::topic_spec(Lane lane) const {
+  kafka::TopicSpec spec{.name = name_of(lane)};
+  if (lane == kNormalLane || lane == kHighLane) spec.partitions = partitions_;
+  if (lane != kDeadLane) return kafka::configure_topic(std::move(spec), connection().properties);
+  spec.config = {{"retention.ms", "-1"}, {"retention.bytes", "-1"}};
+  return kafka::configure_topic(std::move(spec), connection().properties, kafka::kDeadLetterPropertyPrefix);
+}
+
+Task<> KafkaStorage::create_topics(kafka::Admin& admin) {
+  // Existing topics need no Create permission.
+  const std::vector<kafka::TopicDescription> existing = co_await admin.topics();
+  std::vector<Lane> lanes(kConsumedLanes.begin(), kConsumedLanes.end());
+  lanes.push_back(kDeadLane);
+  for (const Lane lane : lanes) {
+    kafka::TopicSpec spec = co_await topic_spec(lane);
+    if (std::ranges::count(existing, spec.name, &kafka::TopicDescription::name) == 0) {
+      co_await admin.ensure_topic(std::move(spec));
+    }
+  }
+}
+
+Task<> KafkaStorage::ensure_topics() {
+  return topics_.run([this]() -> Task<> {
+    const auto admin = co_await kafka::Admin::create({.connection = connection(), .timeout = kTopicRequestTimeout});
+    for (Backoff backoff(kBrokerBackoff);;) {
+      const Result<> created = co_await create_topics(*admin).result();
+      if (created) co_return;
+      const Error& error = created.error();
+      if (error.code() != Code::kUnavailable && error.code() != Code::kDeadlineExceeded) co_await error;
+      log::warning("queue is waiting for Kafka", {{"queue", queue()}, {"error", error.to_string()}});
+      co_await sleep(backoff.next());
+    }
+  });
+}
+
+Task<> KafkaStorage::send(kafka::Record record) {
+  if (!topics_.is_done()) co_await with_timeout(broker_.timeout, ensure_topics());
+  kafka::Producer* producer = co_await broker_.producer();
+  co_await producer->prepare(record.topic);
+  co_await producer->send(std::move(record));
+}
+
+Task<> KafkaStorage::put(Lane lane, Envelope task) {
+  kafka::Record record{.topic = name_of(lane)};
+  write_headers(task, [&](std::string_view name, std::string value) {
+    record.headers.push_back({std::string(name), std::move(value)});
+  });
+  record.headers.push_back({std::string(kContentTypeHeader), std::move(task.content_type)});
+  record.key = std::move(task.id);
+  record.value = std::move(task.body);
+  if (lane == kDeadLane) record.partition = 0;
+  Result<> sent = co_await send(std::move(record)).result();
+  if (!sent && sent.error().code() == Code::kDeadlineExceeded) {
+    co_await Error::unavailable("Kafka at {} did not confirm the task: {}", connection().brokers,
+                                sent.error().message());
+  }
+  co_await std::move(sent);
+}
+
+std::unique_ptr<Subscription> KafkaStorage::subscribe(std::uint32_t concurrency) {
+  return std::make_unique<KafkaSubscription>(*this, concurrency);
+}
+
+Task<> KafkaStorage::sweep_dead(std::size_t limit, Visitor visit) {
+  co_await with_timeout(broker_.timeout, ensure_topics());
+  const auto admin = co_await kafka::Admin::create({.connection = connection()});
+  const kafka::TopicPartition dead{name_of(kDeadLane), 0};
+  const kafka::Watermarks range = co_await admin->watermarks(dead);
+  std::set<std::string> present;
+  co_await read_partition(*admin, dead, range, [&](kafka::Record record) -> Task<bool> {
+    if (record.header(kRemovalHeader) != nullptr) {
+      present.erase(record.key.value_or(""));
+    } else {
+      present.insert(std::to_string(record.offset));
+    }
+    co_return true;
+  });
+  std::size_t left = std::min(limit, present.size());
+  if (left == 0) co_return;
+  co_await read_partition(*admin, dead, range, [&](kafka::Record record) -> Task<bool> {
+    kafka::Record removal{.topic = dead.topic, .partition = dead.partition, .key = std::to_string(record.offset)};
+    if (!present.contains(*removal.key)) co_return true;
+    removal.headers.push_back({std::string(kRemovalHeader), "true"});
+    const bool remove = co_await visit(unpack_record(std::move(record)));
+    if (remove) co_await send(std::move(removal));
+    co_return --left > 0;
+  });
+}
+
+}  // namespace skerry::queue::internal

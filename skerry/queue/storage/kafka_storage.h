@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Work queues on the Kafka protocol: a lane is a topic (docs/adr/0023-work-queues-on-the-kafka-protocol.md).
+#pragma once
+
+#include <memory>
+
+#include "skerry/async/once.h"
+#include "skerry/kafka/admin.h"
+#include "skerry/queue/storage/storage.h"
+
+namespace skerry::queue::internal {
+
+class KafkaBroker;
+
+class KafkaStorage final : public Storage {
+ public:
+  KafkaStorage(KafkaBroker& broker, const std::string& name, std::int32_t partitions)
+      : Storage(name), broker_(broker), partitions_(partitions) {}
+
+  std::string_view system() const override { return "kafka"; }
+  Task<> put(Lane lane, Envelope task) override;
+  std::unique_ptr<Subscription> subscribe(std::uint32_t concurrency) override;
+  Task<> sweep_dead(std::size_t limit, Visitor visit) override;
+
+  /// Creates the missing topics, once.
+  Task<> ensure_topics();
+  const kafka::ConnectionOptions& connection() const;
+
+ private:
+  Task<> create_topics(kafka::Admin& admin);
+  Result<kafka::TopicSpec> topic_spec(Lane lane) const;
+  Task<> send(kafka::Record record);
+
+  KafkaBroker& broker_;
+  const std::int32_t partitions_;
+  Once topics_;
+};
+
+Envelope unpack_record(kafka::Record record);
+
+}  // namespace skerry::queue::internal

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/queue/worker/queue_worker.h"
+
+#include <algorithm>
+
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/base/ids.h"
+#include "skerry/base/utf8.h"
+#include "skerry/queue/worker/span.h"
+#include "skerry/resilience/retry_after.h"
+#include "skerry/telemetry/in_span.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::queue::internal {
+namespace {
+
+constexpr std::size_t kMaxErrorBytes = 1024;
+
+Task<> until_set(Event& event) { co_await event.wait(); }
+
+Task<bool> false_when_set(Event& event) {
+  co_await event.wait();
+  co_return false;
+}
+
+bool is_malformed_task(Code code) { return code == Code::kInvalidArgument || code == Code::kUnimplemented; }
+
+bool is_misconfiguration(Code code) {
+  return code == Code::kInvalidArgument || code == Code::kFailedPrecondition || code == Code::kUnauthenticated ||
+         code == Code::kPermissionDenied;
+}
+
+}  // namespace
+
+QueueWorker::QueueWorker(Storage& storage, UntypedHandler handler, WorkOptions options)
+    : storage_(storage),
+      handler_(std::move(handler)),
+      options_(options),
+      span_name_("process " + storage.queue()),
+      subscription_(storage.subscribe(options.concurrency)),
+      slots_(options.concurrency) {
+  telemetry::Metrics& metrics = telemetry::current().metrics();
+  const std::string_view name = storage.queue();
+  const auto attempts =
+      metrics.counters("skerry_queue_attempts_total", "Attempts to handle a task, by outcome", {"queue", "outcome"});
+  succeeded_ = attempts.with({name, "succeeded"});
+  retried_ = attempts.with({name, "retried"});
+  set_aside_ = attempts.with({name, "dead"});
+  running_ = metrics.gauge("skerry_queue_running_tasks", "Tasks whose handler is running", {{"queue", name}});
+  duration_ = metrics.histogram("skerry_queue_attempt_duration_seconds", "Duration of one attempt to handle a task",
+                                {{"queue", name}}, telemetry::exponential_buckets(0.001, 4, 11));
+}
+
+// Cancellation only requests the stop, so that running handlers get their drain_timeout.
+Task<> QueueWorker::run() {
+  return race(stop_on_cancellation(), shielded(std::chrono::nanoseconds::max(), run_until_stopped()));
+}
+
+Task<> QueueWorker::stop_on_cancellation() {
+  const Defer stop([this] { stopping_.set(); });
+  co_await stopping_.wait();
+}
+
+Task<> QueueWorker::run_until_stopped() {
+  for (Backoff backoff(kBrokerBackoff); !stopping_.is_set();) {
+    const auto began = steady_now();
+    const Result<> worked = co_await work_and_drain().result();
+    (void)co_await with_timeout(kHandBackTimeout, subscription_->release()).result();
+    if (worked) continue;
+    if (is_misconfiguration(worked.error().code())) co_await worked.error();
+    log::warning("queue worker lost its broker and will retry",
+                 {{"queue", storage_.queue()}, {"error", worked.error().to_string()}});
+    if (steady_now() - began > kBrokerBackoff.max) backoff.reset();
+    (void)co_await with_timeout(backoff.next(), until_set(stopping_)).result();
+  }
+}
+
+Task<> QueueWorker::work_and_drain() {
+  draining_.reset();
+  drain_expired_.reset();
+  Result<> delivered;
+  (void)co_await with_scope([&](Scope& scope) -> Task<> {
+    const Subscription::Start start = [this, &scope](std::unique_ptr<Lease> lease) {
+      leases_.add(1);
+      scope.go([this](std::unique_ptr<Lease> own) { return handle(std::move(own)); }, std::move(lease));
+    };
+    delivered = co_await race(subscription_->deliver(start), until_set(stopping_)).result();
+    draining_.set();
+    const auto deadline = steady_now() + options_.drain_timeout;
+    (void)co_await with_timeout(kHandBackTimeout, subscription_->stop_delivery(start)).result();
+    (void)co_await with_deadline(deadline, leases_.wait()).result();
+    drain_expired_.set();
+    (void)co_await with_timeout(kHandBackTimeout, leases_.wait()).result();
+    scope.cancel();
+  }).result();
+  co_await std::move(delivered);
+}
+
+Task<> QueueWorker::handle(std::unique_ptr<Lease> lease) {
+  const Defer done([this] { leases_.done(); });
+  Envelope& task = lease->task;
+  if (task.id.empty()) task.id = time_ordered_id();
+  // A copy can arrive before its original is removed. If it crashed the process then, the original would come back
+  // without the attempt being counted, and so on forever.
+  if (const auto found = moves_.find(task.id); found != moves_.end()) {
+    const std::shared_ptr<Event> moved = found->second;
+    co_await moved->wait();
+  }
+  if (lease->lane.is_delay()) co_return co_await hold(*lease);
+  if (lease->interrupted) {
+    co_return co_await retry_or_set_aside(*lease, Error::aborted("the worker crashed or lost its connection"));
+  }
+  const Result<bool> completed = co_await race(attempt(*lease), false_when_set(drain_expired_)).result();
+  if (!completed) co_return co_await retry_or_set_aside(*lease, completed.error());
+  // Returning the original would mark it as interrupted, and cost the task an attempt.
+  if (!*completed) co_return co_await move_to(lease->lane, *lease);
+  succeeded_.increment();
+  co_await lease->finish();
+}
+
+Task<> QueueWorker::hold(Lease& lease) {
+  const auto left = std::clamp(lease.task.held_until - current_time(), std::chrono::milliseconds(0), lease.lane.hold);
+  (void)co_await with_timeout(left, until_set(draining_)).result();
+  if (!draining_.is_set()) co_await move_to(route(lease.task, current_time()), lease);
+}
+
+Task<bool> QueueWorker::attempt(Lease& lease) {
+  co_await lease.record_start();
+  co_await slots_.acquire();
+  const Defer release([this] { slots_.release(); });
+  if (draining_.is_set() || !lease.is_held()) co_return false;
+  running_.add(1);
+  const Defer measure([this, began = steady_now()] {
+    running_.subtract(1);
+    duration_.observe(steady_now() - began);
+  });
+  co_await call_handler(lease.task);
+  co_return true;
+}
+
+Task<> QueueWorker::call_handler(Envelope& task) {
+  const auto parent = telemetry::parse_trace_headers(task.traceparent, task.tracestate);
+  const telemetry::BaggageGuard baggage(telemetry::Baggage::parse(task.baggage).value_or(telemetry::Baggage()));
+  telemetry::Span span = telemetry::Span::start(telemetry::SpanName::outliving(span_name_),
+                                                {.kind = telemetry::SpanKind::kConsumer,
+                                                 .parent = parent.value_or(telemetry::SpanContext()),
+                                                 .new_trace = !parent});
+  describe_span(span, "process", storage_, task.id);
+  span.set("skerry.queue.attempt", task.attempts + 1);
+  Result<> handled;
+  try {
+    handled = co_await with_timeout(options_.attempt_timeout, handler_(task.body, Attempt{task.id, task.attempts + 1}))
+                  .result();
+    if (!handled) span.fail(handled.error());
+  } catch (...) {
+    telemetry::internal::record_last_panic(span, std::current_exception(), span_name_);
+    handled = fail(Error::internal("panic: {}", panic_message(std::current_exception())));
+  }
+  co_await std::move(handled);
+}
+
+Task<> QueueWorker::retry_or_set_aside(Lease& lease, Error error) {
+  Envelope& task = lease.task;
+  ++task.attempts;
+  task.error.clear();
+  append_valid_utf8(task.error, error.to_string().substr(0, kMaxErrorBytes));
+  const bool dead = lease.interrupted ? lease.lane == kIsolatedLane
+                                      : task.attempts >= options_.max_attempts || is_malformed_task(error.code());
+  (dead ? set_aside_ : retried_).increment();
+  log::write(dead ? telemetry::LogLevel::kError : telemetry::LogLevel::kWarning,
+             dead ? "task set aside" : "task failed and will be retried",
+             {{"queue", storage_.queue()}, {"task", task.id}, {"attempts", task.attempts}, {"error", task.error}});
+  if (dead) co_return co_await move_to(kDeadLane, lease);
+
+  task.isolated = lease.interrupted && task.attempts + 1 >= options_.max_attempts;
+  const auto delay = std::max(backoff_delay(options_.backoff, task.attempts),
+                              retry_after(error).value_or(std::chrono::nanoseconds(0)));
+  const Time now = current_time();
+  task.due = due_after(now, std::chrono::ceil<std::chrono::milliseconds>(delay));
+  co_await move_to(route(task, now), lease);
+}
+
+Task<> QueueWorker::move_to(Lane lane, Lease& lease) {
+  const auto entry = moves_.emplace(lease.task.id, std::make_shared<Event>());
+  const Defer moved([&] {
+    entry->second->set();
+    moves_.erase(entry);
+  });
+  for (Backoff backoff(kBrokerBackoff);;) {
+    if (!lease.is_held()) co_return;
+    const Result<> stored = co_await storage_.put(lane, lease.task).result();
+    if (stored) break;
+    log::warning("task could not be moved; retrying",
+                 {{"to", storage_.name_of(lane)}, {"task", lease.task.id}, {"error", stored.error().to_string()}});
+    co_await sleep(backoff.next());
+  }
+  co_await lease.finish();
+  (void)co_await lease.record_finish().result();
+}
+
+}  // namespace skerry::queue::internal

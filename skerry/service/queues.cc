@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A library of its own, skerry::service_queue, so that services without queues do not link librdkafka.
+#include "skerry/queue/broker.h"
+#include "skerry/service/service.h"
+
+namespace skerry::internal {
+
+Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app) {
+  auto made = queue::Broker::make(
+      {.amqp = app.amqp(), .kafka = app.kafka(), .kafka_properties = app.kafka_properties(), .name = app.name()});
+  if (!made) return made;
+  // The inner hook is appended during the shutdown, so it follows the stop hooks that may still push.
+  app.on_stop([&app, broker = *made]() -> Task<> {
+    app.on_stop([broker] { return broker->close(); });
+    co_return;
+  });
+  return made;
+}
+
+}  // namespace skerry::internal
