@@ -36,7 +36,8 @@ skerry_use_pch(e2e-relay)
 
 # Real processes on free ports: `skerry dev` with the shop, from the outside.
 foreach(test dev_test.py accepted_test.py browser_test.py calls_test.py crash_test.py ctl_test.py errors_test.py
-    events_crash_test.py events_faults_test.py events_test.py faults_test.py flow_test.py path_test.py registry_test.py)
+    events_crash_test.py events_faults_test.py events_test.py faults_test.py flow_test.py mails_test.py path_test.py
+    registry_test.py)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

@@ -2,6 +2,7 @@
 //
 // The `shop-order` program. Several instances may share the database, except in sync mode on SQLite, where recovery
 // treats every pending order that this process is not placing as abandoned.
+#include "examples/shop/order/order_mails.h"
 #include "examples/shop/order/order_routes.h"
 #include "examples/shop/order/ownership.h"
 
@@ -45,5 +46,19 @@ int main(int argc, char** argv) {
   app.background("events", [events] { return events->run(); });
   app.background("sagas", [events_flow] { return events_flow->run(); });
   app.background("recovery of unfinished orders", [orders] { return orders->recover(); });
+
+  auto mails = std::make_shared<shop::OrderMails>(database);
+  app.get("/api/orders/{id}/mails",
+          [orders, mails](http::Request request) -> Task<http::Response> {
+            const shop::StoredOrder order = co_await orders->get(request.param("id"));
+            co_return http::json(skerry::to_json(co_await mails->sent(order.order_id)));
+          },
+          {shop::require_own_order(orders)});
+  // Without a broker, the mails stay owed until the service is started with one.
+  if (!app.kafka().empty() || !app.amqp().empty()) {
+    auto queue = app.queue<shop::SendOrderMail>("shop.order-mails");
+    app.background("mail relay", [mails, queue] { return mails->relay(queue); });
+    app.work(queue, [mails](shop::SendOrderMail mail) { return mails->send(std::move(mail)); });
+  }
   return app.run();
 }

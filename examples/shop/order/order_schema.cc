@@ -98,13 +98,29 @@ constexpr const char* kEvents = R"(
   ) strict, without rowid;
 )";
 
+// `mailed` is the state that the last queued mail announced. Orders that have already ended get no mail.
+constexpr const char* kMails = R"(
+  alter table orders add column mailed text not null default '';
+  update orders set mailed = state where state in ('completed', 'cancelled');
+  create index orders_owing_mail on orders (created_at_ms)
+    where state in ('completed', 'cancelled') and mailed <> state;
+  create table sent_mails (
+    order_id  text not null,
+    subject   text not null,
+    recipient text not null,
+    body      text not null,
+    primary key (order_id, subject)
+  );
+)";
+
 }  // namespace
 
 std::vector<skerry::sql::Migration> order_migrations() {
   return {migration(1, "orders", kOrders),
           {2, "steps", kSteps, kPostgresSteps},
           migration(3, "events", kEvents),
-          {4, "abandoned", "alter table orders add column abandoned integer not null default 0"}};
+          {4, "abandoned", "alter table orders add column abandoned integer not null default 0"},
+          {5, "mails", kMails}};
 }
 
 }  // namespace shop
