@@ -1,3 +1,6 @@
+# Only for its headers: libpq is loaded at run time, so the installed package does not depend on it.
+pkg_check_modules(libpq REQUIRED IMPORTED_TARGET libpq>=15)
+
 skerry_library(sql
   SRCS database.cc executor.cc options.cc row.cc transaction.cc types.cc backend/transaction_turn.cc
     internal/database_clock.cc
@@ -5,10 +8,12 @@ skerry_library(sql
     postgres/cancel.cc postgres/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
     postgres/postgres_listener.cc postgres/postgres_turn.cc postgres/session.cc postgres/session_pool.cc
     postgres/pool_metrics.cc postgres/socket_watch.cc postgres/statement_text.cc postgres/text_format.cc
+    postgres/libpq.cc
   DEPS skerry::async
-  PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL PkgConfig::libpq SQLite::SQLite3
+  PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
   TEST_DEPS skerry::disk)
+target_include_directories(skerry_sql SYSTEM PRIVATE ${libpq_INCLUDE_DIRS})
 skerry_misuse_test(sql SRC sql_misuse.cc)
 skerry_header_samples(sql SRC header_samples.cc)
 skerry_fuzzer(sql_text SRC text_fuzzer.cc DEPS skerry::sql CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/sql_text)

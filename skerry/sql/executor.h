@@ -65,6 +65,7 @@ class Executor {
   /// Returns all rows of one statement. On a Database, a statement that writes (INSERT ... RETURNING, for example) runs
   /// in its own transaction: it is on disk when the call returns, and is rolled back if a row does not convert to T.
   template <class T = Row, class... Args>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::vector<T>> query(std::string_view sql, Args... arguments) {
     return map_all<T>(fetch(std::string(sql), values(std::move(arguments)...), &check_all<T>));
   }
@@ -72,6 +73,7 @@ class Executor {
   /// Like query(), but returns the only row, or nullopt if there is none. More than one row fails with INTERNAL, which
   /// on a Database also rolls back a write.
   template <class T = Row, class... Args>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::optional<T>> one(std::string_view sql, Args... arguments) {
     return map_one<T>(fetch(std::string(sql), values(std::move(arguments)...), &check_one<T>));
   }
@@ -79,6 +81,7 @@ class Executor {
   /// Runs a write statement and returns the number of rows inserted, updated or deleted. On a Database, the statement
   /// runs in its own transaction and is on disk when the call returns.
   template <class... Args>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::int64_t> execute(std::string_view sql, Args... arguments) {
     return internal::changes_of(write(std::string(sql), values(std::move(arguments)...)));
   }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/cancel.h"
 
-#include <libpq-fe.h>
 #include <pthread.h>
 
 #include <array>
@@ -11,6 +10,7 @@
 #include <thread>
 
 #include "skerry/async/sleep.h"
+#include "skerry/sql/postgres/libpq.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -33,7 +33,7 @@ void run_cancel_request(const std::shared_ptr<PGcancel>& request) {
   ::sigfillset(&signals);
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);  // PQcancel does not suppress SIGPIPE
   std::array<char, 256> error{};
-  PQcancel(request.get(), error.data(), error.size());
+  libpq().PQcancel(request.get(), error.data(), error.size());
   --cancel_threads;
 }
 
@@ -41,7 +41,7 @@ void run_cancel_request(const std::shared_ptr<PGcancel>& request) {
 
 Task<> send_cancel_request(PGconn* connection) {
   while (!reserve_cancel_thread()) co_await sleep(kCancelPollInterval);
-  std::shared_ptr<PGcancel> request(PQgetCancel(connection), PQfreeCancel);
+  std::shared_ptr<PGcancel> request(libpq().PQgetCancel(connection), PQfreeCancel);
   const std::weak_ptr<PGcancel> pending = request;
   try {
     std::thread(run_cancel_request, std::move(request)).detach();  // tidy: allow(thread) see cancel.h

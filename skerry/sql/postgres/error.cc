@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/error.h"
 
-#include <libpq-fe.h>
-
 #include <array>
+
+#include "skerry/sql/postgres/libpq.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -34,7 +34,7 @@ Code code_of_sqlstate(std::string_view sqlstate) {
 }
 
 std::string error_field(const PGresult* result, int field) {
-  const char* text = PQresultErrorField(result, field);
+  const char* text = libpq().PQresultErrorField(result, field);
   return text != nullptr ? text : "";
 }
 
@@ -50,7 +50,7 @@ std::string without_quoted_text(std::string message) {
 
 Error statement_error(const PGresult* result) {
   const std::string sqlstate = error_field(result, PG_DIAG_SQLSTATE);
-  if (sqlstate.empty()) return Error::internal("libpq: {}", PQresultErrorMessage(result));
+  if (sqlstate.empty()) return Error::internal("libpq: {}", libpq().PQresultErrorMessage(result));
   std::string message = error_field(result, PG_DIAG_MESSAGE_PRIMARY);
   if (sqlstate.starts_with("22")) message = without_quoted_text(std::move(message));
   Error error = Error::make(code_of_sqlstate(sqlstate), "{} (SQLSTATE {})", message, sqlstate);

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/hosts.h"
 
-#include <libpq-fe.h>
-
+#include "skerry/sql/postgres/libpq.h"
 #include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql::internal::postgres {
@@ -31,8 +30,9 @@ Error malformed_url() {
 }  // namespace
 
 Result<std::vector<Host>> parse_hosts(const std::string& url) {
-  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> parsed(PQconninfoParse(url.c_str(), nullptr),
-                                                                            PQconninfoFree);
+  if (Result<> loaded = load_libpq(); !loaded) return fail(std::move(loaded));
+  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> parsed(
+      libpq().PQconninfoParse(url.c_str(), nullptr), libpq().PQconninfoFree);
   if (!parsed) return fail(malformed_url());
   Keywords keywords{{"fallback_application_name", "skerry"}};
   for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option) {

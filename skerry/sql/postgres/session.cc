@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/session.h"
 
-#include <libpq-fe.h>
 #include <openssl/ssl.h>
 #include <poll.h>
 
@@ -12,6 +11,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/sql/postgres/cancel.h"
 #include "skerry/sql/postgres/error.h"
+#include "skerry/sql/postgres/libpq.h"
 #include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql::internal::postgres {
@@ -55,42 +55,43 @@ bool is_limited_to(std::size_t max_rows, std::string_view limit, std::span<const
 }
 
 std::int64_t changed_rows(PGresult* reply) {
-  const std::string_view tag = PQcmdStatus(reply);
+  const std::string_view tag = libpq().PQcmdStatus(reply);
   if (tag.starts_with("SELECT") || tag.starts_with("FETCH")) return 0;
-  return parse_number<std::int64_t>(PQcmdTuples(reply)).value_or(0);
+  return parse_number<std::int64_t>(libpq().PQcmdTuples(reply)).value_or(0);
 }
 
 Columns column_names(const PGresult* reply) {
   std::vector<std::string> names;
-  for (int i = 0; i < PQnfields(reply); ++i) names.emplace_back(PQfname(reply, i));
+  for (int i = 0; i < libpq().PQnfields(reply); ++i) names.emplace_back(libpq().PQfname(reply, i));
   return std::make_shared<const std::vector<std::string>>(std::move(names));
 }
 
 std::vector<Value> row_values(const PGresult* reply, int row) {
-  const int count = PQnfields(reply);
+  const int count = libpq().PQnfields(reply);
   std::vector<Value> values;
   values.reserve(static_cast<std::size_t>(count));
   for (int i = 0; i < count; ++i) {
-    const std::string_view text(PQgetvalue(reply, row, i), static_cast<std::size_t>(PQgetlength(reply, row, i)));
-    const bool null = text.empty() && PQgetisnull(reply, row, i) != 0;
-    values.push_back(null ? Value() : parse_text(text, kind_of_type(PQftype(reply, i))));
+    const std::string_view text(libpq().PQgetvalue(reply, row, i),
+                                static_cast<std::size_t>(libpq().PQgetlength(reply, row, i)));
+    const bool null = text.empty() && libpq().PQgetisnull(reply, row, i) != 0;
+    values.push_back(null ? Value() : parse_text(text, kind_of_type(libpq().PQftype(reply, i))));
   }
   return values;
 }
 
 bool starts_copy(const PGresult* reply) {
-  const ExecStatusType status = PQresultStatus(reply);
+  const ExecStatusType status = libpq().PQresultStatus(reply);
   return status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH;
 }
 
 }  // namespace
 
-void Session::ClearResult::operator()(PGresult* result) const { PQclear(result); }
+void Session::ClearResult::operator()(PGresult* result) const { libpq().PQclear(result); }
 
 Session::Session(Host host, std::size_t max_rows)
     : host_(std::move(host)), max_rows_(max_rows), opened_at_(steady_now()) {}
 
-Session::~Session() { PQfinish(handle_); }
+Session::~Session() { libpq().PQfinish(handle_); }
 
 Task<std::unique_ptr<Session>> Session::open(Host host, DatabaseOptions options) {
   std::unique_ptr<Session> session(new Session(std::move(host), options.max_rows));
@@ -110,18 +111,18 @@ Task<> Session::log_in() {
   }
   names.push_back(nullptr);
   texts.push_back(nullptr);
-  co_await blocking([&] { handle_ = PQconnectStartParams(names.data(), texts.data(), 0); });
-  PQsetErrorVerbosity(handle_, PQERRORS_VERBOSE);
-  PQsetNoticeReceiver(handle_, [](void*, const PGresult*) {}, nullptr);  // the default prints to standard error
-  auto step = PQstatus(handle_) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
+  co_await blocking([&] { handle_ = libpq().PQconnectStartParams(names.data(), texts.data(), 0); });
+  libpq().PQsetErrorVerbosity(handle_, PQERRORS_VERBOSE);
+  libpq().PQsetNoticeReceiver(handle_, [](void*, const PGresult*) {}, nullptr);  // the default prints to standard error
+  auto step = libpq().PQstatus(handle_) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
   while (step != PGRES_POLLING_OK) {
-    if (step == PGRES_POLLING_FAILED) co_await connect_error(PQerrorMessage(handle_));
-    co_await watch_.attach(PQsocket(handle_));
+    if (step == PGRES_POLLING_FAILED) co_await connect_error(libpq().PQerrorMessage(handle_));
+    co_await watch_.attach(libpq().PQsocket(handle_));
     co_await watch_.wait(step == PGRES_POLLING_READING ? POLLIN : POLLOUT);
     watch_.detach();  // the next step may replace the socket
-    step = co_await blocking([this] { return PQconnectPoll(handle_); });
+    step = co_await blocking([this] { return libpq().PQconnectPoll(handle_); });
   }
-  if (PQsetnonblocking(handle_, 1) != 0 || PQenterPipelineMode(handle_) == 0) co_await lose();
+  if (libpq().PQsetnonblocking(handle_, 1) != 0 || libpq().PQenterPipelineMode(handle_) == 0) co_await lose();
   co_await attach();
 }
 
@@ -129,11 +130,11 @@ Task<> Session::configure(DatabaseOptions options) {
   StatementResult process;
   add(statement("select pg_backend_pid()"), {}, &process);
   // Poolers keep this setting for each client.
-  const char* date_style = PQparameterStatus(handle_, "DateStyle");
+  const char* date_style = libpq().PQparameterStatus(handle_, "DateStyle");
   if (date_style == nullptr || !std::string_view(date_style).starts_with("ISO")) add("set datestyle = iso");
   co_await exchange(options.postgres.connect_timeout);
   // A pooler announces a process ID of its own making.
-  const bool direct = process.rows.size() == 1 && process.rows[0].as<int>() == PQbackendPID(handle_);
+  const bool direct = process.rows.size() == 1 && process.rows[0].as<int>() == libpq().PQbackendPID(handle_);
   const bool keeps_state = options.postgres.session_state.value_or(direct);
   settings_ = {"select set_config('idle_in_transaction_session_timeout', ?2, ?1)",
                values(!keeps_state, options.postgres.idle_transaction_timeout.count())};
@@ -149,7 +150,7 @@ Task<> Session::configure(DatabaseOptions options) {
 
 Result<> Session::attach() {
   if (lost_) return fail(lose());
-  if (Result<> attached = watch_.attach(PQsocket(handle_)); !attached) return attached;
+  if (Result<> attached = watch_.attach(libpq().PQsocket(handle_)); !attached) return attached;
   if (!watch_.take_input()) return {};
   partly_read_ = true;
   if (busy_ || !watch_.is_ready(POLLRDHUP)) return {};
@@ -157,9 +158,9 @@ Result<> Session::attach() {
   return fail(lose());
 }
 
-bool Session::in_transaction() const { return PQtransactionStatus(handle_) != PQTRANS_IDLE; }
+bool Session::in_transaction() const { return libpq().PQtransactionStatus(handle_) != PQTRANS_IDLE; }
 
-std::string_view Session::database() const { return PQdb(handle_); }
+std::string_view Session::database() const { return libpq().PQdb(handle_); }
 
 Error Session::lose() {
   lost_ = true;
@@ -211,7 +212,7 @@ Result<> Session::send_queue() {
   for (Request& request : queue_) {
     if (!send(request)) return fail(lose());
   }
-  if (PQpipelineSync(handle_) == 0) return fail(lose());
+  if (libpq().PQpipelineSync(handle_) == 0) return fail(lose());
   return {};
 }
 
@@ -241,33 +242,34 @@ bool Session::send(Request& request) {
   const char* sql = cached.text.sql.c_str();
   if (!keeps_state_ || cached.text.kind == StatementKind::kUtility) {
     cached.columns = nullptr;  // only a prepared statement always returns the same columns
-    return PQsendQueryParams(handle_, sql, count, nullptr, pointers_.data(), lengths_.data(), formats_.data(), 0) != 0;
+    return libpq().PQsendQueryParams(handle_, sql, count, nullptr, pointers_.data(), lengths_.data(), formats_.data(),
+                                     0) != 0;
   }
   if (cached.name.empty()) {
     cached.name = fmt::format("skerry_{}", ++names_);
     cached.prepared_in = turn_;
     request.prepares = true;
-    if (PQsendPrepare(handle_, cached.name.c_str(), sql, count, nullptr) == 0) return false;
+    if (libpq().PQsendPrepare(handle_, cached.name.c_str(), sql, count, nullptr) == 0) return false;
   }
-  return PQsendQueryPrepared(handle_, cached.name.c_str(), count, pointers_.data(), lengths_.data(), formats_.data(),
-                             0) != 0;
+  return libpq().PQsendQueryPrepared(handle_, cached.name.c_str(), count, pointers_.data(), lengths_.data(),
+                                     formats_.data(), 0) != 0;
 }
 
 // Also reads, because the server stops reading when its own output is blocked.
 Task<> Session::flush() {
   unsent_ = true;
-  while (const int state = PQflush(handle_)) {
+  while (const int state = libpq().PQflush(handle_)) {
     if (state < 0) co_await lose();
     co_await yield();
     co_await watch_.wait(POLLIN | POLLOUT);
-    if (PQconsumeInput(handle_) == 0) co_await lose();
+    if (libpq().PQconsumeInput(handle_) == 0) co_await lose();
     partly_read_ = true;
   }
   unsent_ = false;
 }
 
 bool Session::has_unread_input() const {
-  const auto* tls = static_cast<const SSL*>(PQsslStruct(handle_, "OpenSSL"));
+  const auto* tls = static_cast<const SSL*>(libpq().PQsslStruct(handle_, "OpenSSL"));
   return (tls != nullptr && SSL_pending(tls) > 0) || watch_.is_ready(POLLIN);
 }
 
@@ -279,13 +281,13 @@ Task<> Session::receive() {
   }
   watch_.take_input();
   partly_read_ = true;
-  if (PQconsumeInput(handle_) == 0) co_await lose();
+  if (libpq().PQconsumeInput(handle_) == 0) co_await lose();
 }
 
 Task<Session::Reply> Session::next_reply() {
-  while (PQisBusy(handle_) != 0) co_await receive();
-  if (PQstatus(handle_) != CONNECTION_OK) co_return lose();
-  co_return Reply(PQgetResult(handle_));
+  while (libpq().PQisBusy(handle_) != 0) co_await receive();
+  if (libpq().PQstatus(handle_) != CONNECTION_OK) co_return lose();
+  co_return Reply(libpq().PQgetResult(handle_));
 }
 
 // libpq ends the replies to each command with a null.
@@ -295,11 +297,12 @@ Task<> Session::read_replies() {
     while (request.prepares) {
       const Reply reply = co_await next_reply();
       if (!reply) break;
-      if (PQresultStatus(reply.get()) != PGRES_COMMAND_OK) request.statement->name.clear();
+      if (libpq().PQresultStatus(reply.get()) != PGRES_COMMAND_OK) request.statement->name.clear();
       co_await take_reply(request, reply.get());
     }
     // Single-row mode costs three allocations per row, but without it libpq would buffer any number of rows.
-    if (!is_limited_to(max_rows_, request.statement->text.limit, request.arguments)) PQsetSingleRowMode(handle_);
+    if (!is_limited_to(max_rows_, request.statement->text.limit, request.arguments))
+      libpq().PQsetSingleRowMode(handle_);
     while (const Reply reply = co_await next_reply()) co_await take_reply(request, reply.get());
   }
   co_await drain();
@@ -307,13 +310,13 @@ Task<> Session::read_replies() {
 
 Result<> Session::take_reply(const Request& request, PGresult* reply) {
   CachedStatement& cached = *request.statement;
-  const ExecStatusType status = PQresultStatus(reply);
+  const ExecStatusType status = libpq().PQresultStatus(reply);
   if (status == PGRES_FATAL_ERROR && !error_) {
     error_ = statement_error(reply);
     if (!cached.name.empty() && cached.prepared_in != turn_ && may_be_stale_statement(*error_)) stale_ = true;
   }
   if (request.result == nullptr) return {};
-  const int rows = PQntuples(reply);
+  const int rows = libpq().PQntuples(reply);
   request.result->rows.reserve(static_cast<std::size_t>(rows));
   for (int row = 0; row < rows; ++row) {
     if (request.result->rows.size() == max_rows_) {
@@ -329,7 +332,7 @@ Result<> Session::take_reply(const Request& request, PGresult* reply) {
 }
 
 Task<> Session::drain() {
-  const bool pipelined = PQpipelineStatus(handle_) != PQ_PIPELINE_OFF;
+  const bool pipelined = libpq().PQpipelineStatus(handle_) != PQ_PIPELINE_OFF;
   for (int nulls = 0; busy_;) {
     // Sending the rest of an abandoned request could commit it.
     if (unsent_) co_await lose();
@@ -337,10 +340,11 @@ Task<> Session::drain() {
     nulls = reply ? 0 : nulls + 1;
     if (nulls > 1 || starts_copy(reply.get())) co_await lose();
     // The commit of an implicit transaction can fail after its last statement has succeeded.
-    if (reply && PQresultStatus(reply.get()) == PGRES_FATAL_ERROR && !error_) error_ = statement_error(reply.get());
-    busy_ = pipelined ? PQresultStatus(reply.get()) != PGRES_PIPELINE_SYNC : reply != nullptr;
+    if (reply && libpq().PQresultStatus(reply.get()) == PGRES_FATAL_ERROR && !error_)
+      error_ = statement_error(reply.get());
+    busy_ = pipelined ? libpq().PQresultStatus(reply.get()) != PGRES_PIPELINE_SYNC : reply != nullptr;
   }
-  if (PQenterPipelineMode(handle_) == 0) co_await lose();
+  if (libpq().PQenterPipelineMode(handle_) == 0) co_await lose();
 }
 
 Task<> Session::recover(Timeout timeout) {
@@ -364,12 +368,12 @@ Task<std::int64_t> Session::run_simple(std::string sql, Timeout timeout, CopySou
   co_await skerry::internal::EndIfCancelled();
   error_.reset();
   busy_ = true;
-  if (PQexitPipelineMode(handle_) == 0 || PQsendQuery(handle_, sql.c_str()) == 0) co_return lose();
-  PQsetSingleRowMode(handle_);
+  if (libpq().PQexitPipelineMode(handle_) == 0 || libpq().PQsendQuery(handle_, sql.c_str()) == 0) co_return lose();
+  libpq().PQsetSingleRowMode(handle_);
   co_await with_timeout(timeout, flush());
   std::int64_t changes = 0;
   while (const Reply reply = co_await with_timeout(timeout, next_reply())) {
-    const ExecStatusType status = PQresultStatus(reply.get());
+    const ExecStatusType status = libpq().PQresultStatus(reply.get());
     if (status == PGRES_COPY_IN && read) {
       co_await send_copy_data(std::ref(read), timeout);
     } else if (status == PGRES_COPY_OUT && consume) {
@@ -383,7 +387,7 @@ Task<std::int64_t> Session::run_simple(std::string sql, Timeout timeout, CopySou
     }
   }
   busy_ = false;
-  if (PQenterPipelineMode(handle_) == 0) co_return lose();
+  if (libpq().PQenterPipelineMode(handle_) == 0) co_return lose();
   if (error_) co_return *error_;
   co_return changes;
 }
@@ -395,20 +399,20 @@ Task<> Session::send_copy_data(CopySource read, Timeout timeout) {
     if (!chunk || chunk->empty()) break;
     for (std::size_t sent = 0; sent < chunk->size(); sent += kMaxCopyMessageBytes) {
       const auto size = static_cast<int>(std::min(chunk->size() - sent, kMaxCopyMessageBytes));
-      if (PQputCopyData(handle_, chunk->data() + sent, size) != 1) co_await lose();
+      if (libpq().PQputCopyData(handle_, chunk->data() + sent, size) != 1) co_await lose();
       co_await with_timeout(timeout, flush());
       co_await yield();
     }
   }
-  if (PQputCopyEnd(handle_, error_ ? "the client could not read its input" : nullptr) != 1) co_await lose();
+  if (libpq().PQputCopyEnd(handle_, error_ ? "the client could not read its input" : nullptr) != 1) co_await lose();
   co_await with_timeout(timeout, flush());
 }
 
 Task<> Session::receive_copy_data(CopySink consume, Timeout timeout) {
   for (;;) {
     char* data = nullptr;
-    const int size = PQgetCopyData(handle_, &data, 1);
-    const Defer release([data] { PQfreemem(data); });
+    const int size = libpq().PQgetCopyData(handle_, &data, 1);
+    const Defer release([data] { libpq().PQfreemem(data); });
     if (size == -1) co_return;
     if (size < 0) co_await lose();
     if (size == 0) {
@@ -420,7 +424,7 @@ Task<> Session::receive_copy_data(CopySink consume, Timeout timeout) {
 }
 
 std::optional<Notification> Session::take_notification() {
-  const std::unique_ptr<PGnotify, decltype(&PQfreemem)> received(PQnotifies(handle_), PQfreemem);
+  const std::unique_ptr<PGnotify, decltype(&PQfreemem)> received(libpq().PQnotifies(handle_), PQfreemem);
   if (!received) return std::nullopt;
   return Notification{.channel = received->relname, .payload = received->extra};
 }

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/postgres/libpq.h"
+
+#include <dlfcn.h>
+
+namespace skerry::sql::internal::postgres {
+namespace {
+
+Result<Libpq> open_libpq() {
+  void* library = ::dlopen("libpq.so.5", RTLD_NOW);
+  bool found = library != nullptr;
+  const auto find = [&]<class Function>(Function& function, const char* name) {
+    if (found) function = reinterpret_cast<Function>(::dlsym(library, name));
+    found = function != nullptr;
+  };
+  Libpq functions;
+#define SKERRY_FIND(name) find(functions.name, #name);
+  SKERRY_LIBPQ_FUNCTIONS(SKERRY_FIND)
+#undef SKERRY_FIND
+  if (found) return functions;
+  const char* reason = ::dlerror();  // NOLINT(concurrency-mt-unsafe): glibc keeps the message per thread
+  return fail(Error::failed_precondition("PostgreSQL needs libpq 15 or later; install libpq5 ({})", reason));
+}
+
+const Result<Libpq>& opened_libpq() {
+  static const Result<Libpq> kOpened = open_libpq();
+  return kOpened;
+}
+
+}  // namespace
+
+Result<> load_libpq() {
+  if (!opened_libpq()) return fail(opened_libpq().error());
+  return {};
+}
+
+const Libpq& libpq() { return *opened_libpq(); }
+
+}  // namespace skerry::sql::internal::postgres
