@@ -136,9 +136,7 @@ routes: [{path: /1, service: app, protocol: http1}, {path: /2, service: app, pro
         http::Body body = std::move(exchange).into_body();
         std::string seen = co_await body.read_all(kMaxFixtureBodyBytes);
         seen.erase(0, seen.find_first_not_of('.'));
-        // A buffered body goes to an HTTP/1.1 upstream with Content-Length, which leaves no place for any trailer.
-        const bool has_trailers = size > 1 || protocols.out == http::Protocol::kHttp2;
-        EXPECT_PRED_FORMAT2(IsSubstring, has_trailers ? "[x-checksum: kept]" : "[via: ", seen);
+        EXPECT_PRED_FORMAT2(IsSubstring, "[x-checksum: kept]", seen);
         EXPECT_PRED_FORMAT2(IsNotSubstring, "forged", seen);
       }
     }

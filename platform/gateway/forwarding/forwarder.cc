@@ -93,7 +93,12 @@ http::RequestHead Forwarder::request_head() const {
   rules.request_id = context_.request_id;
   http::RequestHead head = forwarded_request(context_.request, *plan_.route, rules);
   head.scheme = upstream_.options().scheme;
-  if (!bytes_.empty()) (void)head.headers.set("content-length", std::to_string(bytes_.size()));
+  if (!trailers_.empty()) {
+    // Over HTTP/1.1, only a chunked body can have trailers.
+    head.headers.remove("content-length");
+  } else if (!bytes_.empty()) {
+    (void)head.headers.set("content-length", std::to_string(bytes_.size()));
+  }
   return head;
 }
 
