@@ -55,6 +55,14 @@ class Urls(Standalone):
                 self.assertIn(f"{code}: --database", program.output())
                 self.assertNotIn(server.password, program.output())
 
+    def test_only_postgres_needs_libpq(self) -> None:
+        (self.folder / "libpq.so.5").write_text("not a library")
+        self.assertEqual(self.service(LD_LIBRARY_PATH=str(self.folder)).get("/name").status, 200)
+        program = self.start(binary("shop-points"), SKERRY_DATABASE=f"postgres:///shop?host={self.folder}",
+                             LD_LIBRARY_PATH=str(self.folder))
+        self.assertEqual(program.wait(), 1)
+        self.assertIn("install libpq5", program.output())
+
     def test_the_project_file_takes_only_urls(self) -> None:
         for key in ("database", "redis", "amqp"):
             (self.folder / "skerry.yaml").write_text(f'platform: {{{key}: "user:secret@127.0.0.1"}}')
