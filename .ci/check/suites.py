@@ -15,9 +15,11 @@ JOBS = len(os.sched_getaffinity(0))
 # the libraries and programs on its own, which finds the missing includes that the unity builds hide.
 SUITES = ("release", "clang-tidy", "tsan", "asan", "plain")
 SANITIZERS = ("tsan", "asan")
+# Test folders that start no program of another folder.
+SELF_CONTAINED = ("tests/conformance/postgres", "tests/conformance/redis")
 # ThreadSanitizer covers the folders in which several threads share an object.
 TSAN_FOLDERS = ("skerry/async", "skerry/net", "skerry/http", "skerry/grpc", "platform/kafka", "skerry/saga",
-                "skerry/kafka", "skerry/events", "skerry/auth")
+                "skerry/kafka", "skerry/events", "skerry/auth", "skerry/cache", "platform/gateway", *SELF_CONTAINED)
 # Folders that only group other folders.
 GROUPS = (".", "skerry", "platform", "cmd", "examples", "tests", "tests/conformance")
 # The test presets do not build these.
@@ -59,7 +61,7 @@ def ninja(preset: str, *arguments: str) -> list[str]:
 
 def target(part: Part) -> str:
     # The tests below tests/ start programs of other folders.
-    return "all" if part.folder.startswith("tests/") else f"{part.folder}/all"
+    return "all" if part.folder.startswith("tests/") and part.folder not in SELF_CONTAINED else f"{part.folder}/all"
 
 
 def pending_compilations(part: Part) -> int:
