@@ -1,5 +1,5 @@
 skerry_library(cache
-  SRCS internal/untyped_cache.cc tiers/listener.cc tiers/memory_tier.cc tiers/redis_tier.cc
+  SRCS internal/hit_ratio.cc internal/untyped_cache.cc tiers/listener.cc tiers/memory_tier.cc tiers/redis_tier.cc
   DEPS skerry::redis
   TESTS cache_test.cc
   TEST_DEPS skerry::sim)

@@ -45,8 +45,9 @@ class MemoryCache : public ::testing::Test {
     co_return value ? std::to_string(*value) : std::string(code_name(value.error().code()));
   }
 
-  telemetry::Telemetry observed;
+  // A cache may be destroyed after its telemetry.
   std::optional<Cache<int>> cache;
+  telemetry::Telemetry observed;
   Result<int> source = 1;
   int loads = 0;
 };
@@ -62,6 +63,18 @@ TEST_F(MemoryCache, loads_once_for_concurrent_and_later_calls_and_counts_them) {
     EXPECT_TRUE(
         observed.metrics().text().contains(std::string("cache_requests_total{cache=\"numbers\",result=") + series));
   }
+}
+
+TEST_F(MemoryCache, reports_one_hit_ratio_for_the_caches_of_a_name) {
+  for (int i = 0; i < 2; ++i) {
+    run({}, [&]() -> Task<> {
+      co_await all(get(), get());
+      co_await all(get(), get());
+    });
+  }
+  const std::string text = observed.metrics().text();
+  EXPECT_TRUE(text.contains("cache_hit_ratio{cache=\"numbers\"} 0.75\n")) << text;
+  EXPECT_EQ(text.find("cache_hit_ratio{"), text.rfind("cache_hit_ratio{"));
 }
 
 TEST_F(MemoryCache, spreads_expiry_over_the_last_tenth_of_the_ttl) {

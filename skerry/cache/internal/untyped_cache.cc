@@ -10,6 +10,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/json.h"
+#include "skerry/cache/internal/hit_ratio.h"
 #include "skerry/cache/tiers/listener.h"
 #include "skerry/cache/tiers/redis_tier.h"
 #include "skerry/resilience/backoff.h"
@@ -156,6 +157,7 @@ void UntypedCache::register_meters() {
       .redis_errors = counter("cache_redis_errors_total", "Failed cache operations on Redis"),
       .load_seconds = metrics.histogram("cache_load_seconds", "Duration of loads from the source", {{"cache", name}}),
   };
+  register_hit_ratio(metrics, name, {meters_.memory_hits, meters_.redis_hits, meters_.coalesced}, meters_.misses);
 }
 
 Task<Entry> UntypedCache::fetch(std::string_view key, Loader& load, std::optional<Entry> expired) {

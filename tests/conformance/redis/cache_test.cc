@@ -56,7 +56,7 @@ class RedisCache : public RedisFixture {
         [&]() -> Task<bool> {
           const double before = requests("memory_hit");
           const std::string found = co_await name_in(users);
-          co_return found == name&& requests("memory_hit") > before;
+          co_return requests("memory_hit") > before&& found == name;
         },
         {.timeout = 50s});
   }
@@ -150,6 +150,18 @@ TEST_F(RedisCache, invalidates_the_memory_of_other_instances) {
     source = User{"restarted"};
     server.restart();
     co_await until_in_memory(reader, "restarted");
+  });
+}
+
+TEST_F(RedisCache, invalidates_for_a_caller_that_is_already_cancelled) {
+  run([&]() -> Task<> {
+    const Users users = instance();
+    co_await name_in(users);
+    co_await outcome_of(with_scope([&](Scope& scope) -> Task<> {
+      scope.cancel();
+      co_await users.invalidate(1);
+    }));
+    EXPECT_EQ(server.cli({"DBSIZE"}), "0");
   });
 }
 
