@@ -61,6 +61,8 @@ Task<std::vector<Reply>> run_pipeline(Dispatchers& dispatchers, std::vector<Comm
   co_await dispatcher.classify(request, commands);
   // A blocking command such as WAIT must follow the others on the same connection.
   if (dispatcher.is_cluster() && !request.needs_dedicated_connection) {
+    // Parts that waited for the slot map one by one would overtake each other.
+    if (!dispatcher.topology().is_known()) co_await dispatcher.discover();
     co_await with_scope([&](Scope& scope) -> Task<> {
       for (std::size_t i = 0; i < commands.size(); ++i) {
         scope.go(run_pipeline_part, &dispatcher, internal::Batch{{&commands[i], 1}, {&replies[i], 1}});
@@ -84,7 +86,14 @@ Task<Reply> run_transaction(Dispatchers& dispatchers, std::vector<Command> comma
   commands.emplace_back("EXEC");
   std::vector<Reply> replies(commands.size());
   request.batch = {.commands = commands, .replies = replies, .asking = asking};
-  co_await dispatcher.execute(request);
+  Result<> executed = co_await dispatcher.execute(request).result();
+  if (replies.front().is_error()) {
+    co_return replies.front()
+        .error()
+        .annotate("MULTI was refused, so the commands may have run one by one")
+        .with_detail("outcome", "unknown");
+  }
+  co_await std::move(executed);
   if (request.lease) request.lease->mark_reusable();
   co_return std::move(replies.back());
 }

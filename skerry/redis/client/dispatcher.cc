@@ -54,7 +54,8 @@ Result<> Dispatcher::classify(Request& request, std::span<const Command> command
     if (name.contains(' ')) {
       return fail(Error::invalid_argument("pass each word of a Redis command as a separate argument"));
     }
-    const CommandTraits traits = known(name).traits;
+    const auto& [traits, duration] = known(name);
+    if (name == request.operation) request.duration = duration;
     if (traits.changes_connection(command)) {
       return fail(Error::invalid_argument(
           "{} would change a shared Redis connection; use transaction(), watch(), subscribe() or the client's options",
@@ -74,6 +75,11 @@ Result<> Dispatcher::classify(Request& request, std::span<const Command> command
     }
   }
   return {};
+}
+
+Task<> Dispatcher::discover() {
+  const Result<> refreshed = co_await topology_->refresh().result();
+  if (!refreshed) co_await counted_error(refreshed.error());
 }
 
 // A command outside any trace does not start one.
@@ -106,13 +112,10 @@ Task<> Dispatcher::deliver_in_span(Request& request) {
 Task<> Dispatcher::deliver(Request& request) {
   const Worker& worker = *Worker::current();
   const auto start = worker.turn_time();
-  telemetry::Histogram duration = known(request.operation).duration;
+  telemetry::Histogram duration = request.duration ? *request.duration : known(request.operation).duration;
   const Defer observe([&] { duration.observe(worker.turn_time() - start); });
   const bool is_pinned = request.lease || request.node;
-  if (!topology_->is_known()) {
-    const Result<> refreshed = co_await topology_->refresh().result();
-    if (!refreshed) co_await counted_error(refreshed.error());
-  }
+  if (!topology_->is_known()) co_await discover();
   if (!request.node) request.node = topology_->node_for(request.slot);
 
   for (std::uint32_t attempt = 1;; ++attempt) {

@@ -36,6 +36,8 @@ struct Request {
   std::shared_ptr<Node> node = {};
   /// The dedicated connection that got the request. If set beforehand, it gets the only attempt.
   std::unique_ptr<Node::Lease> lease = {};
+  /// The operation's histogram, if classify() has already looked it up.
+  std::optional<telemetry::Histogram> duration = {};
 };
 
 class Dispatcher {
@@ -47,6 +49,8 @@ class Dispatcher {
 
   /// Sets the request's slot and properties from the caller's commands, or rejects one of them.
   Result<> classify(Request& request, std::span<const Command> commands);
+  /// Loads the topology for the first time.
+  Task<> discover();
   /// Fills in the replies. An atomic request fails with its first error reply.
   Task<> execute(Request& request);
 

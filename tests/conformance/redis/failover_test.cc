@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A real cluster and real sentinels, whose keys and primaries move while the client works.
+#include <algorithm>
 #include <deque>
 
 #include "tests/conformance/redis/fixture.h"
@@ -68,6 +69,10 @@ TEST_F(RedisCluster, routes_every_kind_of_call_without_redirections) {
     std::int64_t keys = 0;
     for (const Reply& size : co_await client.call_on_primaries(Command("DBSIZE"))) keys += size.integer();
     EXPECT_EQ(keys, 10);
+
+    // A new client has yet to find the node and to connect to it.
+    const std::vector<Reply> counts = co_await client_for(url).pipeline(std::vector(10'000, Command("INCR", "a")));
+    EXPECT_TRUE(std::ranges::is_sorted(counts, {}, &Reply::integer));
 
     const std::vector<Command> scattered{Command("INCR", "a"), Command("INCR", "b")};
     EXPECT_CONTAINS(co_await outcome_of(client.transaction(scattered)), "hash tag");

@@ -61,7 +61,7 @@ TEST_F(RedisFaults, gives_up_on_a_frozen_server_and_recovers) {
     std::optional<Subscription> news;
     co_await eventually([&]() -> Task<bool> {
       auto subscribed = co_await client.subscribe({.channels = {"news"}, .report_gaps = true}).result();
-      if (subscribed) news = *std::move(subscribed);
+      if (subscribed) news = std::move(*subscribed);
       // A command may block for longer than the timeout.
       const std::string blocked = co_await outcome_of(client.call("BLPOP", "jobs", 0.6));
       co_return subscribed.has_value() && blocked == "ok";
@@ -124,6 +124,17 @@ TEST_F(RedisFaults, logs_in_as_an_acl_user_and_reports_refusals) {
       const std::string outcome = co_await outcome_of_get({"redis://" + credentials + guarded.address()});
       EXPECT_TRUE(outcome.starts_with(expected) && !outcome.contains("secret")) << outcome;
     }
+  });
+}
+
+TEST_F(RedisFaults, reports_that_commands_ran_although_multi_was_refused) {
+  server.cli({"ACL", "SETUSER", "default", "-@transaction"});
+  run([&]() -> Task<> {
+    const Client client = client_for(server.url());
+    const Error error = (co_await client.transaction({Command("INCR", "n")}).result()).error();
+    EXPECT_EQ(error.code(), Code::kPermissionDenied);
+    EXPECT_EQ(error.detail("outcome"), "unknown");
+    EXPECT_EQ(co_await client.get("n"), "1");
   });
 }
 
