@@ -7,25 +7,22 @@
 //   server.kill();
 #pragma once
 
-#include <sys/types.h>
-
 #include <string>
+
+#include "tests/support/child_process.h"
+
+#include "skerry/disk/temporary_directory.h"
 
 namespace skerry::conformance {
 
 class ServerProcess {
  public:
   /// Starts `skerry SERVER` ("etcd", "kafka") on the data directory and waits for its ready line. Throws
-  /// std::runtime_error with the server's output if it exits first.
+  /// std::runtime_error with the server's output if it exits first. The destructor kills it.
   ServerProcess(const std::string& server, const std::string& data_directory);
-  /// Kills it.
-  ~ServerProcess();
-  ServerProcess(const ServerProcess&) = delete;
-  ServerProcess& operator=(const ServerProcess&) = delete;
 
   /// "127.0.0.1:PORT".
   const std::string& endpoint() const { return endpoint_; }
-  pid_t pid() const { return pid_; }
 
   /// Sends SIGKILL without waiting. Thread-safe and idempotent.
   void kill();
@@ -33,8 +30,8 @@ class ServerProcess {
   int stop();
 
  private:
-  pid_t pid_ = 0;
-  bool ended_ = false;
+  const disk::TemporaryDirectory logs_;
+  ChildProcess process_;
   std::string endpoint_;
 };
 

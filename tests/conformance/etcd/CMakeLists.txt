@@ -39,7 +39,7 @@ set_tests_properties(conformance.etcd.check PROPERTIES TIMEOUT 1200 SKIP_RETURN_
 
 skerry_test(etcd_linearizability_test
   SRCS linearizability_test.cc ../server_process.cc
-  DEPS skerry::disk skerry::platform_etcd
+  DEPS skerry::disk skerry::platform_etcd skerry::test_support
   TIMEOUT 180)
 target_compile_definitions(etcd_linearizability_test PRIVATE
   SKERRY_PROGRAM="$<TARGET_FILE:skerry>")
@@ -48,7 +48,7 @@ add_dependencies(etcd_linearizability_test skerry)
 # SKERRY_ETCD_KILLS says how often the server is killed.
 skerry_test(etcd_crash_test
   SRCS crash_test.cc ../server_process.cc
-  DEPS skerry::disk skerry::platform_etcd
+  DEPS skerry::disk skerry::platform_etcd skerry::test_support
   TIMEOUT 1200)
 target_compile_definitions(etcd_crash_test PRIVATE
   SKERRY_PROGRAM="$<TARGET_FILE:skerry>")

@@ -48,7 +48,7 @@ endforeach()
 
 skerry_test(kafka_crash_test
   SRCS crash_test.cc ../server_process.cc
-  DEPS skerry::disk skerry::platform_kafka
+  DEPS skerry::disk skerry::platform_kafka skerry::test_support
   TIMEOUT 180)
 target_compile_definitions(kafka_crash_test PRIVATE
   SKERRY_PROGRAM="$<TARGET_FILE:skerry>")
