@@ -1,4 +1,4 @@
-# The shop with logins; docs/shop.md shows how to sign in.
+# The shop with logins, limits and a canary release; docs/shop.md shows how to sign in.
 #   SHOP_ADMIN_PASSWORD=... skerry dev examples/shop/secured.yaml
 gateway:
   default_access: deny
@@ -9,13 +9,24 @@ gateway:
     partners: {api_key: true}
   routes:
     # Anyone may sign in and browse.
-    - {path: /api/login, methods: [POST], service: user, auth: none}
+    - {path: /api/login, methods: [POST], service: user, auth: none, rate_limit: {requests: 30, per: 1m}}
     - {path: /.well-known/jwks.json, methods: [GET], service: user, auth: none}
-    - {path_prefix: /api/products, methods: [GET], service: inventory, auth: none}
+    - name: catalogue
+      path_prefix: /api/products
+      methods: [GET]
+      service: inventory
+      auth: none
+      # A tenth of the visitors get the new release. Edit the percentage while the shop runs.
+      split: {service: inventory-canary, percent: 10, headers: {x-canary: always}}
+      sticky: cookie:release
     - {path_prefix: /api/inventory, methods: [GET], service: inventory, auth: none}
 
     # Buyers reach only their own data. The order service checks who owns an order.
-    - {path_prefix: /api/orders, methods: [GET, POST], service: order, auth: users}
+    - path_prefix: /api/orders
+      methods: [GET, POST]
+      service: order
+      auth: users
+      rate_limit: {requests: 60, per: 1m, by: subject}
     - path: /api/users/{user}
       methods: [GET, PUT]
       service: user
@@ -40,6 +51,7 @@ services:
     program: shop-user
     env: {SHOP_ADMIN_PASSWORD: "${SHOP_ADMIN_PASSWORD:?choose a password for the user admin}"}
   - {name: inventory, program: shop-inventory}
+  - {name: inventory-canary, program: shop-inventory, release_of: inventory}
   - {name: payment, program: shop-payment}
   - {name: points, program: shop-points}
   - {name: logistics, program: shop-logistics}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The shop with logins and API keys: examples/shop/secured.yaml."""
+"""The shop with logins, API keys, limits and a canary: examples/shop/secured.yaml."""
 
 import json
 import os
@@ -99,6 +99,40 @@ class SecuredShop(running.EndToEnd):
         wait_until("the key is refused", lambda: change_price(issued["key"]) == 401)
         self.assertEqual(change_price(reader), 403)
         self.keys("revoke", issued["id"], code=1)
+
+    def test_each_buyer_has_a_rate_limit_of_their_own(self) -> None:
+        self.shop.request("PUT", "/api/users/u4/password", {"password": "secret of u4"}, self.admin)
+        buyer = self.bearer("u4", "secret of u4")
+        self.assertEqual({self.status("GET /api/orders/none", buyer) for _ in range(60)}, {404})
+        answers = (self.shop.request("GET", "/api/orders/none", None, buyer) for _ in range(1000))
+        refused = next(answer for answer in answers if answer.status != 404)
+        self.assert_error(refused, 429, "RESOURCE_EXHAUSTED")
+        self.assertIn("retry-after", refused.headers)
+        self.assertEqual({self.status("GET /api/orders/none", self.u1) for _ in range(10)}, {404})
+
+    def test_the_canary_keeps_its_visitors_until_it_is_rolled_back(self) -> None:
+        [canary] = self.shop.instances("inventory-canary").values()
+
+        def served() -> int:
+            lines = running.request("http://" + canary["admin_address"], "GET", "/metrics").body.splitlines()
+            return sum(int(line.split()[-1]) for line in lines if b"_count{" in line and b'"/api/products"' in line)
+
+        def reaching_the_canary(visits: list[dict[str, str]]) -> int:
+            before = served()
+            self.assertEqual({self.status("GET /api/products", headers) for headers in visits}, {200})
+            return served() - before
+
+        tester = {"x-canary": "always"}
+        visitors = [{"cookie": f"release=visitor-{number}"} for number in range(60)]
+        self.assertEqual(reaching_the_canary([tester] * 5), 5)
+        chosen = [visitor for visitor in visitors if reaching_the_canary([visitor])]
+        self.assertIn(len(chosen), range(2, 13))
+        self.assertEqual(reaching_the_canary(chosen), len(chosen))
+        self.assertEqual(self.status("PUT /api/products/SKU-0001", self.admin, {"price_cents": 1234}), 200)
+        self.assertIn(b":1234", self.shop.request("GET", "/api/products", None, tester).body)
+        subprocess.run([self.binaries / "skerry", "ctl", "gateway", "disable", "split", "catalogue", "--data",
+                        self.shop.data], check=True, capture_output=True, env=self.shop.environment)
+        self.assertEqual(reaching_the_canary([tester, *chosen]), 0)
 
     def test_the_signing_key_survives_a_crash(self) -> None:
         before = self.shop.request("GET", "/.well-known/jwks.json").json["keys"]
