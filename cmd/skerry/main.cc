@@ -133,6 +133,14 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
   return command;
 }
 
+int run_gateway_command(const CLI::App& command, const GatewayCommand& options) {
+  if (command.got_subcommand(kCheck)) return check_gateway(options);
+  if (command.got_subcommand(kReference)) return print_gateway_reference();
+  if (!options.project_file.empty()) return run_gateway(options);
+  command.get_parent()->exit(CLI::RequiredError("FILE"));
+  return kWrongUse;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -198,12 +206,6 @@ int main(int argc, char** argv) {
   if (etcd_command->parsed()) return run_etcd(etcd);
   if (kafka_command->parsed()) return run_kafka(kafka);
   if (collector_command->parsed()) return run_collector(collector);
-  if (gateway_command->got_subcommand(kCheck)) return check_gateway(gateway);
-  if (gateway_command->got_subcommand(kReference)) return print_gateway_reference();
-  if (gateway_command->parsed() && gateway.project_file.empty()) {
-    app.exit(CLI::RequiredError("FILE"));
-    return kWrongUse;
-  }
-  if (gateway_command->parsed()) return run_gateway(gateway);
+  if (gateway_command->parsed()) return run_gateway_command(*gateway_command, gateway);
   return run_ctl(ctl);
 }
