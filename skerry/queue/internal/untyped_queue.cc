@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/utf8.h"
 #include "skerry/queue/worker/queue_worker.h"
 #include "skerry/queue/worker/span.h"
 #include "skerry/telemetry/telemetry.h"
@@ -39,6 +40,9 @@ Task<std::string> UntypedQueue::push(std::string body, const char* content_type,
     co_return Error::invalid_argument("the task has {} bytes, more than {}: store the data elsewhere and push its key",
                                       body.size(), kMaxTaskBytes);
   }
+  // No worker could decode such a task.
+  if (std::string_view(content_type) == "application/json" && !is_utf8(body))
+    co_return Error::invalid_argument("the task contains invalid UTF-8: encode binary data, for example as base64");
   if (options.id.size() > kMaxNameBytes)
     co_return Error::invalid_argument("the task id exceeds {} bytes", kMaxNameBytes);
   if (options.delay > kMaxDelay) co_return Error::invalid_argument("the delay exceeds {} days", kMaxDelay.count());

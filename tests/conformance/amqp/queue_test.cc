@@ -269,6 +269,7 @@ TEST_F(WorkQueue, a_high_priority_task_overtakes_the_backlog_within_the_concurre
 TEST_F(WorkQueue, misuse_and_an_absent_broker_are_reported) {
   with_queue([&](Jobs jobs) -> Task<> {
     co_await expect_error(jobs.push({std::string(queue::kMaxTaskBytes, 'x')}), Code::kInvalidArgument, "bytes");
+    co_await expect_error(jobs.push({std::string("\xff")}), Code::kInvalidArgument, "UTF-8");
     co_await expect_error(jobs.push({}, {.delay = queue::kMaxDelay + 1s}), Code::kInvalidArgument, "delay");
     co_await expect_error(jobs.work(record(), {.concurrency = 0}), Code::kInvalidArgument, "concurrency");
     const Jobs misnamed(broker_, "two words");
