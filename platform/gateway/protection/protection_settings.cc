@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <cctype>
+#include <utility>
 
 #include "platform/gateway/settings/range_checks.h"
 #include "skerry/http/headers.h"
+#include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -71,15 +73,21 @@ void UpstreamSettings::declare(Fields& fields) {
 void UpstreamKeys::declare(Fields& fields) {
   fields.add("upstreams", upstreams,
              "Settings by service name or route URL. `\"*\"` is for upstreams that are not listed.");
-  for (const auto& [name, settings] : upstreams) {
+  for (auto& [name, settings] : std::exchange(upstreams, {})) {
     if (name == "*" && !settings.addresses.empty()) {
       fields.check(fail(invalid_field("upstreams.*.addresses", "name the upstream that has these addresses")));
+    }
+    // The same form as a route's URL, which has neither a default port nor a final slash.
+    const Result<http::Uri> url = http::Uri::parse(name);
+    const std::string key = url ? url->scheme + "://" + url->authority() : name;
+    if (!upstreams.emplace(key, std::move(settings)).second) {
+      fields.check(fail(invalid_field("upstreams", key + " is listed twice; remove one")));
     }
   }
 }
 
 UpstreamSettings UpstreamKeys::of(const std::string& upstream) const {
-  for (const std::string& name : {upstream, upstream + "/", std::string("*")}) {
+  for (const std::string& name : {upstream, std::string("*")}) {
     if (const auto found = upstreams.find(name); found != upstreams.end()) return found->second;
   }
   return {};

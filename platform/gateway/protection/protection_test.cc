@@ -452,6 +452,17 @@ TEST(GatewaySwitches, drain_an_instance_and_outlast_its_registration) {
   });
 }
 
+TEST(GatewayProtectionSettings, apply_to_a_url_with_a_default_port) {
+  with_two_instances("", "", [](Fixture* f, Scripted* a, Scripted*) -> Task<> {
+    co_await f->reload_yaml(fmt::format(R"(
+upstreams: {{"http://legacy:80/": {{addresses: ["{}"]}}}}
+routes: [{{path_prefix: /, url: "http://legacy:80/"}}])",
+                                        a->address.to_string()));
+    EXPECT_EQ((co_await f->get("/")).status, 200);
+  });
+  EXPECT_TRUE(has_text(refusal_of("upstreams: {'http://legacy': {}, 'http://legacy:80': {}}"), "listed twice"));
+}
+
 TEST(GatewayProtectionSettings, refuses_values_out_of_range) {
   for (const auto& [route, upstream, message] : std::vector<std::array<const char*, 3>>{
            {"circuit_breaker: {probes: 0}", "", "circuit_breaker.probes: expected 1 to"},
