@@ -34,8 +34,8 @@ constexpr double kMaxQuantity = 0x1p40;
 std::optional<std::uint64_t> parse_quantity(std::string_view text, std::span<const SettingUnit> units) {
   if (text == "0") return 0;
   double number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number, std::chars_format::fixed);
+  const char* end = text.end();
+  const auto [stop, error] = std::from_chars(text.begin(), end, number, std::chars_format::fixed);
   const auto unit = std::ranges::find(units, std::string_view(stop, end), &SettingUnit::name);
   if (error != std::errc() || unit == units.end()) return std::nullopt;
   number *= static_cast<double>(unit->factor);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings that make a gateway follow a document in the registry (live_configuration.h).
+// The settings that make a gateway follow a document in the registry (live_gateway.h).
 #pragma once
 
 #include "platform/gateway/settings/fields.h"
