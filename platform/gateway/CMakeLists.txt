@@ -2,7 +2,8 @@ skerry_library(platform_gateway
   SRCS admin.cc gateway.cc gateway_options.cc live_gateway.cc route.cc route_table.cc settings.cc trusted_proxies.cc
        auth/authentication.cc auth/authorization.cc auth/forward_auth.cc auth/oidc_login.cc auth/provider.cc
        auth/provider_settings.cc auth/reserved_headers.cc
-       chain/arrival.cc chain/chain.cc chain/features.cc chain/request_context.cc chain/setup.cc chain/stage.cc
+       chain/arrival.cc chain/background_tasks.cc chain/chain.cc chain/features.cc chain/request_context.cc
+       chain/setup.cc chain/stage.cc
        access_log/access_log_stage.cc access_log/access_log_writer.cc access_log/access_record.cc access_log/log_file.cc
        cache/cache_control.cc cache/cache_entry.cc cache/cache_fetch.cc cache/cache_key.cc cache/cache_stage.cc
        cache/cache_store.cc cache/cached_body.cc cache/freshness.cc

@@ -7,9 +7,8 @@
 
 #include "platform/gateway/cache/cache_fetch.h"
 #include "platform/gateway/cache/cache_settings.h"
+#include "platform/gateway/chain/background_tasks.h"
 #include "platform/gateway/chain/feature.h"
-#include "skerry/async/go.h"
-#include "skerry/async/race.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/http_error.h"
@@ -21,27 +20,26 @@ namespace {
 /// How often a request waits for another one. The first response may be for another variant, or its client may leave.
 constexpr int kMaxCoalescedWaits = 2;
 
-/// Requests with one of these headers are for the origin to answer.
-constexpr std::string_view kUncachedRequestHeaders[] = {"upgrade", "if-match", "if-unmodified-since",
-                                                        "x-http-method-override"};
+/// Requests with one of these headers are for the origin to answer. Some frameworks let the `x-` headers replace the
+/// method or the path, so a stored response would poison the URL for everyone.
+constexpr std::string_view kUncachedRequestHeaders[] = {
+    "upgrade",       "if-match",          "if-unmodified-since", "x-http-method-override",
+    "x-http-method", "x-method-override", "x-original-url",      "x-rewrite-url"};
 
-Task<> refresh_entry(CacheFetch* fetch, RequestContext* asked, Next next) {
+/// A failure leaves the entry stale, and the next request tries again.
+Task<> refresh_entry(CacheFetch fetch, std::shared_ptr<RequestContext> asked, Next next) {
   asked->request.method = "GET";
   const std::shared_ptr<RequestContext> context = asked->fork();
-  // A failure leaves the entry stale, and the next request tries again.
-  (void)co_await fetch->run(context.get(), asked, next).result();
-}
-
-Task<> refresh_until_retired(CacheFetch fetch, std::shared_ptr<RequestContext> asked, Next next) {
-  co_await race(refresh_entry(&fetch, asked.get(), next), fetch.store->until_retired());
+  (void)co_await fetch.run(context.get(), asked.get(), next);
 }
 
 class CacheStage final : public Stage {
  public:
-  CacheStage(const CacheSettings& settings, std::shared_ptr<CacheStore> store, telemetry::Metrics& metrics,
-             const Route& route)
-      : settings_(settings), store_(std::move(store)) {
-    const telemetry::CounterFamily requests = metrics.counters(
+  CacheStage(const CacheSettings& settings, std::shared_ptr<CacheStore> store, Setup& setup, const Route& route)
+      : settings_(settings),
+        store_(std::move(store)),
+        refreshes_(setup.component<BackgroundTasks>("cache", [] { return std::make_shared<BackgroundTasks>(); })) {
+    const telemetry::CounterFamily requests = setup.metrics().counters(
         "gateway_cache_requests_total", "Requests on cached routes, by route and result", {"route", "result"});
     for (std::size_t i = 0; i < kResultNames.size(); ++i) results_[i] = requests.with({route.name, kResultNames[i]});
   }
@@ -137,7 +135,7 @@ class CacheStage final : public Stage {
     if (!flight.lead) return;
     std::shared_ptr<RequestContext> asked = context.fork();
     asked->keep(std::move(flight.lead));
-    go_named("cache refresh", &refresh_until_retired, fetch, std::move(asked), next);
+    refreshes_->start("cache refresh", refresh_entry(fetch, std::move(asked), next));
   }
 
   Task<http::Response> forward(RequestContext* context, Next next, CacheControl control, CacheFetch* fetch) const {
@@ -166,6 +164,7 @@ class CacheStage final : public Stage {
 
   const CacheSettings& settings_;
   const std::shared_ptr<CacheStore> store_;
+  const std::shared_ptr<BackgroundTasks> refreshes_;
   mutable std::array<telemetry::Counter, kResultNames.size()> results_;
 };
 
@@ -214,7 +213,7 @@ Result<StagePtr> make_cache_stage(Setup& setup, const Route& route) {
     return fail(Error::invalid_argument("cache.max_body_size exceeds {} bytes; lower it or raise gateway.cache_size",
                                         max_bytes));
   }
-  return std::make_shared<CacheStage>(*cache, shared_cache_store(setup), setup.metrics(), route);
+  return std::make_shared<CacheStage>(*cache, shared_cache_store(setup), setup, route);
 }
 
 Result<StagePtr> make_invalidation_stage(Setup& setup) {

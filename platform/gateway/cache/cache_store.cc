@@ -114,12 +114,6 @@ void CacheStore::purge() {
   }
 }
 
-Task<> CacheStore::run() {
-  const Defer retire([this] { retired_.set(); });
-  Event never;
-  co_await never.wait();
-}
-
 void CacheStore::report(std::vector<MechanismState>& states) const {
   std::size_t entries = 0;
   std::size_t bytes = 0;

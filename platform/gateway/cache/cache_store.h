@@ -60,10 +60,6 @@ class CacheStore final : public Component {
   bool put(CacheEntryPtr entry, const RequestContext& request, std::uint64_t version);
   void invalidate(const std::string& resource);
 
-  /// Waits until the gateway has stopped or dropped the store.
-  Task<> until_retired() { co_await retired_.wait(); }
-
-  Task<> run() override;
   void report(std::vector<MechanismState>& states) const override;
   Result<bool> set_switch(const SwitchRequest& request) override;
 
@@ -101,7 +97,6 @@ class CacheStore final : public Component {
   telemetry::Gauge stored_bytes_;
   telemetry::Counter evictions_;
   std::atomic<bool> is_enabled_ = true;
-  Event retired_;
   std::array<Shard, kShards> shards_;
 };
 

@@ -3,7 +3,10 @@
 
 #include "platform/gateway/cache/cache_settings.h"
 #include "platform/gateway/cache/freshness.h"
+#include "platform/gateway/chain/background_tasks.h"
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/async/finally.h"
+#include "skerry/async/race.h"
 #include "skerry/http/conditional.h"
 
 namespace skerry::platform::gateway {
@@ -243,6 +246,16 @@ TEST(GatewayCache, callers_with_credentials_share_only_public_responses_and_only
   });
 }
 
+TEST(GatewayCache, bypasses_requests_that_override_their_method_or_path) {
+  with_cache(cached_route(), [](Origin* o) -> Task<> {
+    int call = 0;
+    for (const char* name :
+         {"x-http-method-override", "x-http-method", "x-method-override", "x-original-url", "x-rewrite-url"}) {
+      EXPECT_EQ(co_await o->get("/", {{name, "other"}}), fmt::format("{} fwd=bypass", ++call));
+    }
+  });
+}
+
 TEST(GatewayCache, separates_variants_and_forwarded_hosts) {
   with_cache("trusted_proxies: [127.0.0.1]\n" + cached_route(), [](Origin* o) -> Task<> {
     o->respond(200, {{"cache-control", "max-age=600"}, {"vary", "Accept-Language"}});
@@ -305,6 +318,30 @@ TEST(GatewayCache, serves_stale_during_one_background_refresh) {
     // The gateway stops while this refresh is running.
     o->open.reset();
     EXPECT_EQ(co_await o->get("/unfinished"), "2 hit");
+  });
+}
+
+Task<> idle_for(std::chrono::milliseconds time) { co_await sleep(time); }
+
+Task<> clean_up_slowly(bool* has_ended) {
+  co_await sleep(20ms);
+  *has_ended = true;
+}
+
+Task<> work_until_cancelled(Event* started, bool* has_ended) {
+  started->set();
+  co_await finally(idle_for(1h), [has_ended] { return clean_up_slowly(has_ended); });
+}
+
+TEST(GatewayBackgroundTasks, end_before_their_component_does) {
+  bool has_ended = false;
+  with_gateway([&](Fixture*) -> Task<> {
+    const auto tasks = std::make_shared<BackgroundTasks>();
+    Event started;
+    tasks->start("refresh", work_until_cancelled(&started, &has_ended));
+    co_await started.wait();
+    co_await race(tasks->run(), idle_for(1ms));
+    EXPECT_TRUE(has_ended);
   });
 }
 
