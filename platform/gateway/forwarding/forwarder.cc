@@ -5,6 +5,7 @@
 #include <charconv>
 #include <utility>
 
+#include "platform/gateway/forwarding/effective_status.h"
 #include "platform/gateway/forwarding/upstream_body.h"
 #include "platform/gateway/load_balancing/upstream_client.h"
 #include "skerry/async/sleep.h"
@@ -32,11 +33,9 @@ std::optional<T> number_in(const http::Headers& headers, std::string_view name) 
   return number;
 }
 
-/// A gRPC call that fails at once has status 200, and its code among the headers.
 AttemptOutcome outcome_of(const Result<http::ResponseHead>& head, bool is_grpc) {
   if (!head) return {.error = &head.error()};
-  const int code = is_grpc ? number_in<int>(head->headers, "grpc-status").value_or(0) : 0;
-  return {.status = code == 0 ? head->status : http_status(code_from_number(code))};
+  return {.status = effective_status(*head, is_grpc)};
 }
 
 }  // namespace
@@ -55,7 +54,8 @@ Forwarder::~Forwarder() {
 }
 
 void Forwarder::set_timeouts() {
-  total_timeout_ = plan_.route->deadline;
+  // Unlike the plan's route, that of a converted JSON request always has a deadline.
+  total_timeout_ = context_.route->deadline;
   if (!context_.is_grpc) {
     total_timeout_ = total_timeout_.value_or(plan_.limits.deadline);
     idle_timeout_ = plan_.limits.max_response_silence;
@@ -218,7 +218,8 @@ Forwarder::Timeout Forwarder::retry_delay(const Result<http::ResponseHead>& head
   std::chrono::nanoseconds delay{0};
   // A request that no instance has processed adds no load, so it needs neither permission nor budget.
   if (!head && http::is_retry_safe(head.error())) {
-    if (++unsent_ >= plan_.limits.max_attempts || (!exchange_ && unsent_ >= instances)) return std::nullopt;
+    ++unsent_;
+    if (unsent_ >= plan_.limits.max_attempts || (!exchange_ && unsent_ >= instances)) return std::nullopt;
     if (exchange_) upstream_.metrics().retried();
     return delay;
   }

@@ -2,13 +2,13 @@
 //
 // Sends copies of requests to a second upstream and discards its responses. The client never waits for a copy: a
 // streamed body is recorded as it passes, and a copy that would exceed a limit is skipped.
+#include "platform/gateway/chain/background_tasks.h"
+#include "platform/gateway/forwarding/effective_status.h"
 #include "platform/gateway/releases/branch.h"
 #include "platform/gateway/releases/release_switch.h"
 #include "platform/gateway/releases/share.h"
-#include "skerry/async/finally.h"
-#include "skerry/async/go.h"
-#include "skerry/async/race.h"
-#include "skerry/async/wait_group.h"
+#include "platform/gateway/transcoding/transcoding.h"
+#include "skerry/async/timeout.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::gateway {
@@ -44,19 +44,8 @@ struct MirrorKeys {
 };
 
 /// One route's unfinished copies. They are cancelled when the mirror is removed or the gateway stops.
-struct MirrorTasks final : Component {
-  Task<> run() override {
-    return finally(until_closed(), [this] { return close(); });
-  }
-  Task<> until_closed() { co_await closed.wait(); }
-  Task<> close() {
-    closed.set();
-    co_await sending.wait();
-  }
-
+struct MirrorTasks final : BackgroundTasks {
   std::atomic<std::uint32_t> in_flight = 0;
-  WaitGroup sending;
-  Event closed;
 };
 
 struct MirrorTarget {
@@ -92,20 +81,14 @@ Task<> exchange_copy(std::unique_ptr<MirrorCopy> copy) {
   // Reading to the end keeps the connection reusable.
   std::optional<std::string> chunk = co_await response.body.read();
   while (chunk) chunk = co_await response.body.read();
-  if (response.status < 500) copy->outcome = copy->target.succeeded;
-}
-
-Task<> run_copy(std::unique_ptr<MirrorCopy> copy) {
-  const std::shared_ptr<MirrorTasks> tasks = copy->target.tasks;
-  const std::chrono::milliseconds timeout = copy->target.settings->timeout;
-  (void)co_await race(tasks->until_closed(), with_timeout(timeout, exchange_copy(std::move(copy)))).result();
-  tasks->sending.done();
+  if (effective_status(response, copy->context->is_grpc) < 500) copy->outcome = copy->target.succeeded;
 }
 
 void start_copy(std::unique_ptr<MirrorCopy> copy, std::string body, const http::Headers& trailers) {
   copy->context->request.body = http::Body(std::move(body), trailers);
-  copy->target.tasks->sending.add(1);
-  go_named("gateway mirror", run_copy, std::move(copy));
+  const MirrorTarget& target = copy->target;
+  const std::shared_ptr<MirrorTasks> tasks = target.tasks;
+  tasks->start("gateway mirror", with_timeout(target.settings->timeout, exchange_copy(std::move(copy))));
 }
 
 class MirroredBody final : public http::BodyReader {
@@ -165,9 +148,10 @@ class MirrorStage final : public Stage {
 Result<StagePtr> make_mirror_stage(Setup& setup, const Route& route) {
   const std::optional<MirrorSettings>& settings = route.settings.get<MirrorKeys>().mirror;
   if (!settings) return nullptr;
-  // Copies stay out of the route's cache, retries and breakers.
+  // Copies stay out of the route's cache, retries and breakers. A mirror without HTTP/2 gets JSON unconverted.
   Route plain = route;
-  plain.settings = {};
+  plain.settings =
+      settings->upstream.protocol == http::Protocol::kHttp1 ? Sections() : transcoding_settings_of(route.settings);
   plain.id += " mirror";
   Result<std::unique_ptr<const Branch>> branch = Branch::make(setup, std::move(plain), settings->upstream);
   if (!branch) return fail(std::move(branch).error().annotate("mirror"));

@@ -5,6 +5,7 @@
 //
 // A sticky split derives a request's slot from a hash, so all gateways agree without sharing state, and raising the
 // last target's percentage only adds users to it.
+#include "platform/gateway/forwarding/effective_status.h"
 #include "platform/gateway/releases/branch.h"
 #include "platform/gateway/releases/release_switch.h"
 #include "platform/gateway/releases/share.h"
@@ -106,7 +107,7 @@ class SplitStage final : public Stage {
     const SplitSide& side = choose(context->request, key.empty() ? issued : key);
     Task<http::Response> sending = side.branch ? side.branch->send(context) : next(context);
     Result<http::Response> response = co_await std::move(sending).result();
-    (response && response->status < 500 ? side.succeeded : side.failed).increment();
+    (response && effective_status(*response, context->is_grpc) < 500 ? side.succeeded : side.failed).increment();
     if (response && !issued.empty() && !sets_cookie(*response)) {
       (void)http::set_cookie(*response, {.name = settings_.sticky.name,
                                          .value = issued,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-//
-// JSON to gRPC. The schema is read by server reflection through the rest of the chain, so it takes the same way to the
-// service as the calls.
+#include "platform/gateway/transcoding/transcoding.h"
+
 #include <atomic>
 #include <map>
 #include <optional>
@@ -130,8 +129,8 @@ class SchemaCache final : public Component {
 
 class TranscodingStage final : public Stage {
  public:
-  TranscodingStage(std::shared_ptr<SchemaCache> schema, std::chrono::nanoseconds timeout)
-      : schema_(std::move(schema)), timeout_(timeout) {}
+  TranscodingStage(std::shared_ptr<SchemaCache> schema, Route route)
+      : schema_(std::move(schema)), route_(std::move(route)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     return context->is_grpc ? next(context) : transcode(context, next);
@@ -140,16 +139,18 @@ class TranscodingStage final : public Stage {
  private:
   Task<http::Response> transcode(RequestContext* context, Next next) const {
     const grpc::Transcoder transcoder = co_await schema_->get(context, next);
+    context->route = &route_;
     const http::RequestHead& head = context->request;
     http::Handler upstream = [context, next](http::Request&& request) {
       return forward_as_grpc(context, next, std::move(request), /*as_caller=*/true);
     };
     co_return co_await transcoder.handle(http::Request(head, std::move(context->request.body)), std::move(upstream),
-                                         timeout_);
+                                         *route_.deadline);
   }
 
   const std::shared_ptr<SchemaCache> schema_;
-  const std::chrono::nanoseconds timeout_;
+  /// Always has a deadline, so that a silent instance counts as failing, as it does for other HTTP requests.
+  const Route route_;
 };
 
 Result<StagePtr> make_transcoding_stage(Setup& setup, const Route& route) {
@@ -160,11 +161,18 @@ Result<StagePtr> make_transcoding_stage(Setup& setup, const Route& route) {
   }
   auto schema = setup.component<SchemaCache>(
       route.upstream(), *settings, [&] { return std::make_shared<SchemaCache>(route.upstream(), *settings); });
-  return std::make_shared<TranscodingStage>(std::move(schema),
-                                            route.deadline.value_or(setup.options().limits.deadline));
+  Route limited = route;
+  limited.deadline = route.deadline.value_or(setup.options().limits.deadline);
+  return std::make_shared<TranscodingStage>(std::move(schema), std::move(limited));
 }
 
 }  // namespace
+
+Sections transcoding_settings_of(const Sections& route) {
+  Sections part;
+  part.set(route.get<TranscodingKeys>());
+  return part;
+}
 
 Feature transcoding_feature() {
   return {.route_settings = section<TranscodingKeys>, .route_stage = make_transcoding_stage};

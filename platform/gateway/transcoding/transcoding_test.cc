@@ -34,6 +34,7 @@ class JsonToGrpc : public ::testing::Test {
       ++reflection_calls_;
       reflection_credentials_ = request.headers.get("authorization").value_or("");
     }
+    if (is_silent_) co_await sleep(std::chrono::hours(1));
     if (request.target.starts_with(hidden_)) request.target = "/unknown.Service/Method";
     http::Response response = co_await server_.handle(std::move(request));
     if (garbage_) response.body = *garbage_;
@@ -53,6 +54,7 @@ class JsonToGrpc : public ::testing::Test {
   /// The prefix of the methods that fail with UNIMPLEMENTED.
   std::string hidden_ = "none";
   std::optional<std::string> garbage_;
+  bool is_silent_ = false;
   int reflection_calls_ = 0;
   std::string reflection_credentials_;
 };
@@ -138,6 +140,60 @@ TEST_F(JsonToGrpc, follows_the_schema_and_keeps_the_last_good_one) {
     hidden_ = "/grpc.reflection";
     EXPECT_EQ((co_await f->get("/v1/books/a")).status, 200);
     EXPECT_EQ(std::ranges::count(f->gateway->states(), "stale", &MechanismState::state), 1);
+  });
+}
+
+TEST_F(JsonToGrpc, a_silent_service_opens_the_breaker_but_an_impatient_client_does_not) {
+  with_gateway([this](Fixture* f) -> Task<> {
+    co_await start(f, "{refresh_interval: 1h}");
+    EXPECT_EQ((co_await call(f, "Echo", "{}")).status, 200);
+    is_silent_ = true;
+    f->base.limits.deadline = std::chrono::milliseconds(20);
+    co_await f->reload_yaml(R"(routes:
+- {path_prefix: /, service: rpc, json_to_grpc: {refresh_interval: 1h},
+   circuit_breaker: {min_requests: 2, window: 1h, open_time: 1h}})");
+    for (int i = 0; i < 3; ++i) EXPECT_EQ((co_await call(f, "Echo", "{}", {"grpc-timeout", "1m"})).status, 504);
+    EXPECT_EQ((co_await call(f, "Expand", "{}")).status, 504);
+    co_await skerry::testing::eventually(
+        [f] -> Task<bool> { co_return (co_await call(f, "Echo", "{}")).body.contains("CIRCUIT_OPEN"); });
+  });
+}
+
+TEST_F(JsonToGrpc, combines_with_a_mirror_a_split_the_cache_compression_and_limits) {
+  with_gateway([this](Fixture* f) -> Task<> {
+    add_library();
+    co_await start(f);
+    f->announce("stable");
+    co_await f->reload_yaml(R"(routes:
+- {name: r, path_prefix: /, service: stable, json_to_grpc: true, split: {service: rpc, percent: 100},
+   mirror: {service: rpc, timeout: 1h}, cache: {default_ttl: 1h}, compression: {min_size: 1},
+   rate_limit: {requests: 2, per: 1d}})");
+    const Answer first = co_await f->get("/v1/authors/a/first", {{"accept-encoding", "gzip"}});
+    EXPECT_EQ(first.header("content-encoding"), "gzip");
+    const Answer second = co_await f->get("/v1/authors/a/first", {{"accept-encoding", "identity"}});
+    EXPECT_TRUE(second.header("cache-status").starts_with("skerry; hit"));
+    EXPECT_EQ(second.body, R"({"name":"a","alive":false})");
+    EXPECT_EQ((co_await f->get("/v1/authors/a/first")).status, 429);
+    co_await skerry::testing::eventually([f] {
+      return f->telemetry.metrics().text().contains(R"(gateway_mirrored_requests_total{route="r",outcome="ok"} 2)");
+    });
+  });
+}
+
+TEST_F(JsonToGrpc, a_failed_native_call_counts_against_a_split_target_and_a_mirror) {
+  with_gateway([this](Fixture* f) -> Task<> {
+    co_await start(f);
+    co_await f->reload_yaml(R"(routes:
+- {name: r, path_prefix: /, service: rpc, split: {service: rpc, percent: 100}, mirror: {service: rpc, timeout: 1h}})");
+    http::Request request = f->request("POST", "/unknown.Service/Method");
+    request.headers.add_validated("content-type", "application/grpc");
+    http::Client client({.protocol = http::Protocol::kHttp2});
+    EXPECT_EQ((co_await Fixture::ask(&client, std::move(request))).header("grpc-status"), "12");
+    co_await skerry::testing::eventually([f] {
+      const std::string text = f->telemetry.metrics().text();
+      return text.contains(R"(gateway_split_requests_total{route="r",service="rpc",outcome="failed"} 1)") &&
+             text.contains(R"(gateway_mirrored_requests_total{route="r",outcome="failed"} 1)");
+    });
   });
 }
 

@@ -12,6 +12,10 @@
 namespace skerry::grpc {
 namespace {
 
+/// The proxy and the server enforce grpc-timeout themselves. Cancelling the call at the same moment would hide from the
+/// proxy that the server was too slow.
+constexpr std::chrono::seconds kTranscodedCallGrace{1};
+
 /// A call with the schema that it refers to. Both bodies share it, because either may outlive the other.
 struct TranscodedCall {
   std::shared_ptr<const RemoteSchema> schema;
@@ -150,7 +154,7 @@ Task<http::Response> Transcoder::handle(http::Request request, http::Handler ups
   }
   timeout = std::min(timeout, info.timeout.value_or(timeout));
   co_await headers.set("grpc-timeout", format_timeout(timeout));
-  co_return co_await with_timeout(timeout,
+  co_return co_await with_timeout(timeout + kTranscodedCallGrace,
                                   call_upstream(call, std::move(upstream), std::move(headers), std::move(frames)));
 }
 
