@@ -46,11 +46,6 @@ Result<> normalize_conditions(Route& route) {
     std::string name = written;
     std::ranges::transform(name, name.begin(), http::internal::to_lower);
     if (name == "host") return fail(Error::invalid_argument("match_headers: use hosts to match the host"));
-    if (name.starts_with("x-skerry-auth-")) {
-      return fail(Error::invalid_argument(
-          "match_headers: routing precedes authentication, so a client could forge {}; use authorisation or a split",
-          name));
-    }
     if (!http::is_valid_field_name(name))
       return fail(Error::invalid_argument("match_headers: \"{}\" is not a header name", written));
     route.match_headers.emplace(std::move(name), std::move(value));

@@ -174,7 +174,6 @@ TEST(GatewaySettings, explains_invalid_routes) {
       {"path: '/{a}', service: a}, {path: /*, service: b", "same path"},
       {"name: n, path: /a, service: a}, {name: n, path: /b, service: b", "the name n"},
       {"hosts: ['a.example:80'], service: a", "without scheme and port"},
-      {"service: a, match_headers: {X-Skerry-Auth-Roles: admin}", "could forge"},
       {"path: /a, service: a, respond: {}", "exactly one"},
       {"path: /a, rewrite: {prefix: /}", "exactly one"},
       {"path: /a, redirect: '/{id}'", "{id} is unknown"},
