@@ -37,6 +37,7 @@ struct AccessLogSettings {
     fields.add("query_parameters", query_parameters, "The query parameters to log. All others are left out.");
   }
   Result<> validate() const {
+    if (path.value.contains("-----BEGIN ")) return fail(invalid_field("path", "expected a file name, not PEM text"));
     if (max_files == 0 || max_files > kMaxRotatedLogs)
       return fail(invalid_field("max_files", fmt::format("expected 1 to {}", kMaxRotatedLogs)));
     if (buffer_size.value < kMinLogBufferBytes) return fail(invalid_field("buffer_size", "expected at least 64KiB"));
