@@ -41,7 +41,7 @@ void run_cancel_request(const std::shared_ptr<PGcancel>& request) {
 
 Task<> send_cancel_request(PGconn* connection) {
   while (!reserve_cancel_thread()) co_await sleep(kCancelPollInterval);
-  std::shared_ptr<PGcancel> request(libpq().PQgetCancel(connection), PQfreeCancel);
+  std::shared_ptr<PGcancel> request(libpq().PQgetCancel(connection), libpq().PQfreeCancel);
   const std::weak_ptr<PGcancel> pending = request;
   try {
     std::thread(run_cancel_request, std::move(request)).detach();  // tidy: allow(thread) see cancel.h

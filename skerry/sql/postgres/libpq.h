@@ -28,6 +28,7 @@
   X(PQfname)                      \
   X(PQfreemem)                    \
   X(PQftype)                      \
+  X(PQfreeCancel)                 \
   X(PQgetCancel)                  \
   X(PQgetCopyData)                \
   X(PQgetResult)                  \

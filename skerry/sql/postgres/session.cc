@@ -424,7 +424,7 @@ Task<> Session::receive_copy_data(CopySink consume, Timeout timeout) {
 }
 
 std::optional<Notification> Session::take_notification() {
-  const std::unique_ptr<PGnotify, decltype(&PQfreemem)> received(libpq().PQnotifies(handle_), PQfreemem);
+  const std::unique_ptr<PGnotify, decltype(&PQfreemem)> received(libpq().PQnotifies(handle_), libpq().PQfreemem);
   if (!received) return std::nullopt;
   return Notification{.channel = received->relname, .payload = received->extra};
 }
