@@ -25,6 +25,10 @@ MechanismState log_state(const Fixture& f) {
   return *std::ranges::find(states, std::string("access_log"), &MechanismState::kind);
 }
 
+TEST(GatewayAccessLog, refuses_pem_text_as_its_path) {
+  EXPECT_TRUE(refusal_of("access_log: {path: '-----BEGIN a'}").contains("expected a file name"));
+}
+
 TEST(GatewayAccessLog, formats_escape_what_clients_send) {
   const AccessRecord record{.time = std::chrono::system_clock::time_point(86'400'007ms),
                             .duration = 1500us,
