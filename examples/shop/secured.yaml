@@ -32,7 +32,12 @@ gateway:
       service: user
       auth: users
       allow: &owner [{subjects: ["{user}"]}, {roles: [admin]}]
-    - {path: "/api/users/{user}/password", methods: [PUT], service: user, auth: users, allow: *owner}
+    - path: /api/users/{user}/password
+      methods: [PUT]
+      service: user
+      auth: users
+      allow: *owner
+      rate_limit: {requests: 30, per: 1m, by: subject}
     - {path: "/api/accounts/{user}", methods: [GET], service: payment, auth: users, allow: *owner}
     - {path: "/api/points/{user}", methods: [GET], service: points, auth: users, allow: *owner}
 
