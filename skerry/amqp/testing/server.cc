@@ -71,6 +71,10 @@ std::string TestServer::url_of(const std::vector<std::uint16_t>& ports) {
 }
 
 void TestServer::restart() {
+  // RabbitMQ 3.10 saves the names of new quorum queues with a delay, and cannot recover a queue without its name. This
+  // saves that table, and no messages.
+  control({"eval", R"([_ | _] = [dets:sync(T) || T <- dets:all(),
+                                 filename:basename(dets:info(T, filename)) =:= "names.dets"].)"});
   process_.restart();
   process_.wait_until([this] { return conformance::accepts_connections(port_); });
 }

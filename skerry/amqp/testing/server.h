@@ -30,7 +30,7 @@ class TestServer {
   std::string file(std::string_view name) const { return directory_.path(std::string(name)); }
 
   conformance::ChildProcess& process() { return process_; }
-  /// Kills the server if it is running, and starts it on the same data.
+  /// Kills the server and starts it on the same data.
   void restart();
   /// Runs rabbitmqctl.
   std::string control(std::vector<std::string> arguments) const;
