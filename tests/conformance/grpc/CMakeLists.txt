@@ -31,6 +31,10 @@ if(NOT TARGET gRPC::grpc++ OR NOT GRPC_CPP_PLUGIN)
   message(STATUS "grpc++ is missing: no conformance tests against it")
   return()
 endif()
+# RE2 would add -pthread, which glibc does not need and the precompiled headers do not have.
+if(TARGET re2::re2)
+  set_property(TARGET re2::re2 PROPERTY INTERFACE_COMPILE_OPTIONS)
+endif()
 
 # Its service stands in a namespace of its own beside ours; the messages are the same.
 set(peer_out ${CMAKE_CURRENT_BINARY_DIR}/peer)
