@@ -34,7 +34,7 @@ class Reader {
   T integer() {
     T number = 0;
     const std::string_view bytes = take(sizeof(T));
-    if (ok_) std::memcpy(&number, bytes.data(), sizeof(T));
+    if (ok_) std::memcpy(&number, bytes.data(), bytes.size());
     return big_endian(number);
   }
   std::string_view short_string() { return take(integer<std::uint8_t>()); }
