@@ -40,7 +40,7 @@ Task<> run_gateway_command(GatewayArguments arguments, std::string& output) {
   if (admin.ends_with('/')) admin.pop_back();
   Result<MechanismStates> states =
       co_await switch_and_list(admin, {arguments.kind, arguments.name, arguments.position}).result();
-  if (!states) co_return std::move(states).error().annotate("the gateway's admin listener");
+  if (!states) co_await Error(states.error()).annotate("the gateway's admin listener");
   std::erase_if(states->mechanisms, [&](const MechanismState& one) {
     return (!arguments.kind.empty() && one.kind != arguments.kind) ||
            (!arguments.name.empty() && !(one.name + "@").starts_with(arguments.name + "@"));
