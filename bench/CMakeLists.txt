@@ -21,6 +21,7 @@ endforeach()
 
 # What the scripts among them share stands beside them.
 configure_file(support/dev_session.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/dev_session.py COPYONLY)
+configure_file(support/targets.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/targets.py COPYONLY)
 
 add_subdirectory(async)
 add_subdirectory(auth)

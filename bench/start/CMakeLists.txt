@@ -1,3 +1,5 @@
-# A script: it starts the programs that stand beside it in the build folder.
-configure_file(bench_start.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/bench_start COPYONLY)
-add_custom_target(bench_start)
+# Scripts: they start the programs that stand beside them in the build folder.
+foreach(name IN ITEMS bench_build bench_start)
+  configure_file(${name}.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${name} COPYONLY)
+  add_custom_target(${name})
+endforeach()

@@ -8,17 +8,15 @@ each figure's target. Every start has free ports and a data directory of its own
 """
 
 import argparse
-import json
 import os
-import statistics
 import tempfile
 import time
 
 from dev_session import Session
+from targets import figure, write_figures
 
 SHOP = "examples/shop/skerry.yaml"
 NO_SERVICES = "gateway: {routes: []}\nservices: []\n"
-RESULT = "build/bench/start.json"
 # After `ready`, caches fill and connections settle; what is resident and what is idle is measured behind that.
 SETTLE_SECONDS = 3
 MEGABYTE = 1e6
@@ -43,17 +41,6 @@ def measure_idle(project, seconds):
         return 100 * used / lasted
 
 
-def figure(name, unit, values, target):
-    """One object of the result; `target` is what the figure must stay below."""
-    ours = statistics.median(values)
-    # Nothing at all is below every target, and JSON has no infinity.
-    ratio = target / max(ours, target / 1000)
-    print(f"{name:<42} {ours:>8.2f} {unit} ({min(values):.2f} to {max(values):.2f})   target {target}   "
-          f"ratio {ratio:.2f}", flush=True)
-    return {"name": name, "unit": unit, "ours": round(ours, 3), "peer": target, "peer_name": "target",
-            "ratio": round(ratio, 3)}
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--starts", type=int, default=5)
@@ -71,10 +58,7 @@ def main():
             figures.append(figure(f"{name}: resident memory", "MB", [size for _, size in samples], megabyte_target))
     idle = measure_idle(SHOP, options.idle)
     figures.append(figure("platform and shop: idle processor use", "% of one processor", [idle], 2))
-    os.makedirs(os.path.dirname(RESULT), exist_ok=True)
-    with open(RESULT, "w", encoding="utf-8") as file:
-        json.dump(figures, file, indent=2)
-        file.write("\n")
+    write_figures("start", figures)
 
 
 if __name__ == "__main__":

@@ -22,14 +22,14 @@ STOP_LIMIT_SECONDS = 30
 
 
 class Session:
-    """One `skerry dev`, from its start to its orderly stop."""
+    """One `skerry dev`, from its start to its orderly stop. `command` may name the project itself."""
 
-    def __init__(self, project, data):
+    def __init__(self, project, data, command=(SKERRY, "dev")):
         self.output = b""
         self.data = data
         self.drainer: threading.Thread | None = None
         self.begun = time.monotonic()
-        self.process = subprocess.Popen([SKERRY, "dev", project, "--ports", "auto", "--data", data],
+        self.process = subprocess.Popen([*command, *([project] if project else []), "--ports", "auto", "--data", data],
                                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         assert self.process.stdout
         self.pipe = self.process.stdout
@@ -50,9 +50,9 @@ class Session:
                 self.drainer.join()
             self.pipe.close()
 
-    def seconds_to_ready(self):
+    def seconds_to_ready(self, limit=READY_LIMIT_SECONDS):
         while not any(line.startswith(b"ready ") for line in self.output.split(b"\n")[:-1]):
-            if not self.take_output(self.begun + READY_LIMIT_SECONDS):
+            if not self.take_output(self.begun + limit):
                 sys.exit("skerry dev did not become ready:\n" + self.output.decode(errors="replace"))
         return time.monotonic() - self.begun
 

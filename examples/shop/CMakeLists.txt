@@ -31,6 +31,9 @@ if(SKERRY_BUILD_TESTS)
   target_compile_definitions(shop_participant_test PRIVATE SHOP_DATA="${CMAKE_CURRENT_SOURCE_DIR}/data")
 endif()
 
+# The programs that skerry.yaml names.
+add_custom_target(shop)
+
 # shop_service(NAME SRCS file.cc ... MAIN file.cc TESTS file.cc ... [TEST_DEPS target ...]): the library shop_NAME, its
 # test shop_NAME_test and the program shop-NAME.
 function(shop_service name)
@@ -42,6 +45,7 @@ function(shop_service name)
   target_link_libraries(shop-${name} PRIVATE shop_${name} skerry::service_events)
   skerry_use_pch(shop-${name})
   add_dependencies(shop-${name} shop_data)
+  add_dependencies(shop shop-${name})
   if(SKERRY_BUILD_TESTS)
     skerry_test(shop_${name}_test SRCS ${arg_TESTS}
       DEPS shop_${name} skerry::disk skerry::kafka_testing ${arg_TEST_DEPS})
