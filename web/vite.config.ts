@@ -17,6 +17,7 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
   },
-  server: { host: "127.0.0.1", proxy: { "/api": dashboard } },
+  // The dashboard accepts a request only if its Host and Origin agree.
+  server: { host: "127.0.0.1", proxy: { "/api": { target: dashboard, changeOrigin: false } } },
   test: { include: ["src/**/*.test.ts", "test/**/*.test.ts"] },
 });

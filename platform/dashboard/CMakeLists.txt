@@ -10,10 +10,22 @@ add_custom_command(OUTPUT ${built_in_page}
   DEPENDS page/embed_page.cmake ${page_index}
   COMMENT "Embedding the dashboard's page" VERBATIM)
 
+# What every API group builds on.
+skerry_library(platform_dashboard_api
+  SRCS api_group.cc etcd_registry.cc api/query_proxy.cc api/registry_view.cc api/response.cc
+  DEPS skerry::async skerry::base skerry::discovery skerry::etcd skerry::http)
+
+skerry_library(dashboard_frame
+  SRCS access/gate.cc api/health.cc api/registry_routes.cc api/trace_routes.cc changes/change_log.cc
+       changes/change_routes.cc
+  DEPS skerry::platform_dashboard_api skerry::auth skerry::disk skerry::telemetry)
+
+# Each subfolder adds its library to this list, and its groups to built_in_groups.cc.
+set(group_libraries "")
+
 skerry_library(platform_dashboard
-  SRCS dashboard.cc etcd_registry.cc find_page.cc api/health.cc api/registry_view.cc api/response.cc
-       api/trace_proxy.cc page/page.cc page/page_files.cc ${built_in_page}
-  DEPS skerry::async skerry::base skerry::discovery skerry::etcd skerry::http skerry::telemetry
+  SRCS built_in_groups.cc dashboard.cc find_page.cc page/page.cc page/page_files.cc ${built_in_page}
+  DEPS skerry::dashboard_frame ${group_libraries}
   TESTS dashboard_test.cc etcd_registry_test.cc api/health_board_test.cc api/health_test.cc api/registry_view_test.cc
         page/page_files_test.cc page/page_test.cc
   TEST_DEPS skerry::disk)

@@ -3,85 +3,83 @@
 
 #include <utility>
 
-#include "platform/dashboard/api/health.h"
-#include "platform/dashboard/api/registry_view.h"
-#include "platform/dashboard/api/response.h"
-#include "platform/dashboard/api/trace_proxy.h"
+#include "platform/dashboard/access/gate.h"
+#include "platform/dashboard/api/group_context.h"
+#include "platform/dashboard/api/registry_routes.h"
+#include "platform/dashboard/changes/change_routes.h"
 #include "platform/dashboard/page/page.h"
-#include "skerry/async/timeout.h"
-#include "skerry/base/check.h"
+#include "skerry/disk/posix_disk.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform::dashboard {
+
+struct Dashboard::Parts {
+  Parts(DashboardOptions given, http::Uri trace_query)
+      : options(std::move(given)),
+        page(options.page_directory),
+        gate(auth::internal::PortGuard(options.token, options.allowed_hosts)),
+        query(client, std::move(trace_query), options.query_token),
+        changes(disk, options.data.string()) {}
+
+  void make_groups() {
+    const GroupContext context{options, client, query};
+    groups = options.groups;
+    for (std::shared_ptr<ApiGroup>& group : built_in_groups(context)) groups.push_back(std::move(group));
+    groups.push_back(std::make_shared<RegistryRoutes>(context));
+    groups.push_back(std::make_shared<ChangeRoutes>(changes));
+  }
+
+  // Middleware applies to the routes that are added after it.
+  void add_routes() {
+    routes.use([this](http::Request request, http::Next next) { return gate.check_site(std::move(request), next); });
+    routes.get("/{path...}", [this](http::Request request) { return page.serve(std::move(request)); });
+    gate.add_routes(routes);
+    routes.use([this](http::Request request, http::Next next) { return gate.check_visitor(std::move(request), next); });
+    routes.use(record_changes(changes));
+    routes.get("/api/{rest...}",
+               [](http::Request request) -> Task<http::Response> { co_return http::not_found(request); });
+    for (const std::shared_ptr<ApiGroup>& group : groups) group->add_routes(routes);
+  }
+
+  const DashboardOptions options;
+  Page page;
+  const Gate gate;
+  http::Client client;
+  QueryProxy query;
+  disk::PosixDisk disk;
+  ChangeLog changes;
+  ApiGroups groups;
+  http::Routes routes;
+};
 
 Result<std::unique_ptr<Dashboard>> Dashboard::make(DashboardOptions options) {
   if (!options.read_registry) return fail(Error::invalid_argument("DashboardOptions::read_registry is required"));
   Result<http::Uri> trace_query = http::Uri::parse(options.trace_query);
   if (!trace_query) return fail(std::move(trace_query).error().annotate("invalid trace query server URL"));
-  return std::unique_ptr<Dashboard>(new Dashboard(std::move(options), *std::move(trace_query)));
+  auto parts = std::make_unique<Parts>(std::move(options), *std::move(trace_query));
+  parts->make_groups();
+  parts->add_routes();
+  if (Result<> valid = parts->routes.check(); !valid) return fail(std::move(valid));
+  return std::unique_ptr<Dashboard>(new Dashboard(std::move(parts)));
 }
 
-Dashboard::Dashboard(DashboardOptions options, http::Uri trace_query)
-    : options_(std::move(options)),
-      page_(std::make_unique<Page>(options_.page_directory)),
-      traces_(std::make_unique<TraceProxy>(client_, std::move(trace_query))),
-      health_(std::make_unique<HealthBoard>(client_)),
-      server_(routes_.handler()) {
-  add_routes();
-}
+Dashboard::Dashboard(std::unique_ptr<Parts> parts)
+    : parts_(std::move(parts)), server_(parts_->routes.handler(), {.tls = parts_->options.tls}) {}
 
 Dashboard::~Dashboard() = default;
 
-void Dashboard::add_routes() {
-  const auto add = [this](std::string_view pattern, http::Handler handler) {
-    const Result<> added = routes_.add("GET", pattern, std::move(handler));
-    SKERRY_CHECK(added.has_value(), "invalid built-in dashboard route");
-  };
-  const auto pass = [this](std::string path) {
-    return [this, path = std::move(path)](http::Request request) { return traces_->pass_on(std::move(request), path); };
-  };
-  add("/api/registry/services", [this](http::Request) { return registry_services(); });
-  add("/api/services", pass("/api/services"));
-  add("/api/operations", pass("/api/operations"));
-  add("/api/dependencies", pass("/api/dependencies"));
-  add("/api/traces", pass("/api/traces"));
-  // Path parameters are re-encoded so that each stays a single path segment.
-  add("/api/services/{service}/operations", [this](http::Request request) {
-    std::string path = "/api/services/" + http::percent_encode(request.param("service")) + "/operations";
-    return traces_->pass_on(std::move(request), std::move(path));
-  });
-  const auto pass_id = [this](std::string path) {
-    return [this, path = std::move(path)](http::Request request) {
-      std::string target = path + http::percent_encode(request.param("id"));
-      return traces_->pass_on(std::move(request), std::move(target));
-    };
-  };
-  add("/api/traces/{id}", pass_id("/api/traces/"));
-  add("/api/lineage/{id}", pass_id("/api/lineage/"));
-  add("/api/{rest...}", [](http::Request request) -> Task<http::Response> { co_return http::not_found(request); });
-  add("/{path...}", [this](http::Request request) { return page_->serve(std::move(request)); });
-}
-
 Task<net::Address> Dashboard::listen(net::Address address) {
+  if (!address.is_loopback() && parts_->options.token.empty()) {
+    co_return Error::failed_precondition("the dashboard needs a token to listen on {}", address.to_string());
+  }
+  co_await parts_->changes.open();
   telemetry::AttachTelemetry unobserved(telemetry::Telemetry::none());
   co_return co_await server_.listen(address);
 }
 
 Task<> Dashboard::stop(std::chrono::nanoseconds limit) {
   co_await server_.stop(limit);
-  co_await health_->close();
-}
-
-Task<http::Response> Dashboard::registry_services() {
-  Result<std::vector<RegistryEntry>> entries =
-      co_await with_timeout(kRegistryTimeout, options_.read_registry()).result();
-  if (!entries) {
-    co_return Error::unavailable("cannot read the registry: {}", entries.error().message())
-        .caused_by(std::move(entries).error());
-  }
-  RegistryView view = view_of(*entries);
-  if (options_.ask_health) view = co_await health_->fill(std::move(view));
-  co_return current_json(to_json(view));
+  for (const std::shared_ptr<ApiGroup>& group : parts_->groups) co_await group->stop();
 }
 
 }  // namespace skerry::platform::dashboard

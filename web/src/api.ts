@@ -7,8 +7,10 @@ import { parseLineage, type Lineage } from "./model/lineage";
 import { parseRegistry, type RegisteredService } from "./model/registry";
 import { lookbackMs, type Query } from "./model/route";
 
-/** No call takes longer. */
+/** No read takes longer. */
 export const kTimeoutMs = 15_000;
+/** A change may have to wait for a service to stop. */
+const kChangeTimeoutMs = 60_000;
 
 /** A search over all services asks for each of them; so many at most. */
 export const kMaxSearchedServices = 24;
@@ -51,13 +53,43 @@ async function bodyOf(response: Response): Promise<unknown> {
   }
 }
 
-async function getJson<T>(path: string, parse: (body: unknown) => T, signal: AbortSignal): Promise<T> {
+/** Dispatched on the window when the server asks for its token. */
+export const kSignInEvent = "skerry-sign-in";
+
+/** GET. `parse` checks the response's shape; use `getAs` for the dashboard's own routes. */
+export function getJson<T>(path: string, parse: (body: unknown) => T, signal: AbortSignal): Promise<T> {
+  return call(path, { headers: { accept: "application/json" } }, parse, signal, kTimeoutMs);
+}
+
+export function getAs<T>(path: string, signal: AbortSignal): Promise<T> {
+  const parse = (body: unknown) => {
+    if (body === undefined) throw new ShapeError("the response is not JSON");
+    return body as T;
+  };
+  return getJson(path, parse, signal);
+}
+
+/** POST, with `body` as JSON. The result is undefined if the response has no body. */
+export function postJson<T = unknown>(path: string, body: unknown = {}): Promise<T> {
+  const headers = { accept: "application/json", "content-type": "application/json" };
+  const request = { method: "POST", headers, body: JSON.stringify(body) };
+  return call(path, request, (response) => response as T, new AbortController().signal, kChangeTimeoutMs);
+}
+
+async function call<T>(
+  path: string,
+  request: RequestInit,
+  parse: (body: unknown) => T,
+  signal: AbortSignal,
+  timeoutMs: number,
+): Promise<T> {
   const timeout = new AbortController();
-  const timer = setTimeout(() => timeout.abort(), kTimeoutMs);
+  const timer = setTimeout(() => timeout.abort(), timeoutMs);
   const forward = () => timeout.abort();
   signal.addEventListener("abort", forward);
   try {
-    const response = await fetch(path, { signal: timeout.signal, headers: { accept: "application/json" } });
+    const response = await fetch(path, { ...request, signal: timeout.signal });
+    if (response.status === 401) dispatchEvent(new Event(kSignInEvent));
     const body = await bodyOf(response);
     if (!response.ok) {
       const message = messageOf(body) || `${path} returned ${response.status} ${response.statusText}`.trim();
@@ -68,7 +100,7 @@ async function getJson<T>(path: string, parse: (body: unknown) => T, signal: Abo
     if (signal.aborted) throw new DOMException("aborted", "AbortError");
     if (error instanceof ApiError) throw error;
     if (error instanceof ShapeError) throw new ApiError("shape", `${path}: ${error.message}`);
-    if (timeout.signal.aborted) throw new ApiError("timeout", `${path} timed out after ${kTimeoutMs / 1000} s`);
+    if (timeout.signal.aborted) throw new ApiError("timeout", `${path} timed out after ${timeoutMs / 1000} s`);
     throw new ApiError("offline", `${path} cannot be reached`);
   } finally {
     clearTimeout(timer);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { ApiError } from "./api";
-import { Poller, type Polled, type PollerOptions } from "./model/poller";
-import { parseRoute, type Route } from "./model/route";
+import { getAs, type ApiError } from "./api";
+import { parseAddress, type Address } from "./model/address";
+import { Poller, steadily, type Polled, type PollerOptions } from "./model/poller";
 
 export type Loaded<T> = Polled<T, ApiError> & { reload: () => void };
 
@@ -34,6 +34,13 @@ export function usePolled<T>(
   return { ...(held.key === key ? held.state : kNothing), reload: () => poller.current?.reload() };
 }
 
+/** The JSON at `path`, again every `refreshMs`. With null, it is loaded once, and again only after a failure. */
+export function useApi<T>(path: string, refreshMs: number | null = 2000): Loaded<T> {
+  const delay = (state: unknown, failures: number) =>
+    refreshMs === null && failures === 0 ? null : steadily(refreshMs ?? 1000)(state, failures);
+  return usePolled(`${path} ${refreshMs}`, (signal) => getAs<T>(path, signal), delay);
+}
+
 /** The time, again every `milliseconds`: for ages that grow while one looks. */
 export function useNow(milliseconds = 1000): number {
   const [now, setNow] = useState(Date.now());
@@ -44,15 +51,15 @@ export function useNow(milliseconds = 1000): number {
   return now;
 }
 
-/** The route in the address; follows links, and the browser's back and forward. */
-export function useRoute(): Route {
-  const [route, setRoute] = useState(() => parseRoute(location.hash));
+/** The address behind the #; follows links, and the browser's back and forward. */
+export function useAddress(): Address {
+  const [address, setAddress] = useState(() => parseAddress(location.hash));
   useEffect(() => {
-    const follow = () => setRoute(parseRoute(location.hash));
+    const follow = () => setAddress(parseAddress(location.hash));
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);
   }, []);
-  return route;
+  return address;
 }
 
 export function useTitle(title: string): void {

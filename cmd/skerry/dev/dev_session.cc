@@ -76,6 +76,8 @@ Task<> DevSession::start(Scope& scope) {
   platform.etcd_tls = settings_.etcd_tls;
   platform.kafka = settings_.project.platform.kafka;
   platform.telemetry = settings_.project.telemetry;
+  platform.dashboard.kafka_properties = settings_.project.platform.kafka_properties;
+  platform.dashboard.amqp = settings_.project.platform.amqp.value_or("");
   platform.page = platform::dashboard::find_page(this_program());
   platform_ = co_await Platform::start(std::move(platform));
   run_beside(scope, [this] { return platform_->run(); });

@@ -7,6 +7,7 @@
 #include "platform/gateway/admin.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
+#include "skerry/auth/internal/port_guard.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
 #include "skerry/etcd/connect.h"
@@ -92,8 +93,8 @@ Task<> Platform::open() {
   co_await naming("trace collector", open_collector());
   co_await naming("gateway", open_gateway());
   co_await naming("event broker", open_broker());
-  co_await naming("dashboard", open_dashboard());
   co_await naming("admin listener", open_admin());
+  co_await naming("dashboard", open_dashboard());
 }
 
 Task<> Platform::open_registry() {
@@ -177,10 +178,16 @@ Task<> Platform::open_gateway() {
 }
 
 Task<> Platform::open_dashboard() {
-  dashboard_ = co_await dashboard::Dashboard::make(
-      {.page_directory = options_.page,
-       .read_registry = options_.registry ? read_directory(directory_) : dashboard::read_etcd(registry_),
-       .trace_query = endpoints_.trace_query});
+  dashboard::DashboardOptions options = options_.dashboard;
+  options.page_directory = options_.page;
+  options.read_registry = options_.registry ? read_directory(directory_) : dashboard::read_etcd(registry_);
+  options.trace_query = endpoints_.trace_query;
+  options.etcd = registry_;
+  options.kafka = endpoints_.kafka;
+  options.gateway = endpoints_.gateway;
+  options.gateway_admin = endpoints_.admin;
+  options.data = options_.data / "dashboard";
+  dashboard_ = co_await dashboard::Dashboard::make(std::move(options));
   endpoints_.dashboard = url_of(co_await dashboard_->listen(loopback(options_.ports.dashboard)));
 }
 
@@ -190,7 +197,7 @@ Task<> Platform::open_admin() {
   add_health_routes(admin_routes_, *gateway_telemetry_, readiness_);
   add_debug_routes(admin_routes_);
   gateway::add_admin_routes(admin_routes_, gateway::AdministeredGateway(gateway_));
-  admin_server_ = std::make_unique<http::Server>(admin_routes_.handler());
+  admin_server_ = std::make_unique<http::Server>(auth::internal::PortGuard().around(admin_routes_.handler()));
   const net::Address address = co_await admin_server_->listen(loopback(0));
   gateway_instance_.admin_address = address.to_string();
   endpoints_.admin = url_of(address);

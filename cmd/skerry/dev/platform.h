@@ -72,6 +72,8 @@ struct PlatformOptions {
   std::string otlp = {};
   /// URL of the registry of instances. If unset, they register in etcd.
   std::optional<std::string> registry = {};
+  /// What the platform does not know itself, such as further API groups. It fills in the addresses and directories.
+  platform::dashboard::DashboardOptions dashboard = {};
 };
 
 /// Belongs to the worker that started it.

@@ -15,6 +15,7 @@ void protect(http::Response& response) {
              "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'");
   set_header(response, "x-content-type-options", "nosniff");
   set_header(response, "referrer-policy", "no-referrer");
+  set_header(response, "cross-origin-resource-policy", "same-origin");
 }
 
 http::Response current_json(std::string json) {

@@ -58,6 +58,20 @@ export function formatDay(milliseconds: number): string {
   return `${date.getFullYear()}-${pad(date.getMonth() + 1)}-${pad(date.getDate())}`;
 }
 
+/** The browser's time zone: "Europe/Oslo (UTC+01:00)". */
+export function timeZoneName(): string {
+  const east = -new Date().getTimezoneOffset();
+  const offset = `UTC${east < 0 ? "-" : "+"}${pad(Math.floor(Math.abs(east) / 60))}:${pad(Math.abs(east) % 60)}`;
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return zone === "UTC" ? zone : `${zone} (${offset})`;
+}
+
+/** A rate or a share, to about three digits: "0.03", "12.3", "1,204". */
+export function formatNumber(value: number): string {
+  if (value > 0 && value < 0.005) return "<0.01";
+  return value >= 1000 ? Math.round(value).toLocaleString("en") : significant(value);
+}
+
 function pad(value: number): string {
   return String(value).padStart(2, "0");
 }

@@ -1,26 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef, useState } from "preact/hooks";
-import { traceHash, traceIdOf, type Route } from "../model/route";
+import { traceHash, traceIdOf } from "../model/route";
+import type { PageEntry } from "../pages/pages";
 import { Logo } from "./icons";
 
-const kPages = [
-  { hash: "#/services", label: "Services", pages: ["services"] },
-  { hash: "#/traces", label: "Traces", pages: ["traces", "trace"] },
-];
-
-export function Header({ page }: { page: Route["page"] }) {
+export function Header({ pages, current }: { pages: PageEntry[]; current: string | undefined }) {
   return (
     <header class="top">
-      <a class="brand" href="#/services">
+      <a class="brand" href="#/">
         <Logo />
         <span>Skerry</span>
       </a>
       <nav aria-label="Pages">
-        {kPages.map(({ hash, label, pages }) => (
-          <a key={hash} href={hash} aria-current={pages.includes(page) ? "page" : undefined}>
-            {label}
-          </a>
-        ))}
+        {pages
+          .filter(({ label }) => label !== undefined)
+          .map(({ name, label }) => (
+            <a key={name} href={`#/${name}`} aria-current={name === current ? "page" : undefined}>
+              {label}
+            </a>
+          ))}
       </nav>
       <TraceLookup />
     </header>

@@ -3,6 +3,8 @@
 // What a page shows where its data would be: nothing yet, nothing at all, or why there is nothing and what to do.
 import type { ComponentChildren } from "preact";
 import { ApiError } from "../api";
+import { useTitle } from "../hooks";
+import type { Address } from "../model/address";
 import { formatAgo } from "../model/format";
 
 interface NoticeProps {
@@ -18,6 +20,18 @@ export function Notice({ title, level: Heading = "h2", tone = "plain", children 
       <Heading>{title}</Heading>
       {children}
     </section>
+  );
+}
+
+export function UnknownPage({ address }: { address: Address }) {
+  useTitle("Not found");
+  return (
+    <Notice title="Page not found" level="h1">
+      <p>
+        <code>{address.hash}</code> does not exist. View the <a href="#/services">services</a> or search the{" "}
+        <a href="#/traces">traces</a>.
+      </p>
+    </Notice>
   );
 }
 

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The table of pages, in the order of the navigation: Overview, Services, Logs, Traces, Events, Queues, Sagas,
+// Configuration, Gateway, API, Changes. A page is a component that takes the Address, and imports its own style sheet.
+import type { ComponentType } from "preact";
+import type { Address } from "../model/address";
+import { parseRoute } from "../model/route";
+import { UnknownPage } from "../parts/notice";
+import { ServicesPage } from "./services_page";
+import { TracePage } from "./trace_page";
+import { TracesPage } from "./traces_page";
+
+export interface PageEntry {
+  /** The first segment of the address. */
+  name: string;
+  /** The text in the navigation. A page without one is reached by links only. */
+  label?: string;
+  /** The name of the page that the navigation marks instead of this one. */
+  under?: string;
+  component: ComponentType<{ address: Address }>;
+}
+
+export const kPages: PageEntry[] = [
+  { name: "", under: "services", component: ServicesPage },
+  { name: "services", label: "Services", component: ServicesPage },
+  { name: "traces", label: "Traces", component: Traces },
+  { name: "trace", under: "traces", component: Traces },
+];
+
+function Traces({ address }: { address: Address }) {
+  const route = parseRoute(address.hash);
+  if (route.page === "traces") return <TracesPage query={route.query} />;
+  if (route.page === "trace") return <TracePage key={route.id} id={route.id} view={route.view} />;
+  return <UnknownPage address={address} />;
+}
