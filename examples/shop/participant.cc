@@ -35,9 +35,7 @@ Task<Reply> reply_of(Task<> work) {
   Result<> done = co_await std::move(work).result();
   if (done) co_return Reply::done();
   if (!is_no(done.error())) co_return std::move(done).error();
-  const std::string_view reason = done.error().detail("reason");
-  co_return Reply::refused(fmt::format("{}{}{}", reason.empty() ? code_name(done.error().code()) : reason, kSeparator,
-                                       done.error().message()));
+  co_return Reply::refused(fmt::format("{}{}{}", reason_of(done.error()), kSeparator, done.error().message()));
 }
 
 // The barrier's own rejections, for a step compensated before it arrived, have no reason prefix.

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "skerry/base/error.h"
@@ -21,6 +22,12 @@ template <class... Args>
 skerry::Error refusal(std::string reason, fmt::format_string<Args...> format, Args&&... args) {
   return skerry::Error::failed_precondition(format, std::forward<Args>(args)...)
       .with_detail("reason", std::move(reason));
+}
+
+/// Returns the refusal's reason, or the name of the error's code if it has none. Valid as long as the error.
+inline std::string_view reason_of(const skerry::Error& error) {
+  const std::string_view reason = error.detail("reason");
+  return reason.empty() ? code_name(error.code()) : reason;
 }
 
 /// Whether the service definitively rejected the request without side effects. Otherwise the request may have taken

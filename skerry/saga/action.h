@@ -109,6 +109,7 @@ struct AnyDefinition {
   std::vector<StepActions> steps;  // in the order of plan.steps
   OnEnd on_end;
   TypeId type;
+  std::string id_attribute = {};
 };
 
 template <class T>

@@ -123,9 +123,15 @@ class Definition {
     return *this;
   }
 
+  /// Names a span attribute, such as "order.id", that holds the saga's id on all its spans, in addition to "saga.id".
+  Definition& id_attribute(std::string name) {
+    id_attribute_ = std::move(name);
+    return *this;
+  }
+
   /// Used by Runner::add.
   internal::AnyDefinition erase() const {
-    internal::AnyDefinition any{{name_, version_, {}}, {}, on_end_, internal::type_of<T>()};
+    internal::AnyDefinition any{{name_, version_, {}}, {}, on_end_, internal::type_of<T>(), id_attribute_};
     for (const Step<T>& step : steps_) {
       StepPlan plan = step.plan_;
       plan.run = step.run_.mode();
@@ -148,6 +154,7 @@ class Definition {
   int version_;
   std::deque<Step<T>> steps_;  // a deque keeps the returned references valid
   internal::OnEnd on_end_;
+  std::string id_attribute_;
 };
 
 }  // namespace skerry::saga

@@ -49,7 +49,7 @@ Task<> Runner::start_erased(sql::Transaction& tx, std::string definition, std::s
   if (!is_new) co_await Error::already_exists("saga \"{}\" already exists", id);
   // The saga stores this span's context, so all later spans are its descendants.
   telemetry::Span span = telemetry::Span::start(fmt::format("saga {}", definition));
-  span.set("saga.id", std::string_view(id));
+  internal::identify_saga(span, *found, id);
   auto turn = internal::Turn::create(*state_, tx, *found, id, std::move(data));
   Result<bool> started = co_await turn.feed({EventKind::kStart}).result();
   // The caller may handle the error and commit.

@@ -10,6 +10,7 @@
 #include "skerry/telemetry/in_span.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/metrics.h"
+#include "skerry/telemetry/outcome.h"
 #include "skerry/telemetry/runtime_metrics.h"
 #include "skerry/telemetry/span.h"
 #include "skerry/telemetry/span_context.h"
@@ -53,6 +54,12 @@ Task<> in_span_sample(Cards cards, Order order) {
 
 void log_sample(std::string_view id, int total) {
   log::info("order stored", {{"order_id", id}, {"total_cents", total}});
+}
+
+void outcome_sample(std::string_view id) {
+  Span span = Span::start("place order");
+  span.set("order.id", id);
+  set_outcome(span, "cancelled", "OUT_OF_STOCK");
 }
 
 void metrics_sample(Metrics& metrics, std::chrono::nanoseconds elapsed) {

@@ -6,6 +6,9 @@
 #include "events.pb.h"
 #include "examples/shop/order/catalogue.h"
 #include "examples/shop/order/order_saga.h"
+#include "examples/shop/order_span.h"
+
+#include "skerry/telemetry/outcome.h"
 
 namespace shop {
 
@@ -94,6 +97,8 @@ Task<StoredOrder> EventsFlow::place(NewOrder request, std::string idempotency_ke
   }
   const std::string request_text = fingerprint(request);
   const StoredOrder order = co_await price_order(store_->database(), std::move(request));
+  skerry::telemetry::Span span = skerry::telemetry::Span::start("accept order");
+  span.set(kOrderIdAttribute, order.order_id);
   OrderAccepted accepted;
   accepted.set_order_id(order.order_id);
   accepted.set_user_id(order.user_id);
@@ -105,6 +110,7 @@ Task<StoredOrder> EventsFlow::place(NewOrder request, std::string idempotency_ke
                                        {.topic = options_.topics.orders, .sequence = version});
     co_await sagas_->start(tx, kOrderSaga, order.order_id, order_work(order));
   });
+  set_outcome(span, order_state_name(order.state));
   co_return order;
 }
 

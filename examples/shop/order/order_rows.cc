@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "skerry/telemetry/ambient.h"
+
 namespace shop {
 
 using skerry::Error;
@@ -66,11 +68,11 @@ Task<std::optional<StoredOrder>> find_order(Executor& executor, std::string orde
 
 Task<> insert_order(Transaction& transaction, StoredOrder order, std::string idempotency_key, std::string request) {
   co_await transaction.execute(
-      "insert into orders (order_id, user_id, mode, state, total_cents, created_at_ms, begun) "
-      "values (?, ?, ?, ?, ?, ?, ?)",
+      "insert into orders (order_id, user_id, mode, state, total_cents, created_at_ms, begun, traceparent) "
+      "values (?, ?, ?, ?, ?, ?, ?, ?)",
       order.order_id, order.user_id, order.mode == OrderMode::kEvents ? kOnEvents : kByCalls,
-      order_state_name(order.state), order.total_cents, order.created_at.time_since_epoch().count(),
-      order.begun.bits());
+      order_state_name(order.state), order.total_cents, order.created_at.time_since_epoch().count(), order.begun.bits(),
+      order.mode == OrderMode::kSync ? current_traceparent() : "");
   std::vector<std::vector<Value>> lines;
   for (const OrderLine& item : order.items) {
     lines.push_back(values(order.order_id, static_cast<std::int64_t>(lines.size()), item.sku, item.name, item.quantity,
@@ -82,6 +84,11 @@ Task<> insert_order(Transaction& transaction, StoredOrder order, std::string ide
   if (idempotency_key.empty()) co_return;
   co_await transaction.execute("insert into idempotency_keys (idempotency_key, request, order_id) values (?, ?, ?)",
                                idempotency_key, request, order.order_id);
+}
+
+std::string current_traceparent() {
+  const skerry::telemetry::SpanContext& span = skerry::telemetry::current_span();
+  return span.valid() ? skerry::telemetry::format_traceparent(span) : "";
 }
 
 Task<std::int64_t> next_version(Transaction& transaction, std::string order_id) {

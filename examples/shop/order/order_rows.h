@@ -66,6 +66,10 @@ skerry::Task<std::optional<StoredOrder>> find_order(skerry::sql::Executor& execu
 skerry::Task<> insert_order(skerry::sql::Transaction& transaction, StoredOrder order, std::string idempotency_key,
                             std::string request);
 
+/// Returns the current span as a `traceparent` header, or "" outside any span. An order stores that of the request that
+/// placed or cancelled it, so that a later rollback can link to the request.
+std::string current_traceparent();
+
 /// Returns the sequence number for the order's next event, starting at 1.
 skerry::Task<std::int64_t> next_version(skerry::sql::Transaction& transaction, std::string order_id);
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "events.pb.h"
+#include "examples/shop/order_span.h"
 
 namespace shop {
 
@@ -102,6 +103,7 @@ saga::Definition<OrderWork> order_saga(Outbox& outbox, const Topics& topics) {
   be_patient(order.beside("shipment")
                  .run(Send<ShipOrder>{outbox, topics.logistics_commands, fill_ship})
                  .compensate(Send<StopShipment>{outbox, topics.logistics_commands}));
+  order.id_attribute(kOrderIdAttribute);
   order.on_end(End{outbox, topics.orders});
   return order;
 }

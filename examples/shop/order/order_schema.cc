@@ -120,7 +120,8 @@ std::vector<skerry::sql::Migration> order_migrations() {
           {2, "steps", kSteps, kPostgresSteps},
           migration(3, "events", kEvents),
           {4, "abandoned", "alter table orders add column abandoned integer not null default 0"},
-          {5, "mails", kMails}};
+          {5, "mails", kMails},
+          {6, "traces", "alter table orders add column traceparent text not null default ''"}};
 }
 
 }  // namespace shop

@@ -33,6 +33,12 @@ Task<std::optional<KeyRow>> OrderStore::find_key(std::string idempotency_key) {
                                             idempotency_key);
 }
 
+Task<skerry::telemetry::SpanContext> OrderStore::find_request(std::string order_id) {
+  const auto header =
+      co_await database_->one<std::string>("select traceparent from orders where order_id = ?", std::move(order_id));
+  co_return skerry::telemetry::parse_traceparent(header.value_or("")).value_or(skerry::telemetry::SpanContext());
+}
+
 Task<> OrderStore::insert_pending(StoredOrder order, std::string idempotency_key, std::string request) {
   order.mode = OrderMode::kSync;
   order.state = OrderState::kPending;
@@ -63,8 +69,9 @@ Task<StoredOrder> OrderStore::cancel(std::string order_id, std::string reason) {
     if (!order) co_return Error::not_found("order {} not found", order_id);
     if (order->state == OrderState::kPending) co_return Error::aborted("order {} is still being placed", order_id);
     if (order->state == OrderState::kCompleted) {
-      co_await transaction.execute("update orders set state = 'cancelled', reason = ? where order_id = ?", reason,
-                                   order_id);
+      co_await transaction.execute(
+          "update orders set state = 'cancelled', reason = ?, traceparent = ? where order_id = ?", reason,
+          current_traceparent(), order_id);
       order->state = OrderState::kCancelled;
       order->reason = reason;
     }

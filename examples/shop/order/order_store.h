@@ -23,6 +23,8 @@
 #include "examples/shop/order/order_rows.h"
 #include "examples/shop/service_database.h"
 
+#include "skerry/telemetry/span_context.h"
+
 namespace shop {
 
 /// Thread-safe once open. Each call is one transaction.
@@ -35,6 +37,8 @@ class OrderStore {
 
   skerry::Task<std::optional<StoredOrder>> find(std::string order_id);
   skerry::Task<std::optional<KeyRow>> find_key(std::string idempotency_key);
+  /// Returns the span of the request that placed or cancelled a sync order; invalid ids if that is unknown.
+  skerry::Task<skerry::telemetry::SpanContext> find_request(std::string order_id);
 
   /// Stores a new order as pending with the steps that it begins with, together with its idempotency key unless that is
   /// empty. ALREADY_EXISTS if the id or the key is taken.

@@ -3,6 +3,9 @@
 
 #include <utility>
 
+#include "examples/shop/order_span.h"
+
+#include "skerry/telemetry/outcome.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace shop {
@@ -122,8 +125,16 @@ Task<StoredOrder> Orders::get(std::string order_id) {
 
 Task<StoredOrder> Orders::cancel(std::string order_id) {
   const StoredOrder order = co_await get(order_id);
-  if (order.mode == OrderMode::kEvents) co_return co_await events_flow_->cancel(std::move(order_id));
-  co_return co_await cancel_by_calls(std::move(order_id));
+  skerry::telemetry::Span span = skerry::telemetry::Span::start("cancel order");
+  auto cancelling = order.mode == OrderMode::kEvents ? events_flow_->cancel(order_id) : cancel_by_calls(order_id);
+  Result<StoredOrder> cancelled = co_await std::move(cancelling).result();
+  if (cancelled) {
+    set_outcome(span, order_state_name(cancelled->state), cancelled->reason);
+  } else {
+    span.fail(cancelled.error());
+  }
+  span.set(kOrderIdAttribute, order_id);
+  co_return co_await std::move(cancelled);
 }
 
 Task<StoredOrder> Orders::cancel_by_calls(std::string order_id) {

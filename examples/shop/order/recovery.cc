@@ -3,20 +3,24 @@
 
 #include <utility>
 
+#include "examples/shop/order_span.h"
+
 #include "skerry/async/sleep.h"
 #include "skerry/telemetry/log.h"
+#include "skerry/telemetry/outcome.h"
 
 namespace shop {
 
 using skerry::Result;
 using skerry::Task;
 namespace log = skerry::log;
+namespace telemetry = skerry::telemetry;
 
 Recovery::Recovery(std::shared_ptr<OrderStore> store, std::shared_ptr<Downstream> downstream)
     : store_(std::move(store)), downstream_(std::move(downstream)) {}
 
 Recovery::Attempt::Attempt(Recovery& recovery, std::string order_id)
-    : recovery_(recovery), order_id_(std::move(order_id)) {
+    : recovery_(recovery), order_id_(std::move(order_id)), request_(telemetry::current_span()) {
   std::lock_guard lock(recovery_.mutex_);
   recovery_.in_flight_.insert(order_id_);
 }
@@ -26,7 +30,7 @@ Recovery::Attempt::~Attempt() {
     std::lock_guard lock(recovery_.mutex_);
     recovery_.in_flight_.erase(recovery_.in_flight_.find(order_id_));
     if (completed_) return;
-    if (recovery_.abandoned_.size() < kMaxAbandoned) recovery_.abandoned_.push_back(order_id_);
+    if (recovery_.abandoned_.size() < kMaxAbandoned) recovery_.abandoned_.push_back({order_id_, request_});
   }
   recovery_.wake_.set();
 }
@@ -36,7 +40,7 @@ bool Recovery::is_in_flight(const std::string& order_id) const {
   return in_flight_.contains(order_id);
 }
 
-std::deque<std::string> Recovery::take_abandoned() {
+std::deque<Recovery::Unfinished> Recovery::take_abandoned() {
   std::lock_guard lock(mutex_);
   return std::exchange(abandoned_, {});
 }
@@ -72,9 +76,16 @@ Task<> Recovery::undo_steps(StoredOrder order) {
   co_await std::move(outcome);
 }
 
-Task<bool> Recovery::try_to_settle(std::string order_id) {
+Task<bool> Recovery::try_to_settle(Unfinished unfinished) {
+  const std::string& order_id = unfinished.order_id;
+  telemetry::SpanOptions options{.new_trace = true};
+  if (unfinished.request.valid()) options.links.push_back(unfinished.request);
+  telemetry::Span span = telemetry::Span::start("roll back order", std::move(options));
   const Result<> settled = co_await settle(order_id).result();
+  if (!settled) span.fail(settled.error());
+  span.set(kOrderIdAttribute, order_id);
   if (settled) {
+    set_outcome(span, "rolled back");
     log::info("rolled back an unfinished order", {{"order_id", order_id}});
   } else {
     log::warning("failed to roll back an unfinished order; will retry",
@@ -85,8 +96,8 @@ Task<bool> Recovery::try_to_settle(std::string order_id) {
 
 Task<bool> Recovery::settle_abandoned() {
   bool all_settled = true;
-  for (const std::string& order_id : take_abandoned()) {
-    const bool settled = co_await try_to_settle(order_id);
+  for (Unfinished& unfinished : take_abandoned()) {
+    const bool settled = co_await try_to_settle(std::move(unfinished));
     all_settled = all_settled && settled;
   }
   co_return all_settled;
@@ -102,7 +113,9 @@ Task<bool> Recovery::settle_stored() {
       if (is_in_flight(order_id)) continue;
       const std::optional<StoredOrder> order = co_await store_->find(order_id);
       if (!order || may_be_placed_elsewhere(*order)) continue;
-      const bool settled = co_await try_to_settle(order_id);
+      Unfinished unfinished{.order_id = order_id, .request = {}};
+      unfinished.request = co_await store_->find_request(order_id);
+      const bool settled = co_await try_to_settle(std::move(unfinished));
       all_settled = all_settled && settled;
     }
     if (batch.size() < kUnsettledBatch) co_return all_settled;

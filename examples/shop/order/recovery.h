@@ -13,6 +13,8 @@
 // Compensations are correct whether or not their step arrived (order_steps.h), and are retried until they succeed. If a
 // step fails and the process survives, the order is rolled back the same way immediately.
 //
+// A rollback in the background has its own trace, with the order's id and a link to the interrupted request.
+//
 // On PostgreSQL, several instances may place orders. Each takes over the orders that have been pending for
 // kPlacingTimeout. It marks them as abandoned first, so an instance that was only slow cannot complete them.
 #pragma once
@@ -61,6 +63,7 @@ class Recovery {
    private:
     Recovery& recovery_;
     const std::string order_id_;
+    const skerry::telemetry::SpanContext request_;
     bool completed_ = false;
   };
 
@@ -75,11 +78,17 @@ class Recovery {
   skerry::Task<> run();
 
  private:
+  struct Unfinished {
+    std::string order_id;
+    /// The span of the request that left the order unfinished.
+    skerry::telemetry::SpanContext request;
+  };
+
   skerry::Task<> undo_steps(StoredOrder order);
   skerry::Task<bool> settle_abandoned();
   skerry::Task<bool> settle_stored();
-  skerry::Task<bool> try_to_settle(std::string order_id);
-  std::deque<std::string> take_abandoned();
+  skerry::Task<bool> try_to_settle(Unfinished unfinished);
+  std::deque<Unfinished> take_abandoned();
   bool has_peers() const { return store_->database().engine() == skerry::sql::Engine::kPostgres; }
   bool is_in_flight(const std::string& order_id) const;
 
@@ -89,7 +98,7 @@ class Recovery {
   mutable std::mutex mutex_;
   // An order can have concurrent attempts: two cancel requests.
   std::multiset<std::string> in_flight_;
-  std::deque<std::string> abandoned_;
+  std::deque<Unfinished> abandoned_;
 };
 
 }  // namespace shop

@@ -4,10 +4,12 @@
 #include <chrono>
 #include <utility>
 
+#include "examples/shop/order_span.h"
 #include "examples/shop/refusal.h"
 
 #include "skerry/async/scope.h"
 #include "skerry/base/ids.h"
+#include "skerry/telemetry/outcome.h"
 
 namespace shop {
 
@@ -40,6 +42,20 @@ SyncFlow::SyncFlow(std::shared_ptr<OrderStore> store, std::shared_ptr<Downstream
 Task<StoredOrder> SyncFlow::place(NewOrder request, std::string idempotency_key) {
   co_await downstream_->check_user(request.user_id);
   const std::string order_id = skerry::time_ordered_id();
+  skerry::telemetry::Span span = skerry::telemetry::Span::start("place order");
+  Result<StoredOrder> order = co_await take_steps(order_id, std::move(request), std::move(idempotency_key)).result();
+  if (order) {
+    set_outcome(span, order_state_name(order->state));
+  } else if (is_refusal(order.error())) {
+    set_outcome(span, order_state_name(OrderState::kCancelled), reason_of(order.error()));
+  } else {
+    span.fail(order.error());
+  }
+  span.set(kOrderIdAttribute, order_id);
+  co_return co_await std::move(order);
+}
+
+Task<StoredOrder> SyncFlow::take_steps(std::string order_id, NewOrder request, std::string idempotency_key) {
   Recovery::Attempt attempt(recovery_, order_id);
   const Result<Reservation> reservation = co_await downstream_->reserve(order_id, request.items).result();
   if (!reservation) {

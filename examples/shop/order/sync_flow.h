@@ -34,6 +34,7 @@ class SyncFlow {
   skerry::Task<StoredOrder> place(NewOrder request, std::string idempotency_key);
 
  private:
+  skerry::Task<StoredOrder> take_steps(std::string order_id, NewOrder request, std::string idempotency_key);
   skerry::Task<> complete(StoredOrder order, std::string idempotency_key, std::string request_text);
   skerry::Task<> grant_points_and_ship(StoredOrder order);
   skerry::Task<> undo(Recovery::Attempt& attempt, std::string order_id);

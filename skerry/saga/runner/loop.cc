@@ -170,7 +170,7 @@ Task<Change> RunnerLoop::attempt(PendingCall call) {
   const std::string& saga = call.definition->plan.name;
   telemetry::Span span =
       telemetry::Span::start(attempt_span_name(saga, call.input.key), attempt_span_options(call.trace));
-  span.set("saga.id", std::string_view(call.input.key.saga));
+  identify_saga(span, *call.definition, call.input.key.saga);
   span.set("saga.attempt", std::int64_t{call.input.attempt});
   auto made = panic_as_error(call.action().call(call.input));
   Result<Change> result = co_await with_timeout(call.plan().timeout, std::move(made)).result();

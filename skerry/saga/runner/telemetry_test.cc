@@ -42,6 +42,13 @@ class RunnerTelemetry : public RunnerTest {
     EXPECT_NE(found, spans_.end()) << name;
     return found == spans_.end() ? nullptr : found->get();
   }
+  /// Returns the text attribute of the first span with this name, or "unset".
+  std::string attribute(std::string_view name, std::string_view key) const {
+    const SpanData* span = find(name);
+    if (span == nullptr) return "no span";
+    const auto found = std::ranges::find(span->attributes, key, &telemetry::Attribute::key);
+    return found == span->attributes.end() ? "unset" : std::get<std::string>(found->value);
+  }
   double metric(std::string_view name, const std::vector<std::string>& labels) {
     for (const telemetry::MetricSnapshot& snapshot : telemetry_.metrics().snapshot()) {
       if (snapshot.name != name) continue;
@@ -103,6 +110,49 @@ TEST_F(RunnerTelemetry, command_span_descends_from_preceding_reply_in_same_trace
   EXPECT_EQ(end->context.trace_id, find("saga order")->context.trace_id);
   ASSERT_EQ(end->links.size(), 1U);
   EXPECT_EQ(end->links[0].trace_id, other_trace.trace_id);
+}
+
+TEST_F(RunnerTelemetry, end_span_has_the_outcome_and_every_span_has_the_id) {
+  Definition<Order> definition = command_definition();
+  definition.id_attribute("order.id");
+  run_observed(definition, [](sql::Database& db, Runner& runner) -> Task<> {
+    co_await start(db, runner, "o1");
+    co_await reply(db, runner, "o1/reserve", Reply::done());
+    co_await reply(db, runner, "o1/charge", Reply::refused("PAYMENT_DECLINED"));
+    co_await reply(db, runner, "o1/reserve/compensate", Reply::done());
+  });
+  EXPECT_EQ(attribute("saga order end", "skerry.outcome"), "cancelled");
+  EXPECT_EQ(attribute("saga order end", "skerry.outcome.reason"), "PAYMENT_DECLINED");
+  EXPECT_EQ(find("saga order end")->status.code, telemetry::SpanStatusCode::kUnset);
+  for (const char* name : {"saga order", "saga order/charge", "saga order/reserve compensate", "saga order end"}) {
+    EXPECT_EQ(attribute(name, "saga.id"), "o1") << name;
+    EXPECT_EQ(attribute(name, "order.id"), "o1") << name;
+  }
+}
+
+TEST_F(RunnerTelemetry, saga_without_on_end_reports_its_outcome) {
+  Definition<Order> definition("order", 1);
+  definition.id_attribute("order.id").step("look").run([](Call<Order>&) -> Task<> { co_return; });
+  run_observed(definition, [](sql::Database& db, Runner& runner) -> Task<> {
+    co_await start(db, runner, "o1");
+    co_await until(db, runner, "o1", State::kCompleted);
+  });
+  EXPECT_EQ(attribute("saga order/look", "order.id"), "o1");
+  EXPECT_EQ(attribute("saga order end", "skerry.outcome"), "completed");
+  EXPECT_EQ(attribute("saga order end", "skerry.outcome.reason"), "unset");
+}
+
+TEST_F(RunnerTelemetry, stuck_saga_has_a_failed_span_in_its_trace) {
+  run_observed(command_definition(), [](sql::Database& db, Runner& runner) -> Task<> {
+    co_await start(db, runner, "o1");
+    co_await reply(db, runner, "o1/reserve", Reply::done());
+    co_await reply(db, runner, "o1/charge", Reply::refused("declined"));
+    co_await reply(db, runner, "o1/reserve/compensate", Reply::refused("already shipped"));
+  });
+  EXPECT_EQ(attribute("saga order stuck", "skerry.outcome"), "stuck");
+  EXPECT_EQ(attribute("saga order stuck", "skerry.outcome.reason"), "reserve: already shipped");
+  EXPECT_EQ(find("saga order stuck")->status.code, telemetry::SpanStatusCode::kError);
+  EXPECT_EQ(find("saga order stuck")->context.trace_id, find("saga order")->context.trace_id);
 }
 
 TEST_F(RunnerTelemetry, propagates_baggage_to_later_steps) {

@@ -5,8 +5,8 @@
 
 #include "skerry/async/panic.h"
 #include "skerry/base/utf8.h"
-#include "skerry/telemetry/in_span.h"
 #include "skerry/telemetry/log.h"
+#include "skerry/telemetry/outcome.h"
 
 namespace skerry::saga::internal {
 namespace {
@@ -45,6 +45,11 @@ telemetry::SpanOptions attempt_span_options(const telemetry::SpanContext& trace)
 
 std::string attempt_span_name(const std::string& saga, const Key& key) {
   return fmt::format("saga {}/{}{}", saga, key.step, key.compensates() ? " compensate" : "");
+}
+
+void identify_saga(telemetry::Span& span, const AnyDefinition& definition, std::string_view id) {
+  span.set("saga.id", id);
+  if (!definition.id_attribute.empty()) span.set(definition.id_attribute, id);
 }
 
 Turn::Turn(RunnerState& state, sql::Transaction& tx, const AnyDefinition& definition, SagaRow row, Progress progress)
@@ -163,19 +168,28 @@ Task<> Turn::carry_out(Effect effect) {
     co_return;
   }
   const telemetry::BaggageGuard baggage(telemetry::Baggage::parse(row_.baggage).value_or(telemetry::Baggage()));
-  std::string name = attempt_span_name(row_.definition, input.key);
-  auto publish =
-      telemetry::in_span(std::move(name), action.command(*tx_, std::move(input)), attempt_span_options(trace_));
-  const Change change = co_await panic_as_error(std::move(publish));
+  telemetry::Span span =
+      telemetry::Span::start(attempt_span_name(row_.definition, input.key), attempt_span_options(trace_));
+  identify_saga(span, *definition_, row_.id);
+  span.set("saga.attempt", input.attempt);
+  Result<Change> published = co_await panic_as_error(action.command(*tx_, std::move(input))).result();
+  if (!published) span.fail(published.error());
+  const Change change = co_await std::move(published);
   co_await change_data(change);
 }
 
 Task<> Turn::tell_end() {
-  if (!definition_->on_end) co_return;
   const telemetry::BaggageGuard baggage(telemetry::Baggage::parse(row_.baggage).value_or(telemetry::Baggage()));
-  auto told = definition_->on_end(*tx_, {row_.id, progress_.state, progress_.reason, row_.data});
-  co_await panic_as_error(
-      telemetry::in_span(fmt::format("saga {} end", row_.definition), std::move(told), attempt_span_options(trace_)));
+  telemetry::Span span =
+      telemetry::Span::start(fmt::format("saga {} end", row_.definition), attempt_span_options(trace_));
+  identify_saga(span, *definition_, row_.id);
+  if (definition_->on_end) {
+    auto told = definition_->on_end(*tx_, {row_.id, progress_.state, progress_.reason, row_.data});
+    Result<> ended = co_await panic_as_error(std::move(told)).result();
+    if (!ended) span.fail(ended.error());
+    co_await std::move(ended);
+  }
+  telemetry::set_outcome(span, state_name(progress_.state), progress_.reason);
 }
 
 Task<> Turn::save() {
@@ -213,6 +227,11 @@ void Turn::report() const {
       const bool stuck = step.state == StepState::kFailed || step.state == StepState::kCompensationFailed;
       if (stuck) error = fmt::format("{}: {}", step.name, step.error);
     }
+    telemetry::Span span =
+        telemetry::Span::start(fmt::format("saga {} stuck", row_.definition), attempt_span_options(trace_));
+    span.fail("stuck", error);
+    identify_saga(span, *definition_, row_.id);
+    telemetry::set_outcome(span, state_name(progress_.state), error);
     log::error("saga is stuck and needs an operator", {{"saga", row_.definition}, {"id", row_.id}, {"error", error}});
   } else if (progress_.state == State::kCancelled) {
     log::info("saga cancelled", {{"saga", row_.definition}, {"id", row_.id}, {"reason", progress_.reason}});

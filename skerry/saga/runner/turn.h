@@ -47,6 +47,8 @@ Result<> check_data(const std::string& data);
 /// The span of one attempt, under the saga's trace: a child of the running span where that belongs to the trace.
 telemetry::SpanOptions attempt_span_options(const telemetry::SpanContext& trace);
 std::string attempt_span_name(const std::string& saga, const Key& key);
+/// Sets the attributes that hold the saga's id.
+void identify_saga(telemetry::Span& span, const AnyDefinition& definition, std::string_view id);
 
 /// Returns the task's result, converting a panic to an INTERNAL error.
 template <class T>
