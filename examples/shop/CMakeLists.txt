@@ -31,7 +31,7 @@ if(SKERRY_BUILD_TESTS)
   target_compile_definitions(shop_participant_test PRIVATE SHOP_DATA="${CMAKE_CURRENT_SOURCE_DIR}/data")
 endif()
 
-# The programs that skerry.yaml names.
+# The programs that skerry.yaml and extended.yaml name.
 add_custom_target(shop)
 
 # shop_service(NAME SRCS file.cc ... MAIN file.cc TESTS file.cc ... [TEST_DEPS target ...]): the library shop_NAME, its
@@ -59,3 +59,4 @@ add_subdirectory(payment)
 add_subdirectory(points)
 add_subdirectory(logistics)
 add_subdirectory(order)
+add_subdirectory(risk)

@@ -20,6 +20,7 @@ struct Topics {
   std::string payment = "shop.payment";
   std::string points = "shop.points";
   std::string logistics = "shop.logistics";
+  std::string risk = "shop.risk";
 };
 
 }  // namespace shop

@@ -9,6 +9,7 @@
 #include "examples/shop/order_span.h"
 
 #include "skerry/telemetry/outcome.h"
+#include "skerry/telemetry/telemetry.h"
 
 namespace shop {
 
@@ -39,7 +40,7 @@ Task<> EventsFlow::open() {
   const Topics& topics = options_.topics;
   events_->use_topics({topics.users, topics.products, topics.orders, topics.inventory_commands, topics.inventory,
                        topics.payment_commands, topics.payment, topics.points_commands, topics.points,
-                       topics.logistics_commands, topics.logistics});
+                       topics.logistics_commands, topics.logistics, topics.risk});
   keep_catalogue();
   take_answers<StockReserved>(topics.inventory);
   take_answers<StockReleased>(topics.inventory);
@@ -52,6 +53,12 @@ Task<> EventsFlow::open() {
   for (const std::string& topic : {topics.inventory, topics.payment, topics.points, topics.logistics}) {
     take_refusals(topic);
   }
+  events_->bus()->subscribe<PaymentFlagged>(
+      topics.risk, options_.group,
+      [this](const PaymentFlagged& flagged, events::EventContext, Transaction& tx) {
+        return stop(tx, flagged.order_id(), flagged.reason());
+      },
+      {.retry = patient()});
 }
 
 void EventsFlow::keep_catalogue() {
@@ -115,19 +122,43 @@ Task<StoredOrder> EventsFlow::place(NewOrder request, std::string idempotency_ke
 }
 
 Task<StoredOrder> EventsFlow::cancel(std::string order_id) {
-  co_return co_await store_->database().transaction([&](Transaction& tx) -> Task<StoredOrder> {
-    const Result<bool> begun = co_await sagas_->cancel(tx, order_id, "cancelled on request").result();
-    if (!begun && begun.error().code() != Code::kNotFound) co_return Error(begun.error());
-    // The saga may have finished immediately.
-    co_await tx.execute("update orders set state = ? where order_id = ? and state in (?, ?) and ?",
-                        order_state_name(OrderState::kCancelling), order_id, order_state_name(OrderState::kAccepted),
-                        order_state_name(OrderState::kCompleted), begun.value_or(false));
-    std::optional<StoredOrder> order = co_await find_order(tx, order_id);
-    if (!order) co_return Error::not_found("order {} not found", order_id);
-    if (!begun && order->state != OrderState::kCancelled) {
-      co_return Error::failed_precondition("order {} was completed too long ago to be cancelled", order_id);
-    }
-    co_return *std::move(order);
+  co_return co_await store_->database().transaction(
+      [&](Transaction& tx) { return cancel_in(tx, order_id, "cancelled on request"); });
+}
+
+Task<StoredOrder> EventsFlow::cancel_in(Transaction& tx, std::string order_id, std::string reason) {
+  const Result<bool> begun = co_await sagas_->cancel(tx, order_id, std::move(reason)).result();
+  if (!begun && begun.error().code() != Code::kNotFound) co_return Error(begun.error());
+  // The saga may have finished immediately.
+  co_await tx.execute("update orders set state = ? where order_id = ? and state in (?, ?) and ?",
+                      order_state_name(OrderState::kCancelling), order_id, order_state_name(OrderState::kAccepted),
+                      order_state_name(OrderState::kCompleted), begun.value_or(false));
+  std::optional<StoredOrder> order = co_await find_order(tx, order_id);
+  if (!order) co_return Error::not_found("order {} not found", order_id);
+  if (!begun && order->state != OrderState::kCancelled) {
+    co_return Error::failed_precondition("order {} was completed too long ago to be cancelled", order_id);
+  }
+  co_return *std::move(order);
+}
+
+Task<> EventsFlow::stop(Transaction& tx, std::string order_id, std::string reason) {
+  const std::optional<StoredOrder> order = co_await find_order(tx, order_id);
+  // This error makes the event a dead letter at once.
+  if (!order || order->mode != OrderMode::kEvents) {
+    co_await Error::invalid_argument("cannot stop order {}: no such order was placed in events mode", order_id);
+  }
+  if (order->state != OrderState::kCompleted || std::chrono::system_clock::now() < order->created_at + kStopWindow) {
+    co_await cancel_in(tx, std::move(order_id), std::move(reason));
+    co_return;
+  }
+  tx.on_commit([order_id, reason] {
+    skerry::telemetry::current()
+        .metrics()
+        .counter("shop_orders_flagged_too_late_total",
+                 "Completed orders whose payment was flagged too late to stop them")
+        .increment();
+    skerry::log::warning("a payment was flagged too late to stop its order; review the order and cancel it by hand",
+                         {{"order_id", order_id}, {"reason", reason}});
   });
 }
 

@@ -8,10 +8,11 @@
 //   POST -> accepted -> ... -> completed                    cancel of either: -> cancelling -> cancelled
 //                          \-> cancelled, with a reason
 //
-// The service subscribes to user and product changes, for the catalogue, and to the replies to its commands. Several
-// instances may share the database.
+// The service subscribes to user and product changes, for the catalogue, to the replies to its commands, and to the
+// payments that the `risk` service flags. Several instances may share the database.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,10 @@
 #include "skerry/saga/runner.h"
 
 namespace shop {
+
+/// How long after its acceptance a completed order can be stopped for a flagged payment. After that, the parcel counts
+/// as sent. An unfinished order can always be stopped.
+inline constexpr std::chrono::hours kStopWindow{1};
 
 struct EventsFlowOptions {
   Topics topics = {};
@@ -60,6 +65,8 @@ class EventsFlow {
   void take_refusals(std::string topic);
   void keep_catalogue();
   skerry::Task<> answer(skerry::sql::Transaction& tx, std::string step, skerry::saga::Reply reply);
+  skerry::Task<StoredOrder> cancel_in(skerry::sql::Transaction& tx, std::string order_id, std::string reason);
+  skerry::Task<> stop(skerry::sql::Transaction& tx, std::string order_id, std::string reason);
 
   const std::shared_ptr<OrderStore> store_;
   const std::shared_ptr<skerry::events::ServiceBus> events_;

@@ -33,6 +33,14 @@ class EventsFlowTest : public EventsFlowFixture {
     });
   }
 
+  static Task<> flag(Participants& participants, Topics topics, std::string order_id, std::string key) {
+    PaymentFlagged flagged;
+    flagged.set_order_id(std::move(order_id));
+    flagged.set_reason("RISK_AMOUNT_TOO_HIGH");
+    skerry::events::PublishOptions options{.topic = topics.risk};
+    co_await participants.bus().publish(flagged, std::move(key), std::move(options));
+  }
+
   static Names sorted(Names names) {
     std::ranges::sort(names);
     return names;
@@ -169,6 +177,44 @@ TEST_F(EventsFlowTest, order_rejected_by_replica_is_not_stored) {
     const skerry::events::OutboxBacklog backlog = co_await shop.events->outbox().backlog();
     EXPECT_EQ(backlog.events, 0);
     co_await shop.orders->create(two_pears(), "key");
+  });
+}
+
+TEST_F(EventsFlowTest, flagged_payment_stops_an_unfinished_order_of_any_age) {
+  run_shop([](EventsShop shop, std::shared_ptr<Participants> participants, Topics topics) -> Task<> {
+    participants->keep_silent_on("ChargePayment");
+    const StoredOrder order = co_await shop.orders->create(two_pears(), "");
+    co_await eventually([&] { return participants->commands(order.order_id).size() == 2; });
+    co_await shop.store->database().execute("update orders set created_at_ms = 0");
+    co_await flag(*participants, topics, order.order_id, order.order_id);
+    co_await shop.until_state(order.order_id, OrderState::kCancelling);
+    co_await shop.store->database().transaction([&](skerry::sql::Transaction& tx) {
+      return shop.flow->sagas().reply(tx, order.order_id + "/charge", skerry::saga::Reply::done());
+    });
+    co_await shop.until_state(order.order_id, OrderState::kCancelled);
+    const StoredOrder stopped = co_await shop.orders->get(order.order_id);
+    EXPECT_EQ(stopped.reason, "RISK_AMOUNT_TOO_HIGH");
+    EXPECT_EQ(participants->commands(order.order_id),
+              (Names{"ReserveStock", "ChargePayment", "RefundPayment", "ReleaseStock"}));
+  });
+}
+
+TEST_F(EventsFlowTest, flagged_payment_stops_a_completed_order_only_within_the_stop_window) {
+  run_shop([](EventsShop shop, std::shared_ptr<Participants> participants, Topics topics) -> Task<> {
+    const StoredOrder old = co_await shop.orders->create(two_pears(), "");
+    const StoredOrder recent = co_await shop.orders->create(two_pears(), "");
+    co_await shop.until_state(old.order_id, OrderState::kCompleted);
+    co_await shop.until_state(recent.order_id, OrderState::kCompleted);
+    co_await shop.store->database().execute("update orders set created_at_ms = created_at_ms - ? where order_id = ?",
+                                            std::chrono::milliseconds(kStopWindow).count(), old.order_id);
+    // With the same key, the events are handled in this order.
+    co_await flag(*participants, topics, old.order_id, "key");
+    co_await flag(*participants, topics, recent.order_id, "key");
+    co_await shop.until_state(recent.order_id, OrderState::kCancelled);
+    EXPECT_EQ(participants->commands(recent.order_id).size(), 8U);
+    const StoredOrder kept = co_await shop.orders->get(old.order_id);
+    EXPECT_EQ(kept.state, OrderState::kCompleted);
+    EXPECT_EQ(participants->commands(old.order_id).size(), 4U);
   });
 }
 

@@ -19,6 +19,11 @@ Task<> charge_for(Transaction& transaction, ChargePayment command) {
   co_await charge(transaction, {command.order_id(), command.user_id(), command.amount_cents()});
 }
 
+void describe_charge(const ChargePayment& command, PaymentCharged& charged) {
+  charged.set_user_id(command.user_id());
+  charged.set_amount_cents(command.amount_cents());
+}
+
 Task<> refund_for(Transaction& transaction, RefundPayment command) { co_await refund(transaction, command.order_id()); }
 
 }  // namespace
@@ -27,8 +32,7 @@ void handle_payment_commands(Participant& participant, skerry::Live<ServiceConfi
   participant.handle<ChargePayment, PaymentCharged>(
       {.prepare = [config = std::move(config)] { return take_processing_time(config); },
        .work = charge_for,
-       .fill = [](const ChargePayment& command,
-                  PaymentCharged& charged) { charged.set_amount_cents(command.amount_cents()); }});
+       .fill = describe_charge});
   participant.handle<RefundPayment, PaymentRefunded>({.work = refund_for});
 }
 

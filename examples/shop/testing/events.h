@@ -33,7 +33,7 @@ inline Topics new_topics(skerry::kafka::testing::Cluster& cluster, int partition
   Topics topics;
   for (std::string* topic : {&topics.users, &topics.products, &topics.orders, &topics.inventory_commands,
                              &topics.payment_commands, &topics.points_commands, &topics.logistics_commands,
-                             &topics.inventory, &topics.payment, &topics.points, &topics.logistics}) {
+                             &topics.inventory, &topics.payment, &topics.points, &topics.logistics, &topics.risk}) {
     *topic = cluster.new_topic(*topic, partitions);
   }
   return topics;
