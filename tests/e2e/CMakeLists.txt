@@ -80,3 +80,11 @@ endforeach()
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)
 add_dependencies(e2e_programs programs e2e-clinic e2e-lazy e2e-patterns e2e-relay)
+
+# The outcome of an order in its traces.
+foreach(test outcome_test.py)
+  cmake_path(GET test STEM name)
+  add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
+    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600)
+endforeach()
