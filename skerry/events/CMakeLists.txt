@@ -30,3 +30,5 @@ skerry_fuzzer(cloud_event
   DEPS skerry::events
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/cloud_event)
 skerry_header_samples(events SRC header_samples.cc)
+
+add_subdirectory(http)

@@ -8,12 +8,15 @@
 
 #include "skerry/events/bus.h"
 #include "skerry/events/dead_letters.h"
+#include "skerry/events/http_binding.h"
 #include "skerry/events/inbox.h"
 #include "skerry/events/outbox.h"
 #include "skerry/events/publish.h"
 #include "skerry/events/service_bus.h"
 #include "skerry/events/subscribe.h"
 #include "skerry/events/testing/guide.pb.h"
+#include "skerry/http/message.h"
+#include "skerry/kafka/producer.h"
 
 namespace skerry::events::samples {
 
@@ -97,6 +100,13 @@ Task<> accept(sql::Database& db, Outbox& outbox, Orders& store, Order order, sho
 Task<> publish(Outbox& outbox, sql::Transaction& tx, shop::OrderAccepted order_accepted, std::string order_id,
                std::int64_t version) {
   co_await outbox.publish(tx, order_accepted, order_id, {.topic = "shop.orders", .sequence = version});
+}
+
+Task<> http_binding(http::Request request, kafka::Producer& producer) {
+  std::string body = co_await request.body.read_all(events::kMaxEventBytes);
+  for (events::Envelope& event : co_await events::decode_http(request.headers, std::move(body))) {
+    co_await producer.send(events::envelope_record(std::move(event), "orders"));
+  }
 }
 
 struct Payments {
