@@ -21,6 +21,7 @@ skerry_library(platform_gateway
        transcoding/transcoding.cc
        routing/advertised_routes.cc routing/target_template.cc routing/upstream.cc
        settings/documents.cc settings/fields.cc
+       request_gate.cc activation/activation_stage.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::grpc skerry::grpc_services skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
@@ -42,6 +43,7 @@ if(SKERRY_BUILD_TESTS)
     DEPS skerry::grpc_services skerry::platform_gateway_testing skerry::redis skerry::redis_testing skerry::sim)
   skerry_test(gateway_routing_test DEPS skerry::platform_gateway_testing
     SRCS releases/releases_test.cc routing/advertised_routes_test.cc routing/routing_test.cc)
+  skerry_test(gateway_activation_test SRCS activation/activation_test.cc DEPS skerry::platform_gateway_testing)
 endif()
 
 skerry_fuzzer(gateway_edge SRC edge/edge_fuzzer.cc DEPS skerry::platform_gateway

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "platform/gateway/gateway.h"
+#include "platform/gateway/request_gate.h"
 #include "platform/gateway/route_table.h"
 #include "platform/gateway/trusted_proxies.h"
 #include "skerry/discovery/resolver.h"
@@ -23,6 +24,13 @@ Task<> gateway_sample(std::shared_ptr<discovery::Directory> directory) {
   net::Address address = co_await gateway->listen(*net::Address::from_ip("127.0.0.1", 8080));
   co_await wait_for_shutdown();
   co_await gateway->stop(5s);
+}
+
+Task<> request_gate_sample(GatewayOptions& options) {
+  auto gate = std::make_shared<RequestGate>(RequestGateOptions{.service = "risk"});
+  options.settings.set(SupervisedServices{.gates = {{"risk", gate}}});
+  co_await gate->wanted().wait();
+  gate->set_capacity(50);
 }
 
 Task<> route_table_sample() {

@@ -6,6 +6,9 @@
 
 namespace skerry::platform::gateway {
 
+// activation/
+Feature activation_feature();
+
 // auth/
 Feature authentication_feature();
 Feature authorization_feature();
@@ -69,6 +72,8 @@ std::span<const Feature> upstream_features() {
   static const Feature kFeatures[] = {
       // Reuse a response.
       cache_feature(),
+      // Wait for a service that is scaled on demand.
+      activation_feature(),
       // Translate the request.
       transcoding_feature(),
       // Protect and call the upstream.

@@ -8,6 +8,7 @@
 #include "platform/gateway/chain/setup.h"
 #include "platform/gateway/load_balancing/upstream_client.h"
 #include "platform/gateway/protection/health_checker.h"
+#include "platform/gateway/request_gate.h"
 #include "skerry/async/scope.h"
 #include "skerry/http/uri.h"
 
@@ -51,6 +52,7 @@ std::shared_ptr<Upstream> Upstream::of(Setup& setup, const Route& route) {
                           .connect_timeout = settings.connect_timeout.value_or(gateway.limits.connect_timeout),
                           .max_connections = gateway.limits.max_connections_per_endpoint,
                           .settings = settings};
+  if (setup.settings<SupervisedServices>().http1.contains(route.service)) options.protocol = http::Protocol::kHttp1;
   if (!route.url.empty()) {
     constexpr std::string_view kSeparator = "://";
     options.scheme = route.url.substr(0, route.url.find(kSeparator));

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+
+#include "platform/gateway/request_gate.h"
+#include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/testing/eventually.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+using namespace std::chrono_literals;
+
+Task<std::shared_ptr<RequestGate>> start_with_gate(Fixture* fixture, RequestGateOptions options,
+                                                   http::Handler handler) {
+  const auto gate = std::make_shared<RequestGate>(std::move(options));
+  SupervisedServices supervised;
+  supervised.gates["risk"] = gate;
+  fixture->base.settings.set(std::move(supervised));
+  (void)co_await fixture->serve("risk", std::move(handler));
+  co_await fixture->start_yaml("routes: [{path_prefix: /, service: risk}]");
+  co_return gate;
+}
+
+Task<> expect_answer(Fixture* fixture, int status, std::string part) {
+  const Answer answer = co_await fixture->get("/a");
+  EXPECT_EQ(answer.status, status) << answer.body;
+  EXPECT_TRUE(answer.body.contains(part)) << answer.body;
+  EXPECT_EQ(answer.header("retry-after"), status == 503 ? "1" : "");
+}
+
+TEST(Activation, requests_wait_for_capacity_and_the_excess_is_refused) {
+  with_gateway([](Fixture* fixture) -> Task<> {
+    Event release;
+    const auto slow = [&release](http::Request) -> Task<http::Response> {
+      co_await release.wait();
+      co_return http::text("served");
+    };
+    RequestGateOptions options{.service = "risk", .max_waiting = 3};
+    const std::shared_ptr<RequestGate> gate = co_await start_with_gate(fixture, options, slow);
+    EXPECT_FALSE(gate->take_sample().is_active);
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (int i = 0; i < 3; ++i) scope.go(expect_answer, fixture, 200, std::string("served"));
+      co_await gate->wanted().wait();
+      co_await skerry::testing::eventually([&] { return gate->waiting() == 3; });
+      co_await expect_answer(fixture, 503, "TOO_MANY_WAITING");
+      const auto closed = steady_now();
+      gate->set_capacity(2);
+      EXPECT_EQ(gate->in_flight(), 2U);
+      EXPECT_FALSE(gate->has_requests_from_before(closed));
+      EXPECT_TRUE(gate->has_requests_from_before(steady_now() + 1ms));
+      (void)gate->take_sample();
+      co_await sleep(1ms);
+      EXPECT_NEAR(gate->take_sample().concurrency, 3, 1e-6);
+      release.set();
+    });
+    co_await skerry::testing::eventually([&] { return gate->in_flight() == 0; });
+  });
+}
+
+TEST(Activation, a_timeout_says_whether_the_service_was_starting_or_busy) {
+  with_gateway([](Fixture* fixture) -> Task<> {
+    RequestGateOptions options{.service = "risk", .wait_timeout = 5ms};
+    const std::shared_ptr<RequestGate> gate = co_await start_with_gate(fixture, options, echo_request_line);
+    co_await expect_answer(fixture, 503, "START_TIMEOUT");
+    gate->set_capacity(1);
+    const std::shared_ptr<const void> busy = co_await gate->enter();
+    co_await expect_answer(fixture, 503, "AT_CAPACITY");
+    EXPECT_EQ(gate->waiting(), 0U);
+  });
+}
+
+TEST(Activation, a_refusal_ends_the_wait_and_lasts_until_there_is_capacity) {
+  with_gateway([](Fixture* fixture) -> Task<> {
+    RequestGateOptions options{.service = "risk"};
+    const std::shared_ptr<RequestGate> gate = co_await start_with_gate(fixture, options, echo_request_line);
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go(expect_answer, fixture, 503, std::string("risk has crashed"));
+      co_await gate->wanted().wait();
+      gate->refuse("risk has crashed", "START_FAILED");
+    });
+    co_await expect_answer(fixture, 503, "START_FAILED");
+    gate->set_capacity(1);
+    co_await expect_answer(fixture, 200, "/a");
+  });
+}
+
+}  // namespace
+}  // namespace skerry::platform::gateway
