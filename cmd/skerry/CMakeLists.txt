@@ -6,18 +6,23 @@ skerry_library(cmd
        dev/rebuilder.cc dev/source_files.cc
        dev/output_exporter.cc dev/output_queue.cc dev/printed_log.cc
        servers/registry_access.cc
+       dev/line_layout.cc project/scale_entry.cc supervisor/activator.cc supervisor/lag_watcher.cc
+       supervisor/launch_plan.cc supervisor/listing.cc supervisor/monitored_instance.cc supervisor/prober.cc
+       supervisor/project_routes.cc supervisor/service_problems.cc supervisor/supervised_service.cc
+       supervisor/supervisor.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
-       skerry::process
+       skerry::process skerry::cmd_scaling skerry::kafka
   TESTS dev/dev_finder_test.cc dev/endpoints_file_test.cc dev/process_test.cc dev/supervised_instance_test.cc
         dev/terminal_test.cc project/project_file_test.cc dev/source_files_test.cc
-        dev/output_queue_test.cc dev/printed_log_test.cc)
+        dev/output_queue_test.cc dev/printed_log_test.cc supervisor/service_problems_test.cc)
 skerry_fuzzer(printed_log SRC dev/printed_log_fuzzer.cc DEPS skerry::cmd
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/printed_log)
 
 add_subdirectory(alerts)
 add_subdirectory(ctl)
 add_subdirectory(new)
+add_subdirectory(scaling)
 
 add_executable(skerry main.cc)
 target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_alerts skerry::cmd_ctl skerry::cmd_new CLI11::CLI11)

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "cmd/skerry/supervisor/project_routes.h"
 #include "cmd/skerry/this_program.h"
 
 #include "platform/dashboard/find_page.h"
@@ -21,19 +22,13 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto kGatewayGrace = 10s;
-// Longer than the time for which a service waits for its in-flight requests.
-constexpr auto kServiceGrace = 15s;
 constexpr auto kProgressInterval = 5s;
-constexpr auto kReadyTimeout = 2s;
-constexpr auto kReadyRetry = 100ms;
 constexpr auto kHousekeepingInterval = 500ms;
-
-Task<> until_set(Event* event) { co_await event->wait(); }
 
 }  // namespace
 
 DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal)
-    : settings_(std::move(settings)), terminal_(std::move(terminal)) {}
+    : settings_(std::move(settings)), terminal_(std::move(terminal)), supervisor_(settings_, terminal_) {}
 
 Task<> DevSession::run() {
   co_await lock_data_directory();
@@ -63,8 +58,7 @@ Result<> DevSession::lock_data_directory() {
   return {};
 }
 
-Task<> DevSession::start(Scope& scope) {
-  for (const std::string& warning : settings_.project.warnings) terminal_->say("warning: " + warning);
+PlatformOptions DevSession::platform_options() {
   PlatformOptions platform{.data = settings_.data,
                            .project_file = settings_.project_file,
                            .gateway = settings_.project.gateway,
@@ -79,29 +73,52 @@ Task<> DevSession::start(Scope& scope) {
   platform.dashboard.kafka_properties = settings_.project.platform.kafka_properties;
   platform.dashboard.amqp = settings_.project.platform.amqp.value_or("");
   platform.page = platform::dashboard::find_page(this_program());
-  platform_ = co_await Platform::start(std::move(platform));
+  platform.gateway_settings.set(supervisor_.gateway_settings());
+  platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));
+  return platform;
+}
+
+Task<> DevSession::start(Scope& scope) {
+  for (const std::string& warning : settings_.project.warnings) terminal_->say("warning: " + warning);
+  platform_ = co_await Platform::start(platform_options());
+  supervisor_.follow(platform_->directory());
   run_beside(scope, [this] { return platform_->run(); });
   terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->registry_url(),
                              platform_->endpoints().gateway, platform_->endpoints().dashboard));
-  if (settings_.watch) {
-    rebuilder_.emplace(settings_.project.services, settings_.project_file, terminal_);
-    co_await race(rebuilder_->build_all(), until_set(&stop_));
-    if (stop_.is_set()) co_return;
-  }
-  co_await plan_instances();
+  terminal_->say("times are in " + local_time_zone());
+  if (settings_.watch) co_await race(build_sources(), wait_for_event(&stop_));
+  if (stop_.is_set()) co_return;
+  co_await supervisor_.plan(platform_->endpoints());
   co_await write_endpoints(settings_.data, platform_->endpoints(), kEarlyEndpointsFile);
-  for (const auto& instance : instances_) run_beside(scope, [&instance] { return instance->run(); });
-  run_beside(scope, [this] { return race(housekeeping(), until_set(&stop_)); });
-  run_beside(scope, [this] { return race(watch_startup(), until_set(&stop_)); });
-  if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), until_set(&stop_)); });
+  wake_for_rest_paths();
+  run_beside(scope, [this] { return supervisor_.run(); });
+  run_beside(scope, [this] { return race(housekeeping(), wait_for_event(&stop_)); });
+  run_beside(scope, [this] { return race(watch_startup(), wait_for_event(&stop_)); });
+  run_beside(scope, [this] { return race(check_routes(), wait_for_event(&stop_)); });
+  if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), wait_for_event(&stop_)); });
+}
+
+Task<> DevSession::build_sources() {
+  for (const ServiceEntry& service : settings_.project.services) {
+    supervisor_.find(service.name)->hold("waiting for the first build of all services");
+  }
+  rebuilder_.emplace(settings_.project.services, settings_.project_file, terminal_,
+                     [this](const std::string& service, std::optional<BuildFailure> failure) {
+                       supervisor_.find(service)->set_build_failure(std::move(failure));
+                     });
+  return rebuilder_->build_all();
 }
 
 Task<> DevSession::watch_sources() {
-  return rebuilder_->run([this](std::string service) -> Task<> {
-    for (const auto& instance : instances_) {
-      if (instance->options().service == service) co_await instance->restart(kServiceGrace);
-    }
-  });
+  return rebuilder_->run([this](const std::string& service) { supervisor_.find(service)->restart(); });
+}
+
+// The gateway learns the paths of such a route only from a running instance.
+void DevSession::wake_for_rest_paths() {
+  for (const platform::gateway::Route& route : platform_->gateway_routes()) {
+    const SupervisedService* service = route.pattern().empty() ? supervisor_.find(route.service) : nullptr;
+    if (service != nullptr && service->gate()) service->gate()->note_demand();
+  }
 }
 
 void DevSession::run_beside(Scope& scope, std::function<Task<>()> task) {
@@ -113,96 +130,19 @@ void DevSession::run_beside(Scope& scope, std::function<Task<>()> task) {
   });
 }
 
-Result<> DevSession::plan_instances() {
-  for (const ServiceEntry& service : settings_.project.services) {
-    Result<std::string> path = find_program(service.program, settings_.project_file);
-    if (!path) return fail(std::move(path));
-    ProcessOptions program = service_environment(settings_, service, platform_->endpoints());
-    program.program = *path;
-    for (std::uint32_t number = 1; number <= service.instances; ++number) {
-      InstanceOptions options{
-          .label = fmt::format("{}-{}", service.name, number), .service = service.name, .program = program};
-      options.exports_logs = exports_logs_to_platform(service);
-      instances_.push_back(std::make_unique<SupervisedInstance>(std::move(options), terminal_));
-    }
-  }
-  starting_ = instances_.size();
-  return {};
-}
-
+// Ends when every instance has been ready.
 Task<> DevSession::watch_startup() {
-  // A project without services has started already.
-  co_await announce_if_started();
-  co_await with_scope([this](Scope& scope) -> Task<> {
-    for (const auto& instance : instances_) scope.go([this, &instance] { return watch_instance(*instance); });
-    co_await check_routes();
-  });
-}
-
-// Ends when the instance is ready for the first time.
-Task<> DevSession::watch_instance(SupervisedInstance& instance) {
-  const InstanceOptions& options = instance.options();
-  Live<discovery::Endpoints> registered = platform_->directory().endpoints(options.service);
-  Live<discovery::Endpoints>::Watcher watcher = registered.watch();
-  const auto began = std::chrono::steady_clock::now();
-  auto next_progress = began + kProgressInterval;
-  bool starting = true;
-  std::optional<discovery::Instance> registration;
+  Live<std::uint64_t>::Watcher watcher = supervisor_.changes().watch();
+  std::optional<std::vector<std::string>> announced;
   for (;;) {
-    registration = registration_of(instance);
-    if (registration) {
-      const bool ready = co_await is_ready(*registration);
-      if (ready) break;
+    const StartupProgress progress = supervisor_.startup_progress();
+    if (progress.is_complete && announced != progress.not_ready) {
+      co_await announce(progress);
+      if (progress.not_ready.empty()) co_return;
+      announced = progress.not_ready;
     }
-    const auto now = std::chrono::steady_clock::now();
-    const std::string_view step = registration ? "report ready" : "register";
-    if (starting && (instance.failure() || now >= began + settings_.start_timeout)) {
-      terminal_->say(instance.failure() ? std::string(instance.failure()->message())
-                                        : fmt::format("{} did not {} within {} s. {}", options.label, step,
-                                                      settings_.start_timeout.count(), instance.last_lines()));
-      starting = false;
-      --starting_;
-      co_await announce_if_started();
-    } else if (starting && now >= next_progress) {
-      const bool first = next_progress == began + kProgressInterval;
-      terminal_->say(
-          fmt::format("waiting for {} to {}{}", options.label, step, first ? ". " + instance.last_lines() : ""));
-      next_progress = now + kProgressInterval;
-    }
-    // A registration ends this wait early; readiness has to be polled.
-    (void)co_await with_timeout(kReadyRetry, watcher.changed()).result();
+    (void)co_await watcher.changed();
   }
-  instance.mark_ready();
-  if (registration->service != options.service) {
-    terminal_->say(
-        fmt::format("warning: {0} registered as {1}, so routes and calls to {2} do not reach it; use the same name in "
-                    "the project file and in the program",
-                    options.label, registration->service, options.service));
-  }
-  terminal_->say(fmt::format("{:<{}} ready", options.label, kLabelWidth));
-  if (starting) --starting_;
-  co_await announce_if_started();
-}
-
-std::optional<discovery::Instance> DevSession::registration_of(const SupervisedInstance& instance) const {
-  // The program chooses its service name, which may differ from the name in the project file.
-  std::vector<std::string> services = platform_->directory().services();
-  services.insert(services.begin(), instance.options().service);
-  const auto id = instance.id().get();
-  for (const std::string& service : services) {
-    const auto endpoints = platform_->directory().endpoints(service).get();
-    for (const auto& endpoint : endpoints->all()) {
-      if (endpoint->instance().id == *id) return endpoint->instance();
-    }
-  }
-  return std::nullopt;
-}
-
-Task<bool> DevSession::is_ready(discovery::Instance registration) {
-  if (registration.admin_address.empty()) co_return true;
-  Result<http::Response> answer =
-      co_await with_timeout(kReadyTimeout, client_.get("http://" + registration.admin_address + "/ready")).result();
-  co_return answer && answer->status == 200;
 }
 
 // Only a warning: the service may be started separately, for example in a debugger.
@@ -227,18 +167,12 @@ Task<> DevSession::check_routes() {
   }
 }
 
-Result<> DevSession::announce_if_started() {
-  if (starting_ > 0 || stop_.is_set()) return {};
-  std::vector<std::string> not_ready;
-  std::vector<std::string> failures;
-  for (const auto& instance : instances_) {
-    if (!instance->was_ready()) not_ready.push_back(instance->options().label);
-    if (const std::optional<Error>& failure = instance->failure()) failures.emplace_back(failure->message());
+Result<> DevSession::announce(const StartupProgress& progress) {
+  if (!progress.failures.empty()) {
+    return fail(Error::failed_precondition("all services failed to start:\n{}",
+                                           fmt::format("{}", fmt::join(progress.failures, "\n"))));
   }
-  if (!failures.empty() && failures.size() == instances_.size()) {
-    return fail(
-        Error::failed_precondition("all services failed to start:\n{}", fmt::format("{}", fmt::join(failures, "\n"))));
-  }
+  const std::vector<std::string>& not_ready = progress.not_ready;
   const Endpoints& endpoints = platform_->endpoints();
   if (Result<> written = write_endpoints(settings_.data, endpoints); !written) return written;
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - started_);
@@ -255,10 +189,7 @@ Task<> DevSession::housekeeping() {
   std::uint64_t reported_unsent = 0;
   for (;;) {
     co_await sleep(kHousekeepingInterval);
-    reap_orphans([this](pid_t pid) {
-      if (rebuilder_ && rebuilder_->owns(pid)) return true;
-      return std::ranges::any_of(instances_, [pid](const auto& instance) { return instance->owns(pid); });
-    });
+    reap_orphans([this](pid_t pid) { return (rebuilder_ && rebuilder_->owns(pid)) || supervisor_.owns(pid); });
     if (const std::uint64_t dropped = terminal_->dropped(); dropped > reported) {
       terminal_->say(fmt::format("warning: {} log lines dropped so far: standard output is too slow", dropped));
       // The warning itself may have displaced a line.
@@ -275,10 +206,7 @@ Task<> DevSession::housekeeping() {
 Task<> DevSession::stop_everything() {
   stop_.set();
   if (platform_ != nullptr) co_await platform_->stop_gateway(kGatewayGrace);
-  co_await with_scope([this](Scope& scope) -> Task<> {
-    for (const auto& instance : instances_) scope.go([&instance] { return instance->stop(kServiceGrace); });
-    co_return;
-  });
+  co_await supervisor_.stop();
   if (platform_ != nullptr) co_await platform_->stop();
 }
 

@@ -11,13 +11,12 @@
 #include "cmd/skerry/dev/dev_settings.h"
 #include "cmd/skerry/dev/platform.h"
 #include "cmd/skerry/dev/rebuilder.h"
-#include "cmd/skerry/dev/supervised_instance.h"
 #include "cmd/skerry/dev/terminal.h"
+#include "cmd/skerry/supervisor/supervisor.h"
 
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
 #include "skerry/disk/posix_disk.h"
-#include "skerry/http/client.h"
 
 namespace skerry::cmd {
 
@@ -38,14 +37,13 @@ class DevSession {
   /// Runs the task in the background. If the task fails, the session stops.
   void run_beside(Scope& scope, std::function<Task<>()> task);
   Result<> lock_data_directory();
-  Result<> plan_instances();
+  PlatformOptions platform_options();
+  Task<> build_sources();
   Task<> watch_sources();
   Task<> watch_startup();
-  Task<> watch_instance(SupervisedInstance& instance);
-  std::optional<discovery::Instance> registration_of(const SupervisedInstance& instance) const;
-  Task<bool> is_ready(discovery::Instance registration);
+  void wake_for_rest_paths();
   Task<> check_routes();
-  Result<> announce_if_started();
+  Result<> announce(const StartupProgress& progress);
   Task<> housekeeping();
   Task<> stop_everything();
 
@@ -53,13 +51,10 @@ class DevSession {
   const std::shared_ptr<Terminal> terminal_;
   /// Declared before everything that uses the data directory, so that it is released last.
   std::optional<disk::DirectoryLock> lock_;
+  Supervisor supervisor_;
   std::unique_ptr<Platform> platform_;
-  std::vector<std::unique_ptr<SupervisedInstance>> instances_;
   std::optional<Rebuilder> rebuilder_;  // with --watch
-  /// The number of instances that are not ready yet, have not failed, and have not reached the start timeout.
-  std::size_t starting_ = 0;
   Event announced_;
-  http::Client client_;
   Event stop_;
   std::optional<Error> failure_;
   std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();

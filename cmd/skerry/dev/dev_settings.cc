@@ -36,6 +36,8 @@ std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry&
     return "expected NAME: value, without = in the name and without NUL characters";
   }
   if (name == "SKERRY_INSTANCE") return "skerry dev gives every process its own instance id; remove this entry";
+  if (name == "PORT" && !service.command.empty())
+    return "skerry dev gives each instance a free port; use `port` to fix it";
   if (name == "SKERRY_ETCD" && value != platform.etcd) {
     return "services must use the same registry as the gateway; set platform.etcd instead";
   }

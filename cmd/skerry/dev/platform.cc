@@ -168,10 +168,11 @@ Task<> Platform::open_gateway() {
       std::make_unique<OutputExporter>(options_.terminal->output(), otlp::make_transport(*exported.logs));
   exporter_ = std::make_unique<otlp::Exporter>(*gateway_telemetry_, otlp::make_transport(*exported.traces));
   exporter_->start();
-  gateway_ = co_await gateway::LiveGateway::make({.file = options_.project_file,
-                                                  .section = options_.gateway,
-                                                  .base = {.registry = registry_},
-                                                  .directory = directory_});
+  gateway::GatewayOptions base;
+  base.registry = registry_;
+  base.settings = options_.gateway_settings;
+  gateway_ = co_await gateway::LiveGateway::make(
+      {.file = options_.project_file, .section = options_.gateway, .base = base, .directory = directory_});
   const net::Address address = co_await gateway_->gateway().listen(loopback(options_.ports.gateway));
   gateway_instance_.address = address.to_string();
   endpoints_.gateway = (gateway_->gateway().uses_tls() ? "https://" : "http://") + address.to_string();

@@ -74,6 +74,8 @@ struct PlatformOptions {
   std::optional<std::string> registry = {};
   /// What the platform does not know itself, such as further API groups. It fills in the addresses and directories.
   platform::dashboard::DashboardOptions dashboard = {};
+  /// Gateway settings that do not come from the file.
+  platform::gateway::Sections gateway_settings = {};
 };
 
 /// Belongs to the worker that started it.

@@ -44,7 +44,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
 }
 
 // The parent is multithreaded, so only async-signal-safe calls are allowed between fork and exec. Never returns.
-[[noreturn]] void run_child(const char* program, char* const* arguments, char* const* environment, int output,
+[[noreturn]] void run_child(const ProcessOptions& options, char* const* arguments, char* const* environment, int output,
                             int failure, std::array<int, 2> lifeline, pid_t parent) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   // If the parent died before the call above, nothing would terminate this process.
@@ -68,13 +68,19 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   ::dup2(nothing, STDIN_FILENO);
   ::dup2(output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
-  ::execve(program, arguments, environment);
+  if (options.working_directory.empty() || ::chdir(options.working_directory.c_str()) == 0) {
+    ::execve(options.program.c_str(), arguments, environment);
+  }
   const int error = errno;
   [[maybe_unused]] const auto ignored = ::write(failure, &error, sizeof error);
   ::_exit(127);
 }
 
-Error exec_error(int number, const std::string& program) {
+Error exec_error(int number, const ProcessOptions& options) {
+  const std::string& program = options.program;
+  if (!options.working_directory.empty() && ::access(options.working_directory.c_str(), X_OK) != 0) {
+    return system_error(number, "cannot enter the working directory " + options.working_directory);
+  }
   Error error = system_error(number, "cannot run " + program);
   const bool bad_interpreter = number == ENOEXEC || (number == ENOENT && ::access(program.c_str(), F_OK) == 0);
   if (!bad_interpreter) return error;
@@ -143,7 +149,7 @@ Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
   const pid_t pid = ::fork();
   if (pid < 0) return fail(system_error(errno, "fork"));
   if (pid == 0) {
-    run_child(options.program.c_str(), argument_pointers.data(), environment_pointers.data(), output->write_end.get(),
+    run_child(options, argument_pointers.data(), environment_pointers.data(), output->write_end.get(),
               failure->write_end.get(), {lifeline->read_end.get(), lifeline->write_end.get()}, parent);
   }
   failure->write_end.reset();
@@ -154,7 +160,7 @@ Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
   } while (size < 0 && errno == EINTR);
   if (size == sizeof error) {
     ::waitpid(pid, nullptr, 0);
-    return fail(exec_error(error, options.program));
+    return fail(exec_error(error, options));
   }
   UniqueFd pidfd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
   if (!pidfd) {

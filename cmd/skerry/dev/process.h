@@ -41,6 +41,8 @@ struct ProcessOptions {
   Environment environment;
   /// Variables of this process that the child does not inherit.
   std::vector<std::string> withheld = {};
+  /// Empty: that of this process.
+  std::string working_directory = {};
 };
 
 struct ProcessExit {

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <utility>
 
+#include "platform/dashboard/api_group.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -14,6 +15,8 @@ namespace {
 
 // A change counts once two polls agree, so that a half-written file is neither compiled nor run.
 constexpr std::chrono::milliseconds kWatchInterval{200};
+// The output that is kept for the dashboard: this many lines up to the first error, and twice as many in all.
+constexpr std::size_t kMaxBuildLinesBeforeError = 100;
 
 bool is_script(const std::string& program) {
   std::ifstream file(program, std::ios::binary);
@@ -23,10 +26,11 @@ bool is_script(const std::string& program) {
 }  // namespace
 
 Rebuilder::Rebuilder(const std::vector<ServiceEntry>& services, std::string project_file,
-                     std::shared_ptr<Terminal> terminal)
+                     std::shared_ptr<Terminal> terminal, Report report)
     : project_file_(std::move(project_file)),
       directory_(std::filesystem::absolute(project_file_).parent_path()),
-      terminal_(std::move(terminal)) {
+      terminal_(std::move(terminal)),
+      report_(std::move(report)) {
   for (const ServiceEntry& service : services) {
     Watched& watched = watched_.emplace_back(Watched{.service = service});
     if (service.watch.empty()) watched.paths.push_back(directory_);
@@ -39,8 +43,8 @@ Rebuilder::Rebuilder(const std::vector<ServiceEntry>& services, std::string proj
   }
 }
 
-void Rebuilder::say(const Watched& watched, std::string_view text) {
-  terminal_->say(fmt::format("{:<{}} {}", watched.service.name, kLabelWidth, text));
+void Rebuilder::say(const Watched& watched, std::string_view text, Tone tone) {
+  terminal_->note(watched.service.name, text, tone);
 }
 
 Task<> Rebuilder::build_all() {
@@ -64,7 +68,7 @@ Task<> Rebuilder::run(Restart restart) {
       const bool is_stale = co_await needs_restart(watched, was_built);
       if (!is_stale) continue;
       say(watched, "restarting with the new program");
-      co_await restart(watched.service.name);
+      restart(watched.service.name);
     }
   }
 }
@@ -79,15 +83,22 @@ Task<bool> Rebuilder::build_if_changed(Watched& watched) {
   watched.built = watched.seen;
   say(watched, "building");
   const auto started = steady_now();
+  failure_ = {};
   const Result<ProcessExit> exit = co_await run_build(watched).result();
   build_.reset();
   watched.build_failed = !exit || !exit->clean();
   if (watched.build_failed) {
-    say(watched, fmt::format("build failed: {}; {}fix the error and save to build again",
-                             exit ? "the command " + exit->to_string() : exit.error().message(),
-                             watched.running ? "the old program keeps running; " : ""));
+    const std::string cause = exit ? "the command " + exit->to_string() : exit.error().message();
+    say(watched,
+        fmt::format("build failed: {}; {}fix the error and save to build again", cause,
+                    watched.running ? "the old program keeps running; " : ""),
+        Tone::kError);
+    failure_.time = platform::dashboard::format_time(system_now());
+    if (failure_.cause.empty()) failure_.cause = cause;
+    report_(watched.service.name, failure_);
     co_return false;
   }
+  report_(watched.service.name, std::nullopt);
   say(watched, fmt::format("built in {:.1f} s", std::chrono::duration<double>(steady_now() - started).count()));
   co_return true;
 }
@@ -100,6 +111,8 @@ Task<std::optional<FileStamp>> Rebuilder::program_stamp(Watched& watched) {
 }
 
 Task<bool> Rebuilder::needs_restart(Watched& watched, bool was_built) {
+  // Nothing says which files a command runs.
+  if (!watched.service.command.empty()) co_return was_built;
   const std::optional<FileStamp> now = co_await program_stamp(watched);
   const bool is_settled = std::exchange(watched.seen_program, now) == now || was_built;
   if (!now || !is_settled || watched.build_failed) co_return false;
@@ -130,6 +143,10 @@ Task<ProcessExit> Rebuilder::run_build(Watched& watched) {
 Task<> Rebuilder::show_output(std::string label) {
   while (const std::optional<std::string> line = co_await build_->read_line()) {
     terminal_->show(label, *line);
+    std::vector<std::string>& output = failure_.output;
+    if (failure_.cause.empty() && output.size() == kMaxBuildLinesBeforeError) output.erase(output.begin());
+    if (output.size() < 2 * kMaxBuildLinesBeforeError) output.push_back(readable_line(*line));
+    if (failure_.cause.empty() && tone_of(output.back()) == Tone::kError) failure_.cause = output.back();
     co_await yield();
   }
 }

@@ -16,6 +16,7 @@
 #include "cmd/skerry/dev/source_files.h"
 #include "cmd/skerry/dev/terminal.h"
 #include "cmd/skerry/project/project_file.h"
+#include "cmd/skerry/supervisor/service_status.h"
 
 namespace skerry::cmd {
 
@@ -23,9 +24,12 @@ namespace skerry::cmd {
 class Rebuilder {
  public:
   /// Restarts all instances of the named service.
-  using Restart = std::function<Task<>(std::string service)>;
+  using Restart = std::function<void(const std::string& service)>;
+  /// Called after each build, with nullopt if it succeeded.
+  using Report = std::function<void(const std::string& service, std::optional<BuildFailure>)>;
 
-  Rebuilder(const std::vector<ServiceEntry>& services, std::string project_file, std::shared_ptr<Terminal> terminal);
+  Rebuilder(const std::vector<ServiceEntry>& services, std::string project_file, std::shared_ptr<Terminal> terminal,
+            Report report);
 
   /// Runs every build command. While a failed build leaves a service without any program, waits for a change and builds
   /// again.
@@ -55,13 +59,16 @@ class Rebuilder {
   Task<std::optional<FileStamp>> program_stamp(Watched& watched);
   Task<ProcessExit> run_build(Watched& watched);
   Task<> show_output(std::string label);
-  void say(const Watched& watched, std::string_view text);
+  void say(const Watched& watched, std::string_view text, Tone tone = Tone::kPlain);
 
   const std::string project_file_;
   const std::filesystem::path directory_;
   const std::shared_ptr<Terminal> terminal_;
+  const Report report_;
   std::vector<Watched> watched_;
   std::unique_ptr<Process> build_;
+  /// The output of the latest build, and its first error message.
+  BuildFailure failure_;
 };
 
 }  // namespace skerry::cmd

@@ -5,11 +5,16 @@
 #include <csignal>
 #include <utility>
 
+#include "cmd/skerry/project/project_file.h"
+
+#include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/utf8.h"
+#include "skerry/net/listener.h"
 
 namespace skerry::cmd {
 namespace {
@@ -19,11 +24,20 @@ constexpr std::chrono::seconds kKilledGroupTimeout{5};
 // Reading pauses after each batch, so that a flood of output cannot monopolize the supervisor's worker.
 constexpr std::size_t kMaxOutputBatchLines = 128;
 constexpr std::chrono::milliseconds kOutputBatchDelay{1};
+constexpr std::size_t kIdSuffixBytes = 6;
 
 }  // namespace
 
-SupervisedInstance::SupervisedInstance(InstanceOptions options, std::shared_ptr<Terminal> terminal)
-    : options_(std::move(options)), terminal_(std::move(terminal)) {}
+bool is_supervised_id(std::string_view service, std::string_view id) {
+  if (!id.starts_with(service)) return false;
+  id.remove_prefix(service.size());
+  const std::size_t dash = id.find_first_not_of("0123456789", 1);
+  return id.starts_with('-') && dash > 1 && dash < id.size() && id[dash] == '-' &&
+         id.size() - dash - 1 == kIdSuffixBytes;
+}
+
+SupervisedInstance::SupervisedInstance(InstanceOptions options, std::shared_ptr<Terminal> terminal, InstanceHooks hooks)
+    : options_(std::move(options)), terminal_(std::move(terminal)), hooks_(std::move(hooks)) {}
 
 Task<> SupervisedInstance::run() {
   const RestartPolicy& policy = options_.restart;
@@ -34,35 +48,56 @@ Task<> SupervisedInstance::run() {
     const Result<ProcessExit> exit = co_await run_once().result();
     process_.reset();
     if (stopping_.is_set()) co_return;
-    if (interrupted_.is_set()) {
-      delay = policy.first;
-      continue;
-    }
+    last_run_ = std::chrono::steady_clock::now() - started;
     if (!was_ready_) count_failed_start(exit);
-    if (std::chrono::steady_clock::now() - started >= policy.healthy) delay = policy.first;
-    terminal_->say(fmt::format("{:<{}} {}; restarting in {} ms", options_.label, kLabelWidth,
-                               exit ? exit->to_string() : std::string(exit.error().message()), delay.count()));
-    co_await wait_before_restart(delay);
+    if (last_run_ >= policy.healthy) delay = policy.first;
+    const std::string cause = exit ? exit->to_string() : exit.error().message();
+    terminal_->note(options_.label, fmt::format("{}; restarting in {} ms", cause, delay.count()), Tone::kError);
+    if (hooks_.on_exit) hooks_.on_exit(cause);
+    (void)co_await with_timeout(delay, stopping_.wait()).result();
     delay = std::min(delay * 2, policy.longest);
   }
 }
 
-Task<ProcessExit> SupervisedInstance::run_once() {
+Result<ProcessOptions> SupervisedInstance::options_for(const std::string& id) {
   ProcessOptions program = options_.program;
-  std::string id = fmt::format("{}-{}", options_.label, random_id().substr(0, 6));
-  program.arguments.insert(program.arguments.end(), {"--instance", id});
+  if (options_.gets_instance_flag) program.arguments.insert(program.arguments.end(), {"--instance", id});
   program.environment["SKERRY_INSTANCE"] = id;
+  if (!options_.gets_port) return program;
+  // For a fixed port, this keeps the health check from mistaking another program for this one.
+  const Result<net::ListenAddress> bound = net::bind_listen_address(*net::Address::from_ip("127.0.0.1", options_.port));
+  if (!bound) return fail(bound.error());
+  port_ = bound->address.port();
+  const std::string port = std::to_string(port_);
+  program.environment["PORT"] = port;
+  for (std::string& argument : program.arguments) {
+    for (std::size_t at = argument.find(kPortReference); at != std::string::npos; at = argument.find(kPortReference)) {
+      argument.replace(at, kPortReference.size(), port);
+    }
+  }
+  return program;
+}
+
+Task<> SupervisedInstance::wait_for_exit() { (void)co_await process_->wait(); }
+
+Task<> SupervisedInstance::run_hook() {
+  if (hooks_.while_running) (void)co_await hooks_.while_running().result();
+  Event never;
+  co_await never.wait();
+}
+
+Task<ProcessExit> SupervisedInstance::run_once() {
+  std::string id = fmt::format("{}-{}", options_.label, random_id().substr(0, kIdSuffixBytes));
   last_lines_.clear();
   terminated_ = false;
   stop_timeout_ = {};
-  interrupted_.reset();
-  started_.set();
+  const ProcessOptions program = co_await options_for(id);
   process_ = co_await Process::start(program);
   id_.set(std::move(id));
   // The end of the output says nothing about the program: its children may hold the pipe open.
   (void)co_await with_scope([this](Scope& scope) -> Task<> {
     scope.go([this] { return show_output(); });
-    (void)co_await process_->wait();
+    co_await race(wait_for_exit(), run_hook());
     co_await end_group();
     scope.cancel();
   }).result();
@@ -77,8 +112,7 @@ Task<> SupervisedInstance::end_group() {
   const std::chrono::nanoseconds limit = stop_timeout_ + options_.restart.leftover_timeout;
   const Result<> ended = co_await with_timeout(limit, process_->wait_for_group()).result();
   if (ended) co_return;
-  terminal_->say(
-      fmt::format("{:<{}} left processes behind that ignore SIGTERM; killing them", options_.label, kLabelWidth));
+  terminal_->note(options_.label, "left processes behind that ignore SIGTERM; killing them", Tone::kWarning);
   process_->signal(SIGKILL);
   (void)co_await with_timeout(kKilledGroupTimeout, process_->wait_for_group()).result();
 }
@@ -101,14 +135,10 @@ Task<> SupervisedInstance::show_output() {
       terminal_->show(options_.label, *line);
       if (!options_.exports_logs || !line->starts_with('{')) terminal_->output().add(source, *line);
       last_lines_.push_back(std::move(*line));
-      if (last_lines_.size() > kLastLines) last_lines_.pop_front();
+      if (last_lines_.size() > kKeptLines) last_lines_.pop_front();
     }
     co_await sleep(kOutputBatchDelay);
   }
-}
-
-Task<> SupervisedInstance::wait_before_restart(std::chrono::milliseconds delay) {
-  (void)co_await with_timeout(delay, interrupted_.wait()).result();
 }
 
 void SupervisedInstance::mark_ready() {
@@ -118,8 +148,18 @@ void SupervisedInstance::mark_ready() {
 
 std::string SupervisedInstance::last_lines() const {
   std::string lines;
-  for (const std::string& line : last_lines_) lines += "\n    " + readable_line(line);
+  for (std::size_t i = last_lines_.size() - std::min(last_lines_.size(), kLastLines); i < last_lines_.size(); ++i) {
+    lines += "\n    " + readable_line(last_lines_[i], local_utc_offset());
+  }
   return "Its last lines:" + (lines.empty() ? " none" : lines);
+}
+
+std::vector<std::string> SupervisedInstance::shown_lines() const {
+  std::vector<std::string> lines;
+  for (const std::string& line : last_lines_) {
+    append_valid_utf8(lines.emplace_back(), readable_line(line, local_utc_offset()).substr(0, kMaxKeptLineBytes));
+  }
+  return lines;
 }
 
 void SupervisedInstance::count_failed_start(const Result<ProcessExit>& exit) {
@@ -133,25 +173,13 @@ void SupervisedInstance::count_failed_start(const Result<ProcessExit>& exit) {
   }
 }
 
-Task<> SupervisedInstance::restart(std::chrono::nanoseconds limit) {
-  interrupted_.set();
-  if (process_ == nullptr) co_return;
-  started_.reset();
-  stop_timeout_ = limit;
-  terminate();
-  if (co_await with_timeout(limit, started_.wait()).result()) co_return;
-  terminal_->say(fmt::format("{:<{}} did not stop in time; killing it", options_.label, kLabelWidth));
-  if (process_ != nullptr) process_->signal(SIGKILL);
-}
-
 Task<> SupervisedInstance::stop(std::chrono::nanoseconds limit) {
   stopping_.set();
-  interrupted_.set();
   if (process_ == nullptr) co_return;
   stop_timeout_ = limit;
   terminate();
   if (co_await with_timeout(limit, ended_.wait()).result()) co_return;
-  terminal_->say(fmt::format("{:<{}} did not stop in time; killing it", options_.label, kLabelWidth));
+  terminal_->note(options_.label, "did not stop in time; killing it", Tone::kWarning);
   if (process_ != nullptr) process_->signal(SIGKILL);
   co_await ended_.wait();
 }

@@ -71,6 +71,24 @@ TEST(SupervisedInstance, that_never_was_ready_is_reported_with_its_last_lines) {
   }
 }
 
+TEST(SupervisedInstance, a_command_gets_its_port_and_working_directory) {
+  InstanceOptions options = supervised_shell("echo $(pwd) $# $(($PORT - $1)); exit 1");
+  options.program.arguments.insert(options.program.arguments.end(), {"sh", "${PORT}"});
+  options.program.working_directory = "/";
+  options.gets_instance_flag = false;
+  options.gets_port = true;
+  const Result<> ended = supervise_during(std::move(options), reported_failure);
+  ASSERT_FALSE(ended);
+  EXPECT_TRUE(ended.error().message().ends_with("\n    / 1 0")) << ended.error().message();
+}
+
+TEST(SupervisedInstance, recognises_its_own_ids) {
+  EXPECT_TRUE(is_supervised_id("order", "order-12-3f9a1c"));
+  for (const char* id : {"order-3f9a1c22", "order-12345678", "order--3f9a1c", "order", "user-1-3f9a1c"}) {
+    EXPECT_FALSE(is_supervised_id("order", id)) << id;
+  }
+}
+
 TEST(SupervisedInstance, a_program_that_cannot_be_run_is_reported) {
   InstanceOptions options = supervised_shell("");
   options.program.program = "/no/such/program";

@@ -5,12 +5,18 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/core.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <charconv>
+#include <cstdlib>
+#include <ctime>
 
 #include "skerry/base/utf8.h"
+#include "skerry/process/options.h"
 
 namespace skerry::cmd {
 namespace {
@@ -23,10 +29,24 @@ std::string_view text_of(const json::object& line, std::string_view key) {
 }
 
 // "2026-01-02T03:04:05.678901Z" is shown as "03:04:05.678".
-std::string_view clock_of(std::string_view time) {
+std::string clock_of(std::string_view time, std::chrono::minutes utc_offset) {
   constexpr std::size_t kDateBytes = 11;
   constexpr std::size_t kClockBytes = 12;
-  return time.substr(kDateBytes, kClockBytes);
+  constexpr int kMinutesPerDay = 24 * 60;
+  const std::string_view clock = time.substr(kDateBytes, kClockBytes);
+  int hour = 0;
+  int minute = 0;
+  std::from_chars(clock.data(), clock.data() + 2, hour);
+  std::from_chars(clock.data() + 3, clock.data() + 5, minute);
+  const auto local = (hour * 60 + minute + utc_offset.count() + kMinutesPerDay) % kMinutesPerDay;
+  return fmt::format("{:02}:{:02}{}", local / 60, local % 60, clock.substr(5));
+}
+
+std::tm local_time_now() {
+  const std::time_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+  std::tm local{};
+  ::localtime_r(&now, &local);
+  return local;
 }
 
 // Other programs log JSON too. Formatting their records as ours would hide members.
@@ -107,14 +127,15 @@ std::string field_text(const json::value& value) {
 
 }  // namespace
 
-std::string readable_line(std::string_view line) {
+std::string readable_line(std::string_view line, std::chrono::minutes utc_offset) {
   boost::system::error_code failed;
   const json::value parsed = json::parse(json::string_view(line.data(), line.size()), failed);
   const json::object* entry = failed ? nullptr : parsed.if_object();
   if (entry == nullptr || !is_log_record(*entry)) return last_drawn(line);
   std::string level(text_of(*entry, "level"));
   std::ranges::transform(level, level.begin(), [](unsigned char letter) { return std::toupper(letter); });
-  std::string shown = fmt::format("{} {:<7} {}", clock_of(text_of(*entry, "time")), level, text_of(*entry, "message"));
+  std::string shown =
+      fmt::format("{} {:<7} {}", clock_of(text_of(*entry, "time"), utc_offset), level, text_of(*entry, "message"));
   if (const json::value* fields = entry->if_contains("fields"); fields != nullptr && fields->is_object()) {
     for (const json::key_value_pair& field : fields->get_object()) {
       shown += fmt::format("  {}={}", std::string_view(field.key()), field_text(field.value()));
@@ -125,19 +146,42 @@ std::string readable_line(std::string_view line) {
   return printable(shown);
 }
 
-void Terminal::say(std::string_view line) {
-  sink_->write(line);
+std::chrono::minutes local_utc_offset() { return std::chrono::minutes(local_time_now().tm_gmtoff / 60); }
+
+std::string local_time_zone() {
+  const std::tm local = local_time_now();
+  if (local.tm_gmtoff == 0) return "UTC";
+  const long minutes = std::abs(local.tm_gmtoff) / 60;
+  return fmt::format("{} (UTC{}{:02}:{:02})", local.tm_zone, local.tm_gmtoff < 0 ? '-' : '+', minutes / 60,
+                     minutes % 60);
+}
+
+Terminal::Terminal()
+    : is_terminal_(::isatty(STDOUT_FILENO) == 1),
+      has_colors_(is_terminal_ && process_variable("NO_COLOR").value_or("").empty() &&
+                  process_variable("TERM") != "dumb"),
+      sink_(telemetry::make_stream_sink(telemetry::LogTarget::kStdout)) {}
+
+// The window may be resized at any time.
+LineLayout Terminal::layout() const {
+  winsize size{};
+  if (is_terminal_) ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size);
+  return {.columns = size.ws_col, .has_colors = has_colors_};
+}
+
+void Terminal::say(std::string_view line, Tone tone) {
+  sink_->write(lay_out({}, line, line.starts_with("warning: ") ? Tone::kWarning : tone, layout()));
   output_.add({"skerry"}, line);
 }
 
+void Terminal::note(std::string_view label, std::string_view text, Tone tone) {
+  sink_->write(lay_out(label, text, tone, layout()));
+  output_.add({"skerry"}, lay_out(label, text, tone, {}));
+}
+
 void Terminal::show(std::string_view label, std::string_view line) {
-  const std::string prefix = fmt::format("{:<{}} ", label, kLabelWidth);
-  std::string labelled = prefix;
-  for (const char byte : readable_line(line)) {
-    labelled += byte;
-    if (byte == '\n') labelled += prefix;
-  }
-  sink_->write(labelled);
+  const std::string text = readable_line(line, local_utc_offset());
+  sink_->write(lay_out(label, text, has_colors_ ? tone_of(text) : Tone::kPlain, layout()));
 }
 
 namespace {

@@ -12,6 +12,40 @@ TEST(Terminal, pretty_prints_log_lines) {
             "03:04:05.678 INFO    order stored  order_id=o1  total_cents=990  trace=4bf9");
 }
 
+TEST(Terminal, shows_times_in_the_given_zone) {
+  const char* line = R"({"time":"2026-01-02T03:04:05.678901Z","level":"info","message":"a"})";
+  EXPECT_EQ(readable_line(line, std::chrono::minutes(345)), "08:49:05.678 INFO    a");
+  EXPECT_EQ(readable_line(line, std::chrono::hours(-8)), "19:04:05.678 INFO    a");
+}
+
+TEST(Terminal, wraps_between_words_and_keeps_the_column_of_names_free) {
+  const std::string text = "03:04:05.678 INFO    order stored  order_id=o1  trace=4bf92f3577b34da6a3ce929d0e0e4736\nb";
+  EXPECT_EQ(lay_out("order-1", text, Tone::kPlain, {.columns = 60}),
+            "order-1      03:04:05.678 INFO    order stored  order_id=o1\n"
+            "                 trace=4bf92f3577b34da6a3ce929d0e0e4736\n"
+            "order-1      b");
+  EXPECT_EQ(lay_out("order-1", "a\n" + text, Tone::kError, {}).size(), 3 * 13 + 2 + text.size());
+}
+
+TEST(Terminal, a_word_that_is_wider_than_the_window_stays_whole) {
+  const std::string url(50, 'u');
+  EXPECT_EQ(lay_out({}, "see " + url + " now", Tone::kPlain, {.columns = 40}), "see\n    " + url + "\n    now");
+}
+
+TEST(Terminal, wide_characters_take_two_columns) {
+  std::string word;
+  for (int i = 0; i < 10; ++i) word += "\u8ba2";
+  EXPECT_EQ(lay_out({}, word + " " + word, Tone::kPlain, {.columns = 40}), word + "\n    " + word);
+}
+
+TEST(Terminal, errors_and_warnings_have_colors) {
+  EXPECT_EQ(tone_of("03:04:05.678 ERROR   failed"), Tone::kError);
+  EXPECT_EQ(tone_of("main.cc:1:1: error: expected ';'"), Tone::kError);
+  EXPECT_EQ(tone_of("03:04:05.678 WARNING slow"), Tone::kWarning);
+  EXPECT_EQ(tone_of("03:04:05.678 INFO    retrying: error: timeout"), Tone::kPlain);
+  EXPECT_EQ(lay_out({}, "failed", Tone::kError, {.has_colors = true}), "\x1b[31mfailed\x1b[0m");
+}
+
 TEST(Terminal, omits_missing_log_fields) {
   EXPECT_EQ(readable_line(R"({"time":"2026-01-02T03:04:05.678901Z","level":"warning","message":"slow"})"),
             "03:04:05.678 WARNING slow");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/project/project_file.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -42,11 +44,12 @@ using config::internal::read_secret;
 /// What to write instead of a key from Compose.
 std::string_view advice_on_key(std::string_view key) {
   constexpr std::pair<std::string_view, std::string_view> kAdvice[] = {
-      {" command args entrypoint image build ", "program names an executable; put arguments in a script"},
-      {" port ports expose ", "services choose free ports and register them"},
-      {" depends_on ", "services start together and find each other in the registry"},
+      {" args entrypoint image ", "use command for a program with arguments"},
+      {" ports expose ", "a program registers a free port, and a command gets one in PORT"},
+      {" healthcheck ", "use health_check"},
+      {" working_dir ", "use working_directory"},
       {" environment env_file secrets ", "use env, with ${NAME} or ${file:PATH} for secrets"},
-      {" replicas scale deploy ", "use instances"}};
+      {" replicas deploy ", "use instances or scale"}};
   for (const auto& [keys, advice] : kAdvice) {
     if (keys.contains(fmt::format(" {} ", key))) return advice;
   }
@@ -332,13 +335,61 @@ class ProjectReader {
 
   /// Rewrites lists and mappings into the text that the service's options take.
   void read_traits(const Setting& service) {
-    for (const char* key : {"version", "zone", "weight", "tags", "metadata", "check"}) expand(service[key]);
+    for (const char* key : {"version", "zone", "weight", "tags", "metadata", "check", "health_check"}) {
+      expand(service[key]);
+    }
     if (service["tags"].is_list()) read_addresses(service["tags"]);
-    for (const char* key : {"port", "tls", "interval_ms", "timeout_ms", "failures"}) convert(service["check"][key]);
+    for (const char* key : {"port", "tls", "interval_ms", "timeout_ms", "failures"}) {
+      convert(service["check"][key]);
+      convert(service["health_check"][key]);
+    }
     if (service["metadata"].is_list()) read_pairs(service["metadata"]);
-    for (const Setting& setting : {service["metadata"], service["check"]}) {
+    for (const Setting& setting : {service["metadata"], service["check"], service["health_check"]}) {
       if (setting.is_mapping()) setting.set(json_text(*setting.value));
     }
+  }
+
+  /// Turns a single string into a list of one.
+  static void make_list(const Setting& setting) {
+    if (setting.is_text()) *setting.value = json::array(1, json::value(json::string(setting.text())));
+  }
+
+  /// The shell expands the variables of a string, and so also sees the service's own.
+  void read_command(const Setting& command) {
+    if (command.is_text()) {
+      const std::string line = command.text();
+      json::array& words = command.value->emplace_array();
+      if (line.empty()) return;
+      for (const std::string_view word : std::array<std::string_view, 3>{"/bin/sh", "-c", line}) {
+        words.emplace_back(json::string(word));
+      }
+      return;
+    }
+    for (const Setting& word : command.elements()) {
+      if (word.text() == "$PORT") word.set(kPortReference);
+      if (!word.text().contains(kPortReference)) expand(word, true);
+    }
+  }
+
+  void read_scale(const Setting& service) {
+    const Setting scale = service["scale"];
+    if (scale.value == nullptr) return;
+    if (scale.is_text()) return refuse(scale, "expected a mapping such as {min: 0, max: 10}; or use instances");
+    if (!service["instances"].is_unset()) refuse(service["instances"], "conflicts with `scale`; use its min and max");
+    expect_keys(scale, skerry::internal::json_keys<ScaleEntry>());
+    expand(scale);
+    for (const char* key : {"min", "max", "concurrency", "target_utilization", "max_waiting"}) convert(scale[key]);
+    const Setting lag = scale["lag"];
+    if (lag.is_mapping() && lag["topic"].value != nullptr && lag["topics"].value == nullptr) {
+      json::value topic = *lag["topic"].value;
+      lag.value->get_object().erase("topic");
+      lag.value->get_object()["topics"] = std::move(topic);
+    }
+    expect_keys(lag, skerry::internal::json_keys<LagEntry>());
+    if (!lag.is_mapping()) return;
+    make_list(lag["topics"]);
+    convert(lag["threshold"]);
+    if (lag["group"].text().empty()) lag.value->get_object()["group"] = json::string(service["name"].text());
   }
 
   void read_service(const Setting& service, const Setting& typed) {
@@ -347,7 +398,12 @@ class ProjectReader {
     keys.emplace_back("slo");
     expect_keys(service, keys);
     for (const char* key : {"name", "program", "instances", "release_of"}) expand(service[key]);
+    for (const char* key : {"working_directory", "port", "protocol", "depends_on"}) expand(service[key]);
     convert(service["instances"]);
+    convert(service["port"]);
+    make_list(service["depends_on"]);
+    read_command(service["command"]);
+    read_scale(service);
     read_environment(service["env"]);
     read_traits(service);
     if (const Setting settings = service["config"]; !settings.is_unset()) {
@@ -370,6 +426,55 @@ Result<ProjectFile> project_of(std::string_view text, const std::filesystem::pat
   return ProjectReader(folder).read({&*strings, ""}, {&*typed, ""}, use);
 }
 
+Result<> check_launch(const ServiceEntry& service) {
+  if (service.program.empty() == service.command.empty()) {
+    return fail(invalid_field("program", "expected either a program, which uses the Skerry library, or a command"));
+  }
+  if (service.port != 0 && service.command.empty()) {
+    return fail(invalid_field("port", "applies only to a command; a program registers a free port"));
+  }
+  if (service.port != 0 && (service.scale ? service.scale->max : service.instances) > 1) {
+    return fail(invalid_field("port", "only one instance can listen on it; run one, or listen on $PORT instead"));
+  }
+  if (!service.protocol.empty() && service.protocol != "http1" && service.protocol != "http2") {
+    return fail(invalid_field("protocol", "expected http1 or http2"));
+  }
+  if (service.health_check.empty()) return {};
+  if (service.health_check == kNoHealthCheck) {
+    if (service.command.empty()) return fail(invalid_field("health_check", "none applies only to a command"));
+    if (!service.scale || service.scale->lag) return {};
+    return fail(invalid_field("scale", "a command without a health check gets no requests, so scale it by lag"));
+  }
+  const auto traits = discovery::parse_traits({.check = service.health_check});
+  if (traits && traits->check->kind != discovery::CheckKind::kTtl) return {};
+  return fail(invalid_field("health_check",
+                            "expected tcp, http:/PATH, grpc, grpc:SERVICE, none, or a mapping with kind, path, port, "
+                            "tls, interval_ms, timeout_ms and failures"));
+}
+
+/// A depth-first search. `path` holds the services that lead to this one, and `checked` those without a cycle.
+Result<> check_dependencies(const std::vector<ServiceEntry>& services, std::size_t index,
+                            std::vector<std::string_view>& path, std::set<std::size_t>& checked) {
+  if (checked.contains(index)) return {};
+  const std::string field = fmt::format("services[{}].depends_on", index);
+  path.push_back(services[index].name);
+  for (const std::string& name : services[index].depends_on) {
+    const auto found = std::ranges::find(services, name, &ServiceEntry::name);
+    if (found == services.end()) {
+      return fail(invalid_field(field, fmt::format("the project file has no service \"{}\"", name)));
+    }
+    if (const auto start = std::ranges::find(path, name); start != path.end()) {
+      return fail(invalid_field(field, fmt::format("the dependencies form a cycle: {} -> {}; remove one of them",
+                                                   fmt::join(start, path.end(), " -> "), name)));
+    }
+    const auto next = static_cast<std::size_t>(found - services.begin());
+    if (Result<> valid = check_dependencies(services, next, path, checked); !valid) return valid;
+  }
+  path.pop_back();
+  checked.insert(index);
+  return {};
+}
+
 }  // namespace
 
 Result<> ServiceEntry::validate() const {
@@ -388,7 +493,7 @@ Result<> ServiceEntry::validate() const {
     return fail(invalid_field(message.substr(2, colon - 2), message.substr(colon + 2)));
   }
   if (!watch.empty() && build.empty()) return fail(invalid_field("watch", "needs a `build` command to run"));
-  return {};
+  return check_launch(*this);
 }
 
 Result<> ProjectFile::validate() const {
@@ -405,6 +510,11 @@ Result<> ProjectFile::validate() const {
         invalid_field(fmt::format("services[{}].name", i),
                       fmt::format("duplicate service \"{}\"; use `instances:` to run several", services[i].name)));
   }
+  std::vector<std::string_view> path;
+  std::set<std::size_t> checked;
+  for (std::size_t i = 0; i < services.size(); ++i) {
+    if (Result<> valid = check_dependencies(services, i, path, checked); !valid) return valid;
+  }
   return {};
 }
 
@@ -418,9 +528,8 @@ Result<std::string> find_program(const std::string& program, const std::string& 
     return fail(Error::not_found("the program {} is not executable; run chmod +x on it", beside_file.string()));
   }
   if (program.contains(' ')) {
-    return fail(
-        Error::not_found("there is no program {}; a program takes no arguments here, so put the command in a script",
-                         beside_file.string()));
+    return fail(Error::not_found("there is no program {}; a program takes no arguments, so write `command` instead",
+                                 beside_file.string()));
   }
   return fail(Error::not_found("the program \"{}\" was not found at {} or {}; build it, or correct its name", program,
                                beside_file.string(), beside_binary.string()));

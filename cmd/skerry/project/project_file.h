@@ -10,6 +10,7 @@
 //     tls: {cert: gateway.crt, key: gateway.key}                             # absent: no encryption
 //   services:
 //     - {name: order, program: shop-order, instances: 2, env: {KEY: value}, config: {max_items: 50}}
+//     - {name: web, command: node app.js, health_check: http:/health, depends_on: [order], scale: {min: 0}}
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -21,14 +22,19 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/skerry/project/scale_entry.h"
+
 #include "platform/collector/telemetry_settings.h"
 #include "skerry/base/json.h"
 
 namespace skerry::cmd {
 
-/// The maximum number of instances per service, and of services per project.
-inline constexpr std::uint32_t kMaxInstances = 100;
+/// The maximum number of services per project.
 inline constexpr std::size_t kMaxServices = 200;
+/// In a service's `command`, stands for the port that the instance must listen on.
+inline constexpr std::string_view kPortReference = "${PORT}";
+/// The `health_check` of a command that listens on no port.
+inline constexpr std::string_view kNoHealthCheck = "none";
 
 struct PlatformEntry {
   std::optional<std::string> etcd;
@@ -49,7 +55,7 @@ BOOST_DESCRIBE_STRUCT(PlatformEntry, (), (etcd, kafka, database, redis, amqp, ot
 
 struct ServiceEntry {
   std::string name;
-  /// Looked up beside the project file, then beside the skerry binary.
+  /// Looked up beside the project file, then beside the skerry binary. Empty if the service has a `command`.
   std::string program;
   std::uint32_t instances = 1;
   std::map<std::string, std::string> env;
@@ -67,12 +73,26 @@ struct ServiceEntry {
   std::string tags = {};
   std::string metadata = {};
   std::string check = {};
-  static constexpr std::array<std::string_view, 2> kRequiredFields{"name", "program"};
+  /// Instead of `program`: a program in any language, and its arguments. A string in the file is run by /bin/sh.
+  std::vector<std::string> command = {};
+  /// Relative to the project file.
+  std::string working_directory = {};
+  /// The port of a command that ignores PORT. Zero: each instance gets a free one.
+  std::uint16_t port = 0;
+  /// How the supervisor probes an instance: in the form of `check`, or kNoHealthCheck.
+  std::string health_check = {};
+  /// "http1" or "http2": how the gateway calls a command. Empty: HTTP/2 only if its health check is gRPC.
+  std::string protocol = {};
+  /// The services that must be ready before this one starts.
+  std::vector<std::string> depends_on = {};
+  /// Instead of `instances`.
+  std::optional<ScaleEntry> scale = {};
+  static constexpr std::array<std::string_view, 1> kRequiredFields{"name"};
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ServiceEntry, (),
                       (name, program, instances, env, config, release_of, build, watch, version, zone, weight, tags,
-                       metadata, check))
+                       metadata, check, command, working_directory, port, health_check, protocol, depends_on, scale))
 
 struct ProjectFile {
   PlatformEntry platform;

@@ -45,6 +45,58 @@ services:
   EXPECT_EQ(project->services[1].instances, 1U);
 }
 
+TEST(ProjectFile, reads_commands_dependencies_and_scaling) {
+  Result<ProjectFile> project = parse_project_file(R"(
+services:
+  - name: web
+    command: node app.js --port ${PORT}
+    working_directory: web
+    health_check: {kind: http, path: /up, interval_ms: 500}
+    depends_on: risk
+    scale: {min: 0, max: 5, concurrency: 50, idle_timeout: 1.5s}
+  - {name: files, command: [python3, -m, http.server, $PORT]}
+  - {name: risk, program: shop-risk, scale: {lag: {topic: shop.payments, threshold: 7}}}
+)");
+  ASSERT_TRUE(project) << project.error().to_string();
+  using Words = std::vector<std::string>;
+  const ServiceEntry& web = project->services[0];
+  EXPECT_EQ(web.command, (Words{"/bin/sh", "-c", "node app.js --port ${PORT}"}));
+  EXPECT_EQ(web.depends_on, Words{"risk"});
+  EXPECT_EQ(web.scale->policy().concurrency, 50U);
+  EXPECT_EQ(web.scale->policy().idle_timeout, std::chrono::milliseconds(1500));
+  EXPECT_EQ(project->services[1].command.back(), kPortReference);
+  const ScaleEntry& risk = *project->services[2].scale;
+  EXPECT_EQ(risk.lag->topics, Words{"shop.payments"});
+  EXPECT_EQ(risk.lag->group, "risk");
+  EXPECT_EQ(risk.policy().lag_threshold, 7U);
+  EXPECT_TRUE(project->warnings.empty());
+}
+
+TEST(ProjectFile, explains_services_that_could_not_be_supervised) {
+  const std::pair<std::string, std::string> causes[] = {
+      {"{name: a}", "either a program"},
+      {"{name: a, program: x, command: y}", "either a program"},
+      {"{name: a, program: x, port: 80}", "only to a command"},
+      {"{name: a, command: x, port: 80, instances: 2}", "only one instance"},
+      {"{name: a, command: x, health_check: ttl}", "health_check: expected tcp"},
+      {"{name: a, command: x, health_check: none, scale: {}}", "scale it by lag"},
+      {"{name: a, command: x, scale: 3}", "use instances"},
+      {"{name: a, command: x, instances: 2, scale: {}}", "conflicts with `scale`"},
+      {"{name: a, command: x, scale: {min: 3, max: 2}}", "scale.min: expected at most max"},
+      {"{name: a, command: x, scale: {idle_timeout: 30}}", "idle_timeout: expected a duration"},
+      {"{name: a, command: x, scale: {concurency: 5}}", "the keys here are min, max, concurrency"},
+      {"{name: a, command: x, scale: {lag: {}}}", "lag.topics"},
+      {"{name: a, command: x, depends_on: [b]}", "no service \"b\""},
+      {"{name: a, command: x, depends_on: a}", "cycle: a -> a;"},
+      {"{name: a, command: x, depends_on: b}, {name: b, command: x, depends_on: c}, "
+       "{name: c, command: x, depends_on: b}",
+       "services[2].depends_on: the dependencies form a cycle: b -> c -> b;"}};
+  for (const auto& [services, cause] : causes) {
+    const std::string problem = problem_with("services: [" + services + "]");
+    EXPECT_TRUE(problem.contains(cause)) << services << ": " << problem;
+  }
+}
+
 TEST(ProjectFile, an_empty_file_is_a_platform_without_services) {
   EXPECT_TRUE(parse_project_file(""));
   EXPECT_TRUE(parse_project_file("# nothing yet\n"));

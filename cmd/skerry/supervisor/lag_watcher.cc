@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/supervisor/lag_watcher.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cmd/skerry/supervisor/supervisor_context.h"
+
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::cmd {
+namespace {
+
+// Without lag, most polls read only the end offsets. The others notice new partitions and offsets that were reset.
+constexpr std::uint64_t kPollsPerRefresh = 20;
+
+}  // namespace
+
+Task<> LagWatcher::run(kafka::ConnectionOptions connection, Event* stop) {
+  const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
+  kafka::AdminOptions options{.connection = std::move(connection)};
+  Result<std::shared_ptr<kafka::Admin>> admin = co_await kafka::Admin::create(std::move(options)).result();
+  if (!admin) {
+    error_ = admin.error().message();
+    co_return;
+  }
+  admin_ = *std::move(admin);
+  co_await race(keep_polling(), wait_for_event(stop));
+  (void)co_await admin_->close().result();
+  admin_.reset();
+}
+
+Task<> LagWatcher::keep_polling() {
+  for (std::uint64_t polls = 0;; ++polls) {
+    const Result<> polled = co_await poll(polls % kPollsPerRefresh == 0 || !error_.empty()).result();
+    error_ = polled ? "" : polled.error().message();
+    co_await sleep(interval_);
+  }
+}
+
+Task<> LagWatcher::list_partitions() {
+  std::map<kafka::TopicPartition, Partition> listed;
+  has_all_topics_ = true;
+  for (const std::string& name : entry_.topics) {
+    Result<kafka::TopicDescription> topic = co_await admin_->topic(name).result();
+    if (!topic && topic.error().code() != Code::kNotFound) co_await std::move(topic).error();
+    if (!topic) {
+      has_all_topics_ = false;
+      continue;
+    }
+    for (const kafka::PartitionDescription& partition : topic->partitions) {
+      const kafka::TopicPartition key{name, partition.partition};
+      listed[key] = partitions_[key];
+    }
+  }
+  partitions_ = std::move(listed);
+}
+
+Task<> LagWatcher::poll(bool refresh) {
+  if (refresh || !has_all_topics_) co_await list_partitions();
+  bool has_grown = false;
+  for (auto& [name, partition] : partitions_) {
+    const kafka::Watermarks range = co_await admin_->watermarks(name);
+    has_grown = std::exchange(partition.range, range).end != range.end || has_grown;
+  }
+  if (!refresh && !has_grown && lag_.records == 0) co_return;
+  std::map<kafka::TopicPartition, std::int64_t> committed;
+  const std::vector<kafka::PartitionOffset> offsets = co_await admin_->committed(entry_.group);
+  for (const kafka::PartitionOffset& offset : offsets) committed[offset.partition] = offset.offset;
+  ConsumerLag lag{.partitions = std::ssize(partitions_)};
+  for (const auto& entry : partitions_) {
+    lag.records += co_await lag_of(entry.first, committed[entry.first], !has_grown || !has_polled_);
+  }
+  lag_ = lag;
+  // A consumer that keeps up has no lag, but is not idle.
+  const bool has_new_records = std::exchange(has_polled_, true) && has_grown;
+  if (lag.records > 0 || has_new_records) on_activity_();
+}
+
+// The marker that ends a transaction takes an offset that consumers need not commit, which would be lag for ever.
+Task<std::int64_t> LagWatcher::lag_of(kafka::TopicPartition name, std::int64_t committed, bool is_unchanged) {
+  Partition& partition = partitions_.at(name);
+  const auto [first, end] = partition.range;
+  // An offset beyond the end belongs to an earlier topic of that name, and the consumer starts again.
+  const std::int64_t lag = end - (committed > end ? first : std::max(committed, first));
+  if (lag != 1) co_return lag;
+  if (is_unchanged && std::exchange(partition.checked_end, end) != end) {
+    const auto records = co_await admin_->read_range(name, end - 1, end).result();
+    if (records && records->empty()) partition.marker_end = end;
+  }
+  co_return partition.marker_end == end ? 0 : 1;
+}
+
+}  // namespace skerry::cmd

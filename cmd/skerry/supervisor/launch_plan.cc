@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/supervisor/launch_plan.h"
+
+#include <unistd.h>
+
+#include <filesystem>
+#include <sstream>
+#include <utility>
+
+namespace skerry::cmd {
+namespace {
+
+Result<std::string> working_directory_of(const ServiceEntry& service, const std::string& project_file) {
+  if (service.working_directory.empty() && service.command.empty()) return std::string();
+  const std::filesystem::path path = std::filesystem::absolute(project_file).parent_path() / service.working_directory;
+  std::error_code ignored;
+  if (std::filesystem::is_directory(path, ignored)) return path.string();
+  return fail(Error::not_found("{}: the working directory {} does not exist", service.name, path.string()));
+}
+
+// As a shell does: a name with a slash is a path, and any other is looked up in PATH.
+Result<std::string> find_command(const DevSettings& settings, const ServiceEntry& service, const std::string& folder) {
+  const std::string& name = service.command.front();
+  const Environment& variables = service.env.contains("PATH") ? service.env : settings.inherited;
+  std::istringstream directories(variables.contains("PATH") ? variables.at("PATH") : "/usr/bin:/bin");
+  if (name.contains('/')) directories.str(".");
+  for (std::string directory; std::getline(directories, directory, ':');) {
+    const std::filesystem::path path = std::filesystem::path(folder) / directory / name;
+    std::error_code ignored;
+    if (::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, ignored)) return path.string();
+  }
+  return fail(Error::not_found("{}: there is no executable \"{}\" in {}; install it, or correct the command",
+                               service.name, name, name.contains('/') ? folder : "PATH"));
+}
+
+void plan_command(const ServiceEntry& service, const Endpoints& endpoints, InstanceOptions& instance) {
+  ProcessOptions& process = instance.program;
+  process.arguments.assign(service.command.begin() + 1, service.command.end());
+  process.environment.try_emplace("OTEL_SERVICE_NAME", service.name);
+  process.environment.try_emplace("SKERRY_GATEWAY", endpoints.gateway);
+  // Python would hold back output that goes to a pipe.
+  process.environment.try_emplace("PYTHONUNBUFFERED", "1");
+  instance.gets_instance_flag = false;
+  instance.gets_port = service.health_check != kNoHealthCheck;
+  instance.port = service.port;
+}
+
+}  // namespace
+
+bool registers_itself(const ServiceEntry& service) { return service.command.empty(); }
+
+Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints) {
+  const Result<std::string> folder = working_directory_of(service, settings.project_file);
+  if (!folder) return fail(folder.error());
+  Result<std::string> path = service.command.empty() ? find_program(service.program, settings.project_file)
+                                                     : find_command(settings, service, *folder);
+  if (!path) return fail(std::move(path));
+
+  LaunchPlan plan{.instance = {.label = {}, .service = service.name, .program = {}},
+                  .registers_itself = registers_itself(service)};
+  ProcessOptions& process = plan.instance.program;
+  process = service_environment(settings, service, endpoints);
+  process.program = *std::move(path);
+  process.working_directory = *folder;
+  // The shell's PORT cannot be meant for all services.
+  process.withheld.emplace_back("PORT");
+  plan.instance.exports_logs = exports_logs_to_platform(service);
+  if (!service.command.empty()) plan_command(service, endpoints, plan.instance);
+
+  // The project file has validated these.
+  const discovery::TraitTexts traits{service.version, service.zone,     service.weight,
+                                     service.tags,    service.metadata, service.check};
+  plan.traits = discovery::parse_traits(traits).value_or(plan.traits);
+  if (service.health_check.empty() && !plan.registers_itself) plan.health_check.emplace();
+  if (const auto probed = discovery::parse_traits({.check = service.health_check}); probed && probed->check) {
+    plan.health_check = probed->check;
+  }
+  return plan;
+}
+
+}  // namespace skerry::cmd

@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/supervisor/monitored_instance.h"
+
+#include <algorithm>
+#include <fstream>
+#include <utility>
+
+#include "platform/dashboard/api_group.h"
+#include "skerry/async/race.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+
+namespace skerry::cmd {
+namespace {
+
+using platform::dashboard::format_time;
+
+// Longer than the time for which a service waits for its in-flight requests.
+constexpr std::chrono::seconds kInstanceStopGrace{15};
+// The time for callers to notice that an entry has left the registry.
+constexpr std::chrono::milliseconds kWithdrawalDelay{100};
+constexpr std::chrono::milliseconds kDrainPollInterval{5};
+constexpr std::chrono::seconds kStartProgressInterval{5};
+// A process that registers under another name than its service's is found this late.
+constexpr std::chrono::milliseconds kOtherNamesInterval{200};
+// Nothing announces that a port has opened. The pause between probes is a share of the time since the start, so the
+// first success is late by at most that share.
+constexpr int kStartProbeShare = 20;
+constexpr std::chrono::milliseconds kMinStartProbeInterval{1};
+constexpr std::chrono::milliseconds kMaxStartProbeInterval{250};
+constexpr std::uint32_t kReadyProbeIntervalMs = 2'000;
+constexpr int kCrashLoopExits = 3;
+// After a crash loop, a process must last this long to count as recovered.
+constexpr std::chrono::seconds kRecoveryTime{10};
+
+InstanceOptions numbered_instance(const LaunchPlan& plan, std::uint32_t number) {
+  InstanceOptions options = plan.instance;
+  options.label = fmt::format("{}-{}", options.service, number);
+  return options;
+}
+
+bool is_suspended(pid_t pid) {
+  std::string stat;
+  std::getline(std::ifstream(fmt::format("/proc/{}/stat", pid)), stat);
+  const std::string_view after_name = std::string_view(stat).substr(stat.rfind(')') + 1);
+  return after_name.starts_with(" T") || after_name.starts_with(" t");
+}
+
+}  // namespace
+
+MonitoredInstance::MonitoredInstance(SupervisorContext& context, const LaunchPlan& plan, MonitoringOptions options)
+    : context_(context),
+      plan_(plan),
+      options_(std::move(options)),
+      process_(numbered_instance(plan, options_.number), context.terminal,
+               {.while_running = [this] { return watch_process(); },
+                .on_exit = [this](const std::string& cause) { record_exit(cause); }}),
+      listing_(context, [] {}),
+      launched_at_(steady_now()),
+      step_since_(system_now()) {}
+
+Task<> MonitoredInstance::run() {
+  co_await with_scope([this](Scope& scope) -> Task<> {
+    scope.go([this] { return process_.run(); });
+    scope.go([this] { return race(report_slow_start(), wait_for_event(&retiring_)); });
+    co_await retiring_.wait();
+    (void)co_await with_timeout(kInstanceStopGrace, drain()).result();
+    co_await process_.stop(kInstanceStopGrace);
+  });
+  has_ended_ = true;
+  options_.on_change();
+}
+
+void MonitoredInstance::retire() {
+  retiring_.set();
+  listing_.set_wanted(false);
+}
+
+// Many programs exit at once on SIGTERM.
+Task<> MonitoredInstance::drain() {
+  if (step_ != Step::kRunning) co_return;
+  if (!plan_.registers_itself && plan_.health_check) {
+    co_await listing_.withdrawn();
+    co_await sleep(kWithdrawalDelay);
+  }
+  if (options_.gate == nullptr) co_return;
+  const auto withdrawn = steady_now();
+  while (step_ == Step::kRunning && !probe_failure_ && options_.gate->has_requests_from_before(withdrawn)) {
+    co_await sleep(kDrainPollInterval);
+  }
+}
+
+Task<> MonitoredInstance::watch_process() {
+  launched_at_ = steady_now();
+  step_since_ = system_now();
+  probe_.reset();
+  probe_failure_.reset();
+  served_ = {};
+  registered_as_ = plan_.instance.service;
+  const Defer exited([this] {
+    step_ = Step::kNotRunning;
+    listing_.set_wanted(false);
+    options_.on_change();
+  });
+  if (plan_.registers_itself) {
+    co_await watch_own_registration();
+  } else if (plan_.health_check) {
+    co_await register_and_watch();
+  } else {
+    mark_ready();
+  }
+  Event never;
+  co_await never.wait();
+}
+
+Task<> MonitoredInstance::watch_own_registration() {
+  co_await wait_for_registration();
+  const discovery::HealthCheck check = plan_.health_check.value_or(
+      discovery::HealthCheck{.kind = discovery::CheckKind::kHttp, .interval_ms = kReadyProbeIntervalMs});
+  const std::string target = plan_.health_check ? address_ : admin_address_;
+  if (!target.empty()) co_await wait_until_healthy(check, target);
+  mark_ready();
+  if (!target.empty()) co_await keep_probing(check, target);
+}
+
+Task<> MonitoredInstance::register_and_watch() {
+  address_ = fmt::format("127.0.0.1:{}", process_.port());
+  co_await wait_until_healthy(*plan_.health_check, address_);
+  const discovery::InstanceTraits& traits = plan_.traits;
+  const discovery::Instance entry{.id = *process_.id().get(),
+                                  .service = plan_.instance.service,
+                                  .address = address_,
+                                  .admin_address = {},
+                                  .version = traits.version,
+                                  .started_at = {},
+                                  .metadata = traits.metadata,
+                                  .weight = traits.weight,
+                                  .zone = traits.zone,
+                                  .tags = traits.tags,
+                                  .check = traits.check};
+  listing_.set_wanted(!is_retiring());
+  co_await with_scope([this, &entry](Scope& scope) -> Task<> {
+    scope.go([this, &entry] { return listing_.run(entry); });
+    co_await wait_for_registration();
+    mark_ready();
+    co_await keep_probing(*plan_.health_check, address_);
+  });
+}
+
+std::optional<discovery::Instance> MonitoredInstance::find_registration(const std::string& service) const {
+  const auto id = process_.id().get();
+  const auto endpoints = context_.directory->endpoints(service).get();
+  for (const auto& endpoint : endpoints->all()) {
+    if (endpoint->instance().id == *id) return endpoint->instance();
+  }
+  return std::nullopt;
+}
+
+Task<> MonitoredInstance::wait_for_registration() {
+  step_ = Step::kRegistering;
+  Live<discovery::Endpoints>::Watcher watcher = context_.directory->endpoints(registered_as_).watch();
+  std::optional<discovery::Instance> found = find_registration(registered_as_);
+  while (!found) {
+    const auto changed = co_await with_timeout(kOtherNamesInterval, watcher.changed()).result();
+    found = find_registration(registered_as_);
+    if (changed) continue;
+    for (const std::string& other : context_.directory->services()) {
+      if (!found) found = find_registration(other);
+    }
+  }
+  registered_as_ = found->service;
+  address_ = found->address;
+  if (plan_.registers_itself) admin_address_ = found->admin_address;
+}
+
+Task<> MonitoredInstance::probe(discovery::HealthCheck check, std::string address) {
+  const std::string what = Prober::describe(check, address);
+  Result<> probed = co_await context_.prober.probe(std::move(check), std::move(address)).result();
+  probe_ = {probed.has_value(),
+            probed ? what + " passed" : readable_line(what + " failed: " + probed.error().message()),
+            format_time(system_now())};
+  co_await std::move(probed);
+}
+
+Task<> MonitoredInstance::wait_until_healthy(discovery::HealthCheck check, std::string address) {
+  step_ = Step::kProbing;
+  // An HTTP client backs off after a refused connection, so the port is tried on its own first.
+  discovery::HealthCheck next = check;
+  if (!plan_.registers_itself) next.kind = discovery::CheckKind::kTcp;
+  for (;;) {
+    const Result<> probed = co_await probe(next, address).result();
+    if (probed && std::exchange(next.kind, check.kind) == check.kind) co_return;
+    if (probed) continue;
+    co_await sleep(std::clamp<std::chrono::nanoseconds>((steady_now() - launched_at_) / kStartProbeShare,
+                                                        kMinStartProbeInterval, kMaxStartProbeInterval));
+  }
+}
+
+Task<> MonitoredInstance::keep_probing(discovery::HealthCheck check, std::string address) {
+  for (std::uint32_t failures = 0;;) {
+    co_await sleep(std::chrono::milliseconds(check.interval_ms));
+    if (is_retiring()) co_return;
+    const Result<> probed = co_await probe(check, address).result();
+    if (!probed && failures == 0) failing_since_ = system_now();
+    failures = probed ? 0 : std::min(failures + 1, check.failures);
+    const bool was_failing = probe_failure_.has_value();
+    probe_failure_.reset();
+    if (!probed && failures == check.failures) probe_failure_ = probed.error();
+    if (was_failing == probe_failure_.has_value() || is_retiring()) continue;
+    context_.terminal->note(process_.options().label, probed ? "healthy again" : "unhealthy: " + probe_->result,
+                            probed ? Tone::kPlain : Tone::kError);
+    listing_.set_wanted(probed.has_value());
+    options_.on_change();
+  }
+}
+
+void MonitoredInstance::mark_ready() {
+  step_ = Step::kRunning;
+  step_since_ = system_now();
+  const std::string& label = process_.options().label;
+  if (!process_.was_ready()) {
+    if (registered_as_ != plan_.instance.service) {
+      context_.terminal->say(
+          fmt::format("warning: {0} registered as {1}, so routes and calls to {2} do not reach it; use the same name "
+                      "in the project file and in the program",
+                      label, registered_as_, plan_.instance.service));
+    }
+    context_.terminal->note(label, "ready");
+  }
+  process_.mark_ready();
+  started_.set();
+  options_.on_change();
+}
+
+void MonitoredInstance::record_exit(const std::string& cause) {
+  if (process_.last_run() >= process_.options().restart.healthy) crashes_ = 0;
+  if (crashes_++ == 0) crashing_since_ = system_now();
+  exit_cause_ = cause;
+  if (process_.failure() && !started_.is_set()) {
+    context_.terminal->say(process_.failure()->message(), Tone::kError);
+    started_.set();
+  }
+  options_.on_exit({format_time(system_now()), process_.options().label, cause, process_.shown_lines()});
+  options_.on_change();
+}
+
+std::string_view MonitoredInstance::awaited_step() const {
+  if (step_ != Step::kProbing) return "register";
+  return plan_.registers_itself ? "report ready" : "pass its health check";
+}
+
+Task<> MonitoredInstance::report_slow_start() {
+  const std::string& label = process_.options().label;
+  const auto deadline = steady_now() + options_.start_timeout;
+  for (bool is_first = true;; is_first = false) {
+    const auto next = std::min(deadline, steady_now() + kStartProgressInterval);
+    const Result<> started = co_await with_deadline(next, started_.wait()).result();
+    if (started) co_return;
+    if (next == deadline) break;
+    context_.terminal->say(
+        fmt::format("waiting for {} to {}{}", label, awaited_step(), is_first ? ". " + process_.last_lines() : ""));
+  }
+  context_.terminal->say(
+      fmt::format("{} did not {} within {:g} s. {}", label, awaited_step(),
+                  std::chrono::duration<double>(options_.start_timeout).count(), process_.last_lines()),
+      Tone::kError);
+  has_timed_out_ = true;
+  options_.on_change();
+}
+
+bool MonitoredInstance::is_serving() const { return step_ == Step::kRunning && !probe_failure_ && !is_retiring(); }
+
+bool MonitoredInstance::has_failed_to_start() const {
+  return !process_.was_ready() && (has_timed_out_ || process_.failure());
+}
+
+Task<ServedRequests> MonitoredInstance::take_served_requests() {
+  if (!is_serving() || admin_address_.empty()) co_return ServedRequests();
+  const Result<std::string> metrics = co_await context_.prober.read(admin_address_, "/metrics").result();
+  if (!metrics) co_return ServedRequests();
+  const ServedRequests before = std::exchange(served_, read_served_requests(*metrics));
+  co_return ServedRequests{std::max(served_.count - before.count, 0.0),
+                           std::max(served_.seconds - before.seconds, 0.0)};
+}
+
+ProcessStatus MonitoredInstance::status(bool with_lines) const {
+  ProcessStatus status{.name = process_.options().label, .id = *process_.id().get(), .since = format_time(step_since_)};
+  if (step_ != Step::kNotRunning) {
+    status.pid = process_.pid();
+    status.probe = probe_;
+  }
+  if (with_lines) status.last_lines = process_.shown_lines();
+  describe(status);
+  return status;
+}
+
+void MonitoredInstance::describe(ProcessStatus& status) const {
+  const auto age = steady_now() - launched_at_;
+  const bool is_launching = step_ == Step::kRegistering || step_ == Step::kProbing;
+  const bool has_recovered = step_ == Step::kRunning && age >= kRecoveryTime;
+  const std::string probed = probe_ && !probe_->passed ? ": " + probe_->result : "";
+  if (is_retiring()) {
+    status.state = RunState::kStopping;
+  } else if (is_launching && (age >= options_.start_timeout || (has_timed_out_ && crashes_ == 0))) {
+    status.state = RunState::kStuck;
+    status.reason = fmt::format("did not {} within {:g} s{}", awaited_step(),
+                                std::chrono::duration<double>(options_.start_timeout).count(), probed);
+  } else if ((crashes_ >= kCrashLoopExits && !has_recovered) || process_.failure()) {
+    status.state = RunState::kCrashLoop;
+    status.reason = fmt::format("{} ({} {} in a row)", exit_cause_, crashes_, crashes_ == 1 ? "failure" : "failures");
+    status.since = format_time(crashing_since_);
+  } else if (step_ == Step::kRunning) {
+    describe_running(status);
+  } else if (crashes_ > 0) {
+    status.state = RunState::kRestarting;
+    status.reason = exit_cause_;
+    status.since = format_time(crashing_since_);
+  } else {
+    status.state = RunState::kStarting;
+    status.reason = fmt::format("has yet to {}{}", awaited_step(), probed);
+  }
+}
+
+void MonitoredInstance::describe_running(ProcessStatus& status) const {
+  status.state = RunState::kReady;
+  if (probe_failure_) {
+    const bool has_answered = probe_failure_->code() == Code::kFailedPrecondition;
+    status.state = has_answered ? RunState::kUnready : RunState::kUnresponsive;
+    status.reason = is_suspended(process_.pid()) ? "is suspended by a signal or a debugger" : probe_->result;
+    status.since = format_time(failing_since_);
+  } else if (plan_.registers_itself && !find_registration(registered_as_)) {
+    status.state = RunState::kUnready;
+    status.reason = "is running, but has disappeared from the registry";
+    status.since.clear();
+  }
+}
+
+}  // namespace skerry::cmd

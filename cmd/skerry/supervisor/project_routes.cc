@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/supervisor/project_routes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cmd/skerry/supervisor/service_problems.h"
+
+#include "skerry/async/scope.h"
+#include "skerry/base/clock.h"
+
+namespace skerry::cmd {
+namespace {
+
+constexpr std::chrono::seconds kSlowStartTime{10};
+constexpr std::size_t kMaxScaleRequestBytes = 1024;
+
+Task<> call_as_task(const std::function<void()>* work) {
+  (*work)();
+  co_return;
+}
+
+Result<> restart_service(SupervisedService& service) {
+  service.restart();
+  service.start();
+  return {};
+}
+
+Result<> stop_service(SupervisedService& service) {
+  service.stop();
+  return {};
+}
+
+Result<> start_service(SupervisedService& service) {
+  service.start();
+  return {};
+}
+
+}  // namespace
+
+void ProjectRoutes::add_routes(http::Routes& routes) {
+  http::RouteGroup group = routes.group("/api/project/services");
+  routes.get("/api/project/services",
+             [this](http::Request) -> Task<http::Response> { co_return http::json(to_json(co_await list())); });
+  group.get("/{name}", [this](http::Request request) -> Task<http::Response> {
+    co_return http::json(to_json(co_await show(request.param("name"))));
+  });
+  group.get("/{name}/tasks", [this](http::Request request) { return tasks(std::move(request)); });
+  const auto add_command = [&](std::string_view pattern, const char* done, const Command& command) {
+    group.post(pattern, [this, done, command](http::Request request) {
+      const std::string name = request.param("name");
+      return control(name, fmt::format("{} {}", done, name), command);
+    });
+  };
+  add_command("/{name}/restart", "restarted", restart_service);
+  add_command("/{name}/stop", "stopped", stop_service);
+  add_command("/{name}/start", "started", start_service);
+  group.post("/{name}/scale", [this](http::Request request) { return scale(std::move(request)); });
+}
+
+Task<> ProjectRoutes::on_supervisor(std::function<void()> work) {
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    scope.go_on(worker_, call_as_task, &work);
+    co_return;
+  });
+}
+
+Task<ProjectServices> ProjectRoutes::list() {
+  ProjectServices all;
+  co_await on_supervisor([&] { all = supervisor_.status(); });
+  co_return std::move(all);
+}
+
+Task<ProjectService> ProjectRoutes::show(std::string name) {
+  Result<ProjectService> status;
+  co_await on_supervisor([&] { status = supervisor_.status_of(name); });
+  co_return co_await std::move(status);
+}
+
+Task<http::Response> ProjectRoutes::control(std::string name, std::string done, Command command) {
+  const ProjectService before = co_await show(name);
+  if (!before.managed) {
+    co_await Error::failed_precondition("{} is not in the project file, so skerry dev does not control it", name);
+  }
+  Result<> outcome;
+  co_await on_supervisor([&] { outcome = command(*supervisor_.find(name)); });
+  co_await std::move(outcome);
+  co_return platform::dashboard::describe_change(http::json(to_json(co_await show(name))), done);
+}
+
+Task<http::Response> ProjectRoutes::scale(http::Request request) {
+  const ScaleRequest wanted = co_await http::read_json<ScaleRequest>(request, kMaxScaleRequestBytes, true);
+  if (wanted.reset == wanted.instances.has_value()) {
+    co_await Error(Code::kInvalidArgument, R"(expected either {"instances": NUMBER} or {"reset": true})");
+  }
+  const std::string name = request.param("name");
+  const std::string done = wanted.reset ? fmt::format("scaled {} as the project file says", name)
+                                        : fmt::format("scaled {} to {}", name, *wanted.instances);
+  const Command command = [wanted](SupervisedService& service) { return service.scale(wanted.instances); };
+  co_return co_await control(name, done, command);
+}
+
+Task<http::Response> ProjectRoutes::tasks(http::Request request) {
+  const ProjectService service = co_await show(request.param("name"));
+  const std::optional<std::string> wanted = co_await request.query_param("instance");
+  const auto instance = std::ranges::find_if(service.instances, [&](const ProcessStatus& one) {
+    return one.registration && !one.registration->admin_address.empty() &&
+           (!wanted || one.name == *wanted || one.id == *wanted);
+  });
+  if (instance == service.instances.end()) {
+    co_await Error::not_found("{} has no {}registered instance with an admin listener", service.name,
+                              wanted ? "such " : "");
+  }
+  const std::string address = instance->registration->admin_address;
+  Result<std::string> listed = co_await supervisor_.prober().read(address, "/debug/tasks").result();
+  if (!listed) co_await std::move(listed).error().annotate("cannot list the tasks of " + instance->name);
+  co_return http::json(*std::move(listed));
+}
+
+Task<std::vector<platform::dashboard::Problem>> ProjectRoutes::problems() {
+  const ProjectServices all = co_await list();
+  const std::string slow_since = platform::dashboard::format_time(system_now() - kSlowStartTime);
+  std::vector<platform::dashboard::Problem> found;
+  for (const ProjectService& service : all.services) {
+    if (service.managed) std::ranges::move(problems_of(service, slow_since), std::back_inserter(found));
+  }
+  co_return std::move(found);
+}
+
+Task<std::vector<platform::dashboard::ExpectedService>> ProjectRoutes::services() {
+  const ProjectServices all = co_await list();
+  std::vector<platform::dashboard::ExpectedService> expected;
+  for (const ProjectService& service : all.services) {
+    if (service.managed) expected.push_back({service.name, map_state_of(service)});
+  }
+  co_return std::move(expected);
+}
+
+}  // namespace skerry::cmd

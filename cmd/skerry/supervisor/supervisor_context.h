@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the parts of the supervisor share. It outlives them, and all of them run on one worker.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "cmd/skerry/dev/terminal.h"
+#include "cmd/skerry/supervisor/prober.h"
+
+#include "skerry/async/sync.h"
+#include "skerry/discovery/directory.h"
+
+namespace skerry::cmd {
+
+struct SupervisorContext {
+  std::shared_ptr<Terminal> terminal;
+  /// Null until the platform has started.
+  discovery::Directory* directory = nullptr;
+  Prober prober = {};
+  /// The admin address of the entries that the supervisor registers. Scrapes and readiness probes go there, so they
+  /// neither wake a service nor reach a program that does not expect them.
+  std::string admin_address = {};
+  /// Set when the state of any service may have changed.
+  Event changed = {};
+};
+
+/// For race().
+inline Task<> wait_for_event(Event* event) { co_await event->wait(); }
+
+}  // namespace skerry::cmd
