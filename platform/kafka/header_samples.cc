@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "platform/kafka/log_options.h"
+#include "platform/kafka/sasl_options.h"
 #include "platform/kafka/server.h"
 #include "skerry/async/scope.h"
 
@@ -27,6 +28,11 @@ Task<> serve(net::Address address, Event& stop_requested) {
 
 // log_options.h
 void configure() { kafka::log::LogOptions options{.defaults = {.retention = std::chrono::hours(24)}}; }
+
+// sasl_options.h
+void secure(const std::string& password) {
+  kafka::SaslOptions sasl{.required = true, .passwords = {{"admin", password}}, .super_users = {"admin"}};
+}
 
 }  // namespace
 }  // namespace skerry::platform

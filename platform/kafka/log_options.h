@@ -38,6 +38,10 @@ struct LogLimits {
   /// one has been idle for min_producer_idle; otherwise the new producer is rejected.
   std::size_t max_producers = 50'000;
   std::chrono::milliseconds min_producer_idle = std::chrono::hours(1);
+  /// Users with stored SCRAM credentials.
+  std::size_t max_users = 10'000;
+  /// The memory for the keys of one compaction pass. Records beyond it wait for the next pass.
+  std::size_t max_compaction_key_bytes = std::size_t{128} << 20;
 };
 
 /// The upper bound for a topic's max.message.bytes.
@@ -72,7 +76,7 @@ struct LogOptions {
   std::chrono::milliseconds offsets_retention = std::chrono::days(7);
   /// How long an idle producer's sequence numbers are remembered (Kafka's producer.id.expiration.ms).
   std::chrono::milliseconds producer_retention = std::chrono::days(1);
-  /// Time between two rounds of retention and cleaning.
+  /// Time between two rounds of retention, compaction and cleaning.
   std::chrono::milliseconds maintenance_interval = std::chrono::seconds(30);
   /// The wall clock for retention. If empty, the system clock is used.
   std::function<std::chrono::sys_time<std::chrono::milliseconds>()> clock = nullptr;

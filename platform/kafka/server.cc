@@ -72,6 +72,7 @@ Task<> Server::open_broker() {
   store_ = co_await log::LogStore::open(disk_, directory + "/log", options_.log);
   telemetry::Metrics& metrics = options_.metrics != nullptr ? *options_.metrics : no_metrics_;
   metrics_ = std::make_unique<BrokerMetrics>(metrics, *store_, *groups_);
+  users_ = co_await Users::open(*store_, options_.sasl);
   broker_ = std::make_unique<Broker>(Broker{.store = *store_,
                                             .groups = *groups_,
                                             .options = {.default_partitions = options_.default_partitions,
@@ -79,7 +80,8 @@ Task<> Server::open_broker() {
                                                         .advertise = options_.advertise,
                                                         .topic_defaults = options_.log.defaults},
                                             .cluster_id = std::move(id),
-                                            .metrics = *metrics_});
+                                            .metrics = *metrics_,
+                                            .users = *users_});
 }
 
 std::string Server::url() const { return address_.to_string(); }

@@ -11,8 +11,8 @@
 //     co_await server->stop(10s);  // makes run() return
 //   });
 //
-// An acknowledged record is on disk, unless LogOptions::durability relaxes that. The broker is meant for the loopback
-// interface: by default it has no authentication or encryption, so any client that reaches the port has full access.
+// An acknowledged record is on disk, unless LogOptions::durability relaxes that. Without ServerOptions::sasl and
+// ServerOptions::tls, any client that reaches the port has full access, so keep it on the loopback interface.
 #pragma once
 
 #include <chrono>
@@ -23,6 +23,7 @@
 
 #include "platform/kafka/group_options.h"
 #include "platform/kafka/log_options.h"
+#include "platform/kafka/sasl_options.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/disk/posix_disk.h"
@@ -36,6 +37,7 @@ class Acceptor;
 struct Broker;
 class BrokerMetrics;
 class GroupCoordinator;
+class Users;
 namespace log {
 class LogStore;
 }
@@ -59,6 +61,8 @@ struct ServerOptions {
   GroupOptions groups = {};
   /// Receives the broker's metrics; null disables them. Must outlive the server.
   telemetry::Metrics* metrics = nullptr;
+  /// By default no login is required.
+  SaslOptions sasl = {};
 };
 
 class Server {
@@ -98,6 +102,7 @@ class Server {
   std::unique_ptr<GroupCoordinator> groups_;
   telemetry::Metrics no_metrics_{{.enabled = false}};
   std::unique_ptr<BrokerMetrics> metrics_;
+  std::unique_ptr<Users> users_;
   std::unique_ptr<Broker> broker_;
   std::unique_ptr<Acceptor> acceptor_;
   Event stopped_;

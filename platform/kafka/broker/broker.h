@@ -4,7 +4,7 @@
 // leads every partition and coordinates every group. Handlers run concurrently on all workers, so everything they share
 // is thread-safe.
 //
-//   Broker broker(store, groups, {.auto_create_topics = true}, "cluster-id", metrics);
+//   Broker broker(store, groups, {.auto_create_topics = true}, "cluster-id", metrics, users);
 //   MetadataResponse response = co_await handle(broker, caller, MetadataRequest());
 #pragma once
 
@@ -14,8 +14,11 @@
 #include <string>
 
 #include "platform/kafka/broker/broker_metrics.h"
+#include "platform/kafka/broker/topic_ids.h"
+#include "platform/kafka/broker/users.h"
 #include "platform/kafka/group/group_coordinator.h"
 #include "platform/kafka/log/log_store.h"
+#include "platform/kafka/sasl/login.h"
 #include "skerry/net/address.h"
 
 namespace skerry::platform::kafka {
@@ -46,6 +49,8 @@ struct Broker {
   const BrokerOptions options;
   const std::string cluster_id;
   BrokerMetrics& metrics;
+  Users& users;
+  const TopicIds topic_ids = TopicIds(cluster_id);
 };
 
 /// The requesting client and the API version.
@@ -56,6 +61,8 @@ struct Caller {
   std::string client_host;
   /// The address that the client has connected to.
   net::HostPort local;
+  /// The connection's login; null if the broker requires none.
+  sasl::Login* login = nullptr;
 };
 
 /// The broker address to advertise to the caller.
@@ -66,5 +73,8 @@ inline net::HostPort advertised(const Broker& broker, const Caller& caller) {
 /// Returns the topic, creating it if it is missing and auto-creation is enabled. Errors: those of
 /// LogStore::create_topic, UNKNOWN_TOPIC_OR_PARTITION.
 Task<log::Topic> find_or_create_topic(Broker& broker, std::string name);
+
+/// The name of the topic with this id, if it exists.
+std::optional<std::string> find_topic_name(const Broker& broker, const protocol::Uuid& uuid);
 
 }  // namespace skerry::platform::kafka

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/kafka/broker/handlers.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/telemetry/log.h"
@@ -60,13 +61,72 @@ Task<> Connection::read_until(Event& draining, Scope& scope) {
 }
 
 Task<> Connection::read_requests(Scope& scope) {
+  if (broker_.users.requires_login()) co_await with_timeout(kLoginTimeout, log_in(scope));
   while (std::optional<std::string> frame = co_await next_frame()) {
     co_await wait_for_room(frame->size());
     const auto guard = co_await beginning_.lock();
     co_await begin_one(scope, std::move(*frame));
+    if (login_) co_await check_login();
   }
   // The client disconnected, so cancel its in-flight requests.
   scope.cancel();
+}
+
+Task<> Connection::log_in(Scope& scope) {
+  frames_.set_max_frame_bytes(kMaxLoginFrameBytes);
+  while (!login_ || login_->state() != sasl::Login::State::kDone) {
+    std::optional<std::string> frame = co_await frames_.next();
+    if (!frame) co_await Error::unavailable("the client disconnected before it had logged in");
+    // Whether the stream is encrypted is known only after its first read.
+    if (!login_)
+      login_.emplace([this](const std::string& user) { return broker_.users.credentials(user); },
+                     stream_->tls() != nullptr);
+    co_await wait_for_room(frame->size());
+    co_await take_login_frame(scope, *std::move(frame));
+    co_await check_login();
+  }
+  frames_.set_max_frame_bytes(protocol::kMaxRequestBytes);
+}
+
+Task<> Connection::take_login_frame(Scope& scope, std::string frame) {
+  const auto guard = co_await beginning_.lock();
+  if (sends_bare_messages_) {
+    co_await answer_bare_message(std::move(frame));
+    co_return;
+  }
+  const protocol::RequestHead head = co_await protocol::read_request_head(frame);
+  const auto key = static_cast<ApiKey>(head.key);
+  if (key != ApiKey::kApiVersions && key != ApiKey::kSaslHandshake && key != ApiKey::kSaslAuthenticate) {
+    broker_.metrics.refused(protocol::ErrorCode::kIllegalSaslState);
+    co_await Error::unauthenticated("the client sent a request without logging in; it needs SASL settings");
+  }
+  sends_bare_messages_ = key == ApiKey::kSaslHandshake && head.version == 0;
+  co_await begin_one(scope, std::move(frame));
+}
+
+// A bare reply has no room for an error, so a failure only closes the connection.
+Task<> Connection::answer_bare_message(std::string message) {
+  const auto reply = std::make_shared<Reply>();
+  reply->since = steady_now();
+  reply->api = &protocol::api_of(ApiKey::kSaslAuthenticate);
+  protocol::SaslAuthenticateRequest request{.message = {std::move(message)}};
+  Caller caller = caller_of({});
+  const protocol::SaslAuthenticateResponse response = co_await handle(broker_, std::move(caller), std::move(request));
+  if (response.error_code != protocol::ErrorCode::kNone) co_await Error::unauthenticated("the login failed");
+  std::string frame;
+  protocol::Writer(frame).integer(static_cast<std::int32_t>(response.message.value.size()));
+  replies_.push_back(reply);
+  complete(*reply, frame + response.message.value);
+}
+
+// Ends the connection if its login has failed, once the client has been told why.
+Task<> Connection::check_login() {
+  if (login_->state() != sasl::Login::State::kFailed) co_return;
+  while (is_writing_ || !replies_.empty()) {
+    sent_.reset();
+    co_await sent_.wait();
+  }
+  co_await Error::unauthenticated("the login failed");
 }
 
 Task<std::optional<std::string>> Connection::next_frame() {
@@ -85,8 +145,12 @@ Task<> Connection::wait_for_room(std::size_t bytes) {
   }
 }
 
-Caller Connection::caller_of(const protocol::RequestHead& head) const {
-  return {.version = head.version, .client_id = head.client_id, .client_host = client_host_, .local = local_};
+Caller Connection::caller_of(const protocol::RequestHead& head) {
+  return {.version = head.version,
+          .client_id = head.client_id,
+          .client_host = client_host_,
+          .local = local_,
+          .login = login_ ? &*login_ : nullptr};
 }
 
 Task<> Connection::begin_one(Scope& scope, std::string frame) {

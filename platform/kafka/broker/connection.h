@@ -13,6 +13,7 @@
 #include <chrono>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "platform/kafka/broker/broker.h"
@@ -33,6 +34,9 @@ inline constexpr std::chrono::minutes kIdleLimit{10};
 /// A client that does not read kWritePieceBytes within kWriteLimit is considered dead.
 inline constexpr std::size_t kWritePieceBytes = std::size_t{1} << 20;
 inline constexpr std::chrono::seconds kWriteLimit{60};
+/// If the broker requires a login, a connection has this long for it, and until then sends only frames of this size.
+inline constexpr std::chrono::seconds kLoginTimeout{60};
+inline constexpr std::int32_t kMaxLoginFrameBytes = 64 * 1024;
 
 class Connection {
  public:
@@ -63,6 +67,10 @@ class Connection {
 
   Task<> read_until(Event& draining, Scope& scope);
   Task<> read_requests(Scope& scope);
+  Task<> log_in(Scope& scope);
+  Task<> take_login_frame(Scope& scope, std::string frame);
+  Task<> answer_bare_message(std::string message);
+  Task<> check_login();
   Task<std::optional<std::string>> next_frame();
   Task<> begin_one(Scope& scope, std::string frame);
   Task<> complete_later(std::shared_ptr<Reply> reply, Task<std::string> rest);
@@ -70,7 +78,7 @@ class Connection {
   Task<> write_replies();
   /// Pops the ready replies from the front of the queue and returns their bytes.
   std::string take_ready();
-  Caller caller_of(const protocol::RequestHead& head) const;
+  Caller caller_of(const protocol::RequestHead& head);
   Task<> wait_for_room(std::size_t bytes);
   std::size_t count_parked() const;
 
@@ -79,6 +87,10 @@ class Connection {
   const std::string client_host_;
   const net::HostPort local_;
   FrameReader frames_;
+  /// Unset if the broker requires no login.
+  std::optional<sasl::Login> login_;
+  /// The client has sent version 0 of SaslHandshake, so its SASL messages have no request header.
+  bool sends_bare_messages_ = false;
   std::deque<std::shared_ptr<Reply>> replies_;
   std::size_t outstanding_bytes_ = 0;
   std::size_t outstanding_fetches_ = 0;

@@ -17,26 +17,36 @@ using protocol::FetchResponse;
 
 using Clock = std::chrono::steady_clock;
 
-ErrorCode check_partition(const Broker& broker, const log::TopicPartition& partition,
-                          const FetchRequest::Partition& wanted) {
-  const std::optional<log::PartitionState> state = broker.store.state(partition);
-  if (!state) return ErrorCode::kUnknownTopicOrPartition;
-  if (const ErrorCode epoch = check_leader_epoch(wanted.current_leader_epoch); epoch != ErrorCode::kNone) return epoch;
-  const bool in_range = wanted.fetch_offset >= state->log_start_offset && wanted.fetch_offset <= state->high_watermark;
-  return in_range ? ErrorCode::kNone : ErrorCode::kOffsetOutOfRange;
-}
+constexpr std::int16_t kFirstFetchVersionWithIds = 13;
 
 // One partition that is fetched.
 struct Wanted {
   log::TopicPartition partition;
   FetchRequest::Partition fetch;
+  /// Set if the request names the topic by id; 0 for an id of another cluster.
+  std::optional<log::TopicId> topic_id;
 };
 
-std::vector<Wanted> wanted_of(const FetchRequest& request) {
+ErrorCode check_partition(const Broker& broker, const Wanted& wanted) {
+  if (wanted.topic_id && !broker.store.topic_name(*wanted.topic_id)) return ErrorCode::kUnknownTopicId;
+  const std::optional<log::PartitionState> state = broker.store.state(wanted.partition);
+  if (!state) return ErrorCode::kUnknownTopicOrPartition;
+  const FetchRequest::Partition& fetch = wanted.fetch;
+  if (const ErrorCode epoch = check_leader_epoch(fetch.current_leader_epoch); epoch != ErrorCode::kNone) return epoch;
+  const bool in_range = fetch.fetch_offset >= state->log_start_offset && fetch.fetch_offset <= state->high_watermark;
+  return in_range ? ErrorCode::kNone : ErrorCode::kOffsetOutOfRange;
+}
+
+// In the order of the request.
+std::vector<Wanted> wanted_of(const Broker& broker, const FetchRequest& request, std::int16_t version) {
   std::vector<Wanted> all;
-  for (const FetchRequest::Topic& topic : request.topics)
+  for (const FetchRequest::Topic& topic : request.topics) {
+    std::optional<log::TopicId> id;
+    if (version >= kFirstFetchVersionWithIds) id = broker.topic_ids.id_of(topic.topic_id).value_or(0);
+    const std::string name = id ? broker.store.topic_name(*id).value_or("") : topic.name;
     for (const FetchRequest::Partition& partition : topic.partitions)
-      all.push_back({{topic.name, partition.index}, partition});
+      all.push_back({{name, partition.index}, partition, id});
+  }
   return all;
 }
 
@@ -46,7 +56,7 @@ bool is_due(const Broker& broker, const std::vector<Wanted>& wanted, std::int64_
   const auto enough = static_cast<std::uint64_t>(std::max<std::int64_t>(min_bytes, 0));
   std::uint64_t bytes = 0;
   for (const Wanted& one : wanted) {
-    if (check_partition(broker, one.partition, one.fetch) != ErrorCode::kNone) return true;
+    if (check_partition(broker, one) != ErrorCode::kNone) return true;
     bytes += broker.store.available(one.partition, one.fetch.fetch_offset, enough);
   }
   return bytes >= enough;
@@ -67,7 +77,7 @@ Task<std::size_t> read_partition(Broker& broker, Wanted wanted, std::int64_t bud
                                  FetchResponse::Partition* place) {
   place->index = wanted.fetch.index;
   place->records = protocol::Bytes();
-  place->error_code = check_partition(broker, wanted.partition, wanted.fetch);
+  place->error_code = check_partition(broker, wanted);
   if (const auto state = broker.store.state(wanted.partition)) {
     place->high_watermark = place->last_stable_offset = state->high_watermark;
     place->log_start_offset = state->log_start_offset;
@@ -77,7 +87,8 @@ Task<std::size_t> read_partition(Broker& broker, Wanted wanted, std::int64_t bud
                                  .read({.partition = wanted.partition,
                                         .offset = wanted.fetch.fetch_offset,
                                         .max_bytes = static_cast<std::size_t>(budget),
-                                        .at_least_one = at_least_one})
+                                        .at_least_one = at_least_one,
+                                        .topic_id = wanted.topic_id.value_or(0)})
                                  .result();
   if (!slice) {
     place->error_code = protocol::error_code_of(slice.error());
@@ -91,29 +102,32 @@ Task<std::size_t> read_partition(Broker& broker, Wanted wanted, std::int64_t bud
 
 }  // namespace
 
-Task<FetchResponse> handle(Broker& broker, Caller, FetchRequest request) {
+Task<FetchResponse> handle(Broker& broker, Caller caller, FetchRequest request) {
   const auto wait =
       std::clamp<std::chrono::milliseconds>(request.max_wait, std::chrono::milliseconds(0), kMaxFetchWait);
-  co_await wait_until_due(broker, wanted_of(request), request.min_bytes, steady_now() + wait);
+  const std::vector<Wanted> all = wanted_of(broker, request, caller.version);
+  co_await wait_until_due(broker, all, request.min_bytes, steady_now() + wait);
 
   FetchResponse response;
   std::int64_t budget = std::min<std::int64_t>(request.max_bytes, kMaxFetchBytes);
   // A consumer makes progress even if a batch exceeds its fetch size (KIP-74).
   bool at_least_one = true;
+  auto next = all.begin();
   for (const FetchRequest::Topic& topic : request.topics) {
     FetchResponse::Topic& answer = response.topics.emplace_back();
     answer.name = topic.name;
+    answer.topic_id = topic.topic_id;
     for (const FetchRequest::Partition& partition : topic.partitions) {
+      const Wanted& wanted = *next++;
       FetchResponse::Partition& place = answer.partitions.emplace_back();
       const std::int64_t share =
           std::max<std::int64_t>(std::min<std::int64_t>(budget, partition.partition_max_bytes), at_least_one ? 1 : 0);
-      const std::size_t bytes =
-          co_await read_partition(broker, {{topic.name, partition.index}, partition}, share, at_least_one, &place);
+      const std::size_t bytes = co_await read_partition(broker, wanted, share, at_least_one, &place);
       if (place.error_code != ErrorCode::kNone) broker.metrics.refused(place.error_code);
       if (bytes == 0) continue;
       at_least_one = false;
       budget -= static_cast<std::int64_t>(bytes);
-      broker.metrics.fetched(topic.name, bytes);
+      broker.metrics.fetched(wanted.partition.topic, bytes);
     }
   }
   co_return response;

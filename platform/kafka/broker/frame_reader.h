@@ -26,6 +26,9 @@ class FrameReader {
   /// length, UNAVAILABLE for a broken connection. Cancellation-safe: the next call resumes without loss.
   Task<std::optional<std::string>> next();
 
+  /// Applies from the next frame on.
+  void set_max_frame_bytes(std::int32_t bytes) { max_frame_bytes_ = bytes; }
+
   /// True between the first byte of a frame and its last.
   bool is_within_frame() const { return length_.has_value() || begin_ < end_; }
 
@@ -37,7 +40,7 @@ class FrameReader {
   net::IoResult read_some();
 
   net::Stream& stream_;
-  const std::int32_t max_frame_bytes_;
+  std::int32_t max_frame_bytes_;
   std::vector<char> buffer_;
   std::size_t begin_ = 0;  // start of the unconsumed bytes
   std::size_t end_ = 0;

@@ -68,6 +68,13 @@ Task<protocol::DescribeConfigsResponse> handle(Broker&, Caller, protocol::Descri
 Task<protocol::AlterConfigsResponse> handle(Broker&, Caller, protocol::AlterConfigsRequest);
 Task<protocol::IncrementalAlterConfigsResponse> handle(Broker&, Caller, protocol::IncrementalAlterConfigsRequest);
 
+Task<protocol::SaslHandshakeResponse> handle(Broker&, Caller, protocol::SaslHandshakeRequest);
+Task<protocol::SaslAuthenticateResponse> handle(Broker&, Caller, protocol::SaslAuthenticateRequest);
+Task<protocol::DescribeUserScramCredentialsResponse> handle(Broker&, Caller,
+                                                            protocol::DescribeUserScramCredentialsRequest);
+Task<protocol::AlterUserScramCredentialsResponse> handle(Broker&, Caller, protocol::AlterUserScramCredentialsRequest);
+Task<protocol::DescribeClientQuotasResponse> handle(Broker&, Caller, protocol::DescribeClientQuotasRequest);
+
 /// The ranges that ApiVersions returns, including for an unsupported request version.
 std::vector<protocol::ApiVersionsResponse::Range> version_ranges();
 

@@ -11,8 +11,8 @@ using protocol::ErrorCode;
 using protocol::MetadataRequest;
 using protocol::MetadataResponse;
 
-MetadataResponse::Topic describe(const log::Topic& topic) {
-  MetadataResponse::Topic answer{.name = topic.name};
+MetadataResponse::Topic describe(const Broker& broker, const log::Topic& topic) {
+  MetadataResponse::Topic answer{.name = topic.name, .topic_id = broker.topic_ids.uuid_of(topic.id)};
   for (std::int32_t index = 0; index < topic.partitions; ++index) {
     answer.partitions.push_back({.index = index,
                                  .leader_id = kNodeId,
@@ -24,14 +24,29 @@ MetadataResponse::Topic describe(const log::Topic& topic) {
 }
 
 Task<MetadataResponse::Topic> describe_wanted(Broker& broker, std::string name, bool may_create) {
-  if (const auto topic = broker.store.topic(name)) co_return describe(*topic);
+  if (const auto topic = broker.store.topic(name)) co_return describe(broker, *topic);
   if (!may_create) co_return MetadataResponse::Topic{.error_code = ErrorCode::kUnknownTopicOrPartition, .name = name};
   const Result<log::Topic> made = co_await find_or_create_topic(broker, name).result();
-  if (made) co_return describe(*made);
+  if (made) co_return describe(broker, *made);
   co_return MetadataResponse::Topic{.error_code = protocol::error_code_of(made.error()), .name = name};
 }
 
+MetadataResponse::Topic describe_by_id(const Broker& broker, const protocol::Uuid& uuid, std::int16_t version) {
+  constexpr std::int16_t kFirstVersionWithNullNames = 12;
+  const std::optional<std::string> name = find_topic_name(broker, uuid);
+  const std::optional<log::Topic> topic = name ? broker.store.topic(*name) : std::nullopt;
+  if (topic && broker.topic_ids.uuid_of(topic->id) == uuid) return describe(broker, *topic);
+  MetadataResponse::Topic answer{.error_code = ErrorCode::kUnknownTopicId, .topic_id = uuid};
+  if (version < kFirstVersionWithNullNames) answer.name = "";
+  return answer;
+}
+
 }  // namespace
+
+std::optional<std::string> find_topic_name(const Broker& broker, const protocol::Uuid& uuid) {
+  const std::optional<log::TopicId> id = broker.topic_ids.id_of(uuid);
+  return id ? broker.store.topic_name(*id) : std::nullopt;
+}
 
 Task<log::Topic> find_or_create_topic(Broker& broker, std::string name) {
   if (auto topic = broker.store.topic(name)) co_return *std::move(topic);
@@ -53,14 +68,18 @@ Task<MetadataResponse> handle(Broker& broker, Caller caller, MetadataRequest req
   response.brokers.push_back({.node_id = kNodeId, .host = address.host, .port = address.port});
   const bool all = !request.topics || (caller.version == 0 && request.topics->empty());
   if (all) {
-    for (const log::Topic& topic : broker.store.topics()) response.topics.push_back(describe(topic));
+    for (const log::Topic& topic : broker.store.topics()) response.topics.push_back(describe(broker, topic));
     co_return response;
   }
   // Before version 4, every request implies auto-creation.
   const bool may_create =
       broker.options.auto_create_topics && (caller.version < 4 || request.allow_auto_topic_creation);
   for (const MetadataRequest::Topic& topic : *request.topics) {
-    response.topics.push_back(co_await describe_wanted(broker, topic.name, may_create));
+    if (topic.topic_id != protocol::Uuid()) {
+      response.topics.push_back(describe_by_id(broker, topic.topic_id, caller.version));
+    } else {
+      response.topics.push_back(co_await describe_wanted(broker, topic.name.value_or(""), may_create));
+    }
     const ErrorCode code = response.topics.back().error_code;
     if (code != ErrorCode::kNone) broker.metrics.refused(code);
   }

@@ -18,7 +18,7 @@ TEST(KafkaMetadata, returns_ip_address_the_client_connected_to) {
   const disk::TemporaryDirectory directory;
   run_server(options_in(directory.path()), [](Server& server) -> Task<> {
     auto client = co_await TestClient::connect(server.address());
-    for (std::int16_t version = 0; version <= 9; ++version) {
+    for (std::int16_t version = 0; version <= 12; ++version) {
       const auto response = co_await client->call<MetadataResponse>(MetadataRequest(), version);
       EXPECT_EQ(response.brokers.size(), 1U);
       EXPECT_EQ(response.brokers.at(0).host, "127.0.0.1");

@@ -2,8 +2,10 @@
 #include <utility>
 
 #include "platform/kafka/broker/handlers.h"
+#include "platform/kafka/log/topic_config.h"
 #include "platform/kafka/protocol/errors.h"
-#include "platform/kafka/protocol/record_batch.h"
+#include "platform/kafka/protocol/records.h"
+#include "skerry/async/blocking.h"
 
 namespace skerry::platform::kafka {
 namespace {
@@ -48,6 +50,16 @@ Result<log::Batch> check_batch(std::optional<protocol::Bytes>&& records) {
   return out;
 }
 
+// Precondition: check_batch has accepted the bytes.
+Task<> require_keys(std::string_view bytes) {
+  const RecordBatch batch = *RecordBatch::parse(bytes);
+  if (batch.compression() == protocol::Compression::kNone) {
+    co_await protocol::check_keys(batch);
+  } else {
+    co_await blocking([batch] { return protocol::check_keys(batch); });
+  }
+}
+
 void refuse(Broker& broker, ProduceResponse::Partition& partition, const Error& error) {
   partition.error_code = protocol::error_code_of(error);
   partition.error_message = error.message();
@@ -65,8 +77,10 @@ Task<ProduceUnderWay> begin(Broker& broker, Caller caller, ProduceRequest reques
     ProduceResponse::Topic& answer = response.topics.emplace_back();
     answer.name = topic.name;
     Result<> found = acceptable;
+    bool is_compacted = false;
     if (found) {
       Result<log::Topic> there = co_await find_or_create_topic(broker, topic.name).result();
+      is_compacted = there && log::is_compacted(there->configs);
       if (!there) found = fail(std::move(there));
     }
     for (ProduceRequest::Partition& partition : topic.partitions) {
@@ -77,6 +91,10 @@ Task<ProduceUnderWay> begin(Broker& broker, Caller caller, ProduceRequest reques
         continue;
       }
       Result<log::Batch> batch = check_batch(std::move(partition.records));
+      if (batch && is_compacted) {
+        Result<> keyed = co_await require_keys(batch->bytes).result();
+        if (!keyed) batch = fail(std::move(keyed));
+      }
       if (!batch) {
         refuse(broker, place, batch.error());
         continue;

@@ -5,6 +5,7 @@
 
 #include "platform/kafka/broker/handlers.h"
 #include "platform/kafka/protocol/errors.h"
+#include "platform/kafka/testing/compressed_batch.h"
 #include "platform/kafka/testing/server_fixture.h"
 
 namespace skerry::platform::kafka {
@@ -32,6 +33,24 @@ Task<std::int64_t> new_producer(TestClient& client) {
 Task<> expect_outcome(TestClient& client, std::string topic, std::string batch, ErrorCode expected) {
   const auto partition = co_await produce(client, std::move(topic), std::move(batch));
   EXPECT_EQ(partition.error_code, expected) << partition.error_message.value_or("");
+}
+
+TEST(KafkaProduce, a_compacted_topic_refuses_records_without_a_key) {
+  run_with_client([](TestClient& client) -> Task<> {
+    const std::vector<std::pair<std::string, std::string>> configs = {{"cleanup.policy", "compact"}};
+    co_await create_topic(client, "t", 1, configs);
+    const std::vector<NewRecord> keyed = {{.key = "k", .value = "v"}, {.key = "", .value = std::nullopt}};
+    const std::vector<NewRecord> mixed = {keyed[0], {.key = std::nullopt, .value = "v"}};
+    for (const Compression codec : {Compression::kNone, Compression::kZstd}) {
+      const auto refused = co_await produce(client, "t", compressed_batch(mixed, codec));
+      EXPECT_EQ(refused.error_code, ErrorCode::kInvalidRecord);
+      EXPECT_TRUE(refused.error_message.value_or("").contains("key"));
+      EXPECT_EQ((co_await produce(client, "t", compressed_batch(keyed, codec))).error_code, ErrorCode::kNone);
+    }
+    const auto garbled = co_await produce(client, "t", batch_around(keyed, Compression::kGzip, "not gzip"));
+    EXPECT_EQ(garbled.error_code, ErrorCode::kCorruptMessage);
+    EXPECT_EQ((co_await fetch(client, fetch_request("t", 0))).high_watermark, 4);
+  });
 }
 
 TEST(KafkaProduce, returns_base_offset_in_every_version) {

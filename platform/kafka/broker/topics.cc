@@ -73,14 +73,8 @@ Task<log::Topic> create(Broker& broker, log::TopicSpec spec, bool validate_only)
   co_return log::Topic{.name = spec.name, .id = 0, .partitions = spec.partitions, .configs = spec.configs};
 }
 
-protocol::Uuid uuid_of(log::TopicId id) {
-  protocol::Uuid uuid{};
-  for (std::size_t i = 0; i < sizeof id; ++i) uuid[uuid.size() - 1 - i] = static_cast<char>(id >> (8 * i) & 0xff);
-  return uuid;
-}
-
 void describe(const Broker& broker, const log::Topic& topic, CreateTopicsResponse::Topic& answer) {
-  answer.topic_id = uuid_of(topic.id);
+  answer.topic_id = broker.topic_ids.uuid_of(topic.id);
   answer.partitions = topic.partitions;
   answer.replication_factor = kReplicationFactor;
   answer.configs.emplace();
@@ -119,6 +113,20 @@ Task<> add_partitions(Broker& broker, protocol::CreatePartitionsRequest::Topic w
   if (!validate_only) co_await broker.store.set_partitions(wanted.name, wanted.count);
 }
 
+// Fills in the name or the id, whichever the request did not give.
+Task<> delete_topic(Broker& broker, protocol::DeleteTopicsResponse::Topic* topic) {
+  if (topic->name.has_value() == (topic->topic_id != protocol::Uuid()))
+    co_await kafka_error(ErrorCode::kInvalidRequest, "specify either the topic's name or its id");
+  if (topic->name) {
+    if (const auto found = broker.store.topic(*topic->name)) topic->topic_id = broker.topic_ids.uuid_of(found->id);
+    co_await broker.store.delete_topic(*topic->name);
+    co_return;
+  }
+  topic->name = find_topic_name(broker, topic->topic_id);
+  if (!topic->name) co_await kafka_error(ErrorCode::kUnknownTopicId, "no topic has this id");
+  co_await broker.store.delete_topic(*topic->name, *broker.topic_ids.id_of(topic->topic_id));
+}
+
 }  // namespace
 
 Task<CreateTopicsResponse> handle(Broker& broker, Caller, CreateTopicsRequest request) {
@@ -149,10 +157,11 @@ Task<CreateTopicsResponse> handle(Broker& broker, Caller, CreateTopicsRequest re
 
 Task<protocol::DeleteTopicsResponse> handle(Broker& broker, Caller, protocol::DeleteTopicsRequest request) {
   protocol::DeleteTopicsResponse response;
-  for (const std::string& name : request.names) {
-    auto& answer = response.topics.emplace_back();
-    answer.name = name;
-    const Result<> deleted = co_await broker.store.delete_topic(name).result();
+  for (std::string& name : request.names) response.topics.push_back({.name = std::move(name)});
+  for (auto& topic : request.topics)
+    response.topics.push_back({.name = std::move(topic.name), .topic_id = topic.topic_id});
+  for (auto& answer : response.topics) {
+    const Result<> deleted = co_await delete_topic(broker, &answer).result();
     if (!deleted) refuse(broker, answer, deleted.error());
   }
   co_return response;

@@ -6,6 +6,7 @@
 
 #include "platform/kafka/log/entry.h"
 #include "platform/kafka/log/segment_file.h"
+#include "platform/kafka/protocol/record_batch.h"
 
 namespace skerry::platform::kafka::log {
 namespace {
@@ -33,7 +34,13 @@ std::size_t gather(std::span<const BatchLocation> batches) {
 }
 
 bool is_there(const BatchLocation& batch, std::string_view bytes) {
-  return bytes.size() >= kRecordBatchHeadBytes && placed_at(bytes) == batch.base_offset;
+  if (bytes.size() < kRecordBatchHeadBytes) return false;
+  const Offset base_offset = placed_at(bytes);
+  if (base_offset == batch.base_offset) return true;
+  // After compaction the location may also cover removed batches.
+  if (base_offset < batch.base_offset || base_offset > batch.last_offset()) return false;
+  const auto parsed = protocol::RecordBatch::parse(bytes);
+  return parsed && parsed->last_offset_delta() == batch.last_offset() - base_offset;
 }
 
 // Appends `size` bytes from read(position, span) without zero-filling the buffer first.

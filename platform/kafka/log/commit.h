@@ -37,6 +37,8 @@ struct WritePlan {
   std::vector<const Commit*> writers;  // one per entry
   /// If set, a new segment is started first, with this as its first entry.
   std::optional<std::string> checkpoint;
+  /// A commit asks for a new segment, however small the current one is.
+  bool closes_segment = false;
   /// The plan may use the reserved space when the disk is full.
   bool frees_space = false;
   // Set by write().

@@ -197,7 +197,7 @@ WritePlan DurableLog::prepare(Commits commits, Timestamp now) const {
   WritePlanner planner(state_, options_.limits, now, plan);
   for (const auto& commit : commits) planner.add(*commit);
   plan.commits = std::move(commits);
-  if (!plan.entries.empty() && wants_new_segment()) plan.checkpoint = encode_checkpoint();
+  if (!plan.entries.empty() && (plan.closes_segment || wants_new_segment())) plan.checkpoint = encode_checkpoint();
   return plan;
 }
 
@@ -333,10 +333,14 @@ CleaningPlan DurableLog::plan_cleaning() {
   const auto range = choose_rewriting(uses, std::min(options_.segment_bytes, kMaxSegmentBytes));
   if (!range) return plan;
   for (std::size_t i = range->begin; i < range->end; ++i) plan.rewritten.push_back(sealed_[i]);
+  add_log_starts(plan);
+  return plan;
+}
+
+void DurableLog::add_log_starts(CleaningPlan& plan) {
   state_.for_each_partition([&](const PartitionKey& key, const PartitionLog& partition) {
     plan.log_starts.emplace(key, partition.log_start());
   });
-  return plan;
 }
 
 Result<> DurableLog::clean(CleaningPlan& plan) {
@@ -350,7 +354,7 @@ Result<> DurableLog::clean(CleaningPlan& plan) {
     const auto start = plan.log_starts.find(partition);
     return start != plan.log_starts.end() && last_offset >= start->second;
   };
-  auto fresh = rewrite_segments(disk_, directory_, plan.rewritten, lives);
+  auto fresh = rewrite_segments(disk_, directory_, plan.rewritten, lives, plan.replace);
   if (!fresh) return fail(std::move(fresh));
   plan.fresh = *std::move(fresh);
   return removed;
@@ -373,6 +377,44 @@ bool DurableLog::finish_cleaning(CleaningPlan& plan) {
   sealed_.erase(place + 1, place + static_cast<std::ptrdiff_t>(plan.rewritten.size()));
   doomed_.insert(doomed_.end(), plan.rewritten.begin(), plan.rewritten.end());
   return true;
+}
+
+// ---- compaction
+
+std::optional<storage::Entry> DurableLog::segment_roll(Timestamp now) const {
+  for (const auto& [name, topic] : state_.topics()) {
+    if (!topic.config.compaction) continue;
+    for (const PartitionLog& partition : topic.partitions) {
+      if (!needs_new_segment(partition, *topic.config.compaction, now)) continue;
+      Entry entry;
+      entry.mutable_checkpoint();
+      return entry;
+    }
+  }
+  return std::nullopt;
+}
+
+Compaction DurableLog::plan_compaction(Timestamp now) {
+  std::erase_if(compacted_, [&](const auto& entry) { return state_.find(entry.first) == nullptr; });
+  std::vector<Compaction::Partition> due;
+  state_.for_each_partition([&](const PartitionKey& key, const PartitionLog& partition) {
+    const std::optional<CompactionConfig>& config = state_.find_topic(key.topic)->config.compaction;
+    if (!config || !needs_compaction(partition, *config, compacted_[key], now)) return;
+    due.push_back({key, *config, {partition.runs().begin(), partition.runs().end()}, compacted_[key]});
+  });
+  std::ranges::sort(due, {}, [](const Compaction::Partition& partition) { return partition.progress.compacted_at; });
+  return {disk_, std::move(due), options_.limits.max_compaction_key_bytes, now};
+}
+
+CleaningPlan DurableLog::plan_cleaning(const Compaction& pass, SegmentPointer segment) {
+  CleaningPlan plan{.removed = std::exchange(doomed_, {}), .rewritten = {std::move(segment)}};
+  plan.replace = [&pass](BatchHead& head, std::string_view batch) { return pass.replace(head, batch); };
+  add_log_starts(plan);
+  return plan;
+}
+
+void DurableLog::finish_compaction(const Compaction& pass) {
+  for (const Compaction::Partition& partition : pass.partitions()) compacted_[partition.key] = partition.progress;
 }
 
 void DurableLog::keep_reserve() {

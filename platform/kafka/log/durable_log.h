@@ -20,6 +20,7 @@
 #include "platform/kafka/log/active_segment.h"
 #include "platform/kafka/log/batch_reader.h"
 #include "platform/kafka/log/commit.h"
+#include "platform/kafka/log/compaction.h"
 #include "platform/kafka/log/log_state.h"
 #include "platform/kafka/log/rewriting.h"
 #include "platform/kafka/log/types.h"
@@ -36,6 +37,7 @@ struct CleaningPlan {
   std::vector<SegmentPointer> removed;    // no live data; after clean(), those whose files still exist
   std::vector<SegmentPointer> rewritten;  // adjacent segments to merge
   std::unordered_map<PartitionKey, Offset, PartitionKeyHash> log_starts;
+  ReplaceBatch replace = nullptr;  // set by compaction
   // Set by clean().
   std::optional<SealedRuns> fresh;
 };
@@ -69,6 +71,17 @@ class DurableLog {
   /// removes the files of rewritten segments.
   bool finish_cleaning(CleaningPlan& plan);
 
+  // ---- compaction, in place of a round of cleaning
+
+  /// Returns the entry to commit to close the newest segment, if a compacted partition waits for that.
+  std::optional<storage::Entry> segment_roll(Timestamp now) const;
+  /// A pass over the partitions that need one, longest waiting first.
+  Compaction plan_compaction(Timestamp now);
+  /// The plan for one of the surveyed pass's segments; continue with clean(). The pass must outlive the plan.
+  CleaningPlan plan_cleaning(const Compaction& pass, SegmentPointer segment);
+  /// Call only if all of the pass's segments were rewritten.
+  void finish_compaction(const Compaction& pass);
+
   // ---- status as of the last finished plan
 
   const FilePointer& active_file() const { return active_file_; }
@@ -95,6 +108,7 @@ class DurableLog {
   Result<> write_entries(WritePlan& plan);
   void apply(WritePlan& plan, std::vector<PartitionKey>& changed);
   void install(const SealedRuns& sealed);
+  void add_log_starts(CleaningPlan& plan);
 
   disk::Disk& disk_;
   const std::string directory_;
@@ -103,6 +117,7 @@ class DurableLog {
   std::vector<SegmentPointer> sealed_;  // ascending
   // Obsolete segments whose files have not been deleted yet.
   std::vector<SegmentPointer> doomed_;
+  std::unordered_map<PartitionKey, CompactionProgress, PartitionKeyHash> compacted_;
   FilePointer active_file_;
   std::uint64_t active_bytes_ = 0;
   std::uint64_t active_checkpoint_bytes_ = 0;

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "platform/kafka/log/stored_fields.h"
+#include "platform/kafka/protocol/record_batch.h"
 #include "skerry/base/check.h"
 
 namespace skerry::platform::kafka::log {
@@ -79,6 +80,11 @@ void place_batch(std::string& batch, Offset base_offset) {
     batch[static_cast<std::size_t>(i)] = static_cast<char>(static_cast<std::uint64_t>(base_offset) >> (56 - 8 * i));
   for (std::size_t i = 0; i < 4; ++i)
     batch[kLeaderEpochPosition + i] = static_cast<char>(static_cast<std::uint32_t>(kLeaderEpoch) >> (24 - 8 * i));
+}
+
+bool is_emptied(std::string_view batch) {
+  const auto parsed = protocol::RecordBatch::parse(batch);
+  return parsed && parsed->record_count() == 0;
 }
 
 Offset placed_at(std::string_view batch) {

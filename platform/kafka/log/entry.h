@@ -24,6 +24,7 @@ inline constexpr std::size_t kBatchHeadBytes = 55;
 
 struct BatchHead {
   PartitionKey partition;
+  /// Less than the RecordBatch's own if compaction has removed the batches before it.
   Offset base_offset = 0;
   std::int32_t last_offset_delta = 0;
   Timestamp max_timestamp{};
@@ -52,6 +53,8 @@ Result<std::variant<BatchEntry, storage::Entry>> decode_entry(std::string_view b
 void place_batch(std::string& batch, Offset base_offset);
 /// Returns the base offset stored in the batch. Same precondition.
 Offset placed_at(std::string_view batch);
+/// True if compaction has removed all records of the batch.
+bool is_emptied(std::string_view batch);
 inline constexpr std::size_t kRecordBatchHeadBytes = 61;
 
 }  // namespace skerry::platform::kafka::log

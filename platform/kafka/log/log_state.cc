@@ -186,7 +186,11 @@ std::vector<PartitionKey> LogState::apply(const Entry& entry) {
       for (const auto& group : entry.touch_groups().groups())
         offsets_.touch(group, from_milliseconds(entry.touch_groups().active_at()));
       return {};
-    case Entry::kCheckpoint:  // repeats the current state; only the first one read during recovery matters
+    case Entry::kSetUser:
+      users_[entry.set_user().name()] = entry.set_user();
+      if (entry.set_user().credentials().empty()) users_.erase(entry.set_user().name());
+      return {};
+    case Entry::kCheckpoint:  // only the first one read during recovery matters
     case Entry::CHANGE_NOT_SET:
       return {};
   }
@@ -260,8 +264,9 @@ Result<> LogState::check(Entry& entry) const {
     case Entry::kCreateTopic:
       return check_create(*entry.mutable_create_topic());
     case Entry::kDeleteTopic:
-      if (auto topic = existing(entry.delete_topic().name()); !topic) return fail(std::move(topic));
-      return {};
+      return check_delete(entry.delete_topic());
+    case Entry::kSetUser:
+      return check_user(entry.set_user());
     case Entry::kSetPartitions:
       return check_partitions(entry.set_partitions());
     case Entry::kSetConfigs: {
@@ -316,6 +321,19 @@ Result<> LogState::check_create(storage::CreateTopic& create) const {
                      .configs = {create.configs().begin(), create.configs().end()}});
 }
 
+Result<> LogState::check_delete(const storage::DeleteTopic& change) const {
+  if (change.id() != 0 && find_topic(change.id()) == nullptr)
+    return refuse(ErrorCode::kUnknownTopicId, "no topic has this id");
+  if (auto topic = existing(change.name()); !topic) return fail(std::move(topic));
+  return {};
+}
+
+Result<> LogState::check_user(const storage::User& user) const {
+  if (users_.size() < options_.limits.max_users || users_.contains(user.name())) return {};
+  return refuse(ErrorCode::kPolicyViolation,
+                fmt::format("the limit of {} users has been reached; delete unused users", users_.size()));
+}
+
 Result<> LogState::check_partitions(const storage::SetPartitions& change) const {
   auto topic = existing(change.name());
   if (!topic) return fail(std::move(topic));
@@ -334,6 +352,10 @@ Result<> LogState::check_starts(storage::SetLogStarts& change) const {
   for (auto& start : *change.mutable_starts()) {
     const PartitionLog* partition = find({start.topic_id(), start.partition()});
     if (partition == nullptr) return refuse(ErrorCode::kUnknownTopicOrPartition, "the partition no longer exists");
+    if (const TopicState* topic = find_topic(start.topic_id()); !topic->config.deletes)
+      return refuse(ErrorCode::kPolicyViolation,
+                    fmt::format("records of topic {} cannot be deleted by offset: its cleanup.policy lacks delete",
+                                topic->topic.name));
     if (start.offset() == -1) start.set_offset(partition->next_offset());
     if (start.offset() < 0 || start.offset() > partition->next_offset())
       return refuse(ErrorCode::kOffsetOutOfRange, fmt::format("offset {} is not between 0 and the high watermark {}",
@@ -374,6 +396,7 @@ storage::Checkpoint LogState::checkpoint() const {
   checkpoint.set_forgotten_producers_up_to(producers_.forgotten_up_to());
   for (const auto& [name, topic] : topics_) add_topic_to(checkpoint, topic);
   for (const auto& [name, group] : offsets_.groups()) add_group_to(checkpoint, name, group);
+  for (const auto& [name, user] : users_) *checkpoint.add_users() = user;
   producers_.for_each(
       [&](const ProducerKey& key, const ProducerState& state) { add_producer_to(checkpoint, key, state); });
   return checkpoint;
@@ -397,6 +420,7 @@ void LogState::restore(const storage::Checkpoint& checkpoint) {
   for (const auto& entry : checkpoint.producers())
     producers_.restore({entry.producer_id(), {entry.topic_id(), entry.partition()}}, producer_from(entry));
   producers_.restore_forgotten_up_to(checkpoint.forgotten_producers_up_to());
+  for (const storage::User& user : checkpoint.users()) users_.emplace(user.name(), user);
   next_topic_id_ = checkpoint.next_topic_id();
   next_producer_id_ = checkpoint.next_producer_id();
 }

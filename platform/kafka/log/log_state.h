@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// LogState is the state after the last durable entry: topics, batch locations, producers and committed offsets. The
-// same entries in the same order produce the same state, during recovery and in normal operation. Pure; not
+// LogState is the state after the last durable entry: topics, batch locations, producers, committed offsets and users.
+// The same entries in the same order produce the same state, during recovery and in normal operation. Pure; not
 // thread-safe.
 //
 //   LogState state(options);
@@ -56,6 +56,7 @@ class LogState {
   std::size_t partition_count() const { return partition_count_; }
   const ProducerTable& producers() const { return producers_; }
   const OffsetTable& offsets() const { return offsets_; }
+  const std::map<std::string, storage::User>& users() const { return users_; }
   ProducerId next_producer_id() const { return next_producer_id_; }
 
   // ---- changes
@@ -85,6 +86,8 @@ class LogState {
 
  private:
   Result<> check_create(storage::CreateTopic& create) const;
+  Result<> check_delete(const storage::DeleteTopic& change) const;
+  Result<> check_user(const storage::User& user) const;
   Result<> check_partitions(const storage::SetPartitions& change) const;
   Result<> check_starts(storage::SetLogStarts& change) const;
   Result<> check_offsets(const storage::CommitOffsets& change) const;
@@ -104,6 +107,7 @@ class LogState {
   ProducerId next_producer_id_ = 0;
   ProducerTable producers_;
   OffsetTable offsets_;
+  std::map<std::string, storage::User> users_;
 };
 
 }  // namespace skerry::platform::kafka::log

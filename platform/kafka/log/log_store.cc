@@ -181,8 +181,9 @@ Result<> LogStore::check_topic(const TopicSpec& spec) const {
   return log_->state().check_spec(spec);
 }
 
-Task<> LogStore::delete_topic(std::string name) {
+Task<> LogStore::delete_topic(std::string name, TopicId id) {
   Entry entry;
+  entry.mutable_delete_topic()->set_id(id);
   entry.mutable_delete_topic()->set_name(name);
   co_await commit(std::move(entry));
 }
@@ -208,6 +209,13 @@ std::optional<Topic> LogStore::topic(const std::string& name) const {
   const TopicState* state = log_->state().find_topic(name);
   if (state == nullptr) return std::nullopt;
   return state->topic;
+}
+
+std::optional<std::string> LogStore::topic_name(TopicId id) const {
+  std::lock_guard lock(mutex_);
+  const TopicState* state = log_->state().find_topic(id);
+  if (state == nullptr) return std::nullopt;
+  return state->topic.name;
 }
 
 std::vector<Topic> LogStore::topics() const {
@@ -314,6 +322,44 @@ Task<> LogStore::delete_offsets(std::string group, std::vector<TopicPartition> p
   co_await commit(std::move(entry));
 }
 
+// ---- users
+
+Task<> LogStore::set_credentials(std::string user, std::vector<sasl::Credential> credentials) {
+  Entry entry;
+  entry.mutable_set_user()->set_name(std::move(user));
+  for (const sasl::Credential& credential : credentials) {
+    storage::User::Credential& stored = *entry.mutable_set_user()->add_credentials();
+    stored.set_mechanism(static_cast<std::int32_t>(credential.mechanism));
+    stored.set_iterations(credential.iterations);
+    stored.set_salt(credential.salt);
+    stored.set_stored_key(credential.stored_key);
+    stored.set_server_key(credential.server_key);
+  }
+  co_await commit(std::move(entry));
+}
+
+std::vector<sasl::Credential> LogStore::credentials(const std::string& user) const {
+  std::lock_guard lock(mutex_);
+  std::vector<sasl::Credential> credentials;
+  const auto found = log_->state().users().find(user);
+  if (found == log_->state().users().end()) return credentials;
+  for (const storage::User::Credential& stored : found->second.credentials()) {
+    credentials.push_back({.mechanism = static_cast<sasl::Scram>(stored.mechanism()),
+                           .iterations = stored.iterations(),
+                           .salt = stored.salt(),
+                           .stored_key = stored.stored_key(),
+                           .server_key = stored.server_key()});
+  }
+  return credentials;
+}
+
+std::vector<std::string> LogStore::users() const {
+  std::lock_guard lock(mutex_);
+  std::vector<std::string> names;
+  for (const auto& [name, user] : log_->state().users()) names.push_back(name);
+  return names;
+}
+
 // ---- reports
 
 bool LogStore::writable() const {
@@ -405,6 +451,8 @@ Task<> LogStore::read_step(ReadStep& step, std::size_t max_bytes, bool at_least_
 Task<Slice> LogStore::read(ReadRequest request) const {
   // Resolve the name once, so that a topic re-created during the read is not mistaken for this one.
   const PartitionKey key = co_await key_of(request.partition);
+  if (request.topic_id != 0 && request.topic_id != key.topic)
+    co_await kafka_error(ErrorCode::kUnknownTopicId, "topic {} was deleted and created again", request.partition.topic);
   Slice slice;
   Offset offset = request.offset;
   int attempts = 0;
@@ -542,6 +590,10 @@ Task<> LogStore::maintain() {
     std::lock_guard lock(mutex_);
     log_->forget_idle_producers(now() - options_.producer_retention);
   }
+  // Cleaning comes first because it frees the space that compaction may need, and again to merge what that leaves.
+  const auto cleaned = co_await clean_segments().result();
+  co_await compact();
+  co_await Result<>(cleaned);
   co_await clean_segments();
   co_await Result<>(retained);
   co_await Result<>(expired);
@@ -582,23 +634,43 @@ Task<> LogStore::expire_offsets() {
   if (expired.has_delete_groups()) co_await commit(std::move(expired));
 }
 
+Task<> LogStore::compact() {
+  const auto locked = [this](auto step) {
+    std::lock_guard lock(mutex_);
+    return step();
+  };
+  if (std::optional<Entry> roll = locked([&] { return log_->segment_roll(now()); })) co_await commit(*std::move(roll));
+  Compaction pass = locked([&] { return log_->plan_compaction(now()); });
+  while (!pass.is_surveyed()) co_await blocking([&pass] { return pass.survey_next(); });
+  for (const SegmentPointer& segment : pass.segments()) {
+    CleaningPlan plan = locked([&] { return log_->plan_cleaning(pass, segment); });
+    co_await clean(std::move(plan));
+  }
+  locked([&] { log_->finish_compaction(pass); });
+}
+
 Task<> LogStore::clean_segments() {
-  while (true) {
+  for (bool more = true; more;) {
     CleaningPlan plan;
     {
       std::lock_guard lock(mutex_);
       plan = log_->plan_cleaning();
     }
-    for (const SegmentPointer& segment : plan.removed) reader_->forget(*segment);
-    const Result<> cleaned = co_await blocking([this, &plan] { return log_->clean(plan); }).result();
-    bool more = false;
-    {
-      std::lock_guard lock(mutex_);
-      more = log_->finish_cleaning(plan);
-    }
-    co_await Result<>(cleaned);
-    if (!more) co_return;
+    more = co_await clean(std::move(plan));
   }
+}
+
+// Returns true if segments were rewritten.
+Task<bool> LogStore::clean(CleaningPlan plan) {
+  for (const SegmentPointer& segment : plan.removed) reader_->forget(*segment);
+  const Result<> cleaned = co_await blocking([this, &plan] { return log_->clean(plan); }).result();
+  bool rewritten = false;
+  {
+    std::lock_guard lock(mutex_);
+    rewritten = log_->finish_cleaning(plan);
+  }
+  co_await Result<>(cleaned);
+  co_return rewritten;
 }
 
 }  // namespace skerry::platform::kafka::log

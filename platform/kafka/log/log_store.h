@@ -28,12 +28,14 @@
 #include "platform/kafka/log/errors.h"
 #include "platform/kafka/log/types.h"
 #include "platform/kafka/log_options.h"
+#include "platform/kafka/sasl/scram.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/disk/disk.h"
 
 namespace skerry::platform::kafka::log {
 
+struct CleaningPlan;
 struct Commit;
 class BatchReader;
 class CommitQueue;
@@ -84,8 +86,8 @@ class LogStore {
   LogStore(const LogStore&) = delete;
   LogStore& operator=(const LogStore&) = delete;
 
-  /// Commits, applies retention, expires offsets and reclaims disk space until cancelled, then fails queued changes.
-  /// Required for any write. Call only once. The store must outlive the task.
+  /// Commits, applies retention, expires offsets, compacts and reclaims disk space until cancelled, then fails queued
+  /// changes. Required for any write. Call only once. The store must outlive the task.
   Task<> run(GroupIsActive group_is_active = nullptr);
 
   // ---- topics
@@ -95,13 +97,16 @@ class LogStore {
   Task<Topic> create_topic(TopicSpec spec);
   /// Dry run of create_topic.
   Result<> check_topic(const TopicSpec& spec) const;
-  /// Deletes the topic, its records and its committed offsets. Errors: kUnknownTopicOrPartition.
-  Task<> delete_topic(std::string name);
+  /// Deletes the topic, its records and its committed offsets. Errors: kUnknownTopicOrPartition;
+  /// kUnknownTopicId if `id` is given and the topic with that id is gone.
+  Task<> delete_topic(std::string name, TopicId id = 0);
   /// Errors: kUnknownTopicOrPartition; kInvalidPartitions unless the count increases; kPolicyViolation.
   Task<Topic> set_partitions(std::string name, std::int32_t partitions);
   /// Replaces all of the topic's config overrides. Errors: kUnknownTopicOrPartition, kInvalidConfig.
   Task<Topic> set_configs(std::string name, TopicConfigs configs);
   std::optional<Topic> topic(const std::string& name) const;
+  /// The name of the topic with this id.
+  std::optional<std::string> topic_name(TopicId id) const;
   /// By name.
   std::vector<Topic> topics() const;
 
@@ -118,7 +123,7 @@ class LogStore {
 
   /// Reads whole batches up to max_bytes, starting with the one containing the offset; none at the high watermark. Uses
   /// the page cache if possible, otherwise the blocking pool; never blocks appends. Errors: kUnknownTopicOrPartition,
-  /// kOffsetOutOfRange, DataLoss for a corrupt segment.
+  /// kUnknownTopicId, kOffsetOutOfRange, DataLoss for a corrupt segment.
   Task<Slice> read(ReadRequest request) const;
   /// nullopt when there is no such partition.
   std::optional<PartitionState> state(const TopicPartition& partition) const;
@@ -137,7 +142,8 @@ class LogStore {
   Task<std::optional<OffsetAndTimestamp>> find_newest(TopicPartition partition) const;
 
   /// Deletes records before the offset (-1: all). Returns the new log start, which never decreases. Errors:
-  /// kUnknownTopicOrPartition, kOffsetOutOfRange if the offset is past the high watermark.
+  /// kUnknownTopicOrPartition, kOffsetOutOfRange if the offset is past the high watermark, kPolicyViolation if the
+  /// topic's cleanup.policy lacks "delete".
   Task<Offset> delete_records(TopicPartition partition, Offset offset);
 
   /// Returns a unique producer id. Errors: kKafkaStorageError, kRequestTimedOut.
@@ -160,6 +166,14 @@ class LogStore {
   /// Deletes these offsets, ignoring partitions that have none. Errors: kGroupIdNotFound.
   Task<> delete_offsets(std::string group, std::vector<TopicPartition> partitions);
 
+  // ---- users
+
+  /// Replaces all credentials of the user; none deletes the user. Errors: kPolicyViolation (LogLimits).
+  Task<> set_credentials(std::string user, std::vector<sasl::Credential> credentials);
+  std::vector<sasl::Credential> credentials(const std::string& user) const;
+  /// By name.
+  std::vector<std::string> users() const;
+
   // ---- reports
 
   /// True while changes can be expected to work.
@@ -179,8 +193,8 @@ class LogStore {
   };
   Counts counts() const;
 
-  /// Runs one round of the work run() does every maintenance_interval: retention, expiry and space reclamation. For
-  /// tests and tools; run() must be running.
+  /// Runs one round of the work run() does every maintenance_interval: retention, expiry, compaction and space
+  /// reclamation. For tests and tools; run() must be running.
   Task<> maintain();
 
  private:
@@ -195,7 +209,9 @@ class LogStore {
   Task<> run_maintenance();
   Task<> apply_retention();
   Task<> expire_offsets();
+  Task<> compact();
   Task<> clean_segments();
+  Task<bool> clean(CleaningPlan plan);
   Task<Topic> topic_after_change(std::string name) const;
 
   // The next step of a read.

@@ -44,7 +44,7 @@ TEST(LogStore, rejects_invalid_topics) {
     expect_error(co_await store.create_topic({std::string(250, 'a'), 1, {}}).result(),
                  ErrorCode::kInvalidTopicException);
     expect_error(co_await store.create_topic({"a", 0, {}}).result(), ErrorCode::kInvalidPartitions);
-    expect_error(co_await store.create_topic({"a", 1, {{"cleanup.policy", "compact"}}}).result(),
+    expect_error(co_await store.create_topic({"a", 1, {{"cleanup.policy", "archive"}}}).result(),
                  ErrorCode::kInvalidConfig);
     expect_error(co_await store.create_topic({"a", 11, {}}).result(), ErrorCode::kPolicyViolation);
     co_await store.create_topic({std::string(249, 'a'), 1, {}});

@@ -77,6 +77,7 @@ void PartitionLog::set_log_start(Offset offset) {
 }
 
 Offset PartitionLog::retention_start(const EffectiveConfig& config, Timestamp now) const {
+  if (!config.deletes) return log_start_;
   Offset start = log_start_;
   std::uint64_t left = bytes_;
   // Returns false if the oldest remaining run or batch must be retained.

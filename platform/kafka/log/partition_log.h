@@ -8,7 +8,8 @@
 //   if (const Run* run = partition.run_with(offset)) ... else for (auto& batch : partition.recent_from(offset)) ...
 //
 // Invariants: log_start <= next_offset. The runs and then the recent batches hold the offsets from log_start (and what
-// is before it in the same run or batch) to next_offset without a gap.
+// is before it in the same run or batch) to next_offset without a gap. A batch also covers the offsets of the batches
+// directly before it that compaction has removed.
 #pragma once
 
 #include <deque>

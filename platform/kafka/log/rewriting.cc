@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 
 #include "skerry/base/defer.h"
 
@@ -18,7 +19,40 @@ class BatchWriter {
     pending_ = disk::encode_segment_header(next_entry_);
   }
 
-  Result<> add(const BatchEntry& entry) {
+  // An emptied batch is held back until the partition's next batch takes over its offsets.
+  Result<> add(BatchEntry entry) {
+    if (const auto held = emptied_.find(entry.head.partition); held != emptied_.end()) {
+      const BatchHead& before = held->second.head;
+      const Offset delta = entry.head.last_offset() - before.base_offset;
+      if (before.last_offset() + 1 == entry.head.base_offset && delta <= std::numeric_limits<std::int32_t>::max()) {
+        entry.head.base_offset = before.base_offset;
+        entry.head.last_offset_delta = static_cast<std::int32_t>(delta);
+      } else if (auto written = write({before, held->second.batch}); !written) {
+        return written;
+      }
+      emptied_.erase(held);
+    }
+    if (!is_emptied(entry.batch)) return write(entry);
+    emptied_.emplace(entry.head.partition, Emptied{entry.head, std::string(entry.batch)});
+    return {};
+  }
+
+  Result<> finish() {
+    for (const auto& [partition, held] : emptied_)
+      if (auto written = write({held.head, held.batch}); !written) return written;
+    if (auto flushed = flush(); !flushed) return flushed;
+    return file_.sync();
+  }
+  std::uint64_t bytes() const { return written_; }
+  const SegmentIndexBuilder& index() const { return index_; }
+
+ private:
+  struct Emptied {
+    BatchHead head;
+    std::string batch;
+  };
+
+  Result<> write(const BatchEntry& entry) {
     if (!frame_) frame_.emplace(pending_, next_entry_);
     const std::string head = encode_batch_head(entry.head);
     const std::size_t position = written_ + frame_->add(head, entry.batch) + head.size();
@@ -30,14 +64,6 @@ class BatchWriter {
     return frame_->payload_bytes() < kRewrittenFrameBytes ? Result<>() : flush();
   }
 
-  Result<> finish() {
-    if (auto flushed = flush(); !flushed) return flushed;
-    return file_.sync();
-  }
-  std::uint64_t bytes() const { return written_; }
-  const SegmentIndexBuilder& index() const { return index_; }
-
- private:
   Result<> flush() {
     if (frame_) frame_->finish();
     frame_.reset();
@@ -53,15 +79,21 @@ class BatchWriter {
   std::uint64_t written_ = 0;
   std::optional<disk::FrameBuilder> frame_;
   SegmentIndexBuilder index_;
+  std::map<PartitionKey, Emptied> emptied_;
 };
 
-Result<> copy_live(disk::Disk& disk, const SealedSegment& segment, const BatchLives& lives, BatchWriter& writer) {
+Result<> copy_live(disk::Disk& disk, const SealedSegment& segment, const BatchLives& lives, const ReplaceBatch& replace,
+                   BatchWriter& writer) {
   auto bytes = disk.read(segment.log_path, 0, std::numeric_limits<std::size_t>::max());
   if (!bytes) return fail(std::move(bytes));
   auto scan = scan_segment_file(*bytes, segment, [&](const auto& entry, std::uint32_t) -> Result<> {
     const auto* batch = std::get_if<BatchEntry>(&entry);
     if (batch == nullptr || !lives(batch->head.partition, batch->head.last_offset())) return {};
-    return writer.add(*batch);
+    if (!replace) return writer.add(*batch);
+    BatchHead head = batch->head;
+    auto replaced = replace(head, batch->batch);
+    if (!replaced) return fail(std::move(replaced));
+    return writer.add({head, *replaced ? std::string_view(**replaced) : batch->batch});
   });
   if (!scan) return fail(std::move(scan));
   if (scan->end != disk::SegmentScan::End::kClean) return fail(damaged_segment(segment, scan->problem));
@@ -90,7 +122,8 @@ std::optional<SegmentRange> choose_rewriting(std::span<const SegmentUse> uses, s
 }
 
 Result<SealedRuns> rewrite_segments(disk::Disk& disk, const std::string& directory,
-                                    std::span<const SegmentPointer> segments, const BatchLives& lives) {
+                                    std::span<const SegmentPointer> segments, const BatchLives& lives,
+                                    const ReplaceBatch& replace) {
   std::uint32_t generation = 0;
   for (const SegmentPointer& segment : segments) generation = std::max(generation, segment->generation);
   SealedSegment fresh = segment_named(directory, segments.front()->first, segments.back()->last, generation + 1);
@@ -102,7 +135,7 @@ Result<SealedRuns> rewrite_segments(disk::Disk& disk, const std::string& directo
   if (!file) return fail(std::move(file));
   BatchWriter writer(**file, fresh.first);
   for (const SegmentPointer& segment : segments)
-    if (auto copied = copy_live(disk, *segment, lives, writer); !copied) return fail(std::move(copied));
+    if (auto copied = copy_live(disk, *segment, lives, replace, writer); !copied) return fail(std::move(copied));
   if (auto finished = writer.finish(); !finished) return fail(std::move(finished));
   if (auto named = disk.rename(temporary, fresh.log_path); !named) return fail(std::move(named));
   discard.cancel();

@@ -42,10 +42,15 @@ std::optional<SegmentRange> choose_rewriting(std::span<const SegmentUse> uses, s
 /// Whether a batch must be kept.
 using BatchLives = std::function<bool(const PartitionKey& partition, Offset last_offset)>;
 
-/// Durably writes the live batches of adjacent segments into a new segment, keeping the old ones. Creates nothing on
-/// failure. Errors: DataLoss for a corrupt segment; disk errors.
+/// Returns the bytes that replace a live batch, or nullopt to keep it unchanged. May change the head's timestamp.
+using ReplaceBatch = std::function<Result<std::optional<std::string>>(BatchHead& head, std::string_view batch)>;
+
+/// Durably writes the live batches of adjacent segments into a new segment, keeping the old ones. A batch without
+/// records is dropped if a later batch of its partition can cover its offsets. Creates nothing on failure. Errors:
+/// DataLoss for a corrupt segment; disk errors.
 Result<SealedRuns> rewrite_segments(disk::Disk& disk, const std::string& directory,
-                                    std::span<const SegmentPointer> segments, const BatchLives& lives);
+                                    std::span<const SegmentPointer> segments, const BatchLives& lives,
+                                    const ReplaceBatch& replace = nullptr);
 
 /// Deletes the files of obsolete segments. Missing files are ignored.
 Result<> remove_segments(disk::Disk& disk, const std::string& directory, std::span<const SegmentPointer> segments);

@@ -17,6 +17,7 @@ namespace {
 
 using Type = ConfigEntry::Type;
 
+constexpr std::string_view kCleanupPolicy = "cleanup.policy";
 constexpr std::string_view kRetention = "retention.ms";
 constexpr std::string_view kRetentionBytes = "retention.bytes";
 constexpr std::string_view kMaxMessageBytes = "max.message.bytes";
@@ -29,7 +30,6 @@ struct FixedConfig {
 
 // Configs whose values are fixed in this store.
 constexpr std::array kFixedConfigs = {
-    FixedConfig{"cleanup.policy", "delete", Type::kList},
     FixedConfig{"compression.type", "producer", Type::kString},
     FixedConfig{"message.timestamp.type", "CreateTime", Type::kString},
     FixedConfig{"min.insync.replicas", "1", Type::kInt},
@@ -50,7 +50,7 @@ constexpr std::array kNumberConfigs = {
     NumberConfig{kMaxMessageBytes, 0, kMaxBatchBytes, Type::kInt},
 };
 
-// Kafka's file and compaction configs, which have no effect here.
+// Kafka's file and compaction configs. Only those in CompactionConfig have an effect, and only on compacted topics.
 struct KeptConfig {
   NumberConfig allowed;
   std::string_view value;  // Kafka's default
@@ -122,7 +122,48 @@ Result<> check_kept(const NumberConfig& allowed, std::string_view value) {
       invalid(fmt::format("{}={} is not a number from {} to {}", allowed.name, value, allowed.least, allowed.most)));
 }
 
+struct CleanupPolicy {
+  bool deletes = false;
+  bool compacts = false;
+};
+
+std::optional<CleanupPolicy> parse_policy(std::string_view list) {
+  CleanupPolicy policy;
+  while (true) {
+    const std::size_t comma = list.find(',');
+    std::string_view word = list.substr(0, comma);
+    while (word.starts_with(' ')) word.remove_prefix(1);
+    while (word.ends_with(' ')) word.remove_suffix(1);
+    if (word != "delete" && word != "compact") return std::nullopt;
+    (word == "delete" ? policy.deletes : policy.compacts) = true;
+    if (comma == std::string_view::npos) return policy;
+    list.remove_prefix(comma + 1);
+  }
+}
+
+// Precondition: the configs are valid.
+CompactionConfig compaction_of(const TopicConfigs& configs) {
+  const auto text = [&](const std::string& name) -> std::string_view {
+    if (const auto set = configs.find(name); set != configs.end()) return set->second;
+    return std::ranges::find(kKeptConfigs, name, [](const KeptConfig& kept) { return kept.allowed.name; })->value;
+  };
+  const auto time = [&](const std::string& name) { return std::chrono::milliseconds(*parse_number(text(name))); };
+  return {.delete_retention = time("delete.retention.ms"),
+          .min_lag = time("min.compaction.lag.ms"),
+          .max_lag = time("max.compaction.lag.ms"),
+          .min_dirty_ratio = *parse_number<double>(text("min.cleanable.dirty.ratio")),
+          .segment_age = time("segment.ms"),
+          .segment_bytes = *parse_number(text("segment.bytes"))};
+}
+
 Result<> parse_one(const std::string& name, const std::string& value, EffectiveConfig& config) {
+  if (name == kCleanupPolicy) {
+    const std::optional<CleanupPolicy> policy = parse_policy(value);
+    if (!policy)
+      return fail(invalid(fmt::format("{}={} is invalid; use delete, compact or compact,delete", name, value)));
+    config.deletes = policy->deletes;
+    return {};
+  }
   if (auto fixed = std::ranges::find(kFixedConfigs, name, &FixedConfig::name); fixed != kFixedConfigs.end()) {
     if (value == fixed->value) return {};
     return fail(
@@ -150,7 +191,16 @@ Result<EffectiveConfig> parse_configs(const TopicConfigs& configs, const TopicDe
   EffectiveConfig config = effective_defaults(defaults);
   for (const auto& [name, value] : configs)
     if (auto parsed = parse_one(name, value, config); !parsed) return fail(std::move(parsed));
+  if (!is_compacted(configs)) return config;
+  config.compaction = compaction_of(configs);
+  if (config.compaction->max_lag < config.compaction->min_lag)
+    return fail(invalid("max.compaction.lag.ms must not be less than min.compaction.lag.ms"));
   return config;
+}
+
+bool is_compacted(const TopicConfigs& configs) {
+  const auto set = configs.find(std::string(kCleanupPolicy));
+  return set != configs.end() && parse_policy(set->second).value_or(CleanupPolicy()).compacts;
 }
 
 std::vector<ConfigEntry> describe_configs(const TopicConfigs& configs, const TopicDefaults& defaults) {
@@ -161,6 +211,7 @@ std::vector<ConfigEntry> describe_configs(const TopicConfigs& configs, const Top
     const bool is_default = set == configs.end();
     entries.push_back({std::string(name), is_default ? std::string(value) : set->second, is_default, type});
   };
+  add(kCleanupPolicy, "delete", Type::kList);
   for (const FixedConfig& fixed : kFixedConfigs) add(fixed.name, fixed.value, fixed.type);
   for (const KeptConfig& kept : kKeptConfigs) add(kept.allowed.name, kept.value, kept.allowed.type);
   for (const NumberConfig& number : kNumberConfigs)

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Topic configuration under Kafka's names. Three settings take effect: retention.ms, retention.bytes and
-// max.message.bytes. Some accept only the value that describes this store, such as cleanup.policy=delete. The rest tune
-// Kafka's file layout. Because scripts and tools set them, any value that Kafka accepts is stored and reported, but has
-// no effect.
+// Topic configuration under Kafka's names. The settings in EffectiveConfig take effect. Some accept only the value that
+// describes this store, such as compression.type=producer. The rest tune Kafka's file layout. Because scripts and tools
+// set them, any value that Kafka accepts is stored and reported, but has no effect.
 //
 //   for (const ConfigEntry& entry : describe_configs(topic.configs, options.defaults)) ...
 //   Result<EffectiveConfig> config = parse_configs({{"retention.ms", "60000"}}, options.defaults);
@@ -12,6 +11,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,17 +21,37 @@
 
 namespace skerry::platform::kafka::log {
 
+/// The settings of a compacted topic.
+struct CompactionConfig {
+  std::chrono::milliseconds delete_retention{};  // delete.retention.ms
+  std::chrono::milliseconds min_lag{};           // min.compaction.lag.ms
+  std::chrono::milliseconds max_lag{};           // max.compaction.lag.ms
+  double min_dirty_ratio = 0;                    // min.cleanable.dirty.ratio
+  /// segment.ms and segment.bytes: the newest segment, which is never compacted, is closed when the partition's records
+  /// in it are this old or this large.
+  std::chrono::milliseconds segment_age{};
+  std::int64_t segment_bytes = 0;
+  friend bool operator==(const CompactionConfig&, const CompactionConfig&) = default;
+};
+
 /// A topic's effective configuration.
 struct EffectiveConfig {
   std::chrono::milliseconds retention{};  // negative: unlimited
   std::int64_t retention_bytes = -1;      // negative: unlimited
   std::int32_t max_message_bytes = 0;
+  /// cleanup.policy has "delete". Without it, retention does not apply.
+  bool deletes = true;
+  /// Set if cleanup.policy has "compact".
+  std::optional<CompactionConfig> compaction = std::nullopt;
   friend bool operator==(const EffectiveConfig&, const EffectiveConfig&) = default;
 };
 
 /// Errors: kInvalidConfig for an unknown name or an out-of-range or unsupported value. The message includes both, and
 /// the accepted values.
 Result<EffectiveConfig> parse_configs(const TopicConfigs& configs, const TopicDefaults& defaults);
+
+/// Whether cleanup.policy has "compact". Cheaper than parse_configs.
+bool is_compacted(const TopicConfigs& configs);
 
 struct ConfigEntry {
   /// Kafka's numbers for the type in DescribeConfigs.

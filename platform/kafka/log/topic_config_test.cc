@@ -44,9 +44,25 @@ TEST(TopicConfig, keeps_kafka_configs_that_have_no_effect) {
   EXPECT_EQ(shown, set);
 }
 
+TEST(TopicConfig, reads_the_cleanup_policy_as_a_list) {
+  for (const std::string both : {"compact,delete", "delete,compact", "compact, delete"}) {
+    const EffectiveConfig config = parse_configs({{"cleanup.policy", both}}, {}).value();
+    EXPECT_TRUE(config.deletes && config.compaction) << both;
+  }
+  const EffectiveConfig config =
+      parse_configs({{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "5"}}, {}).value();
+  EXPECT_FALSE(config.deletes);
+  EXPECT_EQ(config.compaction->min_lag.count(), 5);
+  EXPECT_EQ(config.compaction->delete_retention, std::chrono::days(1));
+  for (const std::string wrong : {"", "compact,", "Compact"})
+    EXPECT_FALSE(parse_configs({{"cleanup.policy", wrong}}, {})) << wrong;
+  EXPECT_FALSE(parse_configs(
+      {{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "5"}, {"max.compaction.lag.ms", "4"}}, {}));
+}
+
 TEST(TopicConfig, rejects_unknown_or_unsupported_configs) {
   for (const auto& [name, value] : TopicConfigs{{"no.such", "1"},
-                                                {"cleanup.policy", "compact"},
+                                                {"cleanup.policy", "compact,archive"},
                                                 {"retention.ms", "a day"},
                                                 {"retention.bytes", "-2"},
                                                 {"max.message.bytes", "99999999999"},

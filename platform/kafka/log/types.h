@@ -104,6 +104,8 @@ struct ReadRequest {
   std::size_t max_bytes = 0;
   /// Return the first batch even if it exceeds max_bytes, so that a reader always makes progress (KIP-74).
   bool at_least_one = true;
+  /// Unless 0, the topic must have this id.
+  TopicId topic_id = 0;
 };
 
 struct Slice {

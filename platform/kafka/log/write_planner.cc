@@ -40,7 +40,9 @@ void WritePlanner::add(Commit& commit) {
   plan_.entries.push_back({.head = encode_entry(entry)});
   plan_.writers.push_back(&commit);
   commit.outcome.emplace(Appended{});
-  plan_.frees_space = is_committed_alone(commit) && !entry.has_create_topic() && !entry.has_set_partitions();
+  plan_.closes_segment = entry.has_checkpoint();
+  plan_.frees_space =
+      is_committed_alone(commit) && !entry.has_create_topic() && !entry.has_set_partitions() && !entry.has_checkpoint();
 }
 
 Result<Appended> WritePlanner::plan_append(const Commit& commit, AppendRequest& append) {

@@ -12,12 +12,14 @@
 
 #include "platform/kafka/protocol/errors.h"
 #include "platform/kafka/protocol/wire.h"
+#include "skerry/base/check.h"
 #include "skerry/base/defer.h"
 
 namespace skerry::platform::kafka::protocol {
 namespace {
 
 constexpr std::size_t kPieceBytes = std::size_t{64} << 10;
+constexpr int kGzipWindow = MAX_WBITS + 16;
 using Piece = std::array<char, kPieceBytes>;
 
 Error corrupt(std::string_view codec) {
@@ -35,7 +37,6 @@ Result<> add(std::string& out, std::string_view piece, std::size_t max_bytes) {
 }
 
 Result<std::string> from_gzip(std::string_view bytes, std::size_t max_bytes) {
-  constexpr int kGzipWindow = MAX_WBITS + 16;
   z_stream stream{};
   if (inflateInit2(&stream, kGzipWindow) != Z_OK) return fail(Error::internal("cannot initialize zlib: out of memory"));
   const Defer end([&] { inflateEnd(&stream); });
@@ -126,7 +127,61 @@ Result<std::string> from_snappy(std::string_view bytes, std::size_t max_bytes) {
   return out;
 }
 
+std::string to_gzip(std::string_view bytes) {
+  constexpr int kDefaultMemoryLevel = 8;
+  z_stream stream{};
+  const int opened =
+      deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, kGzipWindow, kDefaultMemoryLevel, Z_DEFAULT_STRATEGY);
+  SKERRY_CHECK(opened == Z_OK, "cannot initialize zlib");
+  const Defer end([&] { deflateEnd(&stream); });
+  std::string out(deflateBound(&stream, bytes.size()), '\0');
+  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));
+  stream.avail_in = static_cast<uInt>(bytes.size());
+  stream.next_out = reinterpret_cast<Bytef*>(out.data());
+  stream.avail_out = static_cast<uInt>(out.size());
+  SKERRY_CHECK(deflate(&stream, Z_FINISH) == Z_STREAM_END, "gzip compression failed");
+  out.resize(stream.total_out);
+  return out;
+}
+
+std::string to_lz4(std::string_view bytes) {
+  // The Java client rejects linked blocks.
+  LZ4F_preferences_t preferences{};
+  preferences.frameInfo.blockMode = LZ4F_blockIndependent;
+  std::string out(LZ4F_compressFrameBound(bytes.size(), &preferences), '\0');
+  const std::size_t size = LZ4F_compressFrame(out.data(), out.size(), bytes.data(), bytes.size(), &preferences);
+  SKERRY_CHECK(LZ4F_isError(size) == 0, "lz4 compression failed");
+  out.resize(size);
+  return out;
+}
+
+std::string to_zstd(std::string_view bytes) {
+  std::string out(ZSTD_compressBound(bytes.size()), '\0');
+  const std::size_t size = ZSTD_compress(out.data(), out.size(), bytes.data(), bytes.size(), ZSTD_CLEVEL_DEFAULT);
+  SKERRY_CHECK(ZSTD_isError(size) == 0, "zstd compression failed");
+  out.resize(size);
+  return out;
+}
+
 }  // namespace
+
+std::string compress(Compression compression, std::string_view bytes) {
+  std::string out;
+  switch (compression) {
+    case Compression::kNone:
+      return std::string(bytes);
+    case Compression::kGzip:
+      return to_gzip(bytes);
+    case Compression::kSnappy:
+      snappy::Compress(bytes.data(), bytes.size(), &out);
+      return out;
+    case Compression::kLz4:
+      return to_lz4(bytes);
+    case Compression::kZstd:
+      return to_zstd(bytes);
+  }
+  return out;
+}
 
 Result<std::string> decompress(Compression compression, std::string_view bytes, std::size_t max_bytes) {
   switch (compression) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Decompresses record batches. The broker passes compressed records through unchanged, and decompresses them only to
-// find a record by timestamp.
+// The codecs of record batches. The broker passes compressed records through unchanged. It looks inside only to find a
+// record by timestamp, and in compacted topics.
 //
 //   std::string records = co_await decompress(batch.compression(), batch.records(), kMaxDecompressedBytes);
 //   RecordReader reader(batch, records);
@@ -25,5 +25,8 @@ inline constexpr std::size_t kMaxDecompressedBytes = std::size_t{64} << 20;
 /// Decompresses the bytes; kNone copies them. Slow, so run it in the blocking pool. Errors: CORRUPT_MESSAGE for
 /// malformed or truncated input, MESSAGE_TOO_LARGE if the output exceeds `max_bytes`.
 Result<std::string> decompress(Compression compression, std::string_view bytes, std::size_t max_bytes);
+
+/// Compresses the bytes in a form that every client reads. Slow. Precondition: a known codec.
+std::string compress(Compression compression, std::string_view bytes);
 
 }  // namespace skerry::platform::kafka::protocol

@@ -25,7 +25,7 @@ TEST(Compression, round_trips_every_codec) {
   for (const Compression codec : kCodecs) {
     for (const std::size_t size : {std::size_t{1}, std::size_t{100}, std::size_t{300'000}}) {
       const std::string text = words(size);
-      EXPECT_EQ(decompress(codec, compressed(text, codec), kPlenty), text) << number(codec) << ' ' << size;
+      EXPECT_EQ(decompress(codec, compress(codec, text), kPlenty), text) << number(codec) << ' ' << size;
     }
   }
   EXPECT_EQ(decompress(Compression::kNone, "as it is", kPlenty), "as it is");
@@ -38,14 +38,13 @@ TEST(Compression, accepts_java_snappy_framing) {
 
 TEST(Compression, accepts_concatenated_members_and_frames) {
   for (const Compression codec : {Compression::kGzip, Compression::kLz4, Compression::kZstd})
-    EXPECT_EQ(decompress(codec, compressed("one ", codec) + compressed("two", codec), kPlenty), "one two")
-        << number(codec);
+    EXPECT_EQ(decompress(codec, compress(codec, "one ") + compress(codec, "two"), kPlenty), "one two") << number(codec);
 }
 
 TEST(Compression, stops_at_the_limit) {
   for (const Compression codec :
        {Compression::kNone, Compression::kGzip, Compression::kSnappy, Compression::kLz4, Compression::kZstd}) {
-    const std::string packed = compressed(std::string(200'000, 'x'), codec);
+    const std::string packed = compress(codec, std::string(200'000, 'x'));
     EXPECT_TRUE(decompress(codec, packed, 200'000)) << number(codec);
     const auto refused = decompress(codec, packed, 199'999);
     ASSERT_FALSE(refused) << number(codec);
@@ -55,7 +54,7 @@ TEST(Compression, stops_at_the_limit) {
 
 TEST(Compression, rejects_truncated_or_invalid_input) {
   for (const Compression codec : kCodecs) {
-    const std::string packed = compressed(words(5000), codec);
+    const std::string packed = compress(codec, words(5000));
     for (std::size_t size = 0; size < packed.size(); ++size) {
       const auto cut = decompress(codec, std::string_view(packed).substr(0, size), kPlenty);
       ASSERT_FALSE(cut) << number(codec) << ' ' << size;

@@ -12,6 +12,7 @@
 #include "platform/kafka/protocol/messages/delete_groups.h"
 #include "platform/kafka/protocol/messages/delete_records.h"
 #include "platform/kafka/protocol/messages/delete_topics.h"
+#include "platform/kafka/protocol/messages/describe_client_quotas.h"
 #include "platform/kafka/protocol/messages/describe_cluster.h"
 #include "platform/kafka/protocol/messages/describe_configs.h"
 #include "platform/kafka/protocol/messages/describe_groups.h"
@@ -28,7 +29,9 @@
 #include "platform/kafka/protocol/messages/offset_fetch.h"
 #include "platform/kafka/protocol/messages/offset_for_leader_epoch.h"
 #include "platform/kafka/protocol/messages/produce.h"
+#include "platform/kafka/protocol/messages/sasl.h"
 #include "platform/kafka/protocol/messages/sync_group.h"
+#include "platform/kafka/protocol/messages/user_scram_credentials.h"
 
 namespace skerry::platform::kafka::protocol {
 
@@ -47,13 +50,18 @@ using Exchanges = std::tuple<
     Exchange<FindCoordinatorRequest, FindCoordinatorResponse>, Exchange<JoinGroupRequest, JoinGroupResponse>,
     Exchange<HeartbeatRequest, HeartbeatResponse>, Exchange<LeaveGroupRequest, LeaveGroupResponse>,
     Exchange<SyncGroupRequest, SyncGroupResponse>, Exchange<DescribeGroupsRequest, DescribeGroupsResponse>,
-    Exchange<ListGroupsRequest, ListGroupsResponse>, Exchange<ApiVersionsRequest, ApiVersionsResponse>,
-    Exchange<CreateTopicsRequest, CreateTopicsResponse>, Exchange<DeleteTopicsRequest, DeleteTopicsResponse>,
-    Exchange<DeleteRecordsRequest, DeleteRecordsResponse>, Exchange<InitProducerIdRequest, InitProducerIdResponse>,
+    Exchange<ListGroupsRequest, ListGroupsResponse>, Exchange<SaslHandshakeRequest, SaslHandshakeResponse>,
+    Exchange<ApiVersionsRequest, ApiVersionsResponse>, Exchange<CreateTopicsRequest, CreateTopicsResponse>,
+    Exchange<DeleteTopicsRequest, DeleteTopicsResponse>, Exchange<DeleteRecordsRequest, DeleteRecordsResponse>,
+    Exchange<InitProducerIdRequest, InitProducerIdResponse>,
     Exchange<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>,
     Exchange<DescribeConfigsRequest, DescribeConfigsResponse>, Exchange<AlterConfigsRequest, AlterConfigsResponse>,
+    Exchange<SaslAuthenticateRequest, SaslAuthenticateResponse>,
     Exchange<CreatePartitionsRequest, CreatePartitionsResponse>, Exchange<DeleteGroupsRequest, DeleteGroupsResponse>,
     Exchange<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>,
+    Exchange<DescribeClientQuotasRequest, DescribeClientQuotasResponse>,
+    Exchange<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>,
+    Exchange<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>,
     Exchange<DescribeClusterRequest, DescribeClusterResponse>>;
 
 /// Calls visit(Exchange()) for each.

@@ -69,9 +69,10 @@ Result<RecordBatch> RecordBatch::parse(std::string_view bytes) {
   return RecordBatch(bytes.substr(0, size));
 }
 
+bool RecordBatch::has_valid_checksum() const { return checksum() == crc32c(bytes_.substr(kAttributesAt)); }
+
 Result<> RecordBatch::validate() const {
-  if (checksum() != crc32c(bytes_.substr(kAttributesAt)))
-    return fail(kafka_error(ErrorCode::kCorruptMessage, "record batch checksum mismatch"));
+  if (!has_valid_checksum()) return fail(kafka_error(ErrorCode::kCorruptMessage, "record batch checksum mismatch"));
   if (record_count() < 1 || last_offset_delta() != record_count() - 1) {
     return fail(kafka_error(ErrorCode::kInvalidRecord,
                             "invalid record batch: {} records with a last offset delta of {}", record_count(),

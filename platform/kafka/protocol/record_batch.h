@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -31,6 +32,9 @@ inline constexpr std::int16_t kNoProducerEpoch = -1;
 inline constexpr std::int32_t kNoSequence = -1;
 inline constexpr std::int64_t kNoTimestamp = -1;
 
+/// The attribute that marks the base timestamp as a delete horizon (KIP-534).
+inline constexpr std::int16_t kDeleteHorizonAttribute = 0x40;
+
 enum class Compression : std::uint8_t { kNone = 0, kGzip = 1, kSnappy = 2, kLz4 = 3, kZstd = 4 };
 enum class TimestampType : std::uint8_t { kCreateTime = 0, kLogAppendTime = 1 };
 
@@ -47,6 +51,8 @@ class RecordBatch {
   /// known codec (UNSUPPORTED_COMPRESSION_TYPE), not a control batch (INVALID_RECORD). Uncompressed records are also
   /// parsed and must fill the batch exactly.
   Result<> validate() const;
+
+  bool has_valid_checksum() const;
 
   /// The whole batch and its size.
   std::string_view bytes() const { return bytes_; }
@@ -76,6 +82,10 @@ class RecordBatch {
   TimestampType timestamp_type() const { return static_cast<TimestampType>(attributes() >> 3 & 1); }
   bool is_transactional() const { return (attributes() & 0x10) != 0; }
   bool is_control() const { return (attributes() & 0x20) != 0; }
+  /// The time from which compaction may remove the batch's tombstones, once compaction has set it.
+  std::optional<std::int64_t> delete_horizon() const {
+    return (attributes() & kDeleteHorizonAttribute) != 0 ? std::optional(base_timestamp()) : std::nullopt;
+  }
   bool is_idempotent() const { return producer_id() != kNoProducerId; }
 
  private:

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "platform/kafka/protocol/compression.h"
 #include "platform/kafka/protocol/errors.h"
 #include "skerry/base/check.h"
 #include "skerry/base/encoding.h"
@@ -12,6 +13,7 @@ namespace {
 
 constexpr std::size_t kHeaderUpToChecksum = 21;
 constexpr std::int32_t kNull = -1;
+constexpr std::int16_t kCodecAttributes = 0x07;
 
 std::optional<std::string_view> read_nullable(Reader& reader) {
   const std::int32_t length = reader.varint();
@@ -19,7 +21,7 @@ std::optional<std::string_view> read_nullable(Reader& reader) {
   return reader.bytes(length);
 }
 
-void write_nullable(Writer& writer, const std::optional<std::string>& value) {
+void write_nullable(Writer& writer, std::optional<std::string_view> value) {
   writer.varint(value ? static_cast<std::int32_t>(value->size()) : kNull);
   if (value) writer.bytes(*value);
 }
@@ -40,22 +42,62 @@ void read_headers(Reader& reader, Visit visit) {
   }
 }
 
-void write_record(Writer& out, const NewRecord& record, std::int64_t timestamp_delta, std::int32_t offset_delta) {
+void write_record(Writer& out, const RecordView& record, std::int64_t base_timestamp, std::int64_t base_offset) {
   std::string body;
   Writer writer(body);
   writer.integer(std::int8_t{0});
-  writer.varlong(timestamp_delta);
-  writer.varint(offset_delta);
+  writer.varlong(static_cast<std::int64_t>(static_cast<std::uint64_t>(record.timestamp) -
+                                           static_cast<std::uint64_t>(base_timestamp)));
+  writer.varint(static_cast<std::int32_t>(record.offset - base_offset));
   write_nullable(writer, record.key);
   write_nullable(writer, record.value);
-  writer.varint(static_cast<std::int32_t>(record.headers.size()));
-  for (const auto& [name, value] : record.headers) {
+  writer.bytes(record.encoded_headers);
+  out.varint(static_cast<std::int32_t>(body.size()));
+  out.bytes(body);
+}
+
+std::string encode_headers(const std::vector<RecordHeader>& headers) {
+  std::string encoded;
+  Writer writer(encoded);
+  writer.varint(static_cast<std::int32_t>(headers.size()));
+  for (const auto& [name, value] : headers) {
     writer.varint(static_cast<std::int32_t>(name.size()));
     writer.bytes(name);
     write_nullable(writer, value);
   }
-  out.varint(static_cast<std::int32_t>(body.size()));
-  out.bytes(body);
+  return encoded;
+}
+
+// The header fields that follow from the records.
+struct RecordsSummary {
+  std::int32_t last_offset_delta = 0;
+  std::int64_t base_timestamp = kNoTimestamp;
+  std::int64_t max_timestamp = kNoTimestamp;
+  std::int32_t count = 0;
+};
+
+std::string assemble_batch(const BatchFields& fields, const RecordsSummary& summary, std::string_view records) {
+  std::string covered;
+  Writer writer(covered);
+  writer.integer(fields.attributes);
+  writer.integer(summary.last_offset_delta);
+  writer.integer(summary.base_timestamp);
+  writer.integer(summary.max_timestamp);
+  writer.integer(fields.producer_id);
+  writer.integer(fields.producer_epoch);
+  writer.integer(fields.base_sequence);
+  writer.integer(summary.count);
+  writer.bytes(records);
+
+  std::string batch;
+  Writer head(batch);
+  head.integer(fields.base_offset);
+  head.integer(static_cast<std::int32_t>(kHeaderUpToChecksum - kRecordBatchLengthEnd + covered.size()));
+  head.integer(std::int32_t{-1});
+  head.integer(std::int8_t{2});
+  head.integer(static_cast<std::int32_t>(crc32c(covered)));
+  head.bytes(covered);
+  return batch;
 }
 
 }  // namespace
@@ -68,7 +110,8 @@ RecordReader::RecordReader(const RecordBatch& batch, std::string_view records)
     : reader_(records),
       base_offset_(batch.base_offset()),
       base_timestamp_(batch.base_timestamp()),
-      count_(batch.record_count()) {}
+      count_(batch.record_count()),
+      last_offset_delta_(batch.last_offset_delta()) {}
 
 std::optional<RecordView> RecordReader::next() {
   if (malformed_ || index_ >= count_) return std::nullopt;
@@ -85,10 +128,12 @@ std::optional<RecordView> RecordReader::read(std::string_view encoded) {
   reader.integer<std::int8_t>();
   record.timestamp = static_cast<std::int64_t>(static_cast<std::uint64_t>(base_timestamp_) +
                                                static_cast<std::uint64_t>(reader.varlong()));
-  // Offsets in a producer's batch are contiguous.
-  if (reader.varint() != index_) return std::nullopt;
+  // Only compaction leaves gaps: a producer's batch has as many records as offsets.
+  const std::int32_t offset_delta = reader.varint();
+  if (offset_delta <= offset_delta_ || offset_delta > last_offset_delta_) return std::nullopt;
+  offset_delta_ = offset_delta;
   record.offset =
-      static_cast<std::int64_t>(static_cast<std::uint64_t>(base_offset_) + static_cast<std::uint64_t>(index_));
+      static_cast<std::int64_t>(static_cast<std::uint64_t>(base_offset_) + static_cast<std::uint64_t>(offset_delta));
   record.key = read_nullable(reader);
   record.value = read_nullable(reader);
   record.encoded_headers = reader.rest();
@@ -113,29 +158,60 @@ std::vector<RecordHeader> headers_of(const RecordView& record) {
 
 std::string write_batch(std::span<const NewRecord> records, const BatchFields& fields) {
   SKERRY_CHECK(!records.empty(), "a batch must contain at least one record");
-  const std::int64_t base_timestamp = records.front().timestamp;
-  std::string covered;
-  Writer writer(covered);
-  writer.integer(fields.attributes);
-  writer.integer(static_cast<std::int32_t>(records.size() - 1));
-  writer.integer(base_timestamp);
-  writer.integer(std::ranges::max(records, {}, &NewRecord::timestamp).timestamp);
-  writer.integer(fields.producer_id);
-  writer.integer(fields.producer_epoch);
-  writer.integer(fields.base_sequence);
-  writer.integer(static_cast<std::int32_t>(records.size()));
-  std::int32_t index = 0;
-  for (const NewRecord& record : records) write_record(writer, record, record.timestamp - base_timestamp, index++);
+  const auto count = static_cast<std::int32_t>(records.size());
+  const RecordsSummary summary{.last_offset_delta = count - 1,
+                               .base_timestamp = records.front().timestamp,
+                               .max_timestamp = std::ranges::max(records, {}, &NewRecord::timestamp).timestamp,
+                               .count = count};
+  std::string encoded;
+  Writer writer(encoded);
+  std::int64_t offset = 0;
+  for (const NewRecord& record : records) {
+    const std::string headers = encode_headers(record.headers);
+    write_record(writer, {offset++, record.timestamp, record.key, record.value, headers}, summary.base_timestamp, 0);
+  }
+  return assemble_batch(fields, summary, encoded);
+}
 
-  std::string batch;
-  Writer head(batch);
-  head.integer(fields.base_offset);
-  head.integer(static_cast<std::int32_t>(kHeaderUpToChecksum - kRecordBatchLengthEnd + covered.size()));
-  head.integer(std::int32_t{-1});
-  head.integer(std::int8_t{2});
-  head.integer(static_cast<std::int32_t>(crc32c(covered)));
-  head.bytes(covered);
-  return batch;
+std::string rewrite_batch(const RecordBatch& batch, std::span<const RecordView> kept,
+                          std::optional<std::int64_t> delete_horizon) {
+  int attributes = batch.attributes() & ~kDeleteHorizonAttribute;
+  RecordsSummary summary{.last_offset_delta = batch.last_offset_delta(),
+                         .count = static_cast<std::int32_t>(kept.size())};
+  std::string encoded;
+  if (kept.empty()) {
+    attributes &= ~kCodecAttributes;
+  } else {
+    if (delete_horizon) attributes |= kDeleteHorizonAttribute;
+    summary.base_timestamp = delete_horizon.value_or(kept.front().timestamp);
+    summary.max_timestamp = batch.timestamp_type() == TimestampType::kLogAppendTime
+                                ? batch.max_timestamp()
+                                : std::ranges::max(kept, {}, &RecordView::timestamp).timestamp;
+    Writer writer(encoded);
+    for (const RecordView& record : kept) write_record(writer, record, summary.base_timestamp, batch.base_offset());
+    encoded = compress(batch.compression(), encoded);
+  }
+  const BatchFields fields{.base_offset = batch.base_offset(),
+                           .attributes = static_cast<std::int16_t>(attributes),
+                           .producer_id = batch.producer_id(),
+                           .producer_epoch = batch.producer_epoch(),
+                           .base_sequence = batch.base_sequence()};
+  std::string bytes = assemble_batch(fields, summary, encoded);
+  assign(bytes, batch.base_offset(), batch.leader_epoch());
+  return bytes;
+}
+
+Result<> check_keys(const RecordBatch& batch) {
+  Result<std::string> records = decompress(batch.compression(), batch.records(), kMaxDecompressedBytes);
+  if (!records) return fail(std::move(records));
+  RecordReader reader(batch, *records);
+  while (const std::optional<RecordView> record = reader.next()) {
+    if (record->key) continue;
+    return fail(kafka_error(ErrorCode::kInvalidRecord,
+                            "a compacted topic accepts only records with a key; set one, or use a topic with "
+                            "cleanup.policy=delete"));
+  }
+  return reader.finish();
 }
 
 Result<std::vector<NewRecord>> read_records(const RecordBatch& batch) {

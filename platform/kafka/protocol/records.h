@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The records inside a batch: RecordReader iterates over an uncompressed batch, and write_batch builds one. The broker
-// only passes batches through; these are for validation, tools and tests.
+// The records inside a batch: RecordReader iterates over them, write_batch builds a batch, and rewrite_batch leaves
+// records out of one. The broker passes batches through; these are for validation, compaction, tools and tests.
 //
 //   RecordReader reader(batch);
 //   while (std::optional<RecordView> record = reader.next()) use(record->offset, record->key, record->value);
@@ -58,6 +58,8 @@ class RecordReader {
   const std::int64_t base_offset_;
   const std::int64_t base_timestamp_;
   const std::int32_t count_;
+  const std::int32_t last_offset_delta_;
+  std::int32_t offset_delta_ = -1;  // of the previous record
   std::int32_t index_ = 0;
   bool malformed_ = false;
 };
@@ -82,6 +84,15 @@ struct BatchFields {
 
 /// A batch of these records, not compressed, with its checksum.
 std::string write_batch(std::span<const NewRecord> records, const BatchFields& fields = {});
+
+/// The batch with only the records `kept`, which are its own, in order. The offsets, the producer's fields and the
+/// codec stay the same; a batch without records is not compressed.
+std::string rewrite_batch(const RecordBatch& batch, std::span<const RecordView> kept,
+                          std::optional<std::int64_t> delete_horizon);
+
+/// Fails with INVALID_RECORD if a record has no key. Decompresses the batch; other errors are those of decompress and
+/// RecordReader.
+Result<> check_keys(const RecordBatch& batch);
 
 /// Copies of all records of a batch. Errors: those of RecordReader, UNSUPPORTED_COMPRESSION_TYPE for a compressed one.
 Result<std::vector<NewRecord>> read_records(const RecordBatch& batch);

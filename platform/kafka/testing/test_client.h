@@ -52,6 +52,16 @@ class TestClient {
     co_return co_await receive<Response>(version);
   }
 
+  /// Sends a frame without a request header and returns the next frame.
+  Task<std::string> call_bare(std::string message) {
+    std::string frame;
+    protocol::Writer(frame).integer(static_cast<std::int32_t>(message.size()));
+    co_await send_bytes(frame + message);
+    std::optional<std::string> reply = co_await frames_.next();
+    if (!reply) co_return Error::unavailable("the server has closed the connection");
+    co_return *std::move(reply);
+  }
+
   /// Waits until the server closes without sending anything more.
   Task<> receive_end() {
     const Result<std::optional<std::string>> frame = co_await frames_.next().result();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Fetch: reads record batches from partitions, waiting if none are available. Session id 0 in the response declines a
-// fetch session (KIP-227).
+// fetch session (KIP-227). From version 13 on, topics are named by their ids (KIP-516).
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,8 @@ struct FetchRequest {
     std::int32_t index = 0;
     std::int32_t current_leader_epoch = -1;
     std::int64_t fetch_offset = 0;
-    /// Used only by replicas.
+    /// These two are used only by replicas.
+    std::int32_t last_fetched_epoch = -1;
     std::int64_t log_start_offset = -1;
     std::int32_t partition_max_bytes = 0;
 
@@ -29,6 +30,7 @@ struct FetchRequest {
       visit(self.index);
       visit(self.current_leader_epoch, since(9));
       visit(self.fetch_offset);
+      visit(self.last_fetched_epoch, since(12));
       visit(self.log_start_offset, since(5));
       visit(self.partition_max_bytes);
     }
@@ -38,9 +40,11 @@ struct FetchRequest {
   struct Topic {
     std::string name;
     std::vector<Partition> partitions;
+    Uuid topic_id = {};
 
     void fields(this auto& self, auto& visit) {
-      visit(self.name);
+      visit(self.name, until(12));
+      visit(self.topic_id, since(13));
       visit(self.partitions);
     }
     friend bool operator==(const Topic&, const Topic&) = default;
@@ -49,9 +53,11 @@ struct FetchRequest {
   struct ForgottenTopic {
     std::string name;
     std::vector<std::int32_t> partitions;
+    Uuid topic_id = {};
 
     void fields(this auto& self, auto& visit) {
-      visit(self.name);
+      visit(self.name, until(12));
+      visit(self.topic_id, since(13));
       visit(self.partitions);
     }
     friend bool operator==(const ForgottenTopic&, const ForgottenTopic&) = default;
@@ -71,7 +77,7 @@ struct FetchRequest {
   std::string rack_id;
 
   void fields(this auto& self, auto& visit) {
-    visit(self.replica_id);
+    visit(self.replica_id, until(14));
     visit(self.max_wait);
     visit(self.min_bytes);
     visit(self.max_bytes, since(3));
@@ -125,9 +131,11 @@ struct FetchResponse {
   struct Topic {
     std::string name;
     std::vector<Partition> partitions;
+    Uuid topic_id = {};
 
     void fields(this auto& self, auto& visit) {
-      visit(self.name);
+      visit(self.name, until(12));
+      visit(self.topic_id, since(13));
       visit(self.partitions);
     }
     friend bool operator==(const Topic&, const Topic&) = default;

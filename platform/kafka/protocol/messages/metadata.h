@@ -20,9 +20,14 @@ struct MetadataRequest {
   static constexpr ApiKey kKey = ApiKey::kMetadata;
 
   struct Topic {
-    std::string name;
+    std::optional<std::string> name;
+    /// Unless zero, the id decides and the name is ignored.
+    Uuid topic_id = {};
 
-    void fields(this auto& self, auto& visit) { visit(self.name); }
+    void fields(this auto& self, auto& visit) {
+      visit(self.topic_id, since(10));
+      visit(self.name);
+    }
     friend bool operator==(const Topic&, const Topic&) = default;
   };
 
@@ -82,7 +87,9 @@ struct MetadataResponse {
 
   struct Topic {
     ErrorCode error_code = ErrorCode::kNone;
-    std::string name;
+    /// From version 12 on, null for an unknown id.
+    std::optional<std::string> name;
+    Uuid topic_id = {};
     bool is_internal = false;
     std::vector<Partition> partitions;
     std::int32_t authorized_operations = kNoOperations;
@@ -90,6 +97,7 @@ struct MetadataResponse {
     void fields(this auto& self, auto& visit) {
       visit(self.error_code);
       visit(self.name);
+      visit(self.topic_id, since(10));
       visit(self.is_internal, since(1));
       visit(self.partitions);
       visit(self.authorized_operations, since(8));
