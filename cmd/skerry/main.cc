@@ -130,6 +130,16 @@ CLI::App* add_kafka_command(CLI::App& app, KafkaCommand& options) {
                    "How long a new group waits for more members")
       ->check(CLI::Range(0, 60'000))
       ->capture_default_str();
+  command
+      ->add_option("--maintenance-interval-ms", options.maintenance_interval_ms,
+                   "Time between two rounds of retention and compaction")
+      ->check(CLI::Range(10, 86'400'000))
+      ->capture_default_str();
+  command->add_flag("--sasl", options.sasl, "Require a login: SCRAM-SHA-256, SCRAM-SHA-512, or PLAIN over TLS");
+  command->add_option("--users", options.users_file, "File with one NAME=PASSWORD per line; implies --sasl")
+      ->envname("SKERRY_KAFKA_USERS");
+  command->add_option("--super-user", options.super_users, "A user who may manage users with kafka-configs; repeatable")
+      ->allow_extra_args(false);
   return command;
 }
 

@@ -14,12 +14,14 @@
 #include "platform/gateway/live_gateway.h"
 #include "platform/gateway/settings.h"
 #include "platform/kafka/server.h"
+#include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/etcd/connect.h"
+#include "skerry/kafka/properties.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/options.h"
@@ -33,6 +35,27 @@ ServerProcessOptions server_process_options(std::string name, const ServerComman
           .admin = command.admin,
           .drain_delay = command.drain_delay,
           .log_format = command.log_format};
+}
+
+// Blocks.
+Result<platform::kafka::SaslOptions> read_sasl_options(const KafkaCommand& command) {
+  platform::kafka::SaslOptions sasl{.required = command.sasl || !command.users_file.empty(),
+                                    .super_users = command.super_users};
+  if (!sasl.required && !sasl.super_users.empty())
+    return fail(Error::invalid_argument("--super-user has no effect without logins; add --users FILE or --sasl"));
+  if (command.users_file.empty()) return sasl;
+  const auto invalid = [&](const std::string& problem) {
+    return fail(Error::invalid_argument("--users {}: {}; the file needs one NAME=PASSWORD per line", command.users_file,
+                                        problem));
+  };
+  const Result<std::string> text = disk::PosixDisk().read(command.users_file, 0, kafka::kMaxPropertiesFileBytes + 1);
+  if (!text) return invalid(text.error().message());
+  if (text->size() > kafka::kMaxPropertiesFileBytes)
+    return invalid(fmt::format("larger than {} bytes", kafka::kMaxPropertiesFileBytes));
+  Result<kafka::Properties> passwords = kafka::parse_properties(*text);
+  if (!passwords) return invalid(passwords.error().message());
+  sasl.passwords = *std::move(passwords);
+  return sasl;
 }
 
 }  // namespace
@@ -92,6 +115,8 @@ int run_kafka(const KafkaCommand& command) {
     options.log.defaults.retention = std::chrono::milliseconds(command.retention_ms);
     options.log.defaults.retention_bytes = command.retention_bytes;
     if (!command.flush) options.log.durability = platform::kafka::log::Durability::kPageCache;
+    options.log.maintenance_interval = std::chrono::milliseconds(command.maintenance_interval_ms);
+    options.sasl = co_await blocking([&] { return read_sasl_options(command); });
     options.groups.initial_rebalance_delay = std::chrono::milliseconds(command.group_initial_delay_ms);
     options.metrics = &process.telemetry().metrics();
     std::unique_ptr<platform::kafka::Server> server = co_await platform::kafka::Server::open(std::move(options));

@@ -58,6 +58,12 @@ struct KafkaCommand : ServerCommand {
   bool flush = true;
   /// How long a new group waits for more members.
   std::int64_t group_initial_delay_ms = 3000;
+  /// Time between two rounds of retention and compaction.
+  std::int64_t maintenance_interval_ms = 30'000;
+  /// Require a login. Implied by `users_file`, which has lines of NAME=PASSWORD.
+  bool sasl = false;
+  std::string users_file = {};
+  std::vector<std::string> super_users = {};
 };
 
 int run_kafka(const KafkaCommand& command);
