@@ -6,7 +6,7 @@
         assert answer.status == 200 and answer.json["user_id"] == "u1"
 
 What is waited for is always a condition, with a limit far above what it takes. Where SKERRY_E2E_KAFKA names brokers,
-the platform is started with these in place of its own.
+the platform is started with these in place of its own, and with the client properties of SKERRY_KAFKA_CONFIG.
 """
 
 import contextlib
@@ -122,6 +122,8 @@ class Running:
         self.options = list(options)
         if "SKERRY_E2E_KAFKA" in os.environ and "--kafka" not in self.options:
             self.options += ["--kafka", os.environ["SKERRY_E2E_KAFKA"]]
+            if "SKERRY_KAFKA_CONFIG" in os.environ:
+                self.options += ["--kafka-config", os.environ["SKERRY_KAFKA_CONFIG"]]
         self._own_data = None if data else tempfile.TemporaryDirectory(prefix="skerry-e2e-")
         self.data = pathlib.Path(data or self._own_data.name)
         self.environment = {k: v for k, v in os.environ.items() if not k.startswith(("SKERRY_", "OTEL_"))}

@@ -14,12 +14,15 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
 #include "skerry/kafka/librdkafka/library.h"
+#include "skerry/kafka/properties.h"
 
 namespace skerry::kafka::testing {
 namespace {
 
 constexpr int kBrokers = 1;
 constexpr int kAllBrokers = -1;
+constexpr int kDefaultReplication = -1;
+constexpr int kMakeTopicAttempts = 10;
 constexpr int kMakeTopicLimitMs = 30'000;
 
 std::string brokers_from_environment() {
@@ -29,10 +32,14 @@ std::string brokers_from_environment() {
   return brokers == nullptr ? "" : brokers;
 }
 
-rd_kafka_t* new_client(const std::string& brokers) {
+rd_kafka_t* new_client(const std::string& brokers, const Properties& properties = {}) {
   std::array<char, 512> reason{};
   rd_kafka_conf_t* conf = rd_kafka_conf_new();
   if (!brokers.empty()) rd_kafka_conf_set(conf, "bootstrap.servers", brokers.c_str(), reason.data(), reason.size());
+  for (const auto& [name, value] : properties) {
+    if (!name.starts_with("skerry."))
+      rd_kafka_conf_set(conf, name.c_str(), value.c_str(), reason.data(), reason.size());
+  }
   rd_kafka_t* client = rd_kafka_new(RD_KAFKA_PRODUCER, conf, reason.data(), reason.size());
   SKERRY_CHECK(client != nullptr, "no client for the tests' Kafka brokers");
   return client;
@@ -54,25 +61,30 @@ bool is_usable(rd_kafka_t* client, const std::string& name, int partitions) {
   return usable == partitions;
 }
 
-void make_topic(const std::string& brokers, const std::string& name, int partitions) {
+// False if the request failed, for example because a broker is restarting.
+bool request_topic(rd_kafka_t* client, const std::string& name, int partitions) {
   std::array<char, 512> reason{};
-  rd_kafka_t* client = new_client(brokers);
-  {
-    const internal::QueuePtr answers(rd_kafka_queue_new(client));
-    rd_kafka_AdminOptions_t* options = rd_kafka_AdminOptions_new(client, RD_KAFKA_ADMIN_OP_CREATETOPICS);
-    rd_kafka_AdminOptions_set_operation_timeout(options, kMakeTopicLimitMs, reason.data(), reason.size());
-    rd_kafka_NewTopic_t* topic = rd_kafka_NewTopic_new(name.c_str(), partitions, 1, reason.data(), reason.size());
-    rd_kafka_CreateTopics(client, &topic, 1, options, answers.get());
-    const internal::EventPtr answer(rd_kafka_queue_poll(answers.get(), kMakeTopicLimitMs));
-    rd_kafka_NewTopic_destroy(topic);
-    rd_kafka_AdminOptions_destroy(options);
-    SKERRY_CHECK(answer && rd_kafka_event_error(answer.get()) == RD_KAFKA_RESP_ERR_NO_ERROR,
-                 "the brokers of SKERRY_KAFKA_BROKERS did not make a topic");
-    std::size_t count = 0;
-    const auto** topics = rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(answer.get()), &count);
-    SKERRY_CHECK(count == 1 && rd_kafka_topic_result_error(topics[0]) == RD_KAFKA_RESP_ERR_NO_ERROR,
-                 "the brokers of SKERRY_KAFKA_BROKERS refused a topic");
-  }
+  const internal::QueuePtr answers(rd_kafka_queue_new(client));
+  rd_kafka_AdminOptions_t* options = rd_kafka_AdminOptions_new(client, RD_KAFKA_ADMIN_OP_CREATETOPICS);
+  rd_kafka_AdminOptions_set_operation_timeout(options, kMakeTopicLimitMs, reason.data(), reason.size());
+  rd_kafka_NewTopic_t* topic =
+      rd_kafka_NewTopic_new(name.c_str(), partitions, kDefaultReplication, reason.data(), reason.size());
+  rd_kafka_CreateTopics(client, &topic, 1, options, answers.get());
+  const internal::EventPtr answer(rd_kafka_queue_poll(answers.get(), kMakeTopicLimitMs));
+  rd_kafka_NewTopic_destroy(topic);
+  rd_kafka_AdminOptions_destroy(options);
+  if (!answer || rd_kafka_event_error(answer.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) return false;
+  std::size_t count = 0;
+  const auto** topics = rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(answer.get()), &count);
+  if (count != 1) return false;
+  const rd_kafka_resp_err_t error = rd_kafka_topic_result_error(topics[0]);
+  return error == RD_KAFKA_RESP_ERR_NO_ERROR || error == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS;
+}
+
+void make_topic(const std::string& brokers, const std::string& name, int partitions) {
+  rd_kafka_t* client = new_client(brokers, load_properties().value());
+  for (int attempt = 1; !request_topic(client, name, partitions); ++attempt)
+    SKERRY_CHECK(attempt < kMakeTopicAttempts, "the brokers of SKERRY_KAFKA_BROKERS did not make a topic");
   const auto limit = steady_now() + std::chrono::milliseconds(kMakeTopicLimitMs);
   while (!is_usable(client, name, partitions))
     SKERRY_CHECK(steady_now() < limit, "the brokers of SKERRY_KAFKA_BROKERS do not serve a new topic");
