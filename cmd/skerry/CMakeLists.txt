@@ -9,7 +9,7 @@ skerry_library(cmd
        dev/line_layout.cc project/scale_entry.cc supervisor/activator.cc supervisor/lag_watcher.cc
        supervisor/launch_plan.cc supervisor/listing.cc supervisor/monitored_instance.cc supervisor/prober.cc
        supervisor/project_routes.cc supervisor/service_problems.cc supervisor/supervised_service.cc
-       supervisor/supervisor.cc
+       supervisor/supervisor.cc servers/port_access.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
        skerry::process skerry::cmd_scaling skerry::kafka
@@ -20,12 +20,14 @@ skerry_fuzzer(printed_log SRC dev/printed_log_fuzzer.cc DEPS skerry::cmd
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/printed_log)
 
 add_subdirectory(alerts)
+add_subdirectory(console)
 add_subdirectory(ctl)
 add_subdirectory(new)
 add_subdirectory(scaling)
 
 add_executable(skerry main.cc)
 target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_alerts skerry::cmd_ctl skerry::cmd_new CLI11::CLI11)
+target_link_libraries(skerry PRIVATE skerry::cmd_console)
 if(NOT SKERRY_SANITIZE)
   # Requests are often freed on another thread than the one that allocated them, so a registry write costs a third more
   # CPU with the C library's allocator. Sanitizers bring their own allocator.

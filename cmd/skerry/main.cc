@@ -6,6 +6,8 @@
 #include <cstdio>
 
 #include "cmd/skerry/alerts/alerting_commands.h"
+#include "cmd/skerry/console/console_commands.h"
+#include "cmd/skerry/console/dashboard_command.h"
 #include "cmd/skerry/ctl/ctl_command.h"
 #include "cmd/skerry/dev/dev_command.h"
 #include "cmd/skerry/new/new_command.h"
@@ -52,6 +54,13 @@ void add_server_options(CLI::App& command, ServerCommand& options, const std::st
 void add_registry_option(CLI::App& command, std::string& url) {
   command.add_option("--registry", url, "URL of a registry of instances other than etcd; default: platform.registry")
       ->envname("SKERRY_REGISTRY");
+}
+
+void add_allowed_host_option(CLI::App& command, std::vector<std::string>& hosts) {
+  command.add_option("--allowed-host", hosts, "A host name that clients may use, besides IP addresses and localhost")
+      ->envname("SKERRY_ALLOWED_HOSTS")
+      ->delimiter(',')
+      ->allow_extra_args(false);
 }
 
 void add_etcd_tls_options(CLI::App& command, std::string& ca, std::string& cert, std::string& key) {
@@ -149,6 +158,7 @@ CLI::App* add_collector_command(CLI::App& app, CollectorCommand& options) {
   command->add_option("FILE", options.project_file, "A project file with a telemetry section");
   command->add_option("--listen-http", options.listen_http, "Address for OTLP over HTTP")->capture_default_str();
   command->add_option("--listen-query", options.listen_query, "Address for the query APIs")->capture_default_str();
+  add_allowed_host_option(*command, options.allowed_hosts);
   add_registry_option(*command, options.registry);
   command
       ->add_option("--etcd", options.etcd,
@@ -159,6 +169,22 @@ CLI::App* add_collector_command(CLI::App& app, CollectorCommand& options) {
                    "name:password for the registry; prefer the variable, since other users can see flags")
       ->envname("SKERRY_ETCD_USER");
   add_etcd_tls_options(*command, options.etcd_tls.ca, options.etcd_tls.cert, options.etcd_tls.key);
+  return command;
+}
+
+CLI::App* add_dashboard_command(CLI::App& app, DashboardCommand& options) {
+  CLI::App* command = app.add_subcommand("dashboard", "Run a standalone dashboard");
+  add_server_options(*command, options, "127.0.0.1:8000", ".skerry/dashboard");
+  command->add_option("FILE", options.project_file, "A project file with a platform section");
+  add_allowed_host_option(*command, options.allowed_hosts);
+  command->add_option("--etcd", options.etcd, "URL of the registry; default: platform.etcd, else http://127.0.0.1:2379")
+      ->envname("SKERRY_ETCD");
+  add_etcd_tls_options(*command, options.etcd_tls.ca, options.etcd_tls.cert, options.etcd_tls.key);
+  command->add_option("--kafka", options.kafka, "host:port of the event broker; default: platform.kafka, else none")
+      ->envname("SKERRY_KAFKA");
+  command->add_option("--collector", options.collector, "URL of the collector's query port")->capture_default_str();
+  command->add_option("--gateway", options.gateway, "URL of a gateway");
+  command->add_option("--gateway-admin", options.gateway_admin, "URL of that gateway's admin listener");
   return command;
 }
 
@@ -245,9 +271,13 @@ int main(int argc, char** argv) {
   GatewayCommand gateway;
   CLI::App* gateway_command = add_gateway_command(app, gateway);
 
+  DashboardCommand dashboard;
+  CLI::App* dashboard_command = add_dashboard_command(app, dashboard);
+
   CtlArguments ctl;
   ctl.add_to(app);
   AlertingCommands alerting(app);
+  ConsoleCommands console(app);
 
   // The parser would only say that a command is required.
   if (const auto misspelt = misspelt_command(app, argc, argv)) {
@@ -271,6 +301,8 @@ int main(int argc, char** argv) {
   if (kafka_command->parsed()) return run_kafka(kafka);
   if (collector_command->parsed()) return run_collector(collector);
   if (gateway_command->parsed()) return run_gateway_command(*gateway_command, gateway);
+  if (dashboard_command->parsed()) return run_dashboard(dashboard);
+  if (const std::optional<int> exit_code = console.run()) return *exit_code;
   if (const std::optional<int> exit_code = alerting.run()) return *exit_code;
   return run_ctl(ctl);
 }

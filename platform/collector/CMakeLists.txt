@@ -30,7 +30,7 @@ skerry_library(platform_collector
     skerry::collector_series
     skerry::collector_settings
     skerry::collector_logs_api
-  PRIVATE_DEPS skerry::config_store
+  PRIVATE_DEPS skerry::auth skerry::config_store
   TESTS
     collector_test.cc
     lineage/event_span_test.cc

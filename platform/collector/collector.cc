@@ -17,6 +17,7 @@
 #include "platform/collector/store/trace_store.h"
 #include "platform/collector/store/trace_upkeep.h"
 #include "skerry/async/blocking.h"
+#include "skerry/auth/internal/port_guard.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -27,6 +28,12 @@ http::ServerOptions otlp_server_options(std::shared_ptr<net::TlsServer> tls) {
   // Above the export limit, so that a slightly oversized request gets an OTLP error instead of a plain HTTP error.
   options.max_body_bytes = 2 * kMaxExportBytes;
   return options;
+}
+
+auth::internal::PortGuard query_guard(const CollectorOptions& options) {
+  std::vector<std::string> hosts = options.allowed_hosts;
+  if (const auto url = http::Uri::parse(options.settings.alerts.external_url)) hosts.push_back(url->host);
+  return auth::internal::PortGuard(options.query_token, std::move(hosts));
 }
 
 }  // namespace
@@ -113,7 +120,7 @@ Collector::Collector(std::unique_ptr<TraceStore> store, CollectorOptions options
       parts_(std::make_unique<Parts>()),
       otlp_server_([this](http::Request request) { return receiver_->handle(std::move(request)); },
                    otlp_server_options(options_.tls)),
-      query_server_(query_routes_.handler(), {.tls = options_.tls}) {
+      query_server_(query_guard(options_).around(query_routes_.handler()), {.tls = options_.tls}) {
   query_api_->add_routes(query_routes_);
   register_metrics(telemetry::current().metrics());
 }
@@ -121,6 +128,9 @@ Collector::Collector(std::unique_ptr<TraceStore> store, CollectorOptions options
 Collector::~Collector() = default;
 
 Task<CollectorEndpoints> Collector::listen() {
+  if (!options_.query.is_loopback() && options_.query_token.empty()) {
+    co_return Error::failed_precondition("the query port needs a token to listen on {}", options_.query.to_string());
+  }
   background_->start();
   telemetry::AttachTelemetry unobserved(telemetry::Telemetry::none());
   CollectorEndpoints endpoints{options_.otlp_grpc, options_.otlp_http, options_.query};

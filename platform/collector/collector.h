@@ -13,6 +13,7 @@
 #include <chrono>
 #include <filesystem>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "platform/collector/limits.h"
@@ -52,6 +53,10 @@ struct CollectorOptions {
   /// The registry and its instances, or null. The caller runs the directory.
   std::shared_ptr<skerry::etcd::Client> registry = nullptr;
   std::shared_ptr<discovery::Directory> directory = nullptr;
+  /// The token that clients of the query port must present. If empty, that port listens only on loopback.
+  std::string query_token = {};
+  /// Host names by which the query port is reached, besides IP addresses and localhost.
+  std::vector<std::string> allowed_hosts = {};
 };
 
 /// The bound addresses: those in the options, with port 0 replaced by the port that the system assigned.

@@ -18,14 +18,16 @@ skerry_library(platform_dashboard_api
 skerry_library(dashboard_frame
   SRCS access/gate.cc api/health.cc api/registry_routes.cc api/trace_routes.cc changes/change_log.cc
        changes/change_routes.cc
-  DEPS skerry::platform_dashboard_api skerry::auth skerry::disk skerry::telemetry)
+  DEPS skerry::platform_dashboard_api skerry::auth skerry::disk skerry::telemetry
+  TESTS access/gate_test.cc changes/change_log_test.cc)
+add_subdirectory(overview)
 
 # Each subfolder adds its library to this list, and its groups to built_in_groups.cc.
 set(group_libraries "")
 
 skerry_library(platform_dashboard
   SRCS built_in_groups.cc dashboard.cc find_page.cc page/page.cc page/page_files.cc ${built_in_page}
-  DEPS skerry::dashboard_frame ${group_libraries}
+  DEPS skerry::dashboard_overview ${group_libraries}
   TESTS dashboard_test.cc etcd_registry_test.cc api/health_board_test.cc api/health_test.cc api/registry_view_test.cc
         page/page_files_test.cc page/page_test.cc
   TEST_DEPS skerry::disk)

@@ -28,8 +28,10 @@ std::string actor_of(const http::Request& request) {
 std::string format_time(std::chrono::system_clock::time_point time) {
   const auto seconds = std::chrono::floor<std::chrono::seconds>(time);
   const auto fraction = std::chrono::duration_cast<std::chrono::milliseconds>(time - seconds);
-  return fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", fmt::gmtime(std::chrono::system_clock::to_time_t(seconds)),
-                     fraction.count());
+  const std::time_t whole = std::chrono::system_clock::to_time_t(seconds);
+  std::tm calendar{};
+  gmtime_r(&whole, &calendar);
+  return fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", calendar, fraction.count());
 }
 
 }  // namespace skerry::platform::dashboard

@@ -7,6 +7,9 @@
 #include "platform/dashboard/api/group_context.h"
 #include "platform/dashboard/api/registry_routes.h"
 #include "platform/dashboard/changes/change_routes.h"
+#include "platform/dashboard/overview/overview_routes.h"
+#include "platform/dashboard/overview/search_routes.h"
+#include "platform/dashboard/overview/traffic_routes.h"
 #include "platform/dashboard/page/page.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/telemetry/telemetry.h"
@@ -25,8 +28,13 @@ struct Dashboard::Parts {
     const GroupContext context{options, client, query};
     groups = options.groups;
     for (std::shared_ptr<ApiGroup>& group : built_in_groups(context)) groups.push_back(std::move(group));
-    groups.push_back(std::make_shared<RegistryRoutes>(context));
     groups.push_back(std::make_shared<ChangeRoutes>(changes));
+    const ApiGroups sources = groups;
+    const auto registry = std::make_shared<RegistryRoutes>(context);
+    groups.push_back(registry);
+    groups.push_back(std::make_shared<OverviewRoutes>(context, sources, *registry));
+    groups.push_back(std::make_shared<SearchRoutes>(context, sources));
+    groups.push_back(std::make_shared<TrafficRoutes>(context));
   }
 
   // Middleware applies to the routes that are added after it.

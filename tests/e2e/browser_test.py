@@ -36,7 +36,7 @@ class InTheBrowser(running.EndToEnd):
         return trace
 
     def test_the_services_are_shown_with_their_instances(self):
-        page = self.open("")
+        page = self.open("#/services")
         ready = {instance for service in INSTANCES for instance in self.shop.instances(service)}
         self.assertEqual(len(ready), sum(INSTANCES.values()))
 
@@ -88,7 +88,7 @@ class InTheBrowser(running.EndToEnd):
     def test_a_trace_is_opened_by_the_id_that_a_response_names(self):
         trace = self.traced_order()
         page = self.open("#/traces")
-        page.click("#trace-id")
+        page.click("#search")
         page.insert(f"x-trace-id: {trace}")
         page.click(".lookup button")
         page.wait_for("the waterfall", lambda: page.texts(".span-row"))

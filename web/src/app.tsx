@@ -5,9 +5,11 @@ import { timeZoneName } from "./model/format";
 import { kPages } from "./pages/pages";
 import { Header } from "./parts/header";
 import { UnknownPage } from "./parts/notice";
+import { SignIn, SignOut, useSession } from "./parts/sign_in";
 
 export function App() {
   const address = useAddress();
+  const [session, setSession] = useSession();
   const main = useRef<HTMLElement>(null);
   const first = useRef(true);
   // Further segments and the parameters select something within a page, which keeps its focus and scroll position.
@@ -21,6 +23,7 @@ export function App() {
     first.current = false;
   }, [place]);
   const entry = kPages.find(({ name }) => name === address.page);
+  const mustSignIn = session !== null && session.token_required && !session.signed_in;
   const Page = entry?.component ?? UnknownPage;
   return (
     <>
@@ -29,9 +32,11 @@ export function App() {
       </a>
       <Header pages={kPages} current={entry?.under ?? entry?.name} />
       <main id="main" ref={main} tabIndex={-1}>
-        <Page address={address} />
+        {mustSignIn ? <SignIn onDone={setSession} /> : session !== null && <Page address={address} />}
       </main>
-      <footer class="bottom">Times are in {timeZoneName()}.</footer>
+      <footer class="bottom">
+        Times are in {timeZoneName()}.{session?.signed_in && <SignOut session={session} onDone={setSession} />}
+      </footer>
     </>
   );
 }

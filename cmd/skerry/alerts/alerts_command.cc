@@ -15,6 +15,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/json.h"
 #include "skerry/http/client.h"
+#include "skerry/http/response_error.h"
 #include "skerry/http/uri.h"
 #include "skerry/process/options.h"
 
@@ -62,9 +63,10 @@ Task<std::string> call_alert_api(AlertArguments arguments, std::string method, s
   const std::string collector = co_await collector_of(arguments, arguments.collector);
   http::Request request = co_await http::request_to(method, collector + "/api/v2" + path, std::move(body));
   if (method != "GET") co_await request.headers.add("content-type", "application/json");
-  http::Client client({.total_timeout = kAlertApiTimeout});
+  http::Client client({.headers = collector_headers(), .total_timeout = kAlertApiTimeout});
   Result<http::Response> response = co_await client.send(std::move(request)).result();
   if (!response) co_return std::move(response).error().annotate("the collector's query port");
+  if (response->status == 401 || response->status == 403) co_await http::error_for_status(*std::move(response));
   std::string text = co_await response->body.read_all(kMaxAlertApiBytes);
   if (response->status == 200) co_return std::move(text);
   co_return Error(code_from_http_status(response->status), parse_json<std::string>(text).value_or(one_line(text)));

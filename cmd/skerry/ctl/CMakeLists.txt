@@ -6,6 +6,7 @@ skerry_library(cmd_ctl
        config_arguments.cc config_command.cc config_text.cc line_diff.cc
        analyze_command.cc analyze_text.cc
        discovery_arguments.cc discovery_command.cc discovery_text.cc logs_command.cc
+       dashboard_client.cc
   DEPS skerry::cmd skerry::discovery skerry::etcd skerry::events skerry::http skerry::kafka skerry::saga CLI11::CLI11
   PRIVATE_DEPS skerry::auth skerry::config_store
   TESTS arguments_test.cc dead_letter_command_test.cc dead_letter_text_test.cc saga_admin_test.cc saga_command_test.cc

@@ -20,7 +20,7 @@ namespace {
 constexpr std::chrono::minutes kAnalysisTimeout{2};
 
 Task<std::string> fetch_analysis(std::string url) {
-  http::Client client({.total_timeout = kAnalysisTimeout});
+  http::Client client({.headers = collector_headers(), .total_timeout = kAnalysisTimeout});
   http::Response response = co_await http::error_for_status(co_await client.get(std::move(url)));
   co_return co_await response.body.read_all(kMaxJsonBytes);
 }

@@ -16,6 +16,7 @@
 #include "skerry/base/json.h"
 #include "skerry/base/utf8.h"
 #include "skerry/http/client.h"
+#include "skerry/http/response_error.h"
 
 namespace skerry::cmd {
 namespace {
@@ -100,10 +101,11 @@ Result<std::string> promql_text(const PromqlData& data) {
 
 // Stores the response's text in `body`, also if it reports an error.
 Task<PromqlResponse> post_promql(std::string url, http::Query form, std::string& body) {
-  http::Client client({.total_timeout = kPromqlTimeout});
+  http::Client client({.headers = collector_headers(), .total_timeout = kPromqlTimeout});
   Result<http::Response> answer =
       co_await client.post(url, form.to_string(), "application/x-www-form-urlencoded").result();
   if (!answer) co_await Error(answer.error()).annotate("the collector's query port");
+  if (answer->status == 401 || answer->status == 403) co_await http::error_for_status(*std::move(answer));
   body = co_await answer->body.read_all(kMaxPromqlResponseBytes);
   Result<PromqlResponse> response = parse_json<PromqlResponse>(body, {.bytes_max = kMaxPromqlResponseBytes});
   if (!response || response->status.empty()) {

@@ -5,9 +5,12 @@
 
 #include "cmd/skerry/dev/dev_finder.h"
 #include "cmd/skerry/dev/endpoints_file.h"
+#include "cmd/skerry/servers/port_access.h"
 #include "cmd/skerry/servers/registry_access.h"
 
+#include "skerry/auth/internal/port_guard.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/config/internal/small_file.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/process/options.h"
 #include "skerry/process/tls_files.h"
@@ -64,6 +67,36 @@ Result<std::string> collector_of(const CtlOptions& options, const std::string& c
   if (url && !url->contains("://")) url->insert(0, "http://");
   if (url && url->ends_with('/')) url->pop_back();
   return url;
+}
+
+http::Headers collector_headers() {
+  http::Headers headers;
+  // With an unfit token, the port says that it needs one.
+  const std::string token = token_in_variable(kQueryTokenVariable).value_or("");
+  if (!token.empty()) headers.add_validated("authorization", "Bearer " + token);
+  return headers;
+}
+
+Result<DashboardTarget> dashboard_of(const CtlOptions& options, const std::string& dashboard) {
+  const std::string given = dashboard.empty() ? process_variable("SKERRY_DASHBOARD").value_or("") : dashboard;
+  Result<std::string> token = token_in_variable(kDashboardTokenVariable);
+  if (!token) return fail(std::move(token));
+  CtlOptions found = options;
+  // A stored token is only for the dashboard that stored it.
+  if (given.empty()) {
+    Result<std::filesystem::path> data = data_directory_of(options);
+    if (!data) return fail(std::move(data));
+    found.data = *std::move(data);
+    const std::filesystem::path file = found.data / "dashboard" / kTokenFile;
+    const auto stored = config::internal::read_small_file(file, 2 * auth::internal::kMaxPortTokenBytes);
+    if (token->empty() && stored) token = auth::internal::parse_port_token(*stored, file.string());
+    if (!token) return fail(std::move(token));
+  }
+  Result<std::string> url = address_of_part(found, "--dashboard", given, &Endpoints::dashboard);
+  if (!url) return fail(std::move(url));
+  if (!url->contains("://")) url->insert(0, "http://");
+  if (url->ends_with('/')) url->pop_back();
+  return DashboardTarget{*std::move(url), *std::move(token)};
 }
 
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options) {

@@ -12,6 +12,7 @@
 #include "skerry/base/result.h"
 #include "skerry/discovery/registry.h"
 #include "skerry/etcd/client.h"
+#include "skerry/http/headers.h"
 
 namespace skerry::cmd {
 
@@ -47,6 +48,19 @@ Result<std::string> gateway_admin_of(const CtlOptions& options, const std::strin
 /// Returns the URL of the collector's query port without a final slash: `collector`, or else that of `skerry dev`.
 /// Errors: as for broker_of.
 Result<std::string> collector_of(const CtlOptions& options, const std::string& collector);
+
+/// The headers for the collector's query port: the token in SKERRY_QUERY_TOKEN, if that is set.
+http::Headers collector_headers();
+
+struct DashboardTarget {
+  /// Without a final slash.
+  std::string url;
+  /// SKERRY_DASHBOARD_TOKEN, or else the token that `skerry dev` generated. May be empty.
+  std::string token;
+};
+
+/// Returns `dashboard`, or else SKERRY_DASHBOARD, or else the dashboard of `skerry dev`. Errors: as for broker_of.
+Result<DashboardTarget> dashboard_of(const CtlOptions& options, const std::string& dashboard);
 
 /// Returns a registry client. Errors: as for broker_of, and INVALID_ARGUMENT for an invalid address.
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options);

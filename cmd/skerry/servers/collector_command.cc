@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cmd/skerry/project/project_file.h"
+#include "cmd/skerry/servers/port_access.h"
 #include "cmd/skerry/servers/registry_access.h"
 #include "cmd/skerry/servers/server_commands.h"
 #include "cmd/skerry/servers/server_process.h"
@@ -28,6 +29,10 @@ Task<CollectorOptions> collector_options(CollectorCommand command) {
   options.otlp_grpc = co_await address_of(command.listen);
   options.otlp_http = co_await address_of(command.listen_http);
   options.query = co_await address_of(command.listen_query);
+  options.allowed_hosts = co_await allowed_hosts_of(command.allowed_hosts, command.listen_query);
+  const PortToken access = co_await port_token(kQueryTokenVariable, !options.query.is_loopback(), command.data);
+  options.query_token = access.token;
+  if (!access.token.empty()) log::info("clients of the query port need its token", {{"found_in", access.source}});
   options.settings = std::move(project.telemetry);
   if (command.etcd.empty()) command.etcd = project.platform.etcd.value_or("none");
   if (command.registry.empty()) command.registry = project.platform.registry.value_or("");

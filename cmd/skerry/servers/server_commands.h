@@ -80,6 +80,8 @@ struct CollectorCommand : ServerCommand {
   EtcdTlsFiles etcd_tls = {};
   /// The URL of a registry of instances. Empty: platform.registry of the file, or else the one in etcd.
   std::string registry = {};
+  /// Host names by which the query port is reached.
+  std::vector<std::string> allowed_hosts = {};
 };
 
 /// `listen` is the port of OTLP over gRPC.

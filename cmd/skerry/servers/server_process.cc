@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstdio>
 
+#include "cmd/skerry/servers/port_access.h"
 #include "cmd/skerry/stop_signals.h"
 
 #include "skerry/async/race.h"
@@ -42,8 +43,9 @@ Task<> ServerProcess::run(std::function<Task<>(ServerProcess&)> serve) {
   add_health_routes(admin_routes_, telemetry_, readiness_);
   add_debug_routes(admin_routes_);
   if (options_.add_admin_routes) options_.add_admin_routes(admin_routes_);
-  http::Server admin(admin_routes_.handler());
-  const net::Address listening = co_await admin.listen(co_await address_of(options_.admin));
+  const net::Address address = co_await address_of(options_.admin);
+  http::Server admin(co_await guard_admin_changes(admin_routes_.handler(), address));
+  const net::Address listening = co_await admin.listen(address);
   admin_address_ = listening.to_string();
   Result<> ended = co_await serve(*this).result();
   co_await admin.stop(kServerGrace);

@@ -26,6 +26,19 @@ constexpr std::string_view kEdgeCallsMetric = "traces_service_graph_request_tota
 constexpr std::string_view kEdgeFailuresMetric = "traces_service_graph_request_failed_total";
 constexpr std::string_view kEdgeServerMetric = "traces_service_graph_request_server_seconds";
 constexpr std::string_view kEdgeClientMetric = "traces_service_graph_request_client_seconds";
+// As in Tempo, requests without a caller come from the virtual node "user". The unanswered calls of a service with that
+// name would have the same labels, so they are kept under this key and get the label virtual_node="server".
+constexpr std::string_view kPeerOfUserService = "virtual_node/server";
+
+std::string_view edge_type_of(const GraphCall& call) {
+  const bool is_ambiguous = call.client == "user" && call.connection_type == "virtual_node" && call.client_span;
+  return is_ambiguous ? kPeerOfUserService : call.connection_type;
+}
+
+Labels edge_labels(const std::string& client, const std::string& server, const std::string& type) {
+  if (type != kPeerOfUserService) return {{"client", client}, {"server", server}, {"connection_type", type}};
+  return {{"client", client}, {"server", server}, {"connection_type", "virtual_node"}, {"virtual_node", "server"}};
+}
 
 // The inverse of the sampling probability, from the rejection threshold in a trace state such as "ot=th:c"
 // (https://opentelemetry.io/docs/specs/otel/trace/tracestate-probability-sampling/). 1 if there is none.
@@ -176,16 +189,17 @@ SpanMetrics::Row* SpanMetrics::edge_row(const GraphCall& call) {
   if (known == services_.end()) known = services_.try_emplace(std::string(call.client)).first;
   Edges& edges = known->second.edges;
   std::string_view server = call.server;
-  auto found = edges.find(std::tuple(server, call.connection_type));
+  const std::string_view type = edge_type_of(call);
+  auto found = edges.find(std::tuple(server, type));
   // The names of peers come from requests, such as the hosts of webhooks.
   if (found == edges.end() && call.server_span == nullptr && edges.size() >= kMaxPeersPerService) {
     server = kOverflowName;
-    found = edges.find(std::tuple(server, call.connection_type));
+    found = edges.find(std::tuple(server, type));
   }
   if (found != edges.end()) return &found->second;
   if (is_full) return nullptr;
   ++edge_count_;
-  return &edges[{std::string(server), std::string(call.connection_type)}];
+  return &edges[{std::string(server), std::string(type)}];
 }
 
 void SpanMetrics::add_call(const GraphCall& call) {
@@ -228,7 +242,7 @@ std::map<std::string, std::vector<MetricPoint>> SpanMetrics::collect(Timestamp n
     }
     for (auto it = service.edges.begin(); it != service.edges.end();) {
       const auto& [server, type] = it->first;
-      Writer writer({{"client", name}, {"server", server}, {"connection_type", type}}, it->second, previous, now, out);
+      Writer writer(edge_labels(name, server, type), it->second, previous, now, out);
       writer.counter(kEdgeCallsMetric, it->second.server.count);
       writer.counter(kEdgeFailuresMetric, it->second.failures);
       writer.histogram(kEdgeServerMetric, it->second.server);

@@ -151,6 +151,13 @@ TEST_F(SpanMetricsTest, limits_the_peers_of_a_service) {
   EXPECT_EQ(query("traces_service_graph_request_total > 1"), Rows{"hooks virtual_node other 7"});
 }
 
+TEST_F(SpanMetricsTest, a_service_named_user_is_told_from_the_virtual_node) {
+  add("user", {{.span = 1, .kind = kClient, .attributes = {{"server.address", "points"}}}});
+  add("points", {{.trace = 2, .span = 2}});
+  collect();
+  EXPECT_EQ(edges(), (Rows{"user virtual_node points 1", "user virtual_node points server 1"}));
+}
+
 TEST_F(SpanMetricsTest, a_flood_of_lone_spans_is_bounded_and_invents_no_calls) {
   int calls = 0;
   CallPairs pairs([&](const GraphCall&) { ++calls; });

@@ -7,13 +7,12 @@
 #include <cstddef>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <vector>
 
+#include "platform/dashboard/overview_report.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
-#include "skerry/base/json.h"
 #include "skerry/disk/disk.h"
 
 namespace skerry::platform::dashboard {
@@ -21,19 +20,6 @@ namespace skerry::platform::dashboard {
 inline constexpr std::size_t kMaxChangesPerFile = 5'000;
 /// Longer descriptions and errors are truncated.
 inline constexpr std::size_t kMaxChangeTextBytes = 500;
-
-struct Change {
-  std::string time;
-  std::string actor = {};
-  /// The client's IP address.
-  std::string address = {};
-  std::string what = {};
-  /// The method and path.
-  std::string request = {};
-  /// Why the change failed.
-  std::optional<std::string> error = {};
-};
-BOOST_DESCRIBE_STRUCT(Change, (), (time, actor, address, what, request, error))
 
 class ChangeLog {
  public:

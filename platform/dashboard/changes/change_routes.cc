@@ -15,11 +15,6 @@ struct ChangeFilter {
 };
 BOOST_DESCRIBE_STRUCT(ChangeFilter, (), (limit))
 
-struct ChangeList {
-  std::vector<Change> changes;
-};
-BOOST_DESCRIBE_STRUCT(ChangeList, (), (changes))
-
 bool is_change(const http::Request& request) {
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS") return false;
   return !request.route.empty() && !request.route.ends_with("/check") && !request.route.ends_with("/preview");

@@ -6,6 +6,10 @@ import type { ComponentType } from "preact";
 import type { Address } from "../model/address";
 import { parseRoute } from "../model/route";
 import { UnknownPage } from "../parts/notice";
+import { AlertsPage } from "./alerts_page";
+import { ChangesPage } from "./changes_page";
+import { OverviewPage } from "./overview_page";
+import { SearchPage } from "./search_page";
 import { ServicesPage } from "./services_page";
 import { TracePage } from "./trace_page";
 import { TracesPage } from "./traces_page";
@@ -21,10 +25,13 @@ export interface PageEntry {
 }
 
 export const kPages: PageEntry[] = [
-  { name: "", under: "services", component: ServicesPage },
+  { name: "", label: "Overview", component: OverviewPage },
   { name: "services", label: "Services", component: ServicesPage },
   { name: "traces", label: "Traces", component: Traces },
   { name: "trace", under: "traces", component: Traces },
+  { name: "changes", label: "Changes", component: ChangesPage },
+  { name: "alerts", under: "", component: AlertsPage },
+  { name: "search", component: SearchPage },
 ];
 
 function Traces({ address }: { address: Address }) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
+import { hashOf } from "../model/address";
 import { traceHash, traceIdOf } from "../model/route";
 import type { PageEntry } from "../pages/pages";
 import { Logo } from "./icons";
@@ -20,45 +21,45 @@ export function Header({ pages, current }: { pages: PageEntry[]; current: string
             </a>
           ))}
       </nav>
-      <TraceLookup />
+      <SearchBox />
     </header>
   );
 }
 
-/** Opens a trace by its id, as it stands in the header x-trace-id of every response. */
-function TraceLookup() {
+/** Finds anything by its ID or name. The key / moves the focus here. */
+function SearchBox() {
   const input = useRef<HTMLInputElement>(null);
-  const [wrong, setWrong] = useState(false);
-  const open = (event: Event) => {
+  useEffect(() => {
+    const focusOnSlash = (event: KeyboardEvent) => {
+      const isTyping = event.target instanceof Element && event.target.matches("input, textarea, select");
+      if (event.key !== "/" || isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
+      event.preventDefault();
+      input.current?.focus();
+    };
+    addEventListener("keydown", focusOnSlash);
+    return () => removeEventListener("keydown", focusOnSlash);
+  }, []);
+  const search = (event: Event) => {
     event.preventDefault();
-    const id = traceIdOf(input.current!.value);
-    setWrong(id === null);
-    if (id === null) return input.current!.focus();
+    const text = input.current!.value.trim();
+    if (text === "") return input.current!.focus();
     input.current!.value = "";
-    location.hash = traceHash(id);
+    // A header says that it holds a trace ID. A bare ID may as well be an order's.
+    const trace = /^(x-trace-id:|traceparent:|00-[0-9a-f]{32}-)/i.test(text) ? traceIdOf(text) : null;
+    location.hash = trace === null ? hashOf(["search"], { q: text }) : traceHash(trace);
   };
   return (
-    <form class="lookup" role="search" onSubmit={open}>
-      <label class="visually-hidden" for="trace-id">
-        Open a trace by ID
-      </label>
+    <form class="lookup" role="search" onSubmit={search}>
       <input
-        id="trace-id"
+        id="search"
         ref={input}
-        class="mono"
-        placeholder="Trace ID (x-trace-id)"
+        aria-label="Find a trace, order, saga, event or service"
+        aria-keyshortcuts="/"
+        placeholder="Trace, order, saga, event, service"
         autocomplete="off"
         spellcheck={false}
-        aria-invalid={wrong}
-        aria-describedby={wrong ? "trace-id-wrong" : undefined}
-        onInput={() => setWrong(false)}
       />
-      <button type="submit">Open</button>
-      {wrong && (
-        <span id="trace-id-wrong" class="wrong" role="alert">
-          Enter a trace ID of up to 32 hexadecimal digits.
-        </span>
-      )}
+      <button type="submit">Find</button>
     </form>
   );
 }

@@ -86,6 +86,7 @@ export class MockServer {
   private api(url: URL): [number, unknown] {
     const list = (data: unknown[]) => ({ data, total: data.length, limit: 0, offset: 0, errors: null });
     const parts = url.pathname.split("/").slice(2).map(decodeURIComponent);
+    if (url.pathname === "/api/session") return [200, { token_required: false, signed_in: false, name: "" }];
     if (url.pathname === "/api/registry/services") return [200, this.served.registry];
     if (url.pathname === "/api/services") return [200, list(this.services())];
     if (parts[0] === "services" && parts[2] === "operations") return [200, list(this.operations(parts[1]!))];

@@ -36,7 +36,7 @@ const kActiveText = "document.activeElement.innerText";
 
 describe("services", () => {
   test("are listed with their instances, and follow the registry without a reload", async () => {
-    await open("");
+    await open("#/services");
     await page.untilText("127.0.0.1:40031");
     expect(await page.text(".totals")).toContain("4 services · 5 instances");
     const inventory = server.served.registry.services.find(({ name }) => name === "inventory")!;
@@ -168,7 +168,7 @@ describe("traces", () => {
 describe("a trace", () => {
   test("is found by a pasted id and drawn as a tree over time", async () => {
     await open("#/services");
-    await page.type("#trace-id", `x-trace-id: ${kOrderTrace}`);
+    await page.type("#search", `x-trace-id: ${kOrderTrace}`);
     await page.press("Enter");
     await page.until(`document.querySelectorAll(".span-row").length === 11`);
     expect(await page.evaluate(`location.hash`)).toBe(`#/trace/${kOrderTrace}`);

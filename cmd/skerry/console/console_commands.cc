@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/console/console_commands.h"
+
+#include <CLI/CLI.hpp>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+
+#include "cmd/skerry/console/mcp_server.h"
+#include "cmd/skerry/console/status_text.h"
+
+#include "platform/dashboard/overview_report.h"
+#include "skerry/async/runtime.h"
+#include "skerry/base/internal/standard_streams.h"
+#include "skerry/http/uri.h"
+
+namespace skerry::cmd {
+namespace {
+
+constexpr std::size_t kMaxListedChanges = 10'000;
+constexpr int kHasProblems = 3;
+
+// Returns nullopt at the end of the input. Keeps one byte more than a message may have, so that it is refused.
+std::optional<std::string> read_message_line() {
+  std::string line;
+  for (int c = std::getchar(); c != '\n'; c = std::getchar()) {
+    if (c == EOF) return line.empty() ? std::nullopt : std::optional(line);
+    if (line.size() <= kMaxMcpMessageBytes) line += static_cast<char>(c);
+  }
+  return line;
+}
+
+int serve_mcp(const DashboardArguments& arguments) {
+  // The dashboard is looked up for every call, so the assistant may start before `skerry dev` and outlive it.
+  const ReadApi read = [&arguments](std::string target) { return call_dashboard(arguments, "GET", std::move(target)); };
+  while (const std::optional<std::string> line = read_message_line()) {
+    Runtime runtime({.workers = 1});
+    const Result<std::string> response = runtime.run([&] { return answer_mcp(*line, read); });
+    if (!response) print_to(stderr, "skerry mcp: {}\n", response.error().message());
+    if (!response || (!response->empty() && !print_to(stdout, "{}\n", *response))) return 1;
+  }
+  return 0;
+}
+
+}  // namespace
+
+ConsoleCommands::ConsoleCommands(CLI::App& app) {
+  CLI::App& ctl = *app.get_subcommand("ctl");
+  add(ctl, "status", "Say whether the system is healthy, and list its problems, worst first")
+      ->add_flag("--check", check_, "Exit with 3 if there is a problem");
+  add(ctl, "search", "Find a trace, order, saga or event by its ID, or a service by its name")
+      ->add_option("TEXT", word_, "An ID or a name")
+      ->required();
+  add(ctl, "changes", "List who changed what through the dashboard's API, newest first")
+      ->add_option("--limit", limit_, "Maximum number of entries to show")
+      ->check(CLI::Range(std::size_t{1}, kMaxListedChanges))
+      ->capture_default_str();
+  add(ctl, "get", "Print the data of any dashboard page as JSON")
+      ->add_option("PATH", word_, "A path of the dashboard's API, such as /api/map or 'logs?level=error'")
+      ->required();
+  add(app, "mcp", "Serve services, logs, traces and problems to a coding assistant (Model Context Protocol on stdio)");
+}
+
+CLI::App* ConsoleCommands::add(CLI::App& parent, const char* name, const char* what) {
+  CLI::App* command = parent.add_subcommand(name, what);
+  command->add_option("--data", arguments_.data, "Data directory of `skerry dev`, which holds endpoints.json")
+      ->capture_default_str();
+  command->add_option("--dashboard", arguments_.dashboard,
+                      "URL of the dashboard; default: SKERRY_DASHBOARD, then endpoints.json");
+  if (parent.get_name() == "ctl") command->add_flag("--json", arguments_.json, "Print JSON");
+  command->preparse_callback([this, name](std::size_t) { command_ = name; });
+  return command;
+}
+
+Task<std::string> ConsoleCommands::read_response() const {
+  std::string target = "/api/overview";
+  if (command_ == "search") target = "/api/search?q=" + http::percent_encode(word_);
+  if (command_ == "changes") target = fmt::format("/api/changes?limit={}", limit_);
+  if (command_ == "get") target = api_target_of(word_);
+  return call_dashboard(arguments_, "GET", std::move(target));
+}
+
+Result<std::string> ConsoleCommands::text_of(const std::string& json) const {
+  if (arguments_.json || command_ == "get") return json + "\n";
+  const Result<DashboardTarget> dashboard = dashboard_of(arguments_, arguments_.dashboard);
+  if (!dashboard) return fail(dashboard.error());
+  Result<std::string> text = command_ == "status"   ? overview_text(json, dashboard->url)
+                             : command_ == "search" ? search_text(json, dashboard->url)
+                                                    : changes_text(json);
+  if (text) return text;
+  return fail(Error::failed_precondition("{} does not serve the dashboard's API; check --dashboard", dashboard->url));
+}
+
+std::optional<int> ConsoleCommands::run() const {
+  if (command_.empty()) return std::nullopt;
+  // A reader that has seen enough, such as `head`, is not a failure.
+  std::signal(SIGPIPE, SIG_IGN);
+  if (command_ == "mcp") return serve_mcp(arguments_);
+  Runtime runtime({.workers = 1});
+  const Result<std::string> json = runtime.run([this] { return read_response(); });
+  const Result<std::string> text = json ? text_of(*json) : json;
+  if (!text) {
+    print_to(stderr, "skerry ctl {}: {}\n", command_, text.error().message());
+    return text.error().code() == Code::kInvalidArgument ? 2 : 1;
+  }
+  if (!print_to(stdout, "{}", *text) && errno != EPIPE) return 1;
+  if (!check_) return 0;
+  const Result<platform::dashboard::Overview> overview = parse_json<platform::dashboard::Overview>(*json);
+  return overview && overview->problems.empty() ? 0 : kHasProblems;
+}
+
+}  // namespace skerry::cmd

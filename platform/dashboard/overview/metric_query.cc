@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/dashboard/overview/metric_query.h"
+
+#include <boost/json/value.hpp>
+
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include "skerry/base/clock.h"
+#include "skerry/base/json_writer.h"
+
+namespace skerry::platform::dashboard {
+namespace {
+
+struct MatrixSeries {
+  std::map<std::string, std::string> metric;
+  /// Pairs of Unix seconds and a number in a string.
+  std::vector<std::vector<boost::json::value>> values;
+};
+BOOST_DESCRIBE_STRUCT(MatrixSeries, (), (metric, values))
+
+struct MatrixData {
+  std::vector<MatrixSeries> result;
+};
+BOOST_DESCRIBE_STRUCT(MatrixData, (), (result))
+
+struct MatrixResponse {
+  MatrixData data;
+};
+BOOST_DESCRIBE_STRUCT(MatrixResponse, (), (data))
+
+MetricSeries finite_series(MatrixSeries given) {
+  MetricSeries series{.labels = std::move(given.metric), .values = {}};
+  for (const std::vector<boost::json::value>& point : given.values) {
+    if (point.size() != 2 || !point[1].is_string()) continue;
+    const Result<std::int64_t> time = from_json<std::int64_t>(point[0]);
+    const std::string_view text = point[1].get_string();
+    double value = NAN;
+    std::from_chars(text.data(), text.data() + text.size(), value);
+    if (time && std::isfinite(value)) series.values[std::chrono::sys_seconds(std::chrono::seconds(*time))] = value;
+  }
+  return series;
+}
+
+}  // namespace
+
+std::string MetricSeries::label(const std::string& name) const {
+  const auto found = labels.find(name);
+  return found == labels.end() ? std::string() : found->second;
+}
+
+MetricRange MetricRange::last(std::chrono::seconds length, std::chrono::seconds step) {
+  const auto now = std::chrono::ceil<std::chrono::seconds>(system_now());
+  return {now - length / step * step, now, step};
+}
+
+Task<std::vector<MetricSeries>> query_range(QueryProxy* query, std::string expression, MetricRange range) {
+  const std::string target =
+      fmt::format("/api/v1/query_range?query={}&start={}&end={}&step={}", http::percent_encode(expression),
+                  range.from.time_since_epoch().count(), range.to.time_since_epoch().count(), range.step.count());
+  Result<MatrixResponse> response = co_await query->get<MatrixResponse>(target).result();
+  std::vector<MetricSeries> found;
+  if (!response && response.error().code() == Code::kNotFound) co_return found;
+  if (!response) co_return std::move(response).error();
+  for (MatrixSeries& given : response->data.result) {
+    MetricSeries series = finite_series(std::move(given));
+    if (!series.values.empty()) found.push_back(std::move(series));
+  }
+  co_return found;
+}
+
+Task<std::vector<MetricSeries>> query_now(QueryProxy* query, std::string expression) {
+  return query_range(query, std::move(expression), MetricRange::last({}, std::chrono::seconds(1)));
+}
+
+std::string promql_literal(std::string_view text) {
+  JsonWriter json;
+  return std::move(json.value(text)).text();
+}
+
+}  // namespace skerry::platform::dashboard

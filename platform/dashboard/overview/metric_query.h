@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Evaluates PromQL on the query port. A server without Prometheus's API, such as Jaeger, has no series.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/dashboard/api/query_proxy.h"
+
+namespace skerry::platform::dashboard {
+
+struct MetricSeries {
+  std::map<std::string, std::string> labels;
+  /// The finite values, by time. Never empty.
+  std::map<std::chrono::sys_seconds, double> values;
+
+  std::string label(const std::string& name) const;
+  double last() const { return values.rbegin()->second; }
+};
+
+struct MetricRange {
+  std::chrono::sys_seconds from;
+  std::chrono::sys_seconds to;
+  std::chrono::seconds step;
+
+  /// The range of this length that ends now.
+  static MetricRange last(std::chrono::seconds length, std::chrono::seconds step);
+};
+
+Task<std::vector<MetricSeries>> query_range(QueryProxy* query, std::string expression, MetricRange range);
+Task<std::vector<MetricSeries>> query_now(QueryProxy* query, std::string expression);
+
+/// A PromQL string literal.
+std::string promql_literal(std::string_view text);
+
+}  // namespace skerry::platform::dashboard

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Turns what the parts of the platform report into the overview. Pure.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "platform/dashboard/api/registry_view.h"
+#include "platform/dashboard/overview_report.h"
+
+namespace skerry::platform::dashboard {
+
+/// The summary counts all problems; only the worst are listed.
+inline constexpr std::size_t kMaxListedProblems = 1'000;
+inline constexpr std::size_t kMaxProblemTextBytes = 500;
+
+struct OverviewFacts {
+  std::vector<Problem> problems;
+  std::vector<ExpectedService> expected;
+  RegistryView registry;
+  /// Services that were scraped recently and have lost all their instances, and since when.
+  std::map<std::string, std::string> vanished;
+  std::vector<FiringAlert> alerts;
+};
+
+/// When each current problem was first seen, by ID.
+using FirstSeen = std::map<std::string, std::string>;
+
+/// Updates `first_seen`, which dates the problems that do not say when they began. `now` is a result of format_time.
+Overview overview_of(OverviewFacts facts, FirstSeen& first_seen, const std::string& now);
+
+}  // namespace skerry::platform::dashboard

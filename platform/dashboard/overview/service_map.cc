@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/dashboard/overview/service_map.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+namespace skerry::platform::dashboard {
+namespace {
+
+MapNode service_node(const std::string& name) { return {"service/" + name, name}; }
+
+// The graph calls the origin of requests without a caller "user", which is also a common name for a service.
+bool is_from_outside(const MetricSeries& edge) {
+  return edge.label("client") == "user" && edge.label("connection_type") == "virtual_node" &&
+         edge.label("virtual_node") != "server";
+}
+
+MapNode caller_of(const MetricSeries& edge) {
+  return is_from_outside(edge) ? MapNode{"clients", "Clients", NodeKind::kClients} : service_node(edge.label("client"));
+}
+
+MapNode callee_of(const MetricSeries& edge, const std::set<std::string>& services) {
+  const std::string name = edge.label("server");
+  const std::string type = edge.label("connection_type");
+  if (type == "database") return {"database/" + name, name, NodeKind::kDatabase};
+  if (type != "virtual_node" || is_from_outside(edge) || services.contains(name)) return service_node(name);
+  return {"external/" + name, name, NodeKind::kExternal};
+}
+
+void mark_cycles(std::vector<MapEdge>& edges) {
+  std::map<std::string_view, std::vector<std::string_view>> callees;
+  for (const MapEdge& edge : edges) {
+    if (!edge.events) callees[edge.from].push_back(edge.to);
+  }
+  std::map<std::string_view, std::set<std::string_view>> reachable;
+  for (MapEdge& edge : edges) {
+    if (edge.events) continue;
+    std::set<std::string_view>& reached = reachable[edge.to];
+    std::vector<std::string_view> open;
+    if (reached.insert(edge.to).second) open.push_back(edge.to);
+    while (!open.empty()) {
+      const std::string_view node = open.back();
+      open.pop_back();
+      for (const std::string_view callee : callees[node]) {
+        if (reached.insert(callee).second) open.push_back(callee);
+      }
+    }
+    edge.cycle = reached.contains(edge.from);
+  }
+}
+
+}  // namespace
+
+ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<MetricSeries>& failures,
+                  const std::vector<std::string>& services) {
+  std::set<std::string> known(services.begin(), services.end());
+  for (const MetricSeries& edge : calls) {
+    if (!is_from_outside(edge)) known.insert(edge.label("client"));
+    const std::string type = edge.label("connection_type");
+    if (type.empty() || type == "messaging_system" || is_from_outside(edge)) known.insert(edge.label("server"));
+  }
+  std::map<std::map<std::string, std::string>, double> failed;
+  for (const MetricSeries& edge : failures) failed[edge.labels] = edge.last();
+
+  std::map<std::string, MapNode> nodes;
+  std::map<std::tuple<std::string, std::string, bool>, MapEdge> edges;
+  for (const MetricSeries& series : calls) {
+    if (series.last() <= 0) continue;
+    const MapNode from = caller_of(series);
+    const MapNode to = callee_of(series, known);
+    const bool events = series.label("connection_type") == "messaging_system";
+    const double error_rate = std::min(failed[series.labels], series.last());
+    nodes.emplace(from.id, from);
+    MapNode& callee = nodes.emplace(to.id, to).first->second;
+    callee.rate += series.last();
+    callee.error_rate += error_rate;
+    MapEdge& edge = edges.emplace(std::tuple(from.id, to.id, events), MapEdge{from.id, to.id, events}).first->second;
+    edge.rate += series.last();
+    edge.error_rate += error_rate;
+  }
+  ServiceMap map;
+  for (auto& entry : nodes) map.nodes.push_back(std::move(entry.second));
+  for (auto& entry : edges) map.edges.push_back(std::move(entry.second));
+  mark_cycles(map.edges);
+  return map;
+}
+
+}  // namespace skerry::platform::dashboard

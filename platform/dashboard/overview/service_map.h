@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The response body of GET /api/map: who calls whom, from the collector's service graph. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "platform/dashboard/overview/metric_query.h"
+
+namespace skerry::platform::dashboard {
+
+enum class NodeKind : std::uint8_t {
+  kClients,  ///< Where the requests without a caller come from.
+  kService,
+  kDatabase,
+  kExternal,  ///< A peer that reports no spans.
+};
+BOOST_DESCRIBE_ENUM(NodeKind, kClients, kService, kDatabase, kExternal)
+
+/// Rates are per second.
+struct MapNode {
+  /// "clients", "service/order", "database/sqlite".
+  std::string id;
+  std::string name;
+  NodeKind kind = NodeKind::kService;
+  /// Of the calls and events that it receives.
+  double rate = 0;
+  double error_rate = 0;
+};
+BOOST_DESCRIBE_STRUCT(MapNode, (), (id, name, kind, rate, error_rate))
+
+struct MapEdge {
+  std::string from;
+  std::string to;
+  /// Events through the broker rather than calls.
+  bool events = false;
+  double rate = 0;
+  double error_rate = 0;
+  /// Whether calls lead from `to` back to `from`. Events do not count, because their sender does not wait.
+  bool cycle = false;
+};
+BOOST_DESCRIBE_STRUCT(MapEdge, (), (from, to, events, rate, error_rate, cycle))
+
+struct ServiceMap {
+  std::vector<MapNode> nodes;
+  std::vector<MapEdge> edges;
+};
+BOOST_DESCRIBE_STRUCT(ServiceMap, (), (nodes, edges))
+
+/// The series have the labels of traces_service_graph_request_total. `services` are those known to exist: calls to one
+/// that is down have no server span, and would otherwise lead to an external peer.
+ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<MetricSeries>& failures,
+                  const std::vector<std::string>& services);
+
+}  // namespace skerry::platform::dashboard

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/dashboard/overview/traffic_routes.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "platform/dashboard/overview/metric_query.h"
+#include "platform/dashboard/overview/service_map.h"
+
+namespace skerry::platform::dashboard {
+namespace {
+
+constexpr int kSamplesPerChart = 60;
+/// Four times the default interval of scrapes and of span metrics.
+constexpr std::chrono::seconds kMinRateWindow{60};
+
+Result<> check_minutes(std::int64_t minutes) {
+  if (minutes >= 1 && minutes <= kMaxTrafficWindow.count()) return {};
+  return fail(invalid_field("minutes", fmt::format("expected 1 to {}", kMaxTrafficWindow.count())));
+}
+
+struct MapFilter {
+  std::int64_t minutes = 5;
+};
+BOOST_DESCRIBE_STRUCT(MapFilter, (), (minutes))
+
+struct TrafficFilter {
+  std::string service;
+  std::int64_t minutes = 15;
+};
+BOOST_DESCRIBE_STRUCT(TrafficFilter, (), (service, minutes))
+
+struct TrafficSample {
+  std::string time;
+  std::optional<double> rate;
+  std::optional<double> error_rate;
+  std::optional<double> p50_seconds;
+  std::optional<double> p99_seconds;
+};
+BOOST_DESCRIBE_STRUCT(TrafficSample, (), (time, rate, error_rate, p50_seconds, p99_seconds))
+
+struct TrafficHistory {
+  std::string from;
+  std::string to;
+  std::vector<TrafficSample> samples = {};
+};
+BOOST_DESCRIBE_STRUCT(TrafficHistory, (), (from, to, samples))
+
+struct TrafficColumn {
+  std::optional<double> TrafficSample::* field;
+  std::string expression;
+};
+
+// Spans are counted from a series' first request and come from any SDK, but are sampled under load. The servers' own
+// counters miss the requests before their first scrape, but none after it. The larger of the two rates is the truer.
+std::vector<TrafficColumn> traffic_columns(const std::string& service, std::chrono::seconds window) {
+  const auto rate = [&](std::string_view metric, std::string_view matchers, std::string_view by = "") {
+    return fmt::format("sum by ({}) (rate({}{{{}}}[{}s]))", by, metric, matchers, window.count());
+  };
+  const auto total = [](const std::string& one, const std::string& other) {
+    return fmt::format("({0} + {1} or {0} or {1})", one, other);
+  };
+  const std::string name = promql_literal(service.empty() ? "gateway" : service);
+  const std::string spans = "service=" + name + R"(, span_kind=~"SPAN_KIND_SERVER|SPAN_KIND_CONSUMER")";
+  const std::string sampled = rate("traces_spanmetrics_calls_total", spans);
+  const std::string counted =
+      total(rate("http_server_request_duration_seconds_count",
+                 "job=" + name + R"(, http_route!~"/metrics|/health|/ready|/debug/.*")"),
+            rate("grpc_server_handled_total", "job=" + name + R"(, grpc_service!~"grpc[.].+")"));
+  std::string requests = fmt::format("({0} > {1} or {1} or {0})", counted, sampled);
+  std::string errors = total(rate("traces_spanmetrics_calls_total", spans + R"(, status_code="STATUS_CODE_ERROR")"),
+                             rate("traces_spanmetrics_unsampled_errors_total", spans));
+  std::string buckets = rate("traces_spanmetrics_latency_bucket", spans, "le");
+  if (service.empty()) {
+    // Without traffic at a gateway, the requests that have no caller.
+    constexpr std::string_view kRoots = R"(client="user", connection_type="virtual_node", virtual_node="")";
+    requests = fmt::format("{0} > 0 or {1} or {0}", requests, rate("traces_service_graph_request_total", kRoots));
+    errors = fmt::format("{} or {} unless {} > 0", errors, rate("traces_service_graph_request_failed_total", kRoots),
+                         sampled);
+    buckets = fmt::format("({} and on () {} > 0) or {}", buckets, sampled,
+                          rate("traces_service_graph_request_server_seconds_bucket", kRoots, "le"));
+  }
+  return {{&TrafficSample::rate, requests},
+          {&TrafficSample::error_rate, errors},
+          {&TrafficSample::p50_seconds, fmt::format("histogram_quantile(0.5, {})", buckets)},
+          {&TrafficSample::p99_seconds, fmt::format("histogram_quantile(0.99, {})", buckets)}};
+}
+
+Task<TrafficHistory> read_traffic(QueryProxy* query, TrafficFilter filter) {
+  co_await check_minutes(filter.minutes);
+  const std::chrono::seconds length = std::chrono::minutes(filter.minutes);
+  const MetricRange range = MetricRange::last(length, length / kSamplesPerChart);
+  std::map<std::chrono::sys_seconds, TrafficSample> samples;
+  for (auto time = range.from; time <= range.to; time += range.step) samples[time].time = format_time(time);
+  const std::vector<TrafficColumn> columns = traffic_columns(filter.service, std::max(range.step, kMinRateWindow));
+  for (const TrafficColumn& column : columns) {
+    const std::vector<MetricSeries> found = co_await query_range(query, column.expression, range);
+    if (found.empty()) continue;
+    for (const auto& [time, value] : found.front().values) {
+      if (const auto sample = samples.find(time); sample != samples.end()) sample->second.*column.field = value;
+    }
+  }
+  TrafficHistory history{format_time(range.from), format_time(range.to)};
+  for (auto& entry : samples) {
+    TrafficSample& sample = entry.second;
+    if (sample.rate) sample.error_rate = std::min(sample.error_rate.value_or(0), *sample.rate);
+    history.samples.push_back(std::move(sample));
+  }
+  co_return history;
+}
+
+Task<ServiceMap> read_map(QueryProxy* query, MapFilter filter) {
+  co_await check_minutes(filter.minutes);
+  const auto edges = [&](std::string_view metric) {
+    return query_now(query, fmt::format("sum by (client, server, connection_type, virtual_node) (rate({}[{}m])) > 0",
+                                        metric, filter.minutes));
+  };
+  const std::vector<MetricSeries> calls = co_await edges("traces_service_graph_request_total");
+  const std::vector<MetricSeries> failures = co_await edges("traces_service_graph_request_failed_total");
+  const std::vector<MetricSeries> scraped = co_await query_now(query, "group by (service) (up)");
+  std::vector<std::string> services;
+  for (const MetricSeries& series : scraped) services.push_back(series.label("service"));
+  co_return map_of(calls, failures, services);
+}
+
+}  // namespace
+
+void TrafficRoutes::add_routes(http::Routes& routes) {
+  routes.get("/api/map", [this](http::FromQuery<MapFilter> filter) { return read_map(&query_, *filter); });
+  routes.get("/api/traffic", [this](http::FromQuery<TrafficFilter> filter) { return read_traffic(&query_, *filter); });
+}
+
+}  // namespace skerry::platform::dashboard

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// GET /api/map and GET /api/traffic: the service map, and requests, errors and latency over time.
+#pragma once
+
+#include <chrono>
+
+#include "platform/dashboard/api/group_context.h"
+
+namespace skerry::platform::dashboard {
+
+inline constexpr std::chrono::minutes kMaxTrafficWindow{7 * 24 * 60};
+
+class TrafficRoutes : public ApiGroup {
+ public:
+  explicit TrafficRoutes(const GroupContext& context) : query_(context.query) {}
+
+  void add_routes(http::Routes& routes) override;
+
+ private:
+  QueryProxy& query_;
+};
+
+}  // namespace skerry::platform::dashboard
