@@ -7,6 +7,7 @@ add_subdirectory(settings)
 add_subdirectory(store)
 add_subdirectory(query)
 add_subdirectory(analysis)
+add_subdirectory(requests)
 
 skerry_library(platform_collector
   SRCS
@@ -30,6 +31,7 @@ skerry_library(platform_collector
     skerry::collector_series
     skerry::collector_settings
     skerry::collector_logs_api
+    skerry::collector_requests
   PRIVATE_DEPS skerry::auth skerry::config_store
   TESTS
     collector_test.cc

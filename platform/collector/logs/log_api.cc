@@ -25,8 +25,8 @@ std::optional<telemetry::TraceId> lenient_trace_id(std::string text) {
 }
 
 LogQuery log_query_of(LogParameters& parameters, std::string_view own_parameter) {
-  parameters.allow_only({"service", "instance", "level", "text", "field", "trace_id", "from", "to", "since", "limit",
-                         "cursor", own_parameter});
+  parameters.allow_only({"service", "instance", "level", "text", "field", "trace_id", "span_id", "from", "to", "since",
+                         "limit", "cursor", own_parameter});
   LogQuery query{.services = parameters.all("service"), .instance = parameters.text("instance")};
   query.texts = parameters.all("text");
   query.to = parameters.time("to", query.to);
@@ -49,6 +49,11 @@ LogQuery log_query_of(LogParameters& parameters, std::string_view own_parameter)
   if (const std::string text = parameters.text("trace_id"); !text.empty()) {
     query.trace_id = lenient_trace_id(text).value_or(telemetry::TraceId());
     if (!query.trace_id.valid()) parameters.refuse("trace_id", "up to 32 hexadecimal digits, not all zero");
+  }
+  if (const std::string text = parameters.text("span_id"); !text.empty()) {
+    const std::optional<telemetry::SpanId> span = telemetry::SpanId::from_hex(text);
+    if (!span) parameters.refuse("span_id", "16 lower-case hexadecimal digits, not all zero");
+    query.accept = [span](const LogLine& line) { return line.span_id == span; };
   }
   return query;
 }

@@ -75,10 +75,11 @@ TEST_F(LogApiTest, filters_by_each_parameter) {
   LogLine traced = line("user", 2, "Timed out", {{"query", "a=b"}});
   traced.severity = Severity::kError;
   traced.trace_id = *telemetry::TraceId::from_hex("00000000000000000000000000000abc");
+  traced.span_id = *telemetry::SpanId::from_hex("0000000000000def");
   store_->append({line("order", 1, "first"), traced, line("order", 3, "last")});
   for (const std::string& filter :
        Texts{"service=user&service=mail", "instance=user-1", "level=WARN", "text=timed+OUT", "field=query%3Da%3Db",
-             "trace_id=ABC", "since=1s&to=" + std::to_string(traced.time + 1),
+             "trace_id=ABC", "span_id=0000000000000def", "since=1s&to=" + std::to_string(traced.time + 1),
              "from=" + format_log_time(traced.time) + "&to=" + std::to_string(traced.time / kLogTicksPerSecond + 1)}) {
     EXPECT_EQ(texts_of(get("/api/logs?" + filter)), Texts{"Timed out"}) << filter;
   }

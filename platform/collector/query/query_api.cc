@@ -9,6 +9,7 @@
 #include "platform/collector/lineage/lineage_json.h"
 #include "platform/collector/query/jaeger_json.h"
 #include "platform/collector/query/jaeger_v3.h"
+#include "platform/collector/requests/request_api.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
@@ -96,18 +97,29 @@ void QueryApi::add_routes(http::Routes& routes) const {
         "GET", pattern, [this, method](http::Request request) { return (this->*method)(std::move(request)); });
     SKERRY_CHECK(added.has_value(), "duplicate query API route");
   };
-  add("/api/traces", &QueryApi::traces);
-  add("/api/traces/{id}", &QueryApi::trace);
-  add("/api/lineage/{id}", &QueryApi::lineage);
+  const auto add_limited = [&](std::string_view pattern, Method method) {
+    routes.get(pattern, [this, method](http::Request request) -> Task<http::Response> {
+      const bool is_v3 = request.path().starts_with("/api/v3/");
+      const auto run = [&] { return (this->*method)(std::move(request)); };
+      Result<http::Response> response = co_await queries_(run).result();
+      if (response) co_return *std::move(response);
+      const Error error = std::move(response).error().annotate("trace query");
+      co_return is_v3 ? answer_v3_error(http::status_of(error), error.message()) : answer_error(error);
+    });
+  };
+  add_request_routes(routes, store_, queries_);
+  add_limited("/api/traces", &QueryApi::traces);
+  add_limited("/api/traces/{id}", &QueryApi::trace);
+  add_limited("/api/lineage/{id}", &QueryApi::lineage);
   add("/api/services", &QueryApi::services);
   add("/api/services/{service}/operations", &QueryApi::operation_names);
   add("/api/operations", &QueryApi::operations);
-  add("/api/dependencies", &QueryApi::dependencies);
+  add_limited("/api/dependencies", &QueryApi::dependencies);
   add("/api/v3/services", &QueryApi::services_v3);
   add("/api/v3/operations", &QueryApi::operations_v3);
-  add("/api/v3/traces", &QueryApi::search_v3);
-  add("/api/v3/trace-summaries", &QueryApi::search_v3);
-  add("/api/v3/traces/{id}", &QueryApi::trace_v3);
+  add_limited("/api/v3/traces", &QueryApi::search_v3);
+  add_limited("/api/v3/trace-summaries", &QueryApi::search_v3);
+  add_limited("/api/v3/traces/{id}", &QueryApi::trace_v3);
 }
 
 Task<http::Response> QueryApi::trace(http::Request request) const {

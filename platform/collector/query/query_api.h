@@ -12,15 +12,20 @@
 //   GET /api/dependencies?endTs=...&lookback=...      both in milliseconds
 //   GET /api/v3/services, /api/v3/operations, /api/v3/traces, /api/v3/traces/{id}, /api/v3/trace-summaries
 //
-// Files are read on the blocking pool. Responses, including errors, use Jaeger's JSON format.
+// It also adds the routes of platform/collector/requests/request_api.h. Files are read on the blocking pool, by a few
+// queries at a time. Responses, including errors, use Jaeger's JSON format.
 #pragma once
 
 #include "platform/collector/store/trace_store.h"
 #include "skerry/async/task.h"
 #include "skerry/http/message.h"
 #include "skerry/http/routes.h"
+#include "skerry/resilience/bulkhead.h"
 
 namespace skerry::platform::collector {
+
+/// Each running query may hold kMaxSpansPerSearch spans in memory. Queries beyond the queue get 429.
+inline constexpr BulkheadLimits kTraceQueryLimits{.running = 4, .waiting = 128};
 
 class QueryApi {
  public:
@@ -44,6 +49,7 @@ class QueryApi {
   Task<http::Response> search_v3(http::Request request) const;
 
   const TraceStore& store_;
+  mutable Bulkhead queries_{kTraceQueryLimits};
 };
 
 }  // namespace skerry::platform::collector

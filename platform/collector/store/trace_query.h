@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <optional>
 #include <string>
@@ -15,6 +16,8 @@
 #include "skerry/telemetry/trace_id.h"
 
 namespace skerry::platform::collector {
+
+struct StoredSpan;
 
 inline constexpr std::size_t kDefaultTracesPerQuery = 20;
 inline constexpr std::size_t kMaxTracesPerQuery = 1500;
@@ -38,6 +41,13 @@ struct TraceQuery {
   std::optional<std::string> version = {};
   /// Ignores spans that were exported only because they failed.
   bool sampled_only = false;
+  /// As OTLP numbers the kinds.
+  std::optional<int> kind = {};
+  /// A further condition, for which the span must be decoded.
+  std::function<bool(const StoredSpan&)> accept = nullptr;
+  /// Byte strings, one of which `accept` requires in the encoded span or resource. They only let TraceStore::scan skip
+  /// spans and whole files without decoding them. The case of ASCII letters is ignored.
+  std::vector<std::string> needles = {};
 };
 
 /// A version of a service, and when its first and last stored spans started (nanoseconds since 1970).

@@ -377,23 +377,63 @@ std::vector<StoredTrace> TraceStore::find_all(std::span<const telemetry::TraceId
   return traces;
 }
 
-std::vector<StoredTrace> TraceStore::search(const TraceQuery& query) const {
-  if (query.service.empty() || query.limit == 0) return {};
-  TraceSearch search(query);
+std::optional<std::uint64_t> TraceStore::feed(TraceSearch& search, const TraceQuery& query,
+                                              std::chrono::steady_clock::time_point deadline) const {
   for (const SegmentRef& segment : segments(query.service, query.start_from, query.start_to)) {
     if (search.is_complete(segment.max_start)) break;
+    if (segment.max_start < query.start_to && steady_now() >= deadline) return segment.max_start;
     if (segment.active == nullptr) {
       const std::optional<StoredSummary> stored = sealed_->read_summary(segment.number);
       if (stored && !search.may_match(stored->summary)) continue;
     }
+    if (!search.may_match(sealed_->segment_path(segment.number))) continue;
     visit(segment, [&](const Segment& opened) { search.add(opened); });
   }
+  return std::nullopt;
+}
+
+std::vector<StoredTrace> TraceStore::search(const TraceQuery& query) const {
+  if (query.service.empty() || query.limit == 0) return {};
+  TraceSearch search(query, kMaxSpansInspected);
+  feed(search, query, std::chrono::steady_clock::time_point::max());
   if (search.hits().empty()) return {};
   std::vector<telemetry::TraceId> ids;
   for (const TraceSearch::Hit& hit : search.hits()) ids.push_back(hit.id);
   constexpr auto kMargin = static_cast<std::uint64_t>(std::chrono::nanoseconds(kSearchTraceMargin).count());
   return find_all(ids, std::max(search.hits().back().start, kMargin) - kMargin,
                   std::min(search.hits().front().start, kEndOfTime - kMargin) + kMargin);
+}
+
+TraceScan TraceStore::scan(TraceQuery query, std::chrono::steady_clock::time_point deadline) const {
+  TraceScan result;
+  std::vector<TraceSearch::Hit> hits;
+  for (;; query.limit *= 2) {
+    TraceSearch search(query, std::numeric_limits<std::size_t>::max());
+    result.next_start_to = feed(search, query, deadline);
+    hits = search.hits();
+    if (hits.size() < query.limit) break;
+    const std::uint64_t last = hits.back().start;
+    // The limit may have cut off traces with the same start as the last one, so the next step takes all of those.
+    if (hits.front().start > last) {
+      result.next_start_to = std::max(result.next_start_to.value_or(0), last);
+      break;
+    }
+    if (query.limit >= kMaxTracesPerQuery) {
+      if (last > 0) result.next_start_to = std::max(result.next_start_to.value_or(0), last - 1);
+      break;
+    }
+  }
+  std::vector<telemetry::TraceId> ids;
+  for (const TraceSearch::Hit& hit : hits) {
+    if (!result.next_start_to || hit.start > *result.next_start_to) ids.push_back(hit.id);
+  }
+  if (ids.empty()) return result;
+  auto hit = hits.begin();
+  for (StoredTrace& trace : find_all(ids, 0, kEndOfTime)) {
+    while (hit->id != trace.id) ++hit;
+    result.matches.push_back({std::move(trace), hit->start});
+  }
+  return result;
 }
 
 std::vector<std::string> TraceStore::services() const {

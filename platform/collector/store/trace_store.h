@@ -41,6 +41,7 @@ namespace skerry::platform::collector {
 class SealedSegments;
 class Segment;
 class ServiceSpans;
+class TraceSearch;
 struct SegmentRef;
 using OtlpTraceRequest = opentelemetry::proto::collector::trace::v1::ExportTraceServiceRequest;
 
@@ -76,6 +77,19 @@ struct TraceStoreStatistics {
   bool disk_low = false;
 };
 
+/// One step of a search that goes back in time.
+struct TraceScan {
+  struct Match {
+    StoredTrace trace;
+    /// The start of its latest matching span.
+    std::uint64_t start = 0;
+  };
+  /// Latest first.
+  std::vector<Match> matches;
+  /// The `start_to` of the next step. Unset if the whole time range has been searched.
+  std::optional<std::uint64_t> next_start_to;
+};
+
 class TraceStore {
  public:
   /// Opens the store, creating `directory` if necessary. Fails with FAILED_PRECONDITION if another process has it open.
@@ -93,6 +107,9 @@ class TraceStore {
   std::optional<StoredTrace> find(const telemetry::TraceId& id) const;
   /// The traces with a span that the query matches, latest first.
   std::vector<StoredTrace> search(const TraceQuery& query) const;
+  /// Like search(), but an empty service selects all, and the work is limited by a deadline instead of a number of
+  /// spans. Always makes progress, even after the deadline. Traces with the same start are returned in the same step.
+  TraceScan scan(TraceQuery query, std::chrono::steady_clock::time_point deadline) const;
   /// Sorted.
   std::vector<std::string> services() const;
   /// Sorted, without duplicates. Empty for an unknown service.
@@ -124,6 +141,9 @@ class TraceStore {
   /// The segments with spans that may have started in [from, to], latest first. An empty `service` selects all.
   std::vector<SegmentRef> segments(std::string_view service, std::uint64_t from, std::uint64_t to) const;
   void visit(const SegmentRef& segment, const std::function<void(const Segment&)>& visitor) const;
+  /// Returns the latest start that was not searched, if the deadline ended the search.
+  std::optional<std::uint64_t> feed(TraceSearch& search, const TraceQuery& query,
+                                    std::chrono::steady_clock::time_point deadline) const;
   std::vector<StoredTrace> find_all(std::span<const telemetry::TraceId> ids, std::uint64_t from,
                                     std::uint64_t to) const;
 
