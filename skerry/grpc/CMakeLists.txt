@@ -21,6 +21,7 @@ add_subdirectory(testing)
 # The standard services that every server offers, and their clients; the messages are in proto/grpc.
 skerry_library(grpc_services
   SRCS health.cc reflection.cc internal/transcoder.cc transcoding/remote_schema.cc transcoding/upstream_call.cc
+       internal/remote_openapi.cc
   DEPS skerry::grpc
   PRIVATE_DEPS skerry_grpc_services_proto
   TESTS health_test.cc reflection_test.cc

@@ -30,6 +30,7 @@ class RemoteSchema {
 
   /// Looks up "/pkg.Service/Method". Returns null if the method is unknown.
   const MethodDefinition* find(std::string_view path) const;
+  const std::map<std::string, MethodDefinition, std::less<>>& methods() const { return methods_; }
   /// The routes of the google.api.http annotations.
   const http::Router<RestRoute>& rest() const { return rest_; }
   std::size_t method_count() const { return methods_.size(); }
