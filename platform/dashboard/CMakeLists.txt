@@ -24,6 +24,8 @@ add_subdirectory(overview)
 
 # Each subfolder adds its library to this list, and its groups to built_in_groups.cc.
 set(group_libraries "")
+add_subdirectory(explore)
+list(APPEND group_libraries skerry::dashboard_explore)
 
 skerry_library(platform_dashboard
   SRCS built_in_groups.cc dashboard.cc find_page.cc page/page.cc page/page_files.cc ${built_in_page}

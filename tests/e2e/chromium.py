@@ -31,6 +31,10 @@ COMMANDS, ANSWERS = 3, 4
 FIRST_FREE_DESCRIPTOR = 10
 READ_BYTES = 1 << 20
 WIDTH, HEIGHT = 1360, 860
+PHONE = 390, 844
+KEY_CODES = {"Tab": 9, "Enter": 13, "Escape": 27, "End": 35, "Home": 36, "ArrowLeft": 37, "ArrowUp": 38,
+             "ArrowRight": 39, "ArrowDown": 40}
+MAX_TAB_STOPS = 100
 
 
 def program():
@@ -196,6 +200,32 @@ class Page:
     def insert(self, text):
         """Writes into what has the focus, as a paste does."""
         self._send("Input.insertText", text=text)
+
+    def press(self, key: str) -> None:
+        event = {"key": key, "code": key, "windowsVirtualKeyCode": KEY_CODES[key]}
+        self._send("Input.dispatchKeyEvent", type="keyDown", text="\r" if key == "Enter" else "", **event)
+        self._send("Input.dispatchKeyEvent", type="keyUp", **event)
+
+    def tab_to(self, selector: str) -> None:
+        """Presses Tab until an element that matches has the focus."""
+        self.wait_for(f"an element {selector}", lambda: self.count(selector))
+        for _ in range(MAX_TAB_STOPS):
+            if self.evaluate(f"document.activeElement.matches({json.dumps(selector)})"):
+                return
+            self.press("Tab")
+        raise AssertionError(f"the Tab key does not reach {selector}")
+
+    def count(self, selector: str) -> int:
+        return int(self.evaluate(f"document.querySelectorAll({json.dumps(selector)}).length"))
+
+    def emulate(self, *, phone: bool, dark: bool) -> None:
+        width, height = PHONE if phone else (WIDTH, HEIGHT)
+        self._send("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
+        self._send("Emulation.setEmulatedMedia",
+                   features=[{"name": "prefers-color-scheme", "value": "dark" if dark else "light"}])
+
+    def close(self) -> None:
+        self._send("Page.close")
 
     def save_screenshot(self, path):
         picture = self._send("Page.captureScreenshot", format="png")["data"]

@@ -5,8 +5,7 @@ import { setMaxListeners } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { ApiError, fetchOperations, fetchRegistry, fetchTrace, kMaxSearchedServices, searchTraces } from "./api";
-import { kDefaultQuery } from "./model/route";
+import { ApiError, fetchOperations, fetchRegistry, fetchTrace } from "./api";
 
 let server: Server | null = null;
 const never = new AbortController().signal;
@@ -95,44 +94,5 @@ describe("a call", () => {
     });
     await fetchOperations("a/b c", never);
     expect(targets).toEqual(["/api/services/a%2Fb%20c/operations"]);
-  });
-});
-
-describe("a search", () => {
-  async function targetsOf(query: Partial<typeof kDefaultQuery>, services: string[]): Promise<URLSearchParams[]> {
-    const targets: URLSearchParams[] = [];
-    await serve((request, response) => {
-      targets.push(new URL(request.url!, "http://x").searchParams);
-      response.end('{"data":[]}');
-    });
-    await searchTraces({ ...kDefaultQuery, ...query }, services, never);
-    return targets;
-  }
-
-  test("sends the query API's parameters", async () => {
-    const before = Date.now();
-    const [params] = await targetsOf(
-      { service: "order", operation: "GET /x", minDuration: "5ms", lookback: "15m", limit: 50, errorsOnly: true },
-      ["ignored"],
-    );
-    const { start, ...others } = Object.fromEntries(params!);
-    expect(others).toEqual({
-      service: "order",
-      operation: "GET /x",
-      limit: "50",
-      lookback: "15m",
-      minDuration: "5ms",
-      tags: '{"error":"true"}',
-    });
-    const startMs = Number(start) / 1000 + 15 * 60_000;
-    expect(startMs).toBeGreaterThanOrEqual(before);
-    expect(startMs).toBeLessThanOrEqual(Date.now());
-  });
-
-  test("of all services asks for each once, up to a limit", async () => {
-    const services = Array.from({ length: kMaxSearchedServices + 10 }, (_, index) => `s${index}`);
-    const asked = (await targetsOf({}, services)).map((params) => params.get("service"));
-    expect(new Set(asked)).toEqual(new Set(services.slice(0, kMaxSearchedServices)));
-    expect(asked).toHaveLength(kMaxSearchedServices);
   });
 });

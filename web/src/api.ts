@@ -5,15 +5,11 @@
 import { parseNames, parseTraces, ShapeError, type JaegerTrace } from "./model/jaeger";
 import { parseLineage, type Lineage } from "./model/lineage";
 import { parseRegistry, type RegisteredService } from "./model/registry";
-import { lookbackMs, type Query } from "./model/route";
 
 /** No read takes longer. */
 export const kTimeoutMs = 15_000;
 /** A change may have to wait for a service to stop. */
 const kChangeTimeoutMs = 60_000;
-
-/** A search over all services asks for each of them; so many at most. */
-export const kMaxSearchedServices = 24;
 
 export type Failure = "offline" | "timeout" | "not_found" | "refused" | "upstream" | "server" | "shape";
 
@@ -132,26 +128,4 @@ export async function fetchTrace(id: string, signal: AbortSignal): Promise<Jaege
 /** Which event of the trace caused which. */
 export function fetchLineage(id: string, signal: AbortSignal): Promise<Lineage> {
   return getJson(`/api/lineage/${encodeURIComponent(id)}`, parseLineage, signal);
-}
-
-/** The parameters of GET /api/traces. `now` in milliseconds since the epoch; the API takes microseconds. */
-export function searchParameters(query: Query, service: string, now: number): URLSearchParams {
-  const params = new URLSearchParams({ service });
-  if (query.operation !== "") params.set("operation", query.operation);
-  params.set("limit", String(query.limit));
-  params.set("lookback", query.lookback);
-  params.set("start", String((now - lookbackMs(query.lookback)) * 1000));
-  if (query.minDuration !== "") params.set("minDuration", query.minDuration);
-  if (query.errorsOnly) params.set("tags", JSON.stringify({ error: "true" }));
-  return params;
-}
-
-/** The traces that match. The API searches one service at a time, so all services means one call for each. */
-export async function searchTraces(query: Query, services: string[], signal: AbortSignal): Promise<JaegerTrace[]> {
-  const searched = query.service !== "" ? [query.service] : services.slice(0, kMaxSearchedServices);
-  const now = Date.now();
-  const found = await Promise.all(
-    searched.map((service) => getJson(`/api/traces?${searchParameters(query, service, now)}`, parseTraces, signal)),
-  );
-  return found.flat();
 }

@@ -109,6 +109,33 @@ describe("the handlers of an event", () => {
   });
 });
 
+describe("an event that someone has not handled", () => {
+  const wordOf = (lags: Record<string, number>, handledBy: string[] = [], seconds = 12, topic = "t") => {
+    const lineage = lineageOf({ id: "a", at: 0, topic, handled: handledBy.map((group) => ({ group })) });
+    const topics = [{ name: "t", groups: Object.entries(lags).map(([name, lag]) => ({ name, lag })) }];
+    const groups = [
+      { name: "logistics", member_count: 0 },
+      { name: "risk", member_count: 0, scaled_to_zero: true },
+      { name: "points", member_count: 1 },
+    ];
+    return unhandledWord(buildLineageGraph(lineage, { topics, groups, now: seconds * 1000 }).nodes[0]!);
+  };
+
+  test("has no subscriber, or waits for the groups that are behind", () => {
+    expect(wordOf({})).toBe("no subscriber");
+    expect(wordOf({ logistics: 1 })).toBe("waiting 12 s for logistics (down)");
+    expect(wordOf({ points: 1, risk: 1 }, [], 0)).toBe("waiting for points, risk (idle)");
+    expect(wordOf({ logistics: 1, points: 5 }, ["points"])).toBe("waiting 12 s for logistics (down)");
+    expect(wordOf({ points: 5 }, ["points"])).toBe("");
+  });
+
+  test("is not called lost while the broker gives no reason", () => {
+    expect(wordOf({ points: 0 })).toBe("not handled yet");
+    expect(wordOf({ points: 0 }, [], 60)).toBe("no span from points");
+    expect(wordOf({}, [], 60, "elsewhere")).toBe("not handled yet");
+  });
+});
+
 describe("an event in words", () => {
   test("says all that its card shows", () => {
     const { nodes } = graphOf(

@@ -5,6 +5,7 @@
 // may go in a circle.
 import { formatDuration, plural } from "./format";
 import type { Handling, Lineage, LineageEvent } from "./lineage";
+import { subscriberWord, type Subscribers } from "./subscribers";
 
 /** What all attempts of one group at one event came to. */
 export interface GroupHandling {
@@ -38,6 +39,8 @@ export interface EventNode {
   /** In the order in which they were published, with the abandoned ones at the end. */
   effects: EventNode[];
   groups: GroupHandling[];
+  /** What the broker says about those who have not handled it (subscribers.ts). */
+  awaited: string;
   /** The worst of its groups. */
   tone: Tone;
 }
@@ -132,8 +135,10 @@ function groupsOf(event: LineageEvent): GroupHandling[] {
   });
 }
 
-function nodeOf(event: LineageEvent, startTime: number): EventNode {
+function nodeOf(event: LineageEvent, startTime: number, subscribers: Subscribers | null): EventNode {
   const groups = groupsOf(event);
+  const awaited = subscribers === null ? "" : subscriberWord(event, subscribers);
+  const waitTone = awaited.startsWith("waiting") ? "warn" : "quiet";
   return {
     key: keyOf(event.source, event.id),
     event,
@@ -143,7 +148,8 @@ function nodeOf(event: LineageEvent, startTime: number): EventNode {
     latency: 0,
     effects: [],
     groups,
-    tone: event.abandoned ? "warn" : worst(groups.map(({ tone }) => tone)),
+    awaited,
+    tone: event.abandoned ? "warn" : worst([waitTone, ...groups.map(({ tone }) => tone)]),
   };
 }
 
@@ -155,11 +161,11 @@ function closesCircle(cause: EventNode, effect: EventNode): boolean {
   return false;
 }
 
-export function buildLineageGraph(lineage: Lineage): LineageGraph {
+export function buildLineageGraph(lineage: Lineage, subscribers: Subscribers | null = null): LineageGraph {
   const startTime = lineage.events.reduce((first, event) => Math.min(first, momentOf(event)), Infinity);
   const nodes = new Map<string, EventNode>();
   for (const event of lineage.events) {
-    const node = nodeOf(event, startTime);
+    const node = nodeOf(event, startTime, subscribers);
     if (!nodes.has(node.key)) nodes.set(node.key, node);
   }
   for (const edge of lineage.edges) {
@@ -192,9 +198,9 @@ export function buildLineageGraph(lineage: Lineage): LineageGraph {
   };
 }
 
-/** Why nobody is named as its handler (see LineageEvent.abandoned), or "" where somebody is. */
+/** Why a handler is missing (see also LineageEvent.abandoned), or "" if none is. */
 export function unhandledWord(node: EventNode): string {
-  if (node.groups.length > 0) return "";
+  if (node.groups.length > 0 || node.awaited !== "") return node.awaited;
   return node.event.abandoned ? "probably never sent" : "not handled yet";
 }
 

@@ -4,7 +4,7 @@
 // effect, the first effect of that and so on stand in one straight row, as far up as all of them find room; further effects
 // begin rows below. So cards do not overlap, and lines neither cross nor run into each other. Sizes are in pixels; no
 // recursion, however long a chain is.
-import type { EventNode } from "./lineage_graph";
+import { unhandledWord, type EventNode } from "./lineage_graph";
 
 export const kCardWidth = 212;
 export const kColumnGap = 92;
@@ -51,7 +51,8 @@ export interface LineageLayout {
 export function cardHeight(node: EventNode): number {
   const shown = Math.min(node.groups.length, kMaxCardHandlers);
   const more = node.groups.length > kMaxCardHandlers ? 1 : 0;
-  return kHeadHeight + Math.max(1, shown + more) * kHandlerHeight + kFootHeight;
+  const unhandled = unhandledWord(node) === "" ? 0 : 1;
+  return kHeadHeight + (shown + more + unhandled) * kHandlerHeight + kFootHeight;
 }
 
 /** Causes before effects, depth first. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, test } from "vitest";
-import { eventsHash, kDefaultQuery, lookbackMs, parseRoute, traceHash, traceIdOf, tracesHash, type Query } from "./route";
+import { eventsHash, kDefaultQuery, parseRoute, traceHash, traceIdOf, traceLogsHash, tracesHash, type Query } from "./route";
 
 describe("routes", () => {
   test("begin at the services", () => {
@@ -8,7 +8,7 @@ describe("routes", () => {
   });
 
   test("of a search say all that was asked, and only what is not the default", () => {
-    const query: Query = { service: "a&b ü", operation: "GET /x?y=#", minDuration: "5ms", lookback: "6h", limit: 50, errorsOnly: true };
+    const query: Query = { service: "a&b ü", operation: "GET /x?y=#", minDuration: "5ms", lookback: "6h", limit: 50, errorsOnly: true, text: 'a=b "c d"', status: "4xx", internal: true };
     expect(parseRoute(tracesHash(query))).toEqual({ page: "traces", query });
     expect(tracesHash(kDefaultQuery)).toBe("#/traces");
     expect(parseRoute("#/traces")).toEqual({ page: "traces", query: kDefaultQuery });
@@ -43,8 +43,8 @@ describe("routes", () => {
     }
   });
 
-  test("count lookbacks in milliseconds", () => {
-    expect([lookbackMs("5m"), lookbackMs("48h")]).toEqual([300_000, 172_800_000]);
+  test("of a trace's logs name the span", () => {
+    expect(parseRoute(traceLogsHash("ab12", "77"))).toEqual({ page: "trace", id: "ab12", view: { name: "logs", span: "77" } });
   });
 });
 

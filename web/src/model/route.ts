@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What the page shows is in the address behind the #, so that every view has a link: #/services, #/traces?service=order,
-// #/trace/{id}?span={id}, #/trace/{id}/events?event={key}.
+// #/trace/{id}?span={id}, #/trace/{id}/events?event={key}, #/trace/{id}/logs?span={id}.
 import { normalizeDuration } from "./format";
 
 export interface Query {
@@ -12,11 +12,18 @@ export interface Query {
   minDuration: string;
   lookback: string;
   limit: number;
+  /** Only traces with a failed span, whatever came of it. */
   errorsOnly: boolean;
+  /** Words and key=value pairs (search_terms.ts). */
+  text: string;
+  /** "failed", "4xx", "404" and so on, or empty. */
+  status: string;
+  /** Also traces that did not start with a user's request. */
+  internal: boolean;
 }
 
 /** How a trace is shown, with what is open in it; the latter may be empty. */
-export type TraceView = { name: "waterfall"; span: string } | { name: "events"; event: string };
+export type TraceView = { name: "waterfall" | "logs"; span: string } | { name: "events"; event: string };
 
 export type Route =
   | { page: "services" }
@@ -24,7 +31,7 @@ export type Route =
   | { page: "trace"; id: string; view: TraceView }
   | { page: "unknown"; hash: string };
 
-export const kLookbacks = ["5m", "15m", "1h", "6h", "24h", "48h"] as const;
+export const kLookbacks = ["5m", "15m", "1h", "6h", "24h", "48h", "7d"] as const;
 export const kLimits = [20, 50, 100, 200] as const;
 
 export const kDefaultQuery: Query = {
@@ -34,14 +41,10 @@ export const kDefaultQuery: Query = {
   lookback: "1h",
   limit: 20,
   errorsOnly: false,
+  text: "",
+  status: "",
+  internal: false,
 };
-
-const kUnitMs: Record<string, number> = { m: 60_000, h: 3_600_000 };
-
-/** "15m" in milliseconds. */
-export function lookbackMs(lookback: string): number {
-  return parseInt(lookback, 10) * (kUnitMs[lookback.slice(-1)] ?? 0);
-}
 
 function queryOf(params: URLSearchParams): Query {
   const lookback = params.get("lookback") ?? "";
@@ -54,6 +57,9 @@ function queryOf(params: URLSearchParams): Query {
     lookback: (kLookbacks as readonly string[]).includes(lookback) ? lookback : kDefaultQuery.lookback,
     limit: (kLimits as readonly number[]).includes(limit) ? limit : kDefaultQuery.limit,
     errorsOnly: params.get("errors") === "1",
+    text: params.get("text") ?? "",
+    status: params.get("status") ?? "",
+    internal: params.get("internal") === "1",
   };
 }
 
@@ -74,6 +80,7 @@ export function parseRoute(hash: string): Route {
 function traceViewOf(parts: string[], params: URLSearchParams): TraceView | null {
   if (parts.length === 0) return { name: "waterfall", span: params.get("span") ?? "" };
   if (parts.length === 1 && parts[0] === "events") return { name: "events", event: params.get("event") ?? "" };
+  if (parts.length === 1 && parts[0] === "logs") return { name: "logs", span: params.get("span") ?? "" };
   return null;
 }
 
@@ -93,12 +100,20 @@ export function tracesHash(query: Query): string {
   if (query.lookback !== kDefaultQuery.lookback) params.set("lookback", query.lookback);
   if (query.limit !== kDefaultQuery.limit) params.set("limit", String(query.limit));
   if (query.errorsOnly) params.set("errors", "1");
+  if (query.text !== "") params.set("text", query.text);
+  if (query.status !== "") params.set("status", query.status);
+  if (query.internal) params.set("internal", "1");
   const search = params.toString();
   return search === "" ? "#/traces" : `#/traces?${search}`;
 }
 
 export function traceHash(id: string, span = ""): string {
   return `#/trace/${id}${span === "" ? "" : `?span=${encodeURIComponent(span)}`}`;
+}
+
+/** The trace's log lines; with `span`, only those of that span. */
+export function traceLogsHash(id: string, span = ""): string {
+  return `#/trace/${id}/logs${span === "" ? "" : `?span=${encodeURIComponent(span)}`}`;
 }
 
 /** The trace's view of events; `event` is a key of the graph, or empty. */

@@ -1,45 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, test } from "vitest";
-import { traceOf } from "../../test/helpers";
 import { dotsOf, durationScale, kPlotHeight } from "./plot";
-import { sortSummaries, summarize, type Summary } from "./summary";
+import { outcomeText, requestName, sortSummaries, summariesOf, type RequestSummary, type Summary } from "./summary";
 
 describe("the list", () => {
-  const trace = traceOf(
-    { id: "r", start: 1000, duration: 100, service: "gateway" },
-    { id: "a", parent: "r", start: 1010, duration: 40, service: "order", error: true },
-    { id: "b", parent: "r", start: 1060, duration: 80, service: "order" },
-  );
+  const request = (fields: Partial<RequestSummary>) => ({ operation: "work", result: "ok", ...fields }) as RequestSummary;
+  const cause = { span_id: "1", service: "order", name: "Charge", error: "payment is down" };
 
-  test("names each trace by its root and counts spans, errors and services", () => {
-    expect(summarize([trace])).toEqual([
-      {
-        id: "t1",
-        service: "gateway",
-        operation: "op r",
-        startTime: 1000,
-        duration: 140,
-        spans: 3,
-        errors: 1,
-        orphans: 0,
-        services: [{ service: "order", spans: 2 }, { service: "gateway", spans: 1 }],
-      },
-    ]);
+  test("names a trace by its route, or else by its path or its first span", () => {
+    expect(requestName(request({ method: "GET", route: "/a/{id}", path: "/a/1" }))).toBe("GET /a/{id}");
+    expect(requestName(request({ method: "GET", path: "/a/1" }))).toBe("GET /a/1");
+    expect(requestName(request({}))).toBe("work");
   });
 
-  test("has a trace that two services found once, with most of its spans, and none without spans", () => {
-    const part = { ...trace, spans: trace.spans.slice(0, 1) };
-    const empty = { ...trace, traceID: "t2", spans: [] };
-    expect(summarize([part, trace, part, empty]).map(({ id, spans }) => [id, spans])).toEqual([["t1", 3]]);
+  test("gives each trace one outcome, and does not hide a failure behind it", () => {
+    expect(outcomeText(request({ result: "refused", outcome: "cancelled", reason: "FAR" }))).toBe("cancelled: FAR");
+    expect(outcomeText(request({ result: "failed", cause }))).toBe("failed: payment is down");
+    expect(outcomeText(request({ result: "failed", outcome: "completed", cause }))).toBe("completed; failed: payment is down");
+    expect(outcomeText(request({ result: "failed", outcome: "stuck", reason: cause.error, cause }))).toBe("stuck: payment is down");
+  });
+
+  test("has a trace that is on two pages once", () => {
+    const page = { requests: [request({ trace_id: "a", started_at: "1970-01-01T00:00:01.500000000Z" })] };
+    expect(summariesOf([page, page]).map(({ startTime }) => startTime)).toEqual([1_500_000]);
   });
 
   test("is sorted by any figure, the newest first among equals", () => {
-    const summary = (id: string, startTime: number, duration: number) => ({ id, startTime, duration }) as Summary;
+    const summary = (id: string, startTime: number, duration: number) => ({ trace_id: id, startTime, duration }) as Summary;
     const all = [summary("a", 1, 5), summary("b", 2, 9), summary("c", 3, 5)];
-    const order = (descending: boolean) => sortSummaries(all, { key: "duration", descending }).map(({ id }) => id);
+    const order = (descending: boolean) => sortSummaries(all, { key: "duration", descending }).map(({ trace_id }) => trace_id);
     expect(order(true)).toEqual(["b", "c", "a"]);
     expect(order(false)).toEqual(["c", "a", "b"]);
-    expect(all.map(({ id }) => id)).toEqual(["a", "b", "c"]);
+    expect(all.map(({ trace_id }) => trace_id)).toEqual(["a", "b", "c"]);
   });
 });
 

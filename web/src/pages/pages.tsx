@@ -10,6 +10,8 @@ import { AlertsPage } from "./alerts_page";
 import { ChangesPage } from "./changes_page";
 import { OverviewPage } from "./overview_page";
 import { SearchPage } from "./search_page";
+import { ApiPage } from "./api_page";
+import { LogsPage } from "./logs_page";
 import { ServicesPage } from "./services_page";
 import { TracePage } from "./trace_page";
 import { TracesPage } from "./traces_page";
@@ -27,8 +29,10 @@ export interface PageEntry {
 export const kPages: PageEntry[] = [
   { name: "", label: "Overview", component: OverviewPage },
   { name: "services", label: "Services", component: ServicesPage },
+  { name: "logs", label: "Logs", component: LogsPage },
   { name: "traces", label: "Traces", component: Traces },
   { name: "trace", under: "traces", component: Traces },
+  { name: "api", label: "API", component: ApiPage },
   { name: "changes", label: "Changes", component: ChangesPage },
   { name: "alerts", under: "", component: AlertsPage },
   { name: "search", component: SearchPage },

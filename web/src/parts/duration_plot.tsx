@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// When the traces happened and how long they took: a dot for each, larger with more spans, red with errors. The table
+// When the traces happened and how long they took: a dot for each, larger with more spans, red if it failed. The table
 // below says the same in words, so that this picture is hidden from screen readers and needs no keyboard.
 import { colorVariable } from "../model/color";
 import { formatClock, formatDuration } from "../model/format";
 import { dotsOf, durationScale, kFewestDots, kPlotHeight } from "../model/plot";
 import { traceHash } from "../model/route";
-import type { Summary } from "../model/summary";
+import { requestName, type Summary } from "../model/summary";
 
 export function DurationPlot({ summaries, colors }: { summaries: Summary[]; colors: Map<string, number> }) {
   if (summaries.length < kFewestDots) return null;
@@ -27,11 +27,11 @@ export function DurationPlot({ summaries, colors }: { summaries: Summary[]; colo
         ))}
         {dotsOf(summaries).map(({ summary, left, top, diameter }) => (
           <a
-            key={summary.id}
-            class={summary.errors > 0 ? "dot error" : "dot"}
-            href={traceHash(summary.id)}
+            key={summary.trace_id}
+            class={summary.result === "failed" ? "dot error" : "dot"}
+            href={traceHash(summary.trace_id)}
             tabIndex={-1}
-            title={`${summary.service} ${summary.operation}: ${formatDuration(summary.duration)}`}
+            title={`${summary.service} ${requestName(summary)}: ${formatDuration(summary.duration)}`}
             style={{
               left: `${(left * 100).toFixed(2)}%`,
               top: `${top}px`,

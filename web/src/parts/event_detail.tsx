@@ -60,7 +60,8 @@ export function EventDetail({ node, color, onGo }: EventDetailProps) {
           </Fact>
         )}
       </dl>
-      <Attempts node={node} />
+      {unhandledWord(node) !== "" && <p class="muted">{unhandledWord(node)}</p>}
+      {node.groups.length > 0 && <Attempts node={node} />}
     </section>
   );
 }
@@ -105,7 +106,6 @@ function Cause({ node, onGo }: { node: EventNode; onGo: (node: EventNode) => voi
 }
 
 function Attempts({ node }: { node: EventNode }) {
-  if (node.groups.length === 0) return <p class="muted">{unhandledWord(node)}</p>;
   return (
     <div class="attempts">
       <table>

@@ -149,7 +149,11 @@ function EventCard({ card, color, faint, open, tabbable, onToggle, onKeyDown }: 
           <HandlerLine key={handling.group} handling={handling} />
         ))}
         {node.groups.length > kMaxCardHandlers && <li class="muted">and {node.groups.length - kMaxCardHandlers} more</li>}
-        {node.groups.length === 0 && <li class="muted">{unhandledWord(node)}</li>}
+        {unhandledWord(node) !== "" && (
+          <li class="muted unhandled" title={unhandledWord(node)}>
+            {unhandledWord(node)}
+          </li>
+        )}
       </ul>
     </div>
   );

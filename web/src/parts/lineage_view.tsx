@@ -2,17 +2,18 @@
 //
 // The events of a trace: the graph of which caused which, what is known of the one that is open, and all of them as a
 // table, which says the same to whoever cannot use the picture.
-import { useMemo, useState } from "preact/hooks";
-import { fetchLineage, type ApiError } from "../api";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { fetchLineage, getAs, type ApiError } from "../api";
 import { usePolled } from "../hooks";
 import { ColorBook } from "../model/color";
 import { plural } from "../model/format";
 import type { Lineage } from "../model/lineage";
 import { findEvents } from "../model/lineage_find";
-import { buildLineageGraph, graphFigures, type EventNode, type LineageGraph } from "../model/lineage_graph";
-import type { Polled } from "../model/poller";
+import { buildLineageGraph, graphFigures, unhandledWord, type EventNode, type LineageGraph } from "../model/lineage_graph";
+import { steadily, type Polled } from "../model/poller";
 import { eventsHash } from "../model/route";
-import { settleDelay } from "../model/settle";
+import { kSettleMs, settleDelay } from "../model/settle";
+import type { Subscribers } from "../model/subscribers";
 import { serviceColors } from "./colors";
 import { EventDetail } from "./event_detail";
 import { EventGraph } from "./event_graph";
@@ -41,6 +42,19 @@ export function colorName(node: EventNode, by: ColorBy): string {
 }
 
 const topicColors = new ColorBook(null);
+const kSubscribersRefreshMs = 2000;
+
+async function fetchSubscribers(signal: AbortSignal): Promise<Subscribers> {
+  const [{ topics }, { groups }] = await Promise.all([
+    getAs<Subscribers>("/api/events/topics", signal),
+    getAs<Subscribers>("/api/events/groups", signal),
+  ]);
+  return { topics, groups, now: Date.now() };
+}
+
+function mayStillBeHandled(node: EventNode): boolean {
+  return unhandledWord(node) !== "" && node.awaited !== "no subscriber" && !node.event.abandoned;
+}
 
 /** `opened` is the key of the event that the link names, or empty. */
 export function LineageView({ id, openedAt, opened }: { id: string; openedAt: number; opened: string }) {
@@ -50,7 +64,17 @@ export function LineageView({ id, openedAt, opened }: { id: string; openedAt: nu
     (signal) => fetchLineage(id, signal),
     (state) => lineageDelay(state, openedAt, Date.now()),
   );
-  const graph = useMemo(() => (loaded.data === null ? null : buildLineageGraph(loaded.data)), [loaded.data]);
+  const hasEvents = (loaded.data?.events.length ?? 0) > 0;
+  const broker = usePolled(`${hasEvents}`, async (signal) => (hasEvents ? fetchSubscribers(signal) : null), steadily(kSubscribersRefreshMs));
+  // Without the broker, the spans speak for themselves.
+  const subscribers = broker.error === null ? broker.data : null;
+  const graph = useMemo(() => (loaded.data === null ? null : buildLineageGraph(loaded.data, subscribers)), [loaded.data, subscribers]);
+  // A handler's span arrives a little after its group has caught up.
+  const watchUntil = useRef(0);
+  useEffect(() => {
+    if (subscribers !== null && graph?.nodes.some(mayStillBeHandled)) watchUntil.current = Date.now() + kSettleMs;
+    if (Date.now() < watchUntil.current) loaded.reload();
+  }, [subscribers]);
   if (graph !== null) return graph.nodes.length > 0 ? <Drawn graph={graph} opened={opened} /> : <NoEvents />;
   if (loaded.error === null) return <Loading what="events" />;
   if (loaded.error.failure !== "not_found") {

@@ -3,6 +3,9 @@ import { useEffect, useState } from "preact/hooks";
 import { fetchOperations } from "../api";
 import { normalizeDuration } from "../model/format";
 import { kLimits, kLookbacks, type Query } from "../model/route";
+import { Check, Choice, TermsField, useDraft } from "./fields";
+
+const kStatuses = ["ok", "refused", "failed", "2xx", "3xx", "4xx", "5xx"];
 
 interface SearchFormProps {
   query: Query;
@@ -16,6 +19,7 @@ interface SearchFormProps {
 /** Choices take effect at once; what is typed does when the form is sent. */
 export function SearchForm({ query, services, onSearch, live, onLive, busy }: SearchFormProps) {
   const [typed, setTyped] = useState(query.minDuration);
+  const [text, setText] = useDraft(query.text);
   const [wrong, setWrong] = useState(false);
   const operations = useOperations(query.service);
   useEffect(() => {
@@ -25,32 +29,35 @@ export function SearchForm({ query, services, onSearch, live, onLive, busy }: Se
   const search = (change: Partial<Query>) => {
     const minDuration = normalizeDuration(typed);
     setWrong(minDuration === null);
-    if (minDuration !== null) onSearch({ ...query, minDuration, ...change });
+    if (minDuration !== null) onSearch({ ...query, minDuration, text, ...change });
   };
   const submit = (event: Event) => {
     event.preventDefault();
     search({});
   };
   return (
-    <form class="search" onSubmit={submit} aria-busy={busy}>
+    <form class="search" onSubmit={submit} aria-label="Filter traces" aria-busy={busy}>
+      <TermsField value={text} placeholder={'order ID, "some text", key=value'} onInput={setText} />
+      <Choice label="Status" narrow value={query.status} options={kStatuses} all="Any" onChange={(status) => search({ status })} />
       <Choice
         label="Service"
         value={query.service}
-        options={withChosen(services, query.service)}
-        all="All services"
+        options={services}
+        all="All"
         onChange={(service) => search({ service, operation: "" })}
       />
       <Choice
         label="Operation"
         value={query.operation}
-        options={withChosen(operations, query.operation)}
-        all="All operations"
+        options={operations}
+        all="All"
         disabled={query.service === ""}
         onChange={(operation) => search({ operation })}
       />
       <label class="field narrow">
         <span>Min. duration</span>
         <input
+          name="duration"
           value={typed}
           placeholder="e.g. 5ms"
           autocomplete="off"
@@ -66,38 +73,26 @@ export function SearchForm({ query, services, onSearch, live, onLive, busy }: Se
       </label>
       <Choice
         label="Within the last"
+        narrow
         value={query.lookback}
         options={[...kLookbacks]}
         onChange={(lookback) => search({ lookback })}
       />
       <Choice
-        label="Limit"
+        label="Page size"
+        narrow
         value={String(query.limit)}
         options={kLimits.map(String)}
         onChange={(limit) => search({ limit: Number(limit) })}
       />
-      <label class="check">
-        <input
-          type="checkbox"
-          checked={query.errorsOnly}
-          onChange={(event) => search({ errorsOnly: event.currentTarget.checked })}
-        />
-        Errors only
-      </label>
-      <label class="check">
-        <input type="checkbox" checked={live} onChange={(event) => onLive(event.currentTarget.checked)} />
-        Live
-      </label>
+      <Check label="With failed spans" checked={query.errorsOnly} onChange={(errorsOnly) => search({ errorsOnly })} />
+      <Check label="Internal traces" checked={query.internal} onChange={(internal) => search({ internal })} />
+      <Check label="Live" checked={live} onChange={onLive} />
       <button type="submit" class="primary">
         Search
       </button>
     </form>
   );
-}
-
-/** The choice stays in the list when it comes from a link and the store has (no longer) heard of it. */
-function withChosen(options: string[], chosen: string): string[] {
-  return chosen === "" || options.includes(chosen) ? options : [chosen, ...options];
 }
 
 function useOperations(service: string): string[] {
@@ -113,30 +108,4 @@ function useOperations(service: string): string[] {
     return () => aborted.abort();
   }, [service]);
   return held.service === service ? held.operations : [];
-}
-
-interface ChoiceProps {
-  label: string;
-  value: string;
-  options: string[];
-  /** What the empty value is called, if it can be chosen. */
-  all?: string;
-  disabled?: boolean;
-  onChange: (value: string) => void;
-}
-
-function Choice({ label, value, options, all, disabled = false, onChange }: ChoiceProps) {
-  return (
-    <label class={all === undefined ? "field narrow" : "field"}>
-      <span>{label}</span>
-      <select value={value} disabled={disabled} onChange={(event) => onChange(event.currentTarget.value)}>
-        {all !== undefined && <option value="">{all}</option>}
-        {options.map((option) => (
-          <option key={option} value={option}>
-            {option}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
 }

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { colorVariable } from "../model/color";
 import { formatClock, formatDuration } from "../model/format";
 import type { KeyValue, Log } from "../model/jaeger";
-import { traceHash } from "../model/route";
+import { traceHash, traceLogsHash } from "../model/route";
 import type { Span, Trace } from "../model/trace";
 import { errorText } from "../model/waterfall";
 import { ErrorMark } from "./icons";
@@ -77,6 +77,11 @@ function Facts({ span, trace }: { span: Span; trace: Trace }) {
       <Fact name="Span ID">
         <span class="mono">{span.id}</span>
         <CopyButton value={span.id} what="span ID" />
+      </Fact>
+      <Fact name="Logs">
+        <a class="span-logs" href={traceLogsHash(trace.id, span.id)}>
+          Lines of this span
+        </a>
       </Fact>
     </dl>
   );

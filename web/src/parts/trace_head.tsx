@@ -4,24 +4,31 @@
 // reading the waterfall.
 import { colorVariable } from "../model/color";
 import { formatClock, formatDay, formatDuration, plural } from "../model/format";
+import { requestName, type RequestSummary } from "../model/summary";
 import type { ServiceShare, Trace } from "../model/trace";
 import { serviceColors } from "./colors";
 import { ErrorMark } from "./icons";
+import { RequestHead } from "./request_head";
 import { CopyButton, ServiceDot } from "./small";
 
 interface TraceHeadProps {
   trace: Trace;
+  /** Null if the trace store gave none. */
+  request: RequestSummary | null;
   correctSkew: boolean;
   onCorrectSkew: (correct: boolean) => void;
   onRefresh: () => void;
 }
 
-export function TraceHead({ trace, correctSkew, onCorrectSkew, onRefresh }: TraceHeadProps) {
+export function TraceHead({ trace, request, correctSkew, onCorrectSkew, onRefresh }: TraceHeadProps) {
+  // Spans also fail when they carry a refusal, or before a retry. The outcome then says all that matters.
+  const explained = request !== null && request.result !== "failed";
   return (
     <>
       <div class="page-head trace-head">
         <h1>
-          <span class="service">{trace.root?.service}</span> <span class="operation">{trace.root?.operation}</span>
+          <span class="service">{trace.root?.service}</span>{" "}
+          <span class="operation">{request === null ? trace.root?.operation : requestName(request)}</span>
         </h1>
         <p class="trace-id">
           <span class="mono">{trace.id}</span>
@@ -32,14 +39,15 @@ export function TraceHead({ trace, correctSkew, onCorrectSkew, onRefresh }: Trac
           </button>
         </p>
       </div>
-      <Figures trace={trace} />
-      <Shares trace={trace} />
+      {request !== null && <RequestHead request={request} />}
+      <Figures trace={trace} explained={explained} />
+      <Shares trace={trace} explained={explained} />
       <Remarks trace={trace} correctSkew={correctSkew} onCorrectSkew={onCorrectSkew} />
     </>
   );
 }
 
-function Figures({ trace }: { trace: Trace }) {
+function Figures({ trace, explained }: { trace: Trace; explained: boolean }) {
   const startedMs = trace.startTime / 1000;
   const figures: [string, string][] = [
     ["Started", `${formatDay(startedMs)} ${formatClock(startedMs)}`],
@@ -56,13 +64,15 @@ function Figures({ trace }: { trace: Trace }) {
           <dd>{value}</dd>
         </div>
       ))}
-      <div class={trace.errors > 0 ? "bad" : undefined}>
-        <dt>Errors</dt>
-        <dd>
-          {trace.errors > 0 && <ErrorMark />}
-          {trace.errors}
-        </dd>
-      </div>
+      {trace.errors > 0 && !explained && (
+        <div class="bad">
+          <dt>Failed spans</dt>
+          <dd>
+            <ErrorMark />
+            {trace.errors}
+          </dd>
+        </div>
+      )}
     </dl>
   );
 }
@@ -74,7 +84,7 @@ function percent(part: number, whole: number): string {
 }
 
 /** Where the time went: each service's part of all self time. */
-function Shares({ trace }: { trace: Trace }) {
+function Shares({ trace, explained }: { trace: Trace; explained: boolean }) {
   const colors = serviceColors.assign(trace.services.map(({ service }) => service));
   const total = trace.services.reduce((sum, share) => sum + share.selfTime, 0);
   const describe = ({ service, selfTime, spans }: ServiceShare) =>
@@ -98,7 +108,7 @@ function Shares({ trace }: { trace: Trace }) {
             <span class="muted">
               {percent(share.selfTime, total)} · {plural(share.spans, "span")}
             </span>
-            {share.errors > 0 && (
+            {share.errors > 0 && !explained && (
               <span class="errors">
                 <ErrorMark />
                 {share.errors}

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { formatAgo, formatDuration, plural } from "../model/format";
 import { traceHash } from "../model/route";
-import type { Order, SortKey, Summary } from "../model/summary";
-import { ErrorMark } from "./icons";
-import { Moment, ServiceDot } from "./small";
+import { kResultTones, outcomeText, requestName, statusWord, type Order, type SortKey, type Summary } from "../model/summary";
+import { Moment, ServiceDot, Status } from "./small";
 
 interface TraceTableProps {
   summaries: Summary[];
@@ -22,10 +21,11 @@ interface Column {
 
 const kColumns: Column[] = [
   { label: "Time", sortKey: "startTime" },
-  { label: "Root span", sortKey: null },
+  { label: "Request", sortKey: null },
+  { label: "Status", sortKey: null },
+  { label: "Outcome", sortKey: null },
   { label: "Duration", sortKey: "duration" },
   { label: "Spans", sortKey: "spans", numeric: true },
-  { label: "Errors", sortKey: "errors", numeric: true },
   { label: "Services", sortKey: null },
 ];
 
@@ -43,7 +43,7 @@ export function TraceTable({ summaries, order, onOrder, colors, now }: TraceTabl
         </thead>
         <tbody>
           {summaries.map((summary) => (
-            <TraceRow key={summary.id} summary={summary} longest={longest} colors={colors} now={now} />
+            <TraceRow key={summary.trace_id} summary={summary} longest={longest} colors={colors} now={now} />
           ))}
         </tbody>
       </table>
@@ -82,7 +82,7 @@ function ColumnHead({ label, sortKey, numeric = false, order, onOrder }: ColumnH
   );
 }
 
-const kServicesShown = 4;
+const kServicesShown = 3;
 
 interface TraceRowProps {
   summary: Summary;
@@ -96,22 +96,30 @@ function TraceRow({ summary, longest, colors, now }: TraceRowProps) {
   const startedMs = summary.startTime / 1000;
   const others = summary.services.length - kServicesShown;
   return (
-    <tr class={summary.errors > 0 ? "with-errors" : undefined}>
+    <tr class={`result-${summary.result}`}>
       <td class="when">
         <Moment milliseconds={startedMs} now={now} />{" "}
         <span class="ago">{formatAgo(now - startedMs)}</span>
       </td>
       <td class="root">
-        <a href={traceHash(summary.id)} title={`Trace ${summary.id}`}>
+        <a href={traceHash(summary.trace_id)} title={summary.path}>
           <ServiceDot color={colors.get(summary.service)} />
-          <span class="service">{summary.service}</span>{" "}
-          <span class="operation">{summary.operation || "(no name)"}</span>
+          <span class="service">{summary.service}</span> <span class="operation">{requestName(summary)}</span>
         </a>
-        {summary.orphans > 0 && (
+        {summary.internal && <span class="tag">internal</span>}
+        {summary.incomplete && (
           <span class="tag" title="Some parent spans have not been received">
             incomplete
           </span>
         )}
+      </td>
+      <td class="code">{statusWord(summary)}</td>
+      <td class="ending">
+        <Status tone={kResultTones[summary.result]}>{outcomeText(summary)}</Status>
+        {summary.retry_count > 0 && (
+          <span class="tag">{summary.retry_count === 1 ? "1 retry" : `${summary.retry_count} retries`}</span>
+        )}
+        {summary.compensations.length > 0 && <span class="tag">{plural(summary.compensations.length, "compensation")}</span>}
       </td>
       <td class="length">
         <span class="track" aria-hidden="true">
@@ -120,16 +128,6 @@ function TraceRow({ summary, longest, colors, now }: TraceRowProps) {
         <span class="value">{formatDuration(summary.duration)}</span>
       </td>
       <td class="numeric">{summary.spans.toLocaleString("en")}</td>
-      <td class="numeric">
-        {summary.errors > 0 ? (
-          <span class="errors" title={plural(summary.errors, "span") + " with errors"}>
-            <ErrorMark />
-            {summary.errors}
-          </span>
-        ) : (
-          <span class="none">0</span>
-        )}
-      </td>
       <td class="chips">
         {summary.services.slice(0, kServicesShown).map(({ service, spans }) => (
           <span class="chip" key={service} title={plural(spans, "span")}>

@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import type { JaegerTrace } from "../../src/model/jaeger";
 import { shopRegistry, shopTraces } from "./data";
 import { shopFlows, type MockLineage } from "./events";
+import { requestOf, searchRequests } from "./requests";
 
 const kTypes: Record<string, string> = {
   ".html": "text/html; charset=utf-8",
@@ -29,13 +30,6 @@ export interface Served {
   lineages: MockLineage[];
   /** Paths that begin so are answered with this status and message instead. */
   failing: { prefix: string; status: number; message: string } | null;
-}
-
-function microsecondsOf(duration: string): number {
-  const units: Record<string, number> = { ns: 0.001, us: 1, µs: 1, ms: 1000, s: 1e6, m: 6e7, h: 3.6e9 };
-  let sum = 0;
-  for (const [, amount, unit] of duration.matchAll(/([\d.]+)(ns|us|µs|ms|s|m|h)/g)) sum += Number(amount) * units[unit!]!;
-  return sum;
 }
 
 export class MockServer {
@@ -90,7 +84,9 @@ export class MockServer {
     if (url.pathname === "/api/registry/services") return [200, this.served.registry];
     if (url.pathname === "/api/services") return [200, list(this.services())];
     if (parts[0] === "services" && parts[2] === "operations") return [200, list(this.operations(parts[1]!))];
-    if (url.pathname === "/api/traces") return [200, list(this.search(url.searchParams))];
+    if (url.pathname === "/api/requests") return [200, searchRequests(this.served.traces, url.searchParams)];
+    if (parts[0] === "requests" && parts[2] === "related") return [200, { requests: [] }];
+    if (parts[0] === "requests" && this.trace(parts[1]!) !== undefined) return [200, requestOf(this.trace(parts[1]!)!)];
     if (parts[0] === "traces" && parts.length === 2) {
       const trace = this.trace(parts[1]!);
       if (trace !== undefined) return [200, list([trace])];
@@ -122,27 +118,6 @@ export class MockServer {
       trace.spans.filter((span) => trace.processes[span.processID]?.serviceName === service),
     );
     return [...new Set(spans.map((span) => span.operationName))];
-  }
-
-  private search(params: URLSearchParams): JaegerTrace[] {
-    const service = params.get("service");
-    const operation = params.get("operation");
-    const shortest = microsecondsOf(params.get("minDuration") ?? "");
-    const from = Number(params.get("start") ?? 0);
-    const tags = Object.entries(JSON.parse(params.get("tags") ?? "{}") as Record<string, string>);
-    return this.served.traces
-      .filter((trace) =>
-        trace.spans.some(
-          (span) =>
-            trace.processes[span.processID]?.serviceName === service &&
-            (operation === null || span.operationName === operation) &&
-            span.duration >= shortest &&
-            span.startTime >= from &&
-            tags.every(([key, value]) => span.tags.some((tag) => tag.key === key && String(tag.value) === value)),
-        ),
-      )
-      .sort((a, b) => b.spans[0]!.startTime - a.spans[0]!.startTime)
-      .slice(0, Number(params.get("limit") ?? 20));
   }
 
   private async file(path: string, response: ServerResponse): Promise<void> {

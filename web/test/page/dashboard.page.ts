@@ -91,6 +91,8 @@ describe("traces", () => {
     const links = await page.evaluate<string[]>(`[...document.querySelectorAll(".traces .root a")].map(a => a.hash)`);
     expect(new Set(links).size).toBe(20);
     expect(links[0]).toBe(`#/trace/${kOrderTrace}`);
+    await page.click(".more-pages button");
+    await page.until(`document.querySelectorAll(".traces tbody tr").length === 40`);
   });
 
   test("are searched by service, operation, duration and errors, and the search is a link", async () => {
@@ -106,38 +108,38 @@ describe("traces", () => {
     await choose("Service", "order");
     await page.until(`[...document.querySelectorAll("option")].some(o => o.value === "shop.InventoryService/Reserve")`);
     await choose("Operation", "shop.InventoryService/Reserve");
-    await page.type(".search input:not([type=checkbox])", "2");
+    await page.type(".search input[name=duration]", "2");
     await page.press("Enter");
     await page.until(`location.hash.includes("minDuration=2ms")`);
     await page.click(".search .check input");
     await page.until(`location.hash.includes("errors=1")`);
     await page.until(
-      `document.querySelector(".with-errors") && !document.querySelector(".traces tbody tr:not(.with-errors)")`,
+      `document.querySelector(".result-refused") && !document.querySelector(".traces tbody tr:not(.result-refused)")`,
     );
-    const asked = new URL(server.requests.findLast((target) => target.startsWith("/api/traces?"))!, base).searchParams;
+    const asked = new URL(server.requests.findLast((target) => target.startsWith("/api/requests?"))!, base).searchParams;
     expect(Object.fromEntries(asked)).toMatchObject({
       service: "order",
       operation: "shop.InventoryService/Reserve",
-      minDuration: "2ms",
+      min_duration: "2ms",
       limit: "20",
-      lookback: "1h",
-      tags: '{"error":"true"}',
+      since: "1h",
+      errors: "true",
     });
   });
 
   test("are not searched by a duration that cannot be understood", async () => {
     await open("#/traces");
-    await page.type(".search input:not([type=checkbox])", "soon");
+    await page.type(".search input[name=duration]", "soon");
     await page.press("Enter");
     await page.untilText("Enter a duration such as 500us, 5ms or 1.5s.");
   });
 
   test("are sorted by a click on a column", async () => {
-    await open("#/traces?limit=100");
+    await open("#/traces?limit=100&internal=1");
     await page.until(`document.querySelector(".traces tbody tr")`);
-    await page.click(".traces th:nth-child(3) button");
+    await page.click(".traces th:nth-child(5) button");
     await page.until(`document.querySelector(".traces tbody tr").innerText.includes("recount stock")`);
-    expect(await page.evaluate(`document.querySelector(".traces th:nth-child(3)").ariaSort`)).toBe("descending");
+    expect(await page.evaluate(`document.querySelector(".traces th:nth-child(5)").ariaSort`)).toBe("descending");
   });
 
   test("that are none say how to make one, or how to search wider", async () => {
@@ -155,10 +157,7 @@ describe("traces", () => {
     await open("#/traces?service=order");
     await page.until(`document.querySelector(".traces tbody tr")`);
     await page.evaluate(`[...document.querySelectorAll(".check")].find(c => c.innerText.includes("Live")).querySelector("input").click()`);
-    // After the search that the switch itself causes.
-    const before = server.requests.length;
-    while (server.requests.length === before) await page.until("true");
-    await page.untilText("15 traces");
+    await page.untilText("15 requests");
     const id = "ab".repeat(16);
     server.served.traces.push(orderTrace(new Random(99), Date.now() * 1000, { id }));
     await page.until(`document.querySelector('a[href="#/trace/${id}"]')`);

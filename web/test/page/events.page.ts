@@ -217,7 +217,7 @@ describe("a trace without a graph", () => {
     server.served.failing = { prefix: "/api/lineage", status: 404, message: "no such path" };
     await open(`#/trace/${kEventsTrace}/events`);
     await page.untilText("does not support /api/lineage");
-    expect(await page.count(".views a")).toBe(2);
+    expect(await page.count(".views a")).toBe(3);
     await page.close();
     server.served.failing = { prefix: "/api/lineage", status: 503, message: "the trace store cannot be reached" };
     await open(`#/trace/${kEventsTrace}/events`);

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useState } from "preact/hooks";
+import { useApi } from "../hooks";
+import type { Address } from "../model/address";
+import { formatClock, formatDay } from "../model/format";
+import { kLogLevels, kLogPeriods, logQueryOf, logsHash, type LogQuery } from "../model/logs";
+import { traceHash, traceIdOf } from "../model/route";
+import { Choice, TermsField, useDraft } from "../parts/fields";
+import { PageHead } from "../parts/live";
+import { LogView } from "../parts/log_view";
+import { Loading } from "../parts/notice";
+
+const kServicesRefreshMs = 5000;
+const kCustom = "custom";
+
+export function LogsPage({ address }: { address: Address }) {
+  const query = logQueryOf(address.params);
+  const known = useApi<{ services: { name: string }[] }>("/api/logs/services", kServicesRefreshMs);
+  const services = (known.data?.services ?? []).map(({ name }) => name).sort();
+  return (
+    <>
+      <PageHead title="Logs" />
+      <LogForm query={query} services={services} />
+      <OtherFilters query={query} />
+      {known.loading && query.hide.length > 0 ? (
+        <Loading what="log lines" />
+      ) : (
+        <LogView key={logsHash(query)} query={query} services={services} />
+      )}
+    </>
+  );
+}
+
+function LogForm({ query, services }: { query: LogQuery; services: string[] }) {
+  const [text, setText] = useDraft(query.text);
+  const [trace, setTrace] = useDraft(query.trace);
+  const [wantsTimes, setWantsTimes] = useState(false);
+  const hasTimes = wantsTimes || query.from !== "" || query.to !== "";
+  const traceId = trace.trim() === "" ? "" : traceIdOf(trace);
+  const search = (change: Partial<LogQuery>) => {
+    if (traceId === null) return;
+    location.hash = logsHash({ ...query, text, trace: traceId, span: traceId === query.trace ? query.span : "", ...change });
+  };
+  const choosePeriod = (period: string) => {
+    setWantsTimes(period === kCustom);
+    search(period === kCustom ? { since: "" } : { since: period, from: "", to: "" });
+  };
+  const submit = (event: Event) => {
+    event.preventDefault();
+    search({});
+  };
+  return (
+    <form class="search" aria-label="Filter logs" onSubmit={submit}>
+      <TermsField value={text} placeholder={'timeout "payment failed" order_id=o1'} onInput={setText} />
+      <Choice label="Service" value={query.service} options={services} all="All" onChange={(service) => search({ service, instance: "" })} />
+      <Choice label="Lowest level" narrow value={query.level} options={kLogLevels} all="All" onChange={(level) => search({ level })} />
+      <Choice
+        label="Within the last"
+        narrow
+        value={hasTimes ? kCustom : query.since}
+        options={[...kLogPeriods, kCustom]}
+        names={{ [kCustom]: "From … to" }}
+        all="Any time"
+        onChange={choosePeriod}
+      />
+      {hasTimes && <TimeField label="From" value={query.from} onChange={(from) => search({ from })} />}
+      {hasTimes && <TimeField label="To" value={query.to} onChange={(to) => search({ to })} />}
+      <label class="field">
+        <span>Trace ID</span>
+        <input name="trace" value={trace} autocomplete="off" aria-invalid={traceId === null} onInput={(event) => setTrace(event.currentTarget.value)} />
+        {traceId === null && (
+          <span class="wrong" role="alert">
+            Enter up to 32 hexadecimal digits.
+          </span>
+        )}
+      </label>
+      <button type="submit" class="primary">
+        Search
+      </button>
+    </form>
+  );
+}
+
+/** Edits an RFC 3339 time in the browser's time zone. */
+function TimeField({ label, value, onChange }: { label: string; value: string; onChange: (value: string) => void }) {
+  const at = Date.parse(value);
+  const change = (typed: string) => {
+    const time = new Date(typed);
+    // A year that is still being typed is no filter yet.
+    if (typed === "") onChange("");
+    else if (time.getFullYear() >= 1970 && time.getFullYear() < 2200) onChange(time.toISOString());
+  };
+  return (
+    <label class="field time">
+      <span>{label}</span>
+      <input
+        type="datetime-local"
+        step="1"
+        name={label.toLowerCase()}
+        defaultValue={Number.isNaN(at) ? "" : `${formatDay(at)}T${formatClock(at).slice(0, 8)}`}
+        ref={(input) => {
+          if (input && input !== document.activeElement) input.value = input.defaultValue;
+        }}
+        onChange={(event) => change(event.currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+/** The filters that have no field in the form, each with a link that removes it. */
+function OtherFilters({ query }: { query: LogQuery }) {
+  const filters: [string, Partial<LogQuery>][] = query.hide.map((name) => [
+    `without ${name}`,
+    { hide: query.hide.filter((other) => other !== name) },
+  ]);
+  if (query.instance !== "") filters.push([`instance ${query.instance}`, { instance: "" }]);
+  if (query.span !== "") filters.push([`span ${query.span}`, { span: "" }]);
+  const trace = traceIdOf(query.trace);
+  if (filters.length === 0 && trace === null) return null;
+  return (
+    <p class="toolbar other-filters">
+      {filters.map(([text, change]) => (
+        <a key={text} class="filter" href={logsHash({ ...query, ...change })} aria-label={`Remove the filter: ${text}`}>
+          {text} ×
+        </a>
+      ))}
+      {trace !== null && <a href={traceHash(trace, query.span)}>Open the trace</a>}
+    </p>
+  );
+}
