@@ -144,7 +144,7 @@ constexpr std::chrono::milliseconds kLeaderRetryDelay{100};
 // librdkafka does not retry an offset query while the partition's leader is moving or its topic is being created.
 template <class Query>
 auto ask_leader(std::shared_ptr<AdminCore> core, Query query) -> decltype(AdminCore::run_blocking(core, query)) {
-  const auto deadline = steady_now() + core->options().timeout;
+  const auto deadline = steady_now() + core->timeout();
   for (;;) {
     const auto left =
         std::max(std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_now()), kLeaderRetryDelay);
@@ -185,6 +185,7 @@ Admin::Admin(std::shared_ptr<AdminCore> core) : core_(std::move(core)) {}
 Admin::~Admin() { core_->begin_close(); }
 Task<> Admin::close() { return AdminCore::close(core_); }
 ConnectionState Admin::connection() const { return core_->connection(); }
+const AdminOptions& Admin::options() const { return core_->options(); }
 
 Task<> Admin::create_topic(TopicSpec spec) {
   const std::string what = fmt::format("create topic {}", spec.name);
@@ -331,9 +332,9 @@ Task<std::vector<Record>> Admin::read_range(TopicPartition partition, std::int64
   from = std::max(from, marks.first);
   to = std::min(to, marks.end);
   if (from >= to) co_return std::vector<Record>();
-  co_return co_await blocking([options = core_->options(), partition, from, to, limits] {
-    return internal::read_range(options, partition, from, to, limits);
-  });
+  const AdminOptions options{.connection = core_->options().connection, .timeout = core_->timeout()};
+  co_return co_await blocking(
+      [options, partition, from, to, limits] { return internal::read_range(options, partition, from, to, limits); });
 }
 
 }  // namespace skerry::kafka

@@ -30,7 +30,7 @@ namespace skerry::kafka {
 
 struct AdminOptions {
   ConnectionOptions connection = {};
-  /// The timeout of each call.
+  /// The timeout of each call. An earlier deadline of the calling task shortens it.
   std::chrono::milliseconds timeout{10'000};
 };
 
@@ -50,6 +50,8 @@ inline constexpr std::string_view kTopicPropertyPrefix = "skerry.topic.";
 inline constexpr std::string_view kDeadLetterPropertyPrefix = "skerry.dlq.";
 /// "false" lets the members of an event bus's consumer groups use different databases. Clients ignore it too.
 inline constexpr const char* kCheckDatabaseProperty = "skerry.check.database";
+/// Properties with this prefix configure the event bus's schema check. Clients ignore them too.
+inline constexpr std::string_view kSchemaPropertyPrefix = "skerry.schema.";
 
 /// Overrides `spec` with the properties that start with `prefix`: "partitions", "replication.factor", and any topic
 /// setting, such as "min.insync.replicas". INVALID_ARGUMENT for a count that is neither positive nor -1.
@@ -139,6 +141,7 @@ class Admin {
   Task<> close();
 
   ConnectionState connection() const;
+  const AdminOptions& options() const;
 
  private:
   explicit Admin(std::shared_ptr<internal::AdminCore> core);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/kafka/consumer.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "skerry/kafka/consumer/core.h"
@@ -8,6 +9,18 @@
 namespace skerry::kafka {
 
 using internal::ConsumerCore;
+
+std::chrono::milliseconds usual_session_timeout(std::string_view brokers) {
+  while (!brokers.empty()) {
+    std::string_view host = brokers.substr(0, brokers.find(','));
+    brokers.remove_prefix(std::min(host.size() + 1, brokers.size()));
+    host.remove_prefix(std::min(host.find_first_not_of(' '), host.size()));
+    if (!host.starts_with("127.") && !host.starts_with("localhost:") && !host.starts_with("[::1]")) {
+      return std::chrono::seconds(45);
+    }
+  }
+  return std::chrono::seconds(6);
+}
 
 Task<std::shared_ptr<Consumer>> Consumer::create(ConsumerOptions options) {
   auto core = std::make_shared<ConsumerCore>(std::move(options));
@@ -22,6 +35,7 @@ Task<std::optional<Incoming>> Consumer::receive() { return ConsumerCore::receive
 void Consumer::confirm(const Revoked& revoked) { core_->confirm(revoked); }
 void Consumer::pause(const std::vector<TopicPartition>& partitions) { core_->set_paused(partitions, true); }
 void Consumer::resume(const std::vector<TopicPartition>& partitions) { core_->set_paused(partitions, false); }
+Result<> Consumer::seek(const std::vector<PartitionOffset>& offsets) { return core_->seek(offsets); }
 Task<> Consumer::commit(std::vector<PartitionOffset> offsets) {
   return ConsumerCore::commit(core_, std::move(offsets));
 }

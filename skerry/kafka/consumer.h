@@ -37,6 +37,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -84,7 +85,13 @@ struct ConsumerOptions {
   /// How long logins must keep failing before receive() reports UNAUTHENTICATED. One failure means little: librdkafka
   /// reports a connection that drops during the SASL exchange in the same way as a wrong password.
   std::chrono::milliseconds authentication_timeout{20'000};
+  /// Further topics, which are read if this client may read them. receive() reports no PERMISSION_DENIED for them.
+  std::vector<std::string> optional_topics = {};
 };
+
+/// Returns Kafka's default of 45 s, which outlasts a network hiccup or a broker's restart, or 6 s if all the
+/// comma-separated brokers are on this machine's loopback interface.
+std::chrono::milliseconds usual_session_timeout(std::string_view brokers);
 
 /// The consumer now reads these partitions.
 struct Assigned {
@@ -118,6 +125,9 @@ struct PartitionLag {
   /// Prefetched records waiting for receive(). May be one or two too high, as librdkafka also counts internal events.
   std::size_t read_ahead = 0;
   bool paused = false;
+  /// If transaction markers or aborted records follow the last record that receive() returned: the offset after them.
+  /// Otherwise -1. Commit it once all earlier records are done, or the lag stays above zero.
+  std::int64_t skipped_to = -1;
 };
 
 /// Counters since the consumer was created.
@@ -165,6 +175,10 @@ class Consumer {
   /// its committed offset. Unassigned partitions are ignored.
   void pause(const std::vector<TopicPartition>& partitions);
   void resume(const std::vector<TopicPartition>& partitions);
+
+  /// Reads the partitions from these offsets, as if they had just been assigned: a pause ends, and receive() returns
+  /// Assigned before the first record from there. Does not block or commit. ABORTED if a partition is not assigned.
+  Result<> seek(const std::vector<PartitionOffset>& offsets);
 
   /// Commits the offsets of the next records to read and waits for the broker's response. Calls made while a commit is
   /// in flight are merged into the next request, which uses the last offset passed for each partition.

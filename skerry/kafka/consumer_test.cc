@@ -45,6 +45,30 @@ TEST(Consumer, returns_records_in_order_and_resumes_from_commit) {
   });
 }
 
+TEST(Consumer, seek_announces_the_partition_and_reads_from_the_offset) {
+  testing::Cluster cluster;
+  const std::string topic = cluster.new_topic("seek", 1);
+  run([&]() -> Task<> {
+    auto producer = co_await make_producer(cluster);
+    co_await send_numbers(producer, {topic, 0}, 0, 20);
+    auto consumer = co_await Consumer::create(member_of(cluster, testing::Cluster::unique("group"), topic));
+    (void)co_await next_values(consumer, 10);
+    consumer->pause({{topic, 0}});
+    EXPECT_EQ(consumer->seek({{{topic, 1}, 3}}).error().code(), Code::kAborted);
+    EXPECT_TRUE(consumer->seek({{{topic, 0}, 3}}));
+    EXPECT_EQ(consumer->lag().at(0).skipped_to, -1);
+    const std::optional<Incoming> announced = co_await consumer->receive();
+    EXPECT_EQ(*announced, Incoming(Assigned{{{topic, 0}}}));
+    const std::vector<std::string> values = co_await next_values(consumer, 17);
+    EXPECT_EQ(values, numbers(3, 20));
+  });
+}
+
+TEST(Consumer, the_usual_session_timeout_is_short_only_on_loopback) {
+  EXPECT_EQ(usual_session_timeout("127.0.0.1:9092, localhost:9093,[::1]:9094"), 6s);
+  EXPECT_EQ(usual_session_timeout("127.0.0.1:9092,broker-2:9092"), 45s);
+}
+
 TEST(Consumer, returns_record_unchanged) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("whole", 1);

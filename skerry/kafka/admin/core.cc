@@ -3,8 +3,10 @@
 
 #include <librdkafka/rdkafka.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "skerry/async/context.h"
 #include "skerry/async/go.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -80,6 +82,11 @@ void AdminCore::begin_close() {
 Task<> AdminCore::close(std::shared_ptr<AdminCore> self) {
   self->begin_close();
   co_await shielded(kEndLimit, [](std::shared_ptr<AdminCore> core) -> Task<> { co_await core->closed_.wait(); }(self));
+}
+
+std::chrono::milliseconds AdminCore::timeout() const {
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(time_left().value_or(options_.timeout));
+  return std::clamp(left, std::chrono::milliseconds(1), options_.timeout);
 }
 
 bool AdminCore::is_closing() const {

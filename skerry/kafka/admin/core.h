@@ -27,6 +27,8 @@ class AdminCore {
   /// Non-blocking close(). Thread-safe.
   void begin_close();
   const AdminOptions& options() const { return options_; }
+  /// The timeout for a call of the running task. A blocking call cannot be cancelled, so it must end by the deadline.
+  std::chrono::milliseconds timeout() const;
   ConnectionState connection() const { return watch_->state(); }
 
   /// One librdkafka Admin API call, which must use these options and this response queue.
@@ -44,7 +46,7 @@ class AdminCore {
   static auto run_blocking(std::shared_ptr<AdminCore> self, F f)
       -> Task<typename std::invoke_result_t<F&, rd_kafka_s*, int>::value_type> {
     auto instance = co_await self->instance();
-    const int timeout_ms = static_cast<int>(self->options_.timeout.count());
+    const int timeout_ms = static_cast<int>(self->timeout().count());
     auto call = blocking([instance = std::move(instance), timeout_ms, f = std::move(f)]() mutable {
       // Release here rather than on the worker: this may be the last reference.
       const std::shared_ptr<Instance> used = std::move(instance);

@@ -9,12 +9,22 @@
 #include "skerry/kafka/librdkafka/errors.h"
 
 namespace skerry::kafka::internal {
+namespace {
+
+// Also passes the control records that librdkafka takes from a queue without returning them. Negative if unknown.
+std::int64_t library_position(const Instance& instance, const TopicPartition& partition) {
+  const ListPtr list = to_list(std::vector<TopicPartition>{partition});
+  return rd_kafka_position(instance.get(), list.get()) == RD_KAFKA_RESP_ERR_NO_ERROR ? list->elems[0].offset : -1;
+}
+
+}  // namespace
 
 void AssignedPartitions::add(const Instance& instance, const std::vector<TopicPartition>& partitions) {
   for (const TopicPartition& name : partitions) {
     auto [entry, is_new] = partitions_.try_emplace(name);
     if (!is_new) continue;
     entry->second.queue.reset(rd_kafka_queue_get_partition(instance.get(), name.topic.c_str(), name.partition));
+    entry->second.stale_position = library_position(instance, name);
     // Without this its records would go to the queue of the consumer.
     rd_kafka_queue_forward(entry->second.queue.get(), nullptr);
     instance.ring_for(entry->second.queue.get());
@@ -69,6 +79,21 @@ Result<> AssignedPartitions::rewind(const Instance& instance, const TopicPartiti
   const ErrorPtr error(rd_kafka_seek_partitions(instance.get(), list.get(), /*timeout_ms=*/0));
   if (error) return fail(to_error(error, fmt::format("rewind {}", to_string(name))));
   partitions_.at(name).note_rewind();
+  partitions_.at(name).position_unknown = true;
+  return {};
+}
+
+Result<> AssignedPartitions::seek(const Instance& instance, const std::vector<PartitionOffset>& offsets) {
+  const ListPtr list = to_list(offsets);
+  const ErrorPtr error(rd_kafka_seek_partitions(instance.get(), list.get(), /*timeout_ms=*/0));
+  if (error) return fail(to_error(error, "seek"));
+  for (const PartitionOffset& offset : offsets) {
+    Partition& partition = partitions_.at(offset.partition);
+    partition.position = -1;
+    partition.paused = false;
+    partition.rewound = false;
+    partition.position_unknown = true;
+  }
   return {};
 }
 
@@ -100,6 +125,7 @@ std::optional<Result<Record>> AssignedPartitions::next_of(Entry& entry) {
       if (message == nullptr) continue;
       if (message->offset < partition.position) partition.note_rewind();
       partition.position = message->offset + 1;
+      partition.position_unknown = false;
       return to_record(*message);
     }
     if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_ERROR) {
@@ -129,6 +155,10 @@ std::vector<PartitionLag> AssignedPartitions::lag(const Instance& instance) cons
     std::int64_t end = -1;
     rd_kafka_get_watermark_offsets(instance.get(), name.topic.c_str(), name.partition, &first, &end);
     lag.end = std::max<std::int64_t>(end, -1);
+    const std::int64_t reached = library_position(instance, name);
+    const bool current =
+        !partition.position_unknown && (partition.position >= 0 || reached != partition.stale_position);
+    if (current && reached > partition.position) lag.skipped_to = reached;
     const std::int64_t done = lag.committed >= 0 ? lag.committed : lag.position;
     if (lag.end >= 0 && done >= 0) lag.lag = std::max<std::int64_t>(lag.end - done, 0);
     lags.push_back(std::move(lag));

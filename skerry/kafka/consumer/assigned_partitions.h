@@ -34,12 +34,16 @@ class AssignedPartitions {
   bool empty() const { return partitions_.empty(); }
   bool contains(const TopicPartition& partition) const { return partitions_.contains(partition); }
   void note_committed(const PartitionOffset& offset);
+  /// A record of this assigned partition has bypassed its queue.
+  void note_stray(const TopicPartition& partition) { partitions_.at(partition).position_unknown = true; }
   /// Records which partitions had a committed offset when they were assigned.
   void note_initial_commits(const std::vector<PartitionOffset>& offsets);
   /// True if the broker must have a committed offset for the partition, unless the topic was deleted.
   bool expects_commit(const TopicPartition& partition) const;
   /// Reads an assigned partition from its beginning. Does not block.
   Result<> rewind(const Instance& instance, const TopicPartition& name);
+  /// Reads assigned partitions from these offsets, and ends their pause. Does not block.
+  Result<> seek(const Instance& instance, const std::vector<PartitionOffset>& offsets);
   /// True for an offset that was reached before a rewind, but not since.
   bool is_stale(const PartitionOffset& offset) const;
 
@@ -58,6 +62,10 @@ class AssignedPartitions {
     std::int64_t committed = -1;
     bool expects_commit = false;
     bool rewound = false;
+    /// librdkafka's position before the assignment, which may be left over from an earlier one.
+    std::int64_t stale_position = -1;
+    /// After a seek or a stray record, librdkafka's position means nothing until the next record.
+    bool position_unknown = false;
 
     void note_rewind() {
       position = committed = -1;

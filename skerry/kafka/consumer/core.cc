@@ -76,10 +76,29 @@ std::optional<Result<Record>> ConsumerCore::next_record() {
       stats_.bytes += (*record)->size_bytes();
       return record;
     }
-    if (concerns_receiver(record->error().code())) return record;
+    if (concerns_receiver(record->error().code()) && !is_about_optional_topic(record->error())) return record;
     watch_->note(record->error());
   }
   return std::nullopt;
+}
+
+// Only the text names the topic: "Subscribed topic not available: NAME: ..." or "read NAME[0] at offset ...".
+bool ConsumerCore::is_about_optional_topic(const Error& error) const {
+  if (error.code() != Code::kPermissionDenied) return false;
+  return std::ranges::any_of(options_.optional_topics, [&error](const std::string& topic) {
+    return error.message().contains(" " + topic + ":") || error.message().contains(" " + topic + "[");
+  });
+}
+
+Result<> ConsumerCore::seek(const std::vector<PartitionOffset>& offsets) {
+  std::lock_guard lock(mutex_);
+  if (revocation_) return fail(Error::aborted("cannot seek while the partitions are being revoked"));
+  if (Result<> checked = check_commit(offsets); !checked) return checked;
+  if (Result<> sought = partitions_.seek(*instance_, offsets); !sought) return sought;
+  Assigned assigned;
+  for (const PartitionOffset& offset : offsets) assigned.partitions.push_back(offset.partition);
+  add_event(std::move(assigned));
+  return {};
 }
 
 void ConsumerCore::confirm(const Revoked& revoked) {
@@ -102,7 +121,7 @@ Result<> ConsumerCore::check_commit(const std::vector<PartitionOffset>& offsets)
   for (const PartitionOffset& offset : offsets) {
     if (offset.offset < 0) {
       return fail(Error::invalid_argument(
-          "cannot commit the negative offset {} for {}: pass the offset of the next record to read", offset.offset,
+          "cannot use the negative offset {} for {}: pass the offset of the next record to read", offset.offset,
           to_string(offset.partition)));
     }
     if (!partitions_.contains(offset.partition)) {
@@ -224,7 +243,9 @@ Task<> ConsumerCore::start(std::shared_ptr<ConsumerCore> self) {
     auto made = Instance::make(Instance::Kind::kConsumer, settings_of(self->options_), consumer_events(),
                                self->doorbell_, self->watch_);
     if (!made) return made;
-    Result<> subscribed = subscribe((*made)->get(), self->options_.topics);
+    std::vector<std::string> topics = self->options_.topics;
+    topics.insert(topics.end(), self->options_.optional_topics.begin(), self->options_.optional_topics.end());
+    Result<> subscribed = subscribe((*made)->get(), topics);
     if (!subscribed) return fail(std::move(subscribed));
     return made;
   });
@@ -408,7 +429,9 @@ void ConsumerCore::take_stray_records(rd_kafka_op_s* event) {
   while (const rd_kafka_message_t* message = rd_kafka_event_message_next(event)) {
     // Left over from before a revocation: the next owner reads it.
     if (!partitions_.contains({rd_kafka_topic_name(message->rkt), message->partition})) continue;
-    add_event(to_record(*message));
+    Record record = to_record(*message);
+    partitions_.note_stray(record.where());
+    add_event(std::move(record));
   }
 }
 
@@ -416,7 +439,7 @@ void ConsumerCore::take_error(rd_kafka_op_s* event) {
   Error error = to_error(rd_kafka_event_error(event), "Kafka consumer", rd_kafka_event_error_string(event));
   const bool login_keeps_failing =
       error.code() == Code::kUnauthenticated && watch_->login_failure_duration() >= options_.authentication_timeout;
-  if (error.code() != Code::kPermissionDenied && !login_keeps_failing) return;
+  if ((error.code() != Code::kPermissionDenied && !login_keeps_failing) || is_about_optional_topic(error)) return;
   std::lock_guard lock(mutex_);
   refusal_ = std::move(error);
   changed_.set();

@@ -43,6 +43,7 @@ class ConsumerCore {
 
   void confirm(const Revoked& revoked);
   void set_paused(const std::vector<TopicPartition>& partitions, bool paused);
+  Result<> seek(const std::vector<PartitionOffset>& offsets);
   std::vector<TopicPartition> assignment() const;
   std::vector<PartitionLag> lag() const;
   ConnectionState connection() const { return watch_->state(); }
@@ -85,6 +86,7 @@ class ConsumerCore {
   /// Returns the next result for receive(). Requires the lock.
   std::optional<Result<std::optional<Incoming>>> next_incoming();
   std::optional<Result<Record>> next_record();
+  bool is_about_optional_topic(const Error& error) const;
   void wake_receivers();
   void add_event(Incoming event);
   void take_stray_records(rd_kafka_op_s* event);

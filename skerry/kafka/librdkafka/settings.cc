@@ -53,7 +53,7 @@ Result<std::map<std::string, std::string>> Settings::merged() const {
   std::map<std::string, std::string> merged = values_;
   for (const auto& [given, value] : overrides_) {
     if (given.starts_with(kTopicPropertyPrefix) || given.starts_with(kDeadLetterPropertyPrefix)) continue;
-    if (given == kCheckDatabaseProperty) continue;
+    if (given == kCheckDatabaseProperty || given.starts_with(kSchemaPropertyPrefix)) continue;
     const std::string name = canonical_name(given);
     if (fixed_.contains(name) && value != values_.at(name)) {
       const char* advice = name == "bootstrap.servers"
