@@ -150,6 +150,7 @@ Task<> Writer::Turn::finish(bool succeeded) {
     guard_.emplace(co_await writer_.mutex_.lock());
     if (!group_->outcome) co_await insist([this] { writer_.commit(); });
   }
+  writer_.wal_reset_watch_.report();
   co_await *group_->outcome;
 }
 
@@ -213,6 +214,7 @@ void Writer::commit() {
   commits_.fetch_add(1, std::memory_order_relaxed);
   transactions_.fetch_add(open_group_->succeeded, std::memory_order_relaxed);
   std::exchange(open_group_, nullptr)->outcome.emplace();
+  wal_reset_watch_.look(*connection_);
 }
 
 // SQLite may already have rolled back, so an error from this rollback is ignored.

@@ -23,6 +23,7 @@
 #include "skerry/async/task.h"
 #include "skerry/sql/backend/transaction_turn.h"
 #include "skerry/sql/sqlite/connection.h"
+#include "skerry/sql/sqlite/wal_reset_watch.h"
 
 namespace skerry::sql::internal {
 
@@ -103,6 +104,7 @@ class Writer {
   std::atomic<const void*> holder_{nullptr};
   std::atomic<std::size_t> queued_{0};
   std::shared_ptr<Group> open_group_;
+  WalResetWatch wal_reset_watch_;
   std::atomic<std::uint64_t> transactions_{0};
   std::atomic<std::uint64_t> commits_{0};
   std::atomic<std::uint64_t> at_once_{0};
