@@ -110,3 +110,42 @@ function(skerry_proto_library name)
   endif()
   set_target_properties(${name} PROPERTIES SKERRY_PROTO_DIRS "${import_dirs}")
 endfunction()
+
+# skerry_event_contract(NAME CONTRACT file.json HEADERS header ... TYPES type ... [DEPS target ...])
+#
+# Fails the build when an event type, a described struct or a protobuf message, changes in a way that breaks its
+# subscribers or the events that are already published. The target NAME runs the check and is built by default. The
+# target NAME_contract writes the file, which is to be committed.
+#
+#   skerry_event_contract(payment_events CONTRACT payment_events.json HEADERS events.h TYPES shop::Paid shop::Refunded)
+#
+# HEADERS  what declares the types, found in the current source directory or in the include directories of DEPS
+# DEPS     the libraries that the headers need
+
+function(skerry_event_contract name)
+  cmake_parse_arguments(arg "" "CONTRACT" "HEADERS;TYPES;DEPS" ${ARGN})
+  if(arg_UNPARSED_ARGUMENTS OR NOT arg_CONTRACT OR NOT arg_HEADERS OR NOT arg_TYPES)
+    message(FATAL_ERROR "skerry_event_contract(${name}): expected CONTRACT, HEADERS, TYPES and optionally DEPS")
+  endif()
+  get_filename_component(contract ${arg_CONTRACT} ABSOLUTE)
+  set(out ${CMAKE_CURRENT_BINARY_DIR}/generated/${name})
+  set(source "#include \"skerry/events/internal/contract.h\"\n#include \"skerry/events/publish.h\"\n")
+  foreach(header IN LISTS arg_HEADERS)
+    string(APPEND source "#include \"${header}\"\n")
+  endforeach()
+  string(APPEND source "int main(int argc, char** argv) {\n")
+  string(APPEND source "  return skerry::events::internal::contract_main(argc, argv, {\n")
+  foreach(type IN LISTS arg_TYPES)
+    string(APPEND source "    skerry::events::schema_of<${type}>(),\n")
+  endforeach()
+  string(APPEND source "  });\n}\n")
+  file(GENERATE OUTPUT ${out}/main.cc CONTENT "${source}")
+  add_executable(${name}_schemas EXCLUDE_FROM_ALL ${out}/main.cc)
+  target_include_directories(${name}_schemas PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+  target_link_libraries(${name}_schemas PRIVATE skerry::events ${arg_DEPS})
+  set_target_properties(${name}_schemas PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${out})
+  # The check takes milliseconds, so it always runs and needs no dependency on a file that may not exist yet.
+  add_custom_target(${name} ALL COMMAND ${name}_schemas check ${contract} ${name}_contract
+    COMMENT "Comparing ${name} with its contract" VERBATIM)
+  add_custom_target(${name}_contract COMMAND ${name}_schemas write ${contract} VERBATIM)
+endfunction()

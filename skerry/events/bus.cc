@@ -26,6 +26,8 @@ Outbox& Bus::outbox() {
 
 DeadLetters& Bus::dead_letters() { return state_->dead_letters(); }
 
+Replays& Bus::replays() { return state_->replays(); }
+
 Task<> Bus::run() { return state_->run(); }
 
 Task<> Bus::send(Result<OutgoingEvent> event) { co_await state_->send(co_await std::move(event)); }

@@ -23,6 +23,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -31,6 +32,7 @@
 #include "skerry/events/dead_letters.h"
 #include "skerry/events/internal/erased_handler.h"
 #include "skerry/events/outbox.h"
+#include "skerry/events/replays.h"
 #include "skerry/events/subscribe.h"
 #include "skerry/kafka/properties.h"
 #include "skerry/sql/database.h"
@@ -62,6 +64,13 @@ struct BusOptions {
   /// Kafka client properties, such as those for TLS and SASL; a service passes app.kafka_properties(). They override
   /// those of SKERRY_KAFKA_CONFIG and SKERRY_KAFKA_PROPERTIES, which the bus reads by itself.
   kafka::Properties properties = {};
+  /// How long a group waits for a silent instance before its partitions move. The default is 45 s, or 6 s for brokers
+  /// on the loopback interface. The property `session.timeout.ms` overrides it.
+  std::optional<std::chrono::milliseconds> session_timeout = {};
+  /// A name that is unique among the instances and survives restarts, such as that of a StatefulSet's pod. An instance
+  /// that returns within the session timeout then keeps its partitions, without a rebalance (static membership). The
+  /// property `group.instance.id` overrides it.
+  std::string group_instance_id = {};
 };
 
 namespace internal {
@@ -82,7 +91,8 @@ class Bus {
 
   /// Publishes immediately and waits for Kafka's acknowledgement. If the event belongs to a database change, use the
   /// outbox instead. Errors: those of make_event; UNAVAILABLE if Kafka does not respond in time, in which case the
-  /// event may still be published.
+  /// event may still be published; FAILED_PRECONDITION if a change of its schema breaks a subscriber. A scheduled event
+  /// is stored in a transaction of its own, which needs a database.
   template <EventMessage M>
   SKERRY_COPIES_ARGUMENTS Task<> publish(const M& message, std::string key, PublishOptions options = {}) {
     return send(make_event(message, source(), std::move(key), std::move(options)));
@@ -94,11 +104,13 @@ class Bus {
   Outbox& outbox();
   /// Manages the dead letters on this bus's brokers.
   DeadLetters& dead_letters();
+  /// Starts and watches replays on this bus's brokers.
+  Replays& replays();
 
   /// Registers a handler for the topic's events of type T. Each event goes to one instance of the group. Call this
   /// before run(), which reports invalid subscriptions: two handlers for one type, conflicting options for one topic
-  /// and group, an invalid name, or a missing database for a transactional handler or an ordering other than
-  /// kAsReceived.
+  /// and group, an invalid name, or a missing database for a transactional handler, a retry queue or an ordering other
+  /// than kAsReceived.
   template <EventMessage T, class H>
   void subscribe(std::string topic, std::string group, H handler, SubscribeOptions options = {}) {
     add(std::move(topic), std::move(group), internal::erase<T>(std::move(handler)), std::move(options));

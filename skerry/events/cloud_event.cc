@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -84,22 +85,26 @@ Result<> check_fixed(std::string_view name, std::optional<std::string_view> valu
   return fail(Error::invalid_argument("{} must be \"{}\"", name, expected));
 }
 
+// The content type is optional in CloudEvents, and media types are case-insensitive (RFC 2045).
 Result<DataFormat> parse_format(std::optional<std::string_view> content_type) {
-  if (!content_type) {
-    return fail(Error::invalid_argument("not a binary-mode CloudEvent: the header content-type is missing"));
+  if (!content_type) return DataFormat::kJson;
+  content_type->remove_prefix(std::min(content_type->find_first_not_of(" \t"), content_type->size()));
+  std::string media_type(content_type->substr(0, content_type->find_first_of("; \t")));
+  for (char& c : media_type) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
-  const std::string_view media_type = content_type->substr(0, content_type->find_first_of("; "));
-  if (media_type == kProtobufContentType) return DataFormat::kProtobuf;
-  if (media_type == kJsonContentType) return DataFormat::kJson;
+  if (!media_type.starts_with("application/cloudevents")) {
+    if (media_type == kProtobufContentType || media_type == "application/x-protobuf") return DataFormat::kProtobuf;
+    if (media_type.ends_with("/json") || media_type.ends_with("+json")) return DataFormat::kJson;
+  }
   return fail(Error::invalid_argument(R"(content-type must be "{}" or "{}")", kProtobufContentType, kJsonContentType));
 }
 
-Result<std::int64_t> parse_sequence(std::string_view text) {
+// Any text is a valid sequence, but only a positive integer can be a version.
+std::optional<std::int64_t> parse_sequence(std::string_view text) {
   std::int64_t number = 0;
   const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || stop != text.data() + text.size() || number < 1) {
-    return fail(Error::invalid_argument("ce_sequence must be a positive integer"));
-  }
+  if (error != std::errc() || stop != text.data() + text.size() || number < 1) return std::nullopt;
   return number;
 }
 
@@ -207,7 +212,8 @@ std::vector<kafka::Header> encode_headers(const CloudEvent& event) {
   add("ce_type", event.type);
   if (event.time) add("ce_time", format_time(*event.time));
   add("ce_subject", event.subject);
-  if (event.sequence) add("ce_sequence", std::to_string(*event.sequence));
+  // Other readers compare sequences as text.
+  if (event.sequence) add("ce_sequence", fmt::format("{:019}", *event.sequence));
   add("ce_correlationid", event.correlation_id);
   add("ce_causationid", event.causation_id);
   add("content-type", std::string(event.format == DataFormat::kJson ? kJsonContentType : kProtobufContentType));
@@ -238,11 +244,7 @@ Result<CloudEvent> decode_event(const std::vector<kafka::Header>& headers, std::
     if (!event.time)
       return fail(Error::invalid_argument("ce_time must be an RFC 3339 timestamp between 1970 and 2262"));
   }
-  if (found->sequence) {
-    auto sequence = parse_sequence(*found->sequence);
-    if (!sequence) return fail(std::move(sequence));
-    event.sequence = *sequence;
-  }
+  if (found->sequence) event.sequence = parse_sequence(*found->sequence);
   if (found->traceparent) {
     auto context = telemetry::parse_trace_headers(*found->traceparent, found->tracestate.value_or(""));
     if (context) event.trace = *std::move(context);

@@ -9,7 +9,7 @@
 //   ce_type                  the protobuf message's full name, or the struct's name
 //   ce_time                  RFC 3339, in UTC
 //   ce_subject               the aggregate's id
-//   ce_sequence              the aggregate's version, starting at 1
+//   ce_sequence              the aggregate's version, starting at 1 and padded with zeros to 19 digits
 //   ce_correlationid         identifies the whole flow
 //   ce_causationid           the id of the event that caused this one
 //   content-type             application/protobuf or application/json
@@ -78,9 +78,9 @@ Result<> check(const CloudEvent& event);
 std::vector<kafka::Header> encode_headers(const CloudEvent& event);
 
 /// Decodes an event from a record's headers and value. Fails with INVALID_ARGUMENT, naming the header, for a missing or
-/// duplicate header, a value that check() rejects, a specversion other than 1.0, a content type other than those above,
-/// an invalid RFC 3339 time, or a non-positive sequence. Ignores unknown headers and, as W3C Trace Context requires, a
-/// malformed traceparent.
+/// duplicate header, a value that check() rejects, a specversion other than 1.0, a content type that is neither
+/// protobuf nor JSON (the default), or an invalid RFC 3339 time. Ignores unknown headers, a sequence that is not a
+/// positive integer and, as W3C Trace Context requires, a malformed traceparent.
 Result<CloudEvent> decode_event(const std::vector<kafka::Header>& headers, std::string data);
 
 /// Formats a time as "2026-01-02T03:04:05.678901234Z", with only as many fractional digits as needed.

@@ -66,7 +66,7 @@ TEST(CloudEvent, is_written_in_the_binary_mode_of_the_kafka_binding) {
                             {"ce_type", "shop.OrderAccepted"},
                             {"ce_time", "2026-01-02T03:04:05.678901Z"},
                             {"ce_subject", "o-17"},
-                            {"ce_sequence", "3"},
+                            {"ce_sequence", "0000000000000000003"},
                             {"ce_correlationid", "e-0"},
                             {"ce_causationid", "e-0b"},
                             {"content-type", "application/protobuf"},
@@ -95,6 +95,7 @@ TEST(CloudEvent, reads_extensions_without_prefix_and_ignores_unknown_headers) {
 
 TEST(CloudEvent, rejects_and_names_missing_required_header) {
   for (const kafka::Header& required : minimal_headers()) {
+    if (required.name == "content-type") continue;
     Headers headers = minimal_headers();
     std::erase(headers, required);
     EXPECT_NE(error_of(headers).find(required.name), std::string::npos) << required.name;
@@ -116,11 +117,33 @@ TEST(CloudEvent, rejects_unsupported_version_or_content_type) {
   EXPECT_NE(error_of(with("content-type", "")), "");
 }
 
-TEST(CloudEvent, rejects_non_positive_or_malformed_sequence) {
-  for (const char* sequence : {"", "0", "-1", "+1", " 1", "1 ", "1.0", "0x1", "9223372036854775808"}) {
-    EXPECT_EQ(error_of(with("ce_sequence", sequence)), "ce_sequence must be a positive integer") << sequence;
+TEST(CloudEvent, compares_media_types_and_defaults_to_json) {
+  for (const char* type : {"Application/Protobuf", "application/protobuf; proto=a.B", "application/x-protobuf"}) {
+    EXPECT_EQ(decode_event(with("content-type", type), "").value().format, DataFormat::kProtobuf) << type;
   }
-  EXPECT_EQ(error_of(with("ce_sequence", "9223372036854775807")), "");
+  for (const char* type : {"APPLICATION/JSON;charset=utf-8", " text/json", "application/vnd.shop+json"}) {
+    EXPECT_EQ(decode_event(with("content-type", type), "").value().format, DataFormat::kJson) << type;
+  }
+  Headers headers = minimal_headers();
+  headers.pop_back();
+  EXPECT_EQ(decode_event(headers, "").value().format, DataFormat::kJson);
+}
+
+TEST(CloudEvent, ignores_a_sequence_that_is_no_version) {
+  for (const char* sequence : {"", "0", "A0002", "-1", "+1", " 1", "1 ", "1.0", "0x1", "9223372036854775808"}) {
+    EXPECT_EQ(decode_event(with("ce_sequence", sequence), "").value().sequence, std::nullopt) << sequence;
+  }
+  EXPECT_EQ(decode_event(with("ce_sequence", "9223372036854775807"), "").value().sequence, INT64_MAX);
+}
+
+TEST(CloudEvent, writes_sequences_that_sort_as_text) {
+  const auto written = [](std::int64_t sequence) {
+    CloudEvent event = full_event();
+    event.sequence = sequence;
+    return *kafka::Record{.headers = encode_headers(event)}.header("ce_sequence");
+  };
+  EXPECT_LT(written(9), written(10));
+  EXPECT_LT(written(10), written(INT64_MAX));
 }
 
 TEST(CloudEvent, rejects_invalid_attribute_text) {

@@ -98,7 +98,17 @@ kafka::Record sent_back(const DeadLetter& letter, Redrive::Action action) {
   add(record, "dlq_redrive", std::string(kRedriveActions[static_cast<std::size_t>(action)]));
   add(record, "dlq_group", letter.death.group);
   add_position(record, letter.death.position);
+  add(record, "dlq_timestamp", format_time(letter.death.timestamp));
   return record;
+}
+
+std::string escaped_group(std::string_view group) {
+  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  std::string escaped;
+  for (const char c : group) {
+    escaped += kAllowed.contains(c) ? std::string(1, c) : fmt::format("-{:02X}", static_cast<unsigned char>(c));
+  }
+  return escaped;
 }
 
 }  // namespace
@@ -120,12 +130,13 @@ std::optional<DeadReason> parse_dead_reason(std::string_view name) {
 }
 
 std::string dead_letter_topic(std::string_view topic, std::string_view group) {
-  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-  std::string escaped;
-  for (const char c : group) {
-    escaped += kAllowed.contains(c) ? std::string(1, c) : fmt::format("-{:02X}", static_cast<unsigned char>(c));
-  }
-  return fmt::format("{}.{}.dlq", topic, escaped);
+  return fmt::format("{}.{}.dlq", topic, escaped_group(group));
+}
+
+// Two characters longer than the dead letter topic, so the longest valid names lose the end of the suffix.
+std::string retry_topic(std::string_view topic, std::string_view group) {
+  constexpr std::size_t kMaxNameBytes = 249;
+  return fmt::format("{}.{}.retry", topic, escaped_group(group)).substr(0, kMaxNameBytes);
 }
 
 kafka::Record bury(kafka::Record record, const DeathCertificate& death) {

@@ -55,6 +55,10 @@ std::optional<DeadReason> parse_dead_reason(std::string_view name);
 /// Returns "{topic}.{group}.dlq". A byte of the group that topic names do not allow becomes "-" and two hex digits.
 std::string dead_letter_topic(std::string_view topic, std::string_view group);
 
+/// Returns "{topic}.{group}.retry", escaped likewise: the topic that carries redrives, discards and replay requests to
+/// one group.
+std::string retry_topic(std::string_view topic, std::string_view group);
+
 /// The failure details stored with a dead letter.
 struct DeathCertificate {
   DeadReason reason = DeadReason::kFailed;
@@ -115,7 +119,8 @@ struct Redrive {
   friend bool operator==(const Redrive&, const Redrive&) = default;
 };
 
-/// Returns the record that sends the letter back to its original topic and partition.
+/// Returns the record that sends the letter back. Like the results of discarded() and key_release(), it is addressed to
+/// the original topic, where subscribers obey it but other readers see it too. DeadLetters sends it to retry_topic().
 kafka::Record redriven(const DeadLetter& letter);
 /// Returns the record that tells subscribers holding the letter's key that the letter was discarded.
 kafka::Record discarded(const DeadLetter& letter);

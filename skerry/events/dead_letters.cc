@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "skerry/events/retry/retry_topic.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/producer.h"
 #include "skerry/telemetry/log.h"
@@ -126,21 +127,23 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 }
 
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
-  auto letters = co_await selected(std::move(topic), std::move(group), selection);
+  auto letters = co_await selected(topic, group, selection);
+  internal::RetryTopic retries(producer_, admin_, std::move(topic), std::move(group));
   for (DeadLetter& letter : letters) {
     kafka::Record resolved = resolution(letter, "redriven");
     if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
     // Send sequentially to preserve order even if a send fails.
-    co_await producer_.send(redriven(letter));
+    co_await retries.send(redriven(letter));
     co_await producer_.send(std::move(resolved));
   }
   co_return letters.size();
 }
 
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {
-  const auto letters = co_await selected(std::move(topic), std::move(group), selection);
+  const auto letters = co_await selected(topic, group, selection);
+  internal::RetryTopic retries(producer_, admin_, std::move(topic), std::move(group));
   for (const DeadLetter& letter : letters) {
-    if (letter.death.key_held) co_await producer_.send(discarded(letter));
+    if (letter.death.key_held) co_await retries.send(discarded(letter));
     co_await producer_.send(resolution(letter, "discarded"));
   }
   co_return letters.size();
@@ -148,7 +151,8 @@ Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, Dea
 
 Task<> DeadLetters::release_key(std::string topic, std::string group, std::string key) {
   (void)co_await admin_.topic(topic);
-  co_await producer_.send(key_release(std::move(topic), std::move(group), std::move(key)));
+  internal::RetryTopic retries(producer_, admin_, topic, group);
+  co_await retries.send(key_release(std::move(topic), std::move(group), std::move(key)));
 }
 
 }  // namespace skerry::events

@@ -7,8 +7,8 @@
 //   for (const DeadLetter& letter : co_await dead.list("shop.orders", "payment")) print(letter);
 //   co_await dead.redrive("shop.orders", "payment", {});            // all letters, in order
 //
-// A redriven record is appended to its original partition with a `dlq_redrive` header that names the group, so other
-// groups skip it. Its attempt count starts over, and it is handled even if later versions of its aggregate already
+// A redriven record goes to the group's retry topic, which is created on first use, so other readers of the original
+// topic see nothing. Its attempt count starts over, and it is handled even if later versions of its aggregate already
 // were.
 //
 // Kafka cannot delete individual records, so each decision is appended to the dead letter topic as a record with the
@@ -75,9 +75,9 @@ class DeadLetters {
   /// resolved, or is truncated and the original is gone.
   Task<std::size_t> redrive(std::string topic, std::string group, DeadLetterSelection selection);
   /// Marks the selected letters as resolved and returns their number. Subscribers that hold the key are notified
-  /// through the original topic. Errors: see redrive().
+  /// through the retry topic. Errors: see redrive().
   Task<std::size_t> discard(std::string topic, std::string group, DeadLetterSelection selection);
-  /// Tells the group, through the original topic, to stop holding the key (AfterDeadLetter::kHoldKey). The key's dead
+  /// Tells the group, through its retry topic, to stop holding the key (AfterDeadLetter::kHoldKey). The key's dead
   /// letters stay unresolved, so later events overtake them. NOT_FOUND for an unknown topic.
   Task<> release_key(std::string topic, std::string group, std::string key);
 

@@ -6,12 +6,15 @@
 #include <memory>
 #include <string>
 
+#include "skerry/base/clock.h"
 #include "skerry/events/bus.h"
 #include "skerry/events/dead_letters.h"
 #include "skerry/events/http_binding.h"
 #include "skerry/events/inbox.h"
 #include "skerry/events/outbox.h"
 #include "skerry/events/publish.h"
+#include "skerry/events/replays.h"
+#include "skerry/events/schemas.h"
 #include "skerry/events/service_bus.h"
 #include "skerry/events/subscribe.h"
 #include "skerry/events/testing/guide.pb.h"
@@ -81,6 +84,21 @@ Task<> redrive(kafka::Producer& producer, kafka::Admin& admin) {
   DeadLetters dead(producer, admin);
   for (const DeadLetter& letter : co_await dead.list("shop.orders", "payment")) print(letter);
   co_await dead.redrive("shop.orders", "payment", {});  // all letters, in order
+}
+
+Task<> replay(kafka::Producer& producer, kafka::Admin& admin) {
+  Replays replays(producer, admin);
+  co_await replays.start("shop.orders", "reports", system_now() - std::chrono::hours(2));
+  std::optional<ReplayProgress> progress = co_await replays.progress("shop.orders", "reports");
+}
+
+Task<> retire(kafka::Producer& producer, kafka::Admin& admin) {
+  Schemas schemas(producer, admin);
+  co_await schemas.forget("shop.orders", "retired-service");
+}
+
+void compare_schemas() {
+  std::vector<std::string> problems = events::incompatibilities(events::schema_of<Paid>(), events::schema_of<Ship>());
 }
 
 Task<> deduplicate(sql::Database& db, Inbox& inbox, CloudEvent event) {

@@ -53,6 +53,8 @@ struct OutboxOptions {
   /// same key wait, while other keys continue.
   std::chrono::milliseconds first_retry{200};
   std::chrono::milliseconds max_retry{30'000};
+  /// Runs before an event is stored, and refuses it by failing. A Bus sets it to its schema check.
+  std::function<Task<>(const OutgoingEvent&)> check = {};
 };
 
 /// The unsent events in the outbox, for metrics and tools.
@@ -64,6 +66,7 @@ struct OutboxBacklog {
 
 namespace internal {
 class OutboxStore;
+class Schedule;
 struct EventMetrics;
 }  // namespace internal
 
@@ -89,7 +92,12 @@ class Outbox {
   /// Publishes an existing event, replacing its span with the publishing span. `tx` must outlive the task.
   Task<> publish(sql::Transaction& tx, OutgoingEvent event) { return store(tx, std::move(event)); }
 
-  /// Relays until cancelled. Run it once per process; Bus::run() already does.
+  /// Cancels the scheduled event with this PublishOptions::schedule_name when `tx` commits. Returns false if there is
+  /// none, or if it is already on its way to Kafka.
+  Task<bool> cancel(sql::Transaction& tx, std::string schedule_name);
+
+  /// Relays until cancelled, and releases scheduled events when they are due. Run it once per process; Bus::run()
+  /// already does.
   Task<> relay(Send send);
 
   const std::string& source() const { return options_.source; }
@@ -98,11 +106,13 @@ class Outbox {
  private:
   Outbox(sql::Database& database, OutboxOptions options);
   Task<> store(sql::Transaction& tx, Result<OutgoingEvent> event);
+  Task<> enqueue(sql::Transaction& tx, OutgoingEvent outgoing);
   Task<> report_backlog();
 
   const OutboxOptions options_;
   const std::unique_ptr<internal::OutboxStore> store_;
   const std::unique_ptr<internal::EventMetrics> metrics_;
+  const std::unique_ptr<internal::Schedule> schedule_;
   std::vector<Channel<bool>> wakes_;  // by shard
 };
 

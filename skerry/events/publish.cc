@@ -22,6 +22,23 @@ Result<> check_size(const OutgoingEvent& outgoing) {
       outgoing.event.type, bytes, kMaxEventBytes));
 }
 
+Result<> check_schedule(const PublishOptions& options, Time now) {
+  if (options.delay && options.deliver_at) {
+    return fail(Error::invalid_argument("PublishOptions has both delay and deliver_at: set only one"));
+  }
+  if ((options.delay && *options.delay > kMaxEventDelay) ||
+      (options.deliver_at && *options.deliver_at > now + kMaxEventDelay)) {
+    return fail(Error::invalid_argument("an event can be scheduled at most {} days ahead", kMaxEventDelay.count()));
+  }
+  if (options.schedule_name.empty()) return {};
+  if (!options.delay && !options.deliver_at) {
+    return fail(Error::invalid_argument("PublishOptions::schedule_name needs delay or deliver_at"));
+  }
+  if (check(CloudEvent{.id = options.schedule_name, .source = "s", .type = "t"})) return {};
+  return fail(Error::invalid_argument("schedule_name must be at most {} bytes of UTF-8 without control characters",
+                                      kMaxAttributeBytes));
+}
+
 }  // namespace
 
 namespace internal {
@@ -47,7 +64,7 @@ Result<> check_topic(std::string_view topic) {
 }
 
 Result<OutgoingEvent> outgoing(std::string type, std::string data, std::string source, std::string key,
-                               PublishOptions options, DataFormat format) {
+                               PublishOptions options, DataFormat format, const EventSchema* schema) {
   OutgoingEvent outgoing{.topic = std::move(options.topic), .key = std::move(key), .event = {}};
   if (outgoing.topic.empty()) outgoing.topic = type;
   if (Result<> topic = check_topic(outgoing.topic); !topic) return fail(std::move(topic));
@@ -56,12 +73,20 @@ Result<OutgoingEvent> outgoing(std::string type, std::string data, std::string s
     return fail(Error::invalid_argument("cannot serialize {} as JSON: a string is not valid UTF-8", type));
   }
 
+  const Time now = std::chrono::floor<std::chrono::microseconds>(system_now());
+  if (Result<> schedule = check_schedule(options, now); !schedule) return fail(std::move(schedule));
+  outgoing.deliver_at = options.deliver_at;
+  if (options.delay) outgoing.deliver_at = now + std::max(*options.delay, std::chrono::milliseconds(0));
+  outgoing.schedule_name = std::move(options.schedule_name);
+  outgoing.schema = schema;
+  outgoing.allow_breaking_change = options.allow_breaking_change;
+
   Flow flow = current_flow();
   CloudEvent& event = outgoing.event;
   event.id = options.id.empty() ? time_ordered_id() : std::move(options.id);
   event.source = std::move(source);
   event.type = std::move(type);
-  event.time = options.time.value_or(std::chrono::floor<std::chrono::microseconds>(system_now()));
+  event.time = options.time.value_or(outgoing.deliver_at.value_or(now));
   event.subject = options.subject.empty() ? outgoing.key : std::move(options.subject);
   event.sequence = options.sequence;
   event.correlation_id = options.correlation_id.empty() ? std::move(flow.correlation_id) : options.correlation_id;

@@ -8,6 +8,7 @@
 // causation ids that link the new event to the one being handled.
 #pragma once
 
+#include <chrono>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -18,6 +19,7 @@
 
 #include "skerry/base/json.h"
 #include "skerry/events/cloud_event.h"
+#include "skerry/events/internal/schema_fields.h"
 
 namespace skerry::events {
 
@@ -55,6 +57,16 @@ std::string event_type() {
   }
 }
 
+/// Returns the fields of an event type (skerry/events/schema.h). A message of protobuf's lite runtime has none.
+template <EventMessage T>
+const EventSchema& schema_of() {
+  static const EventSchema schema = internal::describe_event<T>(event_type<T>());
+  return schema;
+}
+
+/// How far ahead an event can be scheduled.
+inline constexpr std::chrono::days kMaxEventDelay{36'500};
+
 /// The maximum combined size of key, headers and value: Kafka's default limit (message.max.bytes, 1 MB) minus batch
 /// overhead. Publishing a larger event fails.
 inline constexpr std::size_t kMaxEventBytes = 1'000'000 - 16 * 1024;
@@ -69,11 +81,18 @@ struct PublishOptions {
   /// The aggregate's version after this event, starting at 1 for each subject and without gaps. Used by subscribers
   /// with Ordering::kBySequence.
   std::optional<std::int64_t> sequence = {};
-  /// Defaults to now.
+  /// Defaults to now, or to the time for which the event is scheduled.
   std::optional<Time> time = {};
   /// By default, derived from the event being handled. Outside a handler, correlation_id is the new event's own id.
   std::string correlation_id = {};
   std::string causation_id = {};
+  /// Publishes the event after this delay, or at this time; set at most one. It waits in the service's database.
+  std::optional<std::chrono::milliseconds> delay = {};
+  std::optional<Time> deliver_at = {};
+  /// Names a scheduled event for Outbox::cancel. It replaces a waiting event with the same name. Defaults to the id.
+  std::string schedule_name = {};
+  /// Publishes the event even if the change of its schema breaks a subscriber.
+  bool allow_breaking_change = false;
 };
 
 /// An event and its destination, as the outbox stores it and the producer sends it.
@@ -82,6 +101,12 @@ struct OutgoingEvent {
   /// The Kafka record key. Events with the same key stay in order.
   std::string key;
   CloudEvent event;
+  /// Set for a scheduled event; see PublishOptions.
+  std::optional<Time> deliver_at = {};
+  std::string schedule_name = {};
+  /// Must outlive the bus, as the result of schema_of() does. Null: the event is not checked.
+  const EventSchema* schema = nullptr;
+  bool allow_breaking_change = false;
 
   friend bool operator==(const OutgoingEvent&, const OutgoingEvent&) = default;
 };
@@ -91,13 +116,14 @@ namespace internal {
 Result<> check_topic(std::string_view topic);
 /// Builds an event and fills in the defaults. Errors: see make_event.
 Result<OutgoingEvent> outgoing(std::string type, std::string data, std::string source, std::string key,
-                               PublishOptions options, DataFormat format = DataFormat::kProtobuf);
+                               PublishOptions options, DataFormat format = DataFormat::kProtobuf,
+                               const EventSchema* schema = nullptr);
 /// Returns the record that carries the event. Precondition: the event passed check().
 kafka::Record to_record(OutgoingEvent outgoing);
 }  // namespace internal
 
 /// Converts the message to an event from `source`. Errors: INVALID_ARGUMENT for a missing required field, an invalid
-/// topic name or an event that check() rejects; RESOURCE_EXHAUSTED, with the size, if it exceeds kMaxEventBytes.
+/// topic name or schedule, or an event that check() rejects; RESOURCE_EXHAUSTED if it exceeds kMaxEventBytes.
 template <EventMessage M>
 Result<OutgoingEvent> make_event(const M& message, std::string source, std::string key, PublishOptions options = {}) {
   std::string data;
@@ -107,7 +133,7 @@ Result<OutgoingEvent> make_event(const M& message, std::string source, std::stri
     return fail(Error::invalid_argument("cannot serialize {}: a required field is missing", message.GetTypeName()));
   }
   return internal::outgoing(event_type<M>(), std::move(data), std::move(source), std::move(key), std::move(options),
-                            internal::kFormatOf<M>);
+                            internal::kFormatOf<M>, &schema_of<M>());
 }
 
 }  // namespace skerry::events

@@ -8,6 +8,7 @@
 #include "skerry/events/bus/memory_bus.h"
 #include "skerry/events/bus/missing_topics.h"
 #include "skerry/events/bus/subscriptions.h"
+#include "skerry/events/schedule/schedule.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events {
@@ -29,7 +30,7 @@ void ServiceBus::use_topics(const std::vector<std::string>& topics) {
 
 bool ServiceBus::needs_database() const {
   return std::ranges::any_of(subscriptions_, [](const Subscription& subscription) {
-    return subscription.handler.transactional || subscription.options.ordering != Ordering::kAsReceived;
+    return internal::needs_database(subscription.handler, subscription.options);
   });
 }
 
@@ -51,10 +52,18 @@ Outbox& ServiceBus::outbox() {
   return bus_ ? bus_->outbox() : *outbox_;
 }
 
+Result<> ServiceBus::check_database() const {
+  if (options_.database != nullptr) return {};
+  return fail(Error::failed_precondition("to publish in a transaction, use the transaction of app.database()"));
+}
+
+Task<bool> ServiceBus::cancel(sql::Transaction& tx, std::string schedule_name) {
+  co_await check_database();
+  co_return co_await outbox().cancel(tx, std::move(schedule_name));
+}
+
 Task<> ServiceBus::store(sql::Transaction& tx, Result<OutgoingEvent> event) {
-  if (options_.database == nullptr) {
-    co_await Error::failed_precondition("to publish in a transaction, use the transaction of app.database()");
-  }
+  co_await check_database();
   co_await outbox().publish(tx, co_await std::move(event));
 }
 
@@ -62,6 +71,8 @@ Task<> ServiceBus::send(Result<OutgoingEvent> event) {
   OutgoingEvent outgoing = co_await std::move(event);
   if (bus_) {
     co_await bus_->publish(std::move(outgoing));
+  } else if (outgoing.deliver_at) {
+    co_await internal::schedule_alone(options_.database, outbox_.get(), std::move(outgoing));
   } else if (memory_) {
     co_await memory_->send(internal::to_record(std::move(outgoing)));
   } else {

@@ -51,7 +51,7 @@ class ServiceBus {
   }
   /// Names further topics for run() to create if they are missing.
   void use_topics(const std::vector<std::string>& topics);
-  /// True if a subscription has a transactional handler or an ordering.
+  /// True if a subscription has a transactional handler, an ordering or a retry queue.
   bool needs_database() const;
 
   /// Publishes when `tx` commits; see Outbox::publish. Fails with FAILED_PRECONDITION unless the bus is open and has a
@@ -66,6 +66,9 @@ class ServiceBus {
   SKERRY_COPIES_ARGUMENTS Task<> publish(const M& message, std::string key, PublishOptions options = {}) {
     return send(make_event(message, options_.source, std::move(key), std::move(options)));
   }
+
+  /// Cancels a scheduled event when `tx` commits; see Outbox::cancel.
+  Task<bool> cancel(sql::Transaction& tx, std::string schedule_name);
 
   /// Call once. Empty `brokers` means no broker. The database may be null, and must outlive this object. Errors: those
   /// of Bus::create.
@@ -94,6 +97,7 @@ class ServiceBus {
   };
 
   void add(Subscription subscription);
+  Result<> check_database() const;
   Task<> store(sql::Transaction& tx, Result<OutgoingEvent> event);
   Task<> send(Result<OutgoingEvent> event);
 

@@ -83,6 +83,16 @@ enum class AfterDeadLetter : std::uint8_t {
 /// What happens to an event whose type has no handler for the topic and group.
 enum class UnknownType : std::uint8_t { kDeadLetter, kIgnore };
 
+/// What a replay (skerry/events/replays.h) does with the events that the group has handled before.
+enum class OnReplay : std::uint8_t {
+  /// Skips them. The replay handles only what the inbox does not know.
+  kSkipHandled,
+  /// Runs the handler again, with EventContext::is_replay(). What it publishes, schedules or cancels is dropped.
+  kHandleAgain,
+  /// Runs the handler again and publishes its events too.
+  kHandleAndPublishAgain,
+};
+
 /// The options for one topic and group. Every subscribe() call for that pair must pass equal options.
 struct SubscribeOptions {
   RetryPolicy retry = {};
@@ -98,6 +108,12 @@ struct SubscribeOptions {
   /// Whether a record without CloudEvents headers goes to the topic's only handler instead of becoming a dead letter.
   /// Its position serves as its id. Default: true with Service::subscribe, false with Bus::subscribe.
   std::optional<bool> accept_plain_records = {};
+  /// Whether an event that keeps failing for a second leaves its partition and waits in the database, with the later
+  /// events of its key behind it. Otherwise it waits in memory and holds back the partition's committed offset.
+  bool retry_queue = false;
+  /// A partition is paused while this many of its events are in the retry queue.
+  std::size_t max_queued_retries = 100'000;
+  OnReplay on_replay = OnReplay::kSkipHandled;
 
   friend bool operator==(const SubscribeOptions&, const SubscribeOptions&) = default;
 };
@@ -118,6 +134,7 @@ class HandledEvent {
   virtual const std::string& group() const = 0;
   virtual std::uint32_t attempt() const = 0;
   virtual Task<bool> claim(sql::Transaction& tx) const = 0;
+  virtual bool is_replay() const { return false; }
 };
 
 }  // namespace internal
@@ -135,6 +152,9 @@ class EventContext {
   const std::string& group() const { return handled_->group(); }
   /// The attempt number, starting at 1. The count survives restarts.
   std::uint32_t attempt() const { return handled_->attempt(); }
+  /// True if a replay delivers an event that the group has handled before; see SubscribeOptions::on_replay. Skip
+  /// whatever must not happen twice, such as mails and payments.
+  bool is_replay() const { return handled_->is_replay(); }
 
   /// Marks the event as handled when `tx` commits. Returns true if the handler should make its changes in `tx`, and
   /// false if the event was already handled. `tx` must belong to the bus's database and outlive the task. Transactional

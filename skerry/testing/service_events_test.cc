@@ -105,7 +105,7 @@ TEST(ServiceEvents, plain_records_reach_the_only_handler_and_bad_ones_say_why) {
   EXPECT_EQ(give(R"({"cents":1})"), "");
   EXPECT_EQ(give(R"({"cents":1})"), "") << "another position is another event";
   EXPECT_TRUE(give(R"({"cents":"x"})").contains("cents: expected an integer"));
-  EXPECT_TRUE(give(std::nullopt).contains("the record has no value"));
+  EXPECT_EQ(give(std::nullopt), "") << "a tombstone is passed over";
   EXPECT_TRUE(give(R"({"cents":1})", {{"ce_id", "1"}}).contains("ce_specversion is missing"));
   EXPECT_EQ(entries_of(bank), (Cents{1, 1}));
 }

@@ -52,9 +52,13 @@ class DeadLetterCommandTest : public ::testing::Test {
     outcome.ended = co_await run_dead_letter_command(std::move(arguments), outcome.output).result();
     co_return outcome;
   }
-  /// Counts the topic's records, excluding the three original ones.
+  /// Counts the records of the retry topic, and checks that the topic itself has only the three original ones.
   Task<std::size_t> sent_back() {
-    const auto records = co_await admin_->read_range({.topic = "orders", .partition = 0}, 3, 1'000);
+    const kafka::Watermarks original = co_await admin_->watermarks({"orders", 0});
+    EXPECT_EQ(original.end, 3);
+    const auto exists = co_await admin_->topic("orders.payment.retry").result();
+    if (!exists) co_return 0U;
+    const auto records = co_await admin_->read_range({"orders.payment.retry", 0}, 0, 1'000);
     co_return records.size();
   }
   static DeadLetterArguments of_payment(DeadLetterAction action, std::vector<std::string> ids = {}) {

@@ -43,7 +43,8 @@ Task<> create_missing_topics(kafka::ConnectionOptions connection, std::vector<st
     co_await sleep(kTopicRetryDelay);
     created = co_await try_to_create(admin, topics, spec).result();
   }
-  co_await std::move(created);
+  // Subscribing and publishing report their own errors if a topic is really missing or forbidden.
+  if (!created) log::warning("cannot list the topics, so none is created", {{"error", created.error().to_string()}});
 }
 
 }  // namespace skerry::events::internal

@@ -13,7 +13,8 @@
 namespace skerry::events::internal {
 
 /// Creates the missing topics like `spec`, overridden by the connection's `skerry.topic.*` properties. Waits for a
-/// broker until cancelled. If the broker denies the creation, logs a warning and relies on auto-creation.
+/// broker until cancelled. If the broker denies the listing or the creation, logs a warning and relies on
+/// auto-creation.
 Task<> create_missing_topics(kafka::ConnectionOptions connection, std::vector<std::string> topics,
                              kafka::TopicSpec spec);
 

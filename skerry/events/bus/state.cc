@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/bus/state.h"
 
+#include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/events/replay/publishing_guard.h"
+#include "skerry/events/retry/retry_topic.h"
+#include "skerry/events/schedule/schedule.h"
 #include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/telemetry/span.h"
 #include "skerry/telemetry/log.h"
@@ -26,6 +31,15 @@ Task<> close_when_cancelled(Channel<bool> stop) {
   co_await never.wait();
 }
 
+// The consumer reports an invalid property.
+std::chrono::milliseconds session_timeout_of(const BusOptions& options, const kafka::Properties& properties) {
+  std::int64_t ms = options.session_timeout.value_or(kafka::usual_session_timeout(options.brokers)).count();
+  if (const auto given = properties.find("session.timeout.ms"); given != properties.end()) {
+    std::from_chars(given->second.data(), given->second.data() + given->second.size(), ms);
+  }
+  return std::chrono::milliseconds(ms);
+}
+
 }  // namespace
 
 BusState::BusState(BusOptions options)
@@ -40,26 +54,35 @@ Task<> BusState::connect() {
       {.connection = connection_, .max_record_bytes = kMaxDeadLetterBytes, .open_on_first_use = true});
   admin_ = co_await kafka::Admin::create({.connection = connection_});
   dead_letters_ = std::make_unique<DeadLetters>(*producer_, *admin_);
+  replays_ = std::make_unique<Replays>(*producer_, *admin_);
+  session_timeout_ = session_timeout_of(options_, connection_.properties);
+  schema_check_ = co_await SchemaCheck::create(*producer_, *admin_, options_.source);
   // One partition keeps dead letters in order, and they stay until somebody has dealt with them.
-  kafka::TopicSpec queue{.partitions = 1, .config = {{"retention.ms", "-1"}, {"retention.bytes", "-1"}}};
-  queue = co_await kafka::configure_topic(queue, connection_.properties, kafka::kDeadLetterPropertyPrefix);
+  kafka::TopicSpec queue = co_await permanent_topic(connection_.properties);
   dead_letter_writer_ = std::make_unique<DeadLetterWriter>(*producer_, *admin_, options_.database, std::move(queue));
   if (options_.database == nullptr) co_return;
   co_await dead_letter_writer_->create_tables();
   OutboxOptions outbox = options_.outbox;
   outbox.source = options_.source;
+  outbox.check = [this](const OutgoingEvent& event) { return schema_check_->check(event); };
   outbox_ = co_await Outbox::create(*options_.database, std::move(outbox));
   GroupStore store(*options_.database, "");
   co_await store.create_tables();
   const auto check = connection_.properties.find(kafka::kCheckDatabaseProperty);
   if (check == connection_.properties.end() || check->second == "true") {
-    database_check_.emplace(*admin_, co_await DatabaseCheck::identify(*options_.database));
+    database_check_.emplace(*admin_, co_await DatabaseCheck::identify(*options_.database), session_timeout_);
   } else if (check->second != "false") {
     co_await Error::invalid_argument("the Kafka property {} must be true or false", check->first);
   }
 }
 
 Task<> BusState::send(OutgoingEvent event) {
+  if (PublishingGuard::is_active()) co_return;
+  if (event.deliver_at) {
+    co_await schedule_alone(options_.database, outbox_.get(), std::move(event));
+    co_return;
+  }
+  co_await schema_check_->check(event);
   telemetry::Span span = telemetry::Span::start(publish_span_name(event), publish_span_options());
   event.event.trace = span.context();
   describe_publish(span, event);
@@ -69,6 +92,7 @@ Task<> BusState::send(OutgoingEvent event) {
   span.end();
   co_await std::move(sent);
   metrics_.sent.with({topic}).increment();
+  co_await schema_check_->record_unless_running();
 }
 
 Task<> BusState::send_record(kafka::Record record) {
@@ -109,6 +133,7 @@ Task<> BusState::run() {
 }
 
 Task<> BusState::work(Scope& scope, Channel<bool> stop) {
+  scope.go([this] { return schema_check_->run(subscribed_schemas()); });
   if (outbox_) scope.go([this] { return relay(); });
   if (outbox_) scope.go([this] { return prune(); });
   if (outbox_) scope.go([this] { return resend_dead_letters(); });
@@ -125,13 +150,47 @@ Task<> BusState::work(Scope& scope, Channel<bool> stop) {
 
 Task<> BusState::join_group(std::string group, Topics topics, Channel<bool> stop) {
   if (database_check_) co_await database_check_->verify(group, false);
+  for (auto& [topic, subscription] : topics) {
+    if (options_.database == nullptr || subscription.options.retry_queue) continue;
+    // An earlier version of the service may have left events in the queue.
+    const RetryQueue queue(*options_.database, group);
+    const Result<bool> left = co_await queue.has_events(topic).result();
+    subscription.options.retry_queue = left.value_or(true);
+  }
   // A member is shielded: it sees cancellation as `stop` and shuts down gracefully.
   co_await shielded(std::chrono::nanoseconds::max(), serve_group(std::move(group), std::move(topics), std::move(stop)));
 }
 
-Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop) {
+std::vector<SchemaEntry> BusState::subscribed_schemas() const {
+  std::vector<SchemaEntry> entries;
+  for (const auto& [group, topics] : subscriptions_.groups()) {
+    for (const auto& [topic, subscription] : topics) {
+      for (const auto& [type, handler] : subscription.handlers) {
+        if (handler.schema != nullptr) entries.push_back({topic, SchemaRole::kSubscriber, group, *handler.schema});
+      }
+    }
+  }
+  return entries;
+}
+
+kafka::ConsumerOptions BusState::consumer_options(const std::string& group, const Topics& topics) const {
   kafka::ConsumerOptions options{.connection = connection_, .group = group, .detect_recreated_topics = true};
-  for (const auto& [topic, subscription] : topics) options.topics.push_back(topic);
+  options.session_timeout = session_timeout_;
+  options.heartbeat_interval = std::min(options.heartbeat_interval, session_timeout_ / 3);
+  options.stall_limit = std::max(options.stall_limit, session_timeout_);
+  if (!options_.group_instance_id.empty()) {
+    options.connection.properties.try_emplace("group.instance.id", options_.group_instance_id);
+  }
+  for (const auto& [topic, subscription] : topics) {
+    options.topics.push_back(topic);
+    std::string retries = retry_topic(topic, group);
+    if (!topics.contains(retries)) options.optional_topics.push_back(std::move(retries));
+  }
+  return options;
+}
+
+Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop) {
+  kafka::ConsumerOptions options = consumer_options(group, topics);
   Admission admission;
   if (database_check_) {
     database_check_->label(options.connection);
@@ -143,7 +202,8 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                         .topics = std::move(topics),
                         .store = store.get(),
                         .bury = [this](kafka::Record record) { return dead_letter_writer_->write(std::move(record)); },
-                        .metrics = &metrics_});
+                        .metrics = &metrics_,
+                        .inbox_retention = options_.inbox_retention});
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
   Subscriber subscriber(source_of(std::move(consumer), std::move(admission)), handler,
                         {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},

@@ -14,9 +14,11 @@
 #include "skerry/events/bus.h"
 #include "skerry/events/bus/subscriptions.h"
 #include "skerry/events/dead_letters/writer.h"
+#include "skerry/events/schema/schema_check.h"
 #include "skerry/events/subscriber/database_check.h"
 #include "skerry/events/subscriber/group_handler.h"
 #include "skerry/kafka/admin.h"
+#include "skerry/kafka/consumer.h"
 #include "skerry/kafka/producer.h"
 
 namespace skerry::events::internal {
@@ -35,6 +37,7 @@ class BusState {
   Subscriptions& subscriptions() { return subscriptions_; }
   Outbox* outbox() { return outbox_.get(); }
   DeadLetters& dead_letters() { return *dead_letters_; }
+  Replays& replays() { return *replays_; }
 
  private:
   using Topics = Subscriptions::Topics;
@@ -42,6 +45,8 @@ class BusState {
   Task<> work(Scope& scope, Channel<bool> stop);
   Task<> join_group(std::string group, Topics topics, Channel<bool> stop);
   Task<> serve_group(std::string group, Topics topics, Channel<bool> stop);
+  kafka::ConsumerOptions consumer_options(const std::string& group, const Topics& topics) const;
+  std::vector<SchemaEntry> subscribed_schemas() const;
   Task<> relay();
   Task<> prune();
   Task<bool> prune_some(Inbox& inbox);
@@ -54,6 +59,9 @@ class BusState {
   kafka::ConnectionOptions connection_;
   std::shared_ptr<kafka::Producer> producer_;
   std::shared_ptr<kafka::Admin> admin_;
+  std::chrono::milliseconds session_timeout_{};
+  std::unique_ptr<SchemaCheck> schema_check_;
+  std::unique_ptr<Replays> replays_;
   std::unique_ptr<Outbox> outbox_;  // null without a database
   std::unique_ptr<DeadLetters> dead_letters_;
   std::unique_ptr<DeadLetterWriter> dead_letter_writer_;

@@ -16,6 +16,10 @@ Result<> check_names(const std::string& topic, const std::string& group) {
 
 }  // namespace
 
+bool needs_database(const ErasedHandler& handler, const SubscribeOptions& options) {
+  return handler.transactional || options.ordering != Ordering::kAsReceived || options.retry_queue;
+}
+
 void Subscriptions::refuse(Error error) {
   if (!refusal_) refusal_ = std::move(error);
 }
@@ -24,10 +28,10 @@ void Subscriptions::add(std::string topic, std::string group, ErasedHandler hand
   if (Result<> named = check_names(topic, group); !named) {
     refuse(std::move(named).error().annotate(fmt::format("the subscription of \"{}\" to {}", group, topic)));
   }
-  if (!has_database_ && (handler.transactional || options.ordering != Ordering::kAsReceived)) {
+  if (!has_database_ && needs_database(handler, options)) {
     refuse(
         Error::failed_precondition("the subscription of \"{}\" to {} needs BusOptions::database because it uses a "
-                                   "transactional handler or ordering",
+                                   "transactional handler, ordering or a retry queue",
                                    group, topic));
   }
   const auto [subscription, added] = groups_[group].try_emplace(topic);

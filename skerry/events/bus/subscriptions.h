@@ -11,6 +11,8 @@
 
 namespace skerry::events::internal {
 
+bool needs_database(const ErasedHandler& handler, const SubscribeOptions& options);
+
 class Subscriptions {
  public:
   using Topics = std::map<std::string, TopicSubscription>;

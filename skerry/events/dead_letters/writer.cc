@@ -9,6 +9,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/events/dead_letter.h"
 #include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/retry/retry_topic.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
@@ -61,9 +62,20 @@ Task<> DeadLetterWriter::ensure_queue(std::string queue) {
                {{"topic", queue}, {"error", created.error().to_string()}});
 }
 
+// The group takes seconds to discover a new retry topic. If the first redrive created it, the events of a held key
+// would keep dying meanwhile.
+Task<> DeadLetterWriter::prepare_redrive(kafka::Record letter) {
+  const DeathCertificate death = (co_await exhume(std::move(letter))).death;
+  RetryTopic retries(producer_, admin_, death.position.topic, death.group);
+  (void)co_await with_timeout(kCreateQueueTimeout, retries.open()).result();
+}
+
 Task<> DeadLetterWriter::send(kafka::Record letter) {
   const std::string queue = letter.topic;
   if (working_queues_.erase(queue) == 0) co_await ensure_queue(queue);
+  if (letter.header("dlq_key_held") != nullptr && prepared_queues_.insert(queue).second) {
+    co_await prepare_redrive(letter);
+  }
   co_await producer_.prepare(queue);
   Result<kafka::Delivery> sent = co_await producer_.send(letter).result();
   if (!sent && sent.error().code() == Code::kResourceExhausted && !is_outage(sent.error())) {

@@ -41,6 +41,7 @@ class DeadLetterWriter {
  private:
   kafka::TopicSpec spec_for(std::string queue) const;
   Task<> ensure_queue(std::string queue);
+  Task<> prepare_redrive(kafka::Record letter);
   /// The caller holds `sending_`.
   Task<> send(kafka::Record letter);
   Task<std::int64_t> count_unsent(std::string queue);
@@ -56,6 +57,8 @@ class DeadLetterWriter {
   Mutex sending_;
   // The dead letter topics whose last write succeeded; at most one for each subscription.
   std::set<std::string> working_queues_;
+  // The dead letter topics that prepare_redrive() has seen.
+  std::set<std::string> prepared_queues_;
 };
 
 }  // namespace skerry::events::internal

@@ -21,6 +21,7 @@ struct ErasedHandler {
   /// Fails with INVALID_ARGUMENT if the bytes do not parse as the message type.
   std::function<Task<>(EventContext, sql::Transaction*)> handle;
   DataFormat format = DataFormat::kProtobuf;
+  const EventSchema* schema = nullptr;
 };
 
 /// Error detail for data that does not parse as its message type.
@@ -77,7 +78,8 @@ ErasedHandler erase(H handler) {
           .transactional = kTransactional<T, H>,
           .handle = [shared = std::make_shared<H>(std::move(handler))](
                         EventContext context, sql::Transaction* tx) { return call<T, H>(shared, context, tx); },
-          .format = kFormatOf<T>};
+          .format = kFormatOf<T>,
+          .schema = &schema_of<T>()};
 }
 
 }  // namespace skerry::events::internal

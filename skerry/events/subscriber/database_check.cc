@@ -13,8 +13,7 @@ namespace {
 
 constexpr std::string_view kDatabaseLabel = ".skerry-db-";
 constexpr std::chrono::seconds kDescribeTimeout{2};
-// Longer than a consumer's default session timeout, after which a killed member is gone.
-constexpr std::chrono::seconds kLeaveTimeout{8};
+constexpr std::chrono::seconds kLeaveMargin{2};
 constexpr std::chrono::milliseconds kLeavePollInterval{250};
 
 }  // namespace
@@ -45,7 +44,7 @@ Task<std::optional<std::string>> DatabaseCheck::other_database(std::string group
 }
 
 Task<bool> DatabaseCheck::verify(std::string group, bool joined) const {
-  const auto deadline = steady_now() + kLeaveTimeout;
+  const auto deadline = steady_now() + session_timeout_ + kLeaveMargin;
   Result<std::optional<std::string>> found = co_await other_database(group).result();
   if (!found) {
     if (joined) {

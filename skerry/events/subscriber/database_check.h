@@ -8,6 +8,7 @@
 // nothing, so a group may move to a new database once its old members have stopped.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string>
 
@@ -24,8 +25,9 @@ class DatabaseCheck {
   /// Returns the database's id, which the first call creates.
   static Task<std::string> identify(sql::Database& database);
 
-  /// `admin` must outlive the check.
-  DatabaseCheck(kafka::Admin& admin, std::string database_id) : admin_(admin), id_(std::move(database_id)) {}
+  /// `admin` must outlive the check. A killed member is gone after `session_timeout`.
+  DatabaseCheck(kafka::Admin& admin, std::string database_id, std::chrono::milliseconds session_timeout)
+      : admin_(admin), id_(std::move(database_id)), session_timeout_(session_timeout) {}
 
   /// Adds the database's id to a consumer's client id.
   void label(kafka::ConnectionOptions& connection) const;
@@ -39,6 +41,7 @@ class DatabaseCheck {
 
   kafka::Admin& admin_;
   const std::string id_;
+  const std::chrono::milliseconds session_timeout_;
 };
 
 }  // namespace skerry::events::internal

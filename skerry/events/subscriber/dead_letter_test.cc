@@ -273,7 +273,7 @@ TEST_F(SubscriberDeadLetterTest, preserves_version_order_for_held_key) {
     EXPECT_EQ(bench.count("parked"), 1);
     EXPECT_EQ(bench.count("stale"), 1);
     for (std::size_t at = 0; at < 4; ++at) {
-      EXPECT_EQ(*letter(bench, at).record.header("ce_sequence"), std::to_string(at + 1));
+      EXPECT_EQ(*letter(bench, at).record.header("ce_sequence"), fmt::format("{:019}", at + 1));
       EXPECT_EQ(letter(bench, at).death.reason, at == 0 ? DeadReason::kPermanent : DeadReason::kHeld);
     }
     healed = true;

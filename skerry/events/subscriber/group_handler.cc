@@ -8,6 +8,7 @@
 #include "skerry/async/panic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/subscriber/plain_record.h"
 #include "skerry/events/subscriber/retry.h"
 #include "skerry/events/telemetry/flow.h"
@@ -58,6 +59,11 @@ Task<Outcome> GroupHandler::handle(Delivery delivery) {
   co_return Outcome{.delivery = std::move(delivery), .pause = step->pause, .released = std::move(step->released)};
 }
 
+Outcome GroupHandler::postpone(Delivery delivery, const Error& error) {
+  const Step step = obstacle(delivery, error);
+  return {.delivery = std::move(delivery), .pause = step.pause, .released = {}};
+}
+
 const SubscribeOptions& GroupHandler::options_for(const Delivery& delivery) const {
   return parts_.topics.at(delivery.record.topic).options;
 }
@@ -68,20 +74,60 @@ Task<GroupHandler::Step> GroupHandler::process(Delivery& delivery) {
   }
   auto redrive = redrive_of(delivery.record);
   if (redrive && *redrive && (*redrive)->group != parts_.group) co_return done(delivery, Fate::kPassedOver);
+  const std::optional<ReplayMark> mark = mark_of(delivery.record);
+  const bool seen_before = mark && mark->past != ReplayMark::Past::kUnknown;
   if (redrive && *redrive && (*redrive)->action == Redrive::Action::kDiscard) {
+    // Older versions wrote discards to the topic itself, where a replay finds them again.
+    if (seen_before && !delivery.via) co_return done(delivery, Fate::kPassedOver);
     co_return co_await process_discard(delivery, **std::move(redrive));
   }
+  if (redrive && !*redrive && is_tombstone(delivery.record)) co_return done(delivery, Fate::kPassedOver);
   const TopicSubscription& topic = parts_.topics.at(delivery.record.topic);
   const bool plain = redrive && topic.options.accept_plain_records.value_or(false) && is_plain(delivery.record);
   auto event = plain ? event_of_plain_record(delivery.record, topic, *redrive)
                      : decode_event(delivery.record.headers, delivery.record.value.value_or(""));
+  if (redrive && event && mark && !delivery.condemned) {
+    const std::optional<Fate> skipped = co_await screen_replay(delivery, *event, *mark, redrive->has_value());
+    if (skipped) co_return done(delivery, *skipped);
+  }
   if (redrive && event) co_return co_await process_event(delivery, *std::move(event), *std::move(redrive));
+  if (seen_before && !delivery.via) co_return done(delivery, Fate::kPassedOver);
 
   // No ordering applies to this record, so it becomes a dead letter immediately.
   const std::string error = redrive ? event.error().message() : redrive.error().message();
   delivery.condemned = Condemned{.reason = DeadReason::kNotAnEvent, .error = error};
   co_await write_dead_letter(delivery, nullptr);
   co_return done(delivery, Fate::kDead);
+}
+
+// Notes whether a replay repeats the event. Returns its fate if no handler is to see it.
+Task<std::optional<Fate>> GroupHandler::screen_replay(Delivery& delivery, CloudEvent& event, ReplayMark mark,
+                                                      bool redriven) {
+  const TopicSubscription& topic = parts_.topics.at(delivery.record.topic);
+  const bool seen_before = mark.past != ReplayMark::Past::kUnknown;
+  delivery.replay = std::move(mark.id);
+  // The ordering removes a parked event that has been handled meanwhile.
+  if (delivery.parked) co_return std::nullopt;
+  delivery.repeated = mark.past == ReplayMark::Past::kHandled;
+  if (!delivery.repeated && parts_.store != nullptr) {
+    delivery.repeated = co_await Inbox::was_handled(parts_.store->database, parts_.group, event.source, event.id);
+  }
+  const bool has_handler = topic.handlers.contains(event.type);
+  if (delivery.repeated) {
+    const bool again = has_handler && topic.options.on_replay != OnReplay::kSkipHandled;
+    // A redrive must go on to release its key; the inbox keeps it from the handler.
+    if (!again && redriven && mark.past != ReplayMark::Past::kHandled) delivery.repeated = false;
+    co_return again || !delivery.repeated ? std::nullopt : std::optional(Fate::kDuplicate);
+  }
+  if (!seen_before || redriven || delivery.queued || parts_.store == nullptr) co_return std::nullopt;
+  // In these two cases the event is a dead letter already, and would become one again.
+  if (!has_handler && topic.options.unknown_type == UnknownType::kDeadLetter) co_return Fate::kPassedOver;
+  if (delivery.record.key && topic.options.after_dead_letter == AfterDeadLetter::kHoldKey) {
+    GroupStore& store = *parts_.store;
+    const bool held = co_await store.held_keys.is_held(store.database, delivery.record.topic, *delivery.record.key);
+    if (held) co_return Fate::kPassedOver;
+  }
+  co_return std::nullopt;
 }
 
 Task<GroupHandler::Step> GroupHandler::process_discard(Delivery& delivery, Redrive redrive) {
@@ -100,7 +146,7 @@ Task<GroupHandler::Step> GroupHandler::process_discard(Delivery& delivery, Redri
 Task<GroupHandler::Step> GroupHandler::process_event(Delivery& delivery, CloudEvent event,
                                                      std::optional<Redrive> redrive) {
   const SubscribeOptions& options = options_for(delivery);
-  const ErasedHandler handler = co_await handler_for(delivery, event.type, redrive.has_value());
+  const ErasedHandler handler = co_await handler_for(delivery, event.type, redrive.has_value() || delivery.repeated);
   Handling handling(
       {.group = parts_.group, .store = parts_.store, .options = options, .handler = handler, .delivery = delivery},
       std::move(event), std::move(redrive));
@@ -113,11 +159,11 @@ Task<GroupHandler::Step> GroupHandler::process_event(Delivery& delivery, CloudEv
   co_return done(delivery, Fate::kDead, handling.take_released());
 }
 
-Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string type, bool redriven) {
+Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string type, bool despite_hold) {
   const TopicSubscription& topic = parts_.topics.at(delivery.record.topic);
   const bool stored = parts_.store != nullptr;
   const std::optional<std::string>& key = delivery.record.key;
-  if (stored && !redriven && key && topic.options.after_dead_letter == AfterDeadLetter::kHoldKey) {
+  if (stored && !despite_hold && key && topic.options.after_dead_letter == AfterDeadLetter::kHoldKey) {
     GroupStore& store = *parts_.store;
     if (co_await store.held_keys.is_held(store.database, delivery.record.topic, *key)) {
       co_return refusing(type, stored, DeadReason::kHeld,
@@ -135,6 +181,8 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
   telemetry::Span span =
       telemetry::Span::start(process_span_name(handling.position()), process_span_options(handling.event()));
   FlowGuard flow(handling.event());
+  std::optional<PublishingGuard> silence;
+  if (delivery.repeated && handling.options().on_replay == OnReplay::kHandleAgain) silence.emplace();
   auto run = co_await run_handler(handling, span).result();
   describe_process(span, handling.event(), handling.position(), handling.key(), handling.group(), handling.attempt());
   if (!run) span.fail(run.error());
@@ -249,6 +297,11 @@ Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {
                                .key_held = hold_key};
   co_await parts_.bury(bury(delivery.record, death));
   if (handling != nullptr) co_await handling->record_death(hold_key);
+  log::warning("an event became a dead letter; list it with `skerry ctl dlq list`",
+               {{"position", death.position.to_string()},
+                {"group", parts_.group},
+                {"reason", dead_reason_name(death.reason)},
+                {"error", death.error}});
   parts_.metrics->dead_letters.with({delivery.record.topic, parts_.group, dead_reason_name(death.reason)}).increment();
 }
 

@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 
+#include "skerry/events/replay/replay_format.h"
 #include "skerry/events/subscriber/handling.h"
 #include "skerry/events/telemetry/metrics.h"
 #include "skerry/telemetry/span.h"
@@ -27,6 +28,8 @@ struct GroupParts {
   std::function<Task<>(kafka::Record)> bury;
   /// Outlives the handler.
   EventMetrics* metrics = nullptr;
+  /// How long the inbox remembers an event.
+  std::chrono::hours inbox_retention{24 * 14};
 };
 
 /// The result of one delivery attempt.
@@ -36,6 +39,8 @@ struct Outcome {
   std::optional<std::chrono::nanoseconds> pause;
   /// The parked event that is due now.
   std::optional<kafka::Record> released;
+  /// The key's next event in the retry queue.
+  std::optional<kafka::Record> next_queued = {};
 };
 
 class GroupHandler {
@@ -47,6 +52,8 @@ class GroupHandler {
   const GroupParts& parts() const { return parts_; }
   /// Never fails; a handler panic counts as a failed attempt. Cancellation leaves the delivery unfinished.
   Task<Outcome> handle(Delivery delivery);
+  /// Returns the outcome for a delivery that has to wait for the database.
+  Outcome postpone(Delivery delivery, const Error& error);
 
  private:
   /// A failed attempt.
@@ -64,8 +71,9 @@ class GroupHandler {
   // The delivery lives in handle()'s frame and is modified in place.
   Task<Step> process(Delivery& delivery);
   Task<Step> process_event(Delivery& delivery, CloudEvent event, std::optional<Redrive> redrive);
+  Task<std::optional<Fate>> screen_replay(Delivery& delivery, CloudEvent& event, ReplayMark mark, bool redriven);
   Task<Step> process_discard(Delivery& delivery, Redrive redrive);
-  Task<ErasedHandler> handler_for(Delivery& delivery, std::string type, bool redriven);
+  Task<ErasedHandler> handler_for(Delivery& delivery, std::string type, bool despite_hold);
   Task<std::optional<Step>> attempt(Delivery& delivery, Handling& handling);
   Task<std::optional<Failure>> run_handler(Handling& handling, telemetry::Span& span);
   Failure classified(Failure failure, const SubscribeOptions& options) const;

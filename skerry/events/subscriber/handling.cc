@@ -6,7 +6,7 @@
 namespace skerry::events::internal {
 
 std::string_view fate_name(Fate fate) {
-  constexpr std::string_view kNames[] = {"handled", "duplicate", "stale", "parked", "dead", "passed_over"};
+  constexpr std::string_view kNames[] = {"handled", "duplicate", "stale", "parked", "dead", "passed_over", "replayed"};
   return kNames[static_cast<std::size_t>(fate)];
 }
 
@@ -15,6 +15,7 @@ Task<> GroupStore::create_tables() {
   co_await OrderingGuard::create_tables(database);
   co_await Attempts::create_tables(database);
   co_await HeldKeys::create_tables(database);
+  co_await RetryQueue::create_tables(database);
 }
 
 Handling::Handling(HandlingParts parts, CloudEvent event, std::optional<Redrive> redrive)
@@ -25,8 +26,11 @@ Handling::Handling(HandlingParts parts, CloudEvent event, std::optional<Redrive>
       redrive_(std::move(redrive)),
       attempt_(parts.delivery.attempts + 1) {}
 
-// A redrive is an operator's decision, so the event is handled even after later versions.
-bool Handling::ordered() const { return !redrive_ && is_ordered(parts_.options.ordering, event_); }
+// A redrive or a replay is an operator's decision, so the event is handled even after later versions.
+bool Handling::ordered() const { return !redrive_ && !is_replay() && is_ordered(parts_.options.ordering, event_); }
+
+// Each replay has its own entries in the inbox, so that it too handles an event once.
+std::string Handling::replay_consumer() const { return parts_.group + " replay " + parts_.delivery.replay; }
 
 AggregateKey Handling::aggregate() const {
   return {.topic = position_.topic, .source = event_.source, .subject = event_.subject};
@@ -58,7 +62,7 @@ Task<bool> Handling::turn_away(sql::Transaction& tx) const {
       co_return true;
     }
     if (verdict == Verdict::kStale) {
-      const bool handled = co_await Inbox::was_handled(tx, parts_.group, event_.source, event_.id);
+      const bool handled = co_await Inbox::was_handled(tx, consumer(), event_.source, event_.id);
       if (parts_.delivery.parked) co_await store.ordering.unpark(tx, aggregate(), *event_.sequence);
       progress_.fate = handled ? Fate::kDuplicate : Fate::kStale;
       co_return true;
@@ -89,7 +93,10 @@ Task<bool> Handling::claim(sql::Transaction& tx) const {
   if (parts_.store == nullptr)
     co_await Error::failed_precondition("EventContext::claim() requires BusOptions::database");
   if (co_await turn_away(tx)) co_return false;
-  const bool first = co_await parts_.store->inbox.claim(tx, parts_.group, event_.source, event_.id);
+  const bool first = co_await parts_.store->inbox.claim(tx, consumer(), event_.source, event_.id);
+  if (first && !is_replay() && !parts_.delivery.replay.empty()) {
+    (void)co_await parts_.store->inbox.claim(tx, replay_consumer(), event_.source, event_.id);
+  }
   co_await leave_order(tx);
   progress_.fate = first ? Fate::kHandled : Fate::kDuplicate;
   if (!first) co_return false;
@@ -100,7 +107,7 @@ Task<bool> Handling::claim(sql::Transaction& tx) const {
 // A read-only precheck that avoids needlessly starting a slow handler or counting an attempt.
 Task<bool> Handling::is_clear() const {
   sql::Database& database = parts_.store->database;
-  if (co_await Inbox::was_handled(database, parts_.group, event_.source, event_.id)) {
+  if (co_await Inbox::was_handled(database, consumer(), event_.source, event_.id)) {
     progress_.fate = Fate::kDuplicate;
     co_return false;
   }
@@ -115,7 +122,7 @@ Task<bool> Handling::begin() {
   if (!co_await is_clear()) {
     const bool away = co_await parts_.store->database.transaction([this](sql::Transaction& tx) -> Task<bool> {
       if (co_await turn_away(tx)) co_return true;
-      co_return co_await Inbox::was_handled(tx, parts_.group, event_.source, event_.id);
+      co_return co_await Inbox::was_handled(tx, consumer(), event_.source, event_.id);
     });
     if (away) co_return false;
   }

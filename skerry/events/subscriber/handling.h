@@ -16,6 +16,7 @@
 
 #include "skerry/events/inbox.h"
 #include "skerry/events/internal/erased_handler.h"
+#include "skerry/events/retry/retry_queue.h"
 #include "skerry/events/subscriber/attempts.h"
 #include "skerry/events/subscriber/keyed_dispatcher.h"
 #include "skerry/events/subscriber/ordering_guard.h"
@@ -31,7 +32,7 @@ struct TopicSubscription {
 /// A group's state in the service's database.
 struct GroupStore {
   GroupStore(sql::Database& of, const std::string& group)
-      : database(of), inbox(of), ordering(group), attempts(group), held_keys(group) {}
+      : database(of), inbox(of), ordering(group), attempts(group), held_keys(group), retries(of, group) {}
   Task<> create_tables();
 
   sql::Database& database;
@@ -39,10 +40,11 @@ struct GroupStore {
   OrderingGuard ordering;
   Attempts attempts;
   HeldKeys held_keys;
+  RetryQueue retries;
 };
 
 /// The outcome of a delivery.
-enum class Fate : std::uint8_t { kHandled, kDuplicate, kStale, kParked, kDead, kPassedOver };
+enum class Fate : std::uint8_t { kHandled, kDuplicate, kStale, kParked, kDead, kPassedOver, kReplayed };
 /// "handled", "duplicate" ...
 std::string_view fate_name(Fate fate);
 
@@ -65,6 +67,7 @@ class Handling final : public HandledEvent {
   const std::string& group() const override { return parts_.group; }
   std::uint32_t attempt() const override { return attempt_ + parts_.delivery.waits; }
   Task<bool> claim(sql::Transaction& tx) const override;
+  bool is_replay() const override { return parts_.delivery.repeated; }
 
   /// Checks that the event is due, and counts the attempt up front if required. Returns false if there is nothing left
   /// to do: the event is a duplicate, is stale or was parked.
@@ -79,7 +82,7 @@ class Handling final : public HandledEvent {
   std::uint32_t counted_attempt() const { return attempt_; }
   /// True while a failure of run() is the handler's own and counts as an attempt.
   bool in_handler() const { return in_handler_; }
-  Fate fate() const { return progress_.fate; }
+  Fate fate() const { return is_replay() && progress_.fate == Fate::kHandled ? Fate::kReplayed : progress_.fate; }
   /// True if the gap before the event was skipped.
   bool gave_up_gap() const { return progress_.gave_up_gap; }
   /// The parked event that is due now that this one is done.
@@ -96,6 +99,9 @@ class Handling final : public HandledEvent {
   };
 
   bool ordered() const;
+  std::string replay_consumer() const;
+  /// The name under which the inbox records this delivery.
+  std::string consumer() const { return is_replay() ? replay_consumer() : parts_.group; }
   AggregateKey aggregate() const;
   Verdict judge(const AggregatePosition& position) const;
   Task<> enter_order(sql::Transaction& tx) const;

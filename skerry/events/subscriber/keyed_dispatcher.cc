@@ -32,43 +32,63 @@ void KeyedDispatcher::remove(const kafka::TopicPartition& partition) {
   partitions_.erase(found);
 }
 
-bool KeyedDispatcher::push(kafka::Record record) {
-  const kafka::TopicPartition where = record.where();
+// Returns true for a rewind.
+bool KeyedDispatcher::start_offset(Partition& partition, std::int64_t offset) {
+  if (partition.offsets.start(offset)) return false;
+  ++partition.epoch;
+  partition.unfinished.clear();
+  partition.suspect_end.reset();
+  partition.offsets = {};
+  partition.offsets.start(offset);
+  return true;
+}
+
+bool KeyedDispatcher::push(kafka::Record record, std::optional<RecordPosition> via) {
+  const kafka::TopicPartition where = via ? kafka::TopicPartition{via->topic, via->partition} : record.where();
+  const std::int64_t offset = via ? via->offset : record.offset;
   const auto found = partitions_.find(where);
   if (found == partitions_.end() || found->second.revoked) return false;
   Partition& partition = found->second;
-  const bool rewound = !partition.offsets.start(record.offset);
-  if (rewound) {
-    ++partition.epoch;
-    partition.unfinished.clear();
-    partition.suspect_end.reset();
-    partition.offsets = {};
-    partition.offsets.start(record.offset);
-  }
+  const bool rewound = start_offset(partition, offset);
   ++partition.queued;
-  partition.unfinished.emplace(record.offset, record.timestamp);
-  if (!partition.suspect_end) {
-    partition.suspect_end = record.offset + static_cast<std::int64_t>(limits_.max_queued);
-  }
-  const std::uint64_t id = lane_of(record);
+  partition.unfinished.emplace(offset, record.timestamp);
+  if (!partition.suspect_end) partition.suspect_end = offset + static_cast<std::int64_t>(limits_.max_queued);
+  const std::uint64_t id = lane_of(record, where);
   Lane& lane = lanes_.at(id);
-  const bool suspect = record.offset < *partition.suspect_end;
-  lane.deliveries.push_back({.record = std::move(record), .suspect = suspect, .lane = id, .epoch = partition.epoch});
+  lane.deliveries.push_back({.record = std::move(record),
+                             .suspect = offset < *partition.suspect_end,
+                             .lane = id,
+                             .epoch = partition.epoch,
+                             .via = std::move(via)});
   if (lane.state == LaneState::kReady && lane.deliveries.size() == 1) ready_.push_back(id);
   update_pause(where, partition);
+  return rewound;
+}
+
+bool KeyedDispatcher::pass(const RecordPosition& position, bool done) {
+  const auto found = partitions_.find({position.topic, position.partition});
+  if (found == partitions_.end() || found->second.revoked) return false;
+  const bool rewound = start_offset(found->second, position.offset);
+  if (done) found->second.offsets.finish(position.offset);
+  update_pause(found->first, found->second);
   return rewound;
 }
 
 void KeyedDispatcher::push_parked(Delivery delivery) {
   const auto found = partitions_.find(delivery.record.where());
   if (found == partitions_.end() || found->second.revoked) return;
-  const std::uint64_t id = lane_of(delivery.record);
+  const std::uint64_t id = lane_of(delivery.record, found->first);
   Lane& lane = lanes_.at(id);
   delivery.lane = id;
-  delivery.parked = true;
+  delivery.parked = !delivery.queued;
   const bool was_empty = lane.deliveries.empty();
   // A delivery that waits for its next attempt keeps its place.
   const auto place = lane.deliveries.begin() + (lane.state == LaneState::kWaiting ? 1 : 0);
+  if (delivery.queued && place != lane.deliveries.end() && place->queued) {
+    // The newer one is the key's first event in the queue.
+    *place = std::move(delivery);
+    return;
+  }
   lane.deliveries.insert(place, std::move(delivery));
   if (lane.state == LaneState::kReady && was_empty) ready_.push_back(id);
 }
@@ -98,12 +118,15 @@ std::optional<Delivery> KeyedDispatcher::take(Moment now) {
 }
 
 void KeyedDispatcher::finish(const Delivery& delivery) {
-  const kafka::TopicPartition where = delivery.record.where();
+  const std::optional<RecordPosition>& via = delivery.via;
+  const kafka::TopicPartition where = via ? kafka::TopicPartition{via->topic, via->partition} : delivery.record.where();
+  const std::int64_t offset = via ? via->offset : delivery.record.offset;
   Partition& partition = partitions_.at(where);
-  if (!delivery.parked) --partition.queued;
-  if (!delivery.parked && delivery.epoch == partition.epoch) {
-    partition.offsets.finish(delivery.record.offset);
-    partition.unfinished.erase(delivery.record.offset);
+  const bool tracked = !delivery.parked && !delivery.queued;
+  if (tracked) --partition.queued;
+  if (tracked && delivery.epoch == partition.epoch) {
+    partition.offsets.finish(offset);
+    partition.unfinished.erase(offset);
   }
   end_run(delivery.lane);
   update_pause(where, partition);
@@ -122,6 +145,13 @@ void KeyedDispatcher::retry(Delivery delivery, Moment when) {
 std::optional<Moment> KeyedDispatcher::next_retry() const {
   if (waiting_.empty()) return std::nullopt;
   return waiting_.begin()->first;
+}
+
+void KeyedDispatcher::set_blocked(const kafka::TopicPartition& partition, bool blocked) {
+  const auto found = partitions_.find(partition);
+  if (found == partitions_.end()) return;
+  found->second.blocked = blocked;
+  update_pause(partition, found->second);
 }
 
 std::vector<kafka::PartitionOffset> KeyedDispatcher::take_commits() {
@@ -153,6 +183,10 @@ bool KeyedDispatcher::assigned(const kafka::TopicPartition& partition) const {
   return found != partitions_.end() && !found->second.revoked;
 }
 
+const OffsetTracker& KeyedDispatcher::offsets(const kafka::TopicPartition& partition) const {
+  return partitions_.at(partition).offsets;
+}
+
 std::optional<kafka::Timestamp> KeyedDispatcher::oldest() const {
   std::optional<kafka::Timestamp> oldest;
   for (const auto& [name, partition] : partitions_) {
@@ -169,11 +203,11 @@ std::string KeyedDispatcher::lane_name(const kafka::Record& record) {
   return record.key ? name + "=" + *record.key : name + "@" + std::to_string(record.offset);
 }
 
-std::uint64_t KeyedDispatcher::lane_of(const kafka::Record& record) {
+std::uint64_t KeyedDispatcher::lane_of(const kafka::Record& record, const kafka::TopicPartition& partition) {
   std::string name = lane_name(record);
   const auto [known, added] = lane_ids_.try_emplace(name, next_lane_);
   if (added) {
-    lanes_.emplace(next_lane_, Lane{.name = std::move(name), .partition = record.where(), .deliveries = {}});
+    lanes_.emplace(next_lane_, Lane{.name = std::move(name), .partition = partition, .deliveries = {}});
     ++next_lane_;
   }
   return known->second;
@@ -203,10 +237,12 @@ void KeyedDispatcher::update_pause(const kafka::TopicPartition& name, Partition&
   if (partition.revoked) return;
   const std::size_t queued = partition.queued;
   const std::size_t uncommitted = partition.offsets.span();
-  if (!partition.paused && (queued >= limits_.max_queued || uncommitted >= limits_.max_uncommitted)) {
+  const bool full = queued >= limits_.max_queued || uncommitted >= limits_.max_uncommitted;
+  const bool roomy = queued <= limits_.max_queued / 2 && uncommitted <= limits_.max_uncommitted / 2;
+  if (!partition.paused && (full || partition.blocked)) {
     partition.paused = true;
     pauses_.push_back(name);
-  } else if (partition.paused && queued <= limits_.max_queued / 2 && uncommitted <= limits_.max_uncommitted / 2) {
+  } else if (partition.paused && roomy && !partition.blocked) {
     partition.paused = false;
     resumes_.push_back(name);
   }

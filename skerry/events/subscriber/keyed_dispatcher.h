@@ -12,6 +12,7 @@
 //  1. Only the first delivery of a lane can be running or waiting for a retry.
 //  2. A record counts as queued from push to finish. A partition is paused when it reaches one of the DispatcherLimits,
 //     and resumed at half of that limit.
+//  3. A record of the retry topic shares the lane of its original, so both partitions must be revoked together.
 #pragma once
 
 #include <chrono>
@@ -60,6 +61,16 @@ struct Delivery {
   std::uint64_t lane = 0;
   /// How often the partition had been rewound when the record arrived; set by the dispatcher.
   std::uint64_t epoch = 0;
+  /// For a record that came through the retry topic, its position there. That offset is the one to commit.
+  std::optional<RecordPosition> via = {};
+  /// The record comes from the retry queue, so its offset is already committed.
+  bool queued = false;
+  /// For RetryGate: no earlier event of the key is queued, and the retry delays so far.
+  bool admitted = false;
+  std::chrono::nanoseconds delayed = {};
+  /// The id of the replay that delivers the record, if any, and whether the group has handled the event before.
+  std::string replay = {};
+  bool repeated = false;
 };
 
 struct DispatcherLimits {
@@ -83,8 +94,12 @@ class KeyedDispatcher {
   /// Queues a record; ignored if its partition is not assigned. Returns true for a rewind: the offset is not above the
   /// previous one, because the topic was re-created or truncated. Records from before a rewind are still handled, but
   /// their offsets are no longer committed.
-  bool push(kafka::Record record);
-  /// Queues a parked event ahead of all others with its key. Ignored if its partition is not assigned.
+  /// `via` is the position of a record that came through the retry topic.
+  bool push(kafka::Record record, std::optional<RecordPosition> via = std::nullopt);
+  /// Like push() for an offset that has no delivery. It is done at once, or else never.
+  bool pass(const RecordPosition& position, bool done);
+  /// Queues an event from the database ahead of all others with its key: a parked one, unless it is marked as queued.
+  /// A queued one replaces another that has not started. Ignored if its partition is not assigned.
   void push_parked(Delivery delivery);
   /// True if the dispatcher holds no delivery with this key.
   bool idle(const kafka::Record& of_key) const;
@@ -98,6 +113,9 @@ class KeyedDispatcher {
   /// Returns when the next retry becomes available to take().
   std::optional<Moment> next_retry() const;
 
+  /// Keeps an assigned partition paused, or lets it resume.
+  void set_blocked(const kafka::TopicPartition& partition, bool blocked);
+
   /// The offsets that have moved since the last call.
   std::vector<kafka::PartitionOffset> take_commits();
   /// Partitions to pause and to resume since the last call.
@@ -109,6 +127,8 @@ class KeyedDispatcher {
   /// Returns the partitions that are assigned and not revoked.
   std::vector<kafka::TopicPartition> partitions() const;
   bool assigned(const kafka::TopicPartition& partition) const;
+  /// The offsets of a partition that has not been removed.
+  const OffsetTracker& offsets(const kafka::TopicPartition& partition) const;
   /// Returns the timestamp of the oldest unfinished record.
   std::optional<kafka::Timestamp> oldest() const;
 
@@ -129,12 +149,14 @@ class KeyedDispatcher {
     std::size_t running = 0;
     bool paused = false;
     bool revoked = false;
+    bool blocked = false;
     /// Records below this may have been running when a process died.
     std::optional<std::int64_t> suspect_end;
   };
 
   static std::string lane_name(const kafka::Record& record);
-  std::uint64_t lane_of(const kafka::Record& record);
+  static bool start_offset(Partition& partition, std::int64_t offset);
+  std::uint64_t lane_of(const kafka::Record& record, const kafka::TopicPartition& partition);
   void make_ready(std::uint64_t id, Lane& lane);
   void count_end(const Lane& lane);
   void end_run(std::uint64_t id);

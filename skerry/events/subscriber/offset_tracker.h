@@ -25,6 +25,8 @@ class OffsetTracker {
   std::optional<std::int64_t> take_commit();
   /// Returns the lowest unfinished offset.
   std::optional<std::int64_t> oldest() const;
+  /// Returns the offset after the last record that was started, or -1.
+  std::int64_t end() const { return last_ < 0 ? -1 : last_ + 1; }
   std::size_t unfinished() const { return unfinished_; }
   /// Returns the number of records from the lowest unfinished one onwards.
   std::size_t span() const { return entries_.size(); }

@@ -30,6 +30,10 @@ class KafkaSource final : public RecordSource {
   void pause(const std::vector<kafka::TopicPartition>& partitions) override { consumer_->pause(partitions); }
   void resume(const std::vector<kafka::TopicPartition>& partitions) override { consumer_->resume(partitions); }
   Task<> commit(std::vector<kafka::PartitionOffset> offsets) override { return consumer_->commit(std::move(offsets)); }
+  Task<std::vector<kafka::PartitionOffset>> committed(std::vector<kafka::TopicPartition> partitions) override {
+    return consumer_->committed(std::move(partitions));
+  }
+  Result<> seek(const std::vector<kafka::PartitionOffset>& offsets) override { return consumer_->seek(offsets); }
   std::vector<kafka::PartitionLag> lag() const override { return consumer_->lag(); }
   Task<> close() override { return consumer_->close(); }
 

@@ -26,6 +26,8 @@ class RecordSource {
   virtual void pause(const std::vector<kafka::TopicPartition>& partitions) = 0;
   virtual void resume(const std::vector<kafka::TopicPartition>& partitions) = 0;
   virtual Task<> commit(std::vector<kafka::PartitionOffset> offsets) = 0;
+  virtual Task<std::vector<kafka::PartitionOffset>> committed(std::vector<kafka::TopicPartition> partitions) = 0;
+  virtual Result<> seek(const std::vector<kafka::PartitionOffset>& offsets) = 0;
   virtual std::vector<kafka::PartitionLag> lag() const = 0;
   virtual Task<> close() = 0;
 };

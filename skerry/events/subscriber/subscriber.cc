@@ -7,6 +7,7 @@
 #include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/events/retry/retry_topic.h"
 #include "skerry/events/subscriber/database_check.h"
 #include "skerry/telemetry/log.h"
 
@@ -24,9 +25,17 @@ Subscriber::Subscriber(std::unique_ptr<RecordSource> source, GroupHandler& handl
       handler_(handler),
       options_(options),
       dispatcher_(options.limits),
+      gate_(handler, options.max_in_place_delay),
+      replays_(handler.parts()),
       incoming_(1),
       // Sized for every handler plus the commit and the sweep, so that none of them blocks on the loop.
-      signals_(options.limits.max_parallel + 2) {}
+      signals_(options.limits.max_parallel + 2) {
+  const GroupParts& parts = handler.parts();
+  for (const auto& [topic, subscription] : parts.topics) {
+    std::string name = retry_topic(topic, parts.group);
+    if (!parts.topics.contains(name)) original_topics_.emplace(std::move(name), topic);
+  }
+}
 
 Task<> Subscriber::run(Channel<bool> stop) {
   stop_ = std::move(stop);
@@ -48,7 +57,11 @@ Task<> Subscriber::feed() {
     Result<std::optional<kafka::Incoming>> next = co_await source_->receive().result();
     if (next && !*next) break;
     if (next) {
-      co_await incoming_.send(**std::move(next));
+      Received received{.incoming = **std::move(next)};
+      if (const auto* assigned = std::get_if<kafka::Assigned>(&received.incoming)) {
+        received.committed = co_await read_commits(assigned->partitions);
+      }
+      co_await incoming_.send(std::move(received));
       continue;
     }
     const bool fatal = next.error().code() == Code::kPermissionDenied ||
@@ -65,15 +78,32 @@ Task<> Subscriber::feed() {
   incoming_.close();
 }
 
+// Without the commits' metadata, the records of a replay that is under way would be taken for new ones.
+Task<std::vector<kafka::PartitionOffset>> Subscriber::read_commits(std::vector<kafka::TopicPartition> partitions) {
+  for (;;) {
+    auto committed = co_await source_->committed(partitions).result();
+    if (committed) co_return *std::move(committed);
+    log::warning("the committed offsets could not be read",
+                 {{"group", handler_.parts().group}, {"error", committed.error().to_string()}});
+    const Code code = committed.error().code();
+    if (stopping_ || (code != Code::kUnavailable && code != Code::kDeadlineExceeded && code != Code::kAborted)) break;
+    co_await sleep(kCommitRetryPause);
+  }
+  std::vector<kafka::PartitionOffset> none;
+  for (kafka::TopicPartition& partition : partitions) none.push_back({std::move(partition), -1});
+  co_return none;
+}
+
 Task<> Subscriber::work(Scope& scope) {
   next_tick_ = steady_now();
   while (!stopping_) {
     start_handlers(scope);
     apply_pauses();
-    start_commit(scope);
     start_sweep(scope);
+    start_commit(scope);
     co_await wait_for_something(true);
     if (revoked_) co_await finish_revocation();
+    if (!revoked_) start_replays();
   }
 }
 
@@ -90,19 +120,19 @@ Task<> Subscriber::leave() {
   co_await with_scope([this](Scope& scope) -> Task<> {
     scope.go([this] { return source_->close(); });
     for (;;) {
-      std::optional<Result<kafka::Incoming>> next = co_await incoming_.receive();
+      std::optional<Result<Received>> next = co_await incoming_.receive();
       if (!next || !*next) co_return;
-      if (const auto* revoked = std::get_if<kafka::Revoked>(&**next)) source_->confirm(*revoked);
+      if (const auto* revoked = std::get_if<kafka::Revoked>(&(*next)->incoming)) source_->confirm(*revoked);
     }
   }).result();
 }
 
 Task<> Subscriber::wait_for_something(bool accept) {
-  std::optional<Result<kafka::Incoming>> next;
+  std::optional<Result<Received>> next;
   std::optional<Signal> signal;
   std::optional<bool> stop;
   // A nil channel's case is never chosen.
-  const auto incoming = accept && !revoked_ ? incoming_ : Channel<Result<kafka::Incoming>>();
+  const auto incoming = accept && !revoked_ ? incoming_ : Channel<Result<Received>>();
   const auto stopping = accept ? stop_ : Channel<bool>();
   const auto now = steady_now();
   const std::size_t chosen =
@@ -140,7 +170,7 @@ void Subscriber::start_handlers(Scope& scope) {
 }
 
 Task<> Subscriber::run_handler(Delivery delivery) {
-  Outcome outcome = co_await handler_.handle(std::move(delivery));
+  Outcome outcome = co_await gate_.handle(std::move(delivery));
   co_await signals_.send(Handled{std::move(outcome)});
 }
 
@@ -150,10 +180,7 @@ void Subscriber::start_commit(Scope& scope) {
   if (committing_ || to_commit_.empty() || now < next_commit_) return;
   committing_ = true;
   next_commit_ = now + options_.commit_interval;
-  std::vector<kafka::PartitionOffset> offsets;
-  for (auto& [partition, offset] : std::exchange(to_commit_, {})) offsets.push_back({partition, offset});
-  scope.go([this](std::vector<kafka::PartitionOffset> taken) { return run_commit(std::move(taken)); },
-           std::move(offsets));
+  scope.go([this](std::vector<kafka::PartitionOffset> taken) { return run_commit(std::move(taken)); }, take_commits());
 }
 
 Task<> Subscriber::run_commit(std::vector<kafka::PartitionOffset> offsets) {
@@ -165,45 +192,106 @@ void Subscriber::start_sweep(Scope& scope) {
   const Moment now = steady_now();
   if (now < next_tick_) return;
   next_tick_ = now + options_.tick;
+  pass_markers();
   set_gauges();
   if (sweeping_ || handler_.parts().store == nullptr) return;
   std::vector<kafka::TopicPartition> partitions = dispatcher_.partitions();
   std::erase_if(partitions, [&](const kafka::TopicPartition& partition) {
     const auto topic = handler_.parts().topics.find(partition.topic);
-    return topic == handler_.parts().topics.end() || topic->second.options.ordering != Ordering::kBySequence;
+    if (topic == handler_.parts().topics.end()) return true;
+    return topic->second.options.ordering != Ordering::kBySequence && !topic->second.options.retry_queue;
   });
   if (partitions.empty()) return;
   sweeping_ = true;
+  retries_since_sweep_ = 0;
   scope.go([this](std::vector<kafka::TopicPartition> taken) { return run_sweep(std::move(taken)); },
            std::move(partitions));
 }
 
+// After a failure, the next sweep tries again.
 Task<> Subscriber::run_sweep(std::vector<kafka::TopicPartition> partitions) {
-  const GroupParts& parts = handler_.parts();
   Swept swept;
   for (const kafka::TopicPartition& partition : partitions) {
-    const SubscribeOptions& options = parts.topics.at(partition.topic).options;
-    auto found = co_await parts.store->ordering.releases(parts.store->database, partition, options).result();
-    auto count = co_await parts.store->ordering.count(parts.store->database, partition).result();
-    if (count) {
-      const std::string number = std::to_string(partition.partition);
-      parts.metrics->parked.with({partition.topic, parts.group, number}).set(static_cast<double>(*count));
-    }
-    if (found) std::ranges::move(*found, std::back_inserter(swept.releases));
+    const SubscribeOptions& options = handler_.parts().topics.at(partition.topic).options;
+    if (options.ordering == Ordering::kBySequence) (void)co_await sweep_parked(partition, swept).result();
+    if (options.retry_queue) (void)co_await sweep_retries(partition, swept).result();
   }
   co_await signals_.send(std::move(swept));
 }
 
-void Subscriber::take_in(kafka::Incoming incoming) {
-  if (auto* record = std::get_if<kafka::Record>(&incoming)) {
-    const RecordPosition position = position_of(*record);
-    if (dispatcher_.push(std::move(*record))) note_rewind(position);
-  } else if (const auto* assigned = std::get_if<kafka::Assigned>(&incoming)) {
+Task<> Subscriber::sweep_parked(kafka::TopicPartition partition, Swept& swept) {
+  const GroupParts& parts = handler_.parts();
+  const std::int64_t count = co_await parts.store->ordering.count(parts.store->database, partition);
+  const std::string number = std::to_string(partition.partition);
+  parts.metrics->parked.with({partition.topic, parts.group, number}).set(static_cast<double>(count));
+  if (count == 0) co_return;
+  const SubscribeOptions& options = parts.topics.at(partition.topic).options;
+  std::vector<Release> found = co_await parts.store->ordering.releases(parts.store->database, partition, options);
+  std::ranges::move(found, std::back_inserter(swept.releases));
+}
+
+Task<> Subscriber::sweep_retries(kafka::TopicPartition partition, Swept& swept) {
+  const GroupParts& parts = handler_.parts();
+  const std::int64_t count = co_await parts.store->retries.count(partition);
+  const std::string number = std::to_string(partition.partition);
+  parts.metrics->queued_retries.with({partition.topic, parts.group, number}).set(static_cast<double>(count));
+  const std::size_t limit = parts.topics.at(partition.topic).options.max_queued_retries;
+  swept.queue_is_full[partition] = count > 0 && static_cast<std::size_t>(count) >= limit;
+  if (count == 0) co_return;
+  std::vector<kafka::Record> due = co_await parts.store->retries.due(partition);
+  std::ranges::move(due, std::back_inserter(swept.due_retries));
+}
+
+void Subscriber::take_in(Received received) {
+  if (auto* record = std::get_if<kafka::Record>(&received.incoming)) {
+    take_record(std::move(*record));
+  } else if (const auto* assigned = std::get_if<kafka::Assigned>(&received.incoming)) {
     for (const kafka::TopicPartition& partition : assigned->partitions) dispatcher_.assign(partition);
+    for (const kafka::PartitionOffset& committed : received.committed) replays_.assign(committed);
     next_tick_ = steady_now();  // events parked in these partitions may be due
   } else {
-    revoked_ = std::get<kafka::Revoked>(std::move(incoming));
+    revoked_ = std::get<kafka::Revoked>(std::move(received.incoming));
     for (const kafka::TopicPartition& partition : revoked_->partitions) dispatcher_.revoke(partition);
+  }
+}
+
+void Subscriber::take_record(kafka::Record record) {
+  const kafka::TopicPartition where = record.where();
+  if (!dispatcher_.assigned(where)) return;
+  if (record.offset < dispatcher_.offsets(where).end()) note_rewind(position_of(record));
+  if (const auto original = original_topics_.find(record.topic); original != original_topics_.end()) {
+    return take_instruction(original->second, std::move(record));
+  }
+  replays_.mark(record);
+  (void)dispatcher_.push(std::move(record));
+}
+
+// Takes a record from the retry topic of `topic`.
+void Subscriber::take_instruction(const std::string& topic, kafka::Record record) {
+  const std::string& group = handler_.parts().group;
+  const RecordPosition position = position_of(record);
+  std::optional<ReplayRequest> request = request_in(record, topic, group);
+  if (!request) {
+    if (std::optional<kafka::Record> original = restore_original(std::move(record), topic, group)) {
+      (void)dispatcher_.push(*std::move(original), position);
+      return;
+    }
+    log::warning("skipping an invalid record in a retry topic", {{"position", position.to_string()}, {"group", group}});
+    (void)dispatcher_.pass(position, true);
+    return;
+  }
+  const kafka::TopicPartition partition{topic, position.partition};
+  ReplayControl::Order order{.request = *std::move(request), .position = position, .timestamp = record.timestamp};
+  if (!dispatcher_.assigned(partition)) {
+    log::warning("a replay waits for the next rebalance, because another instance has its partition",
+                 {{"partition", kafka::to_string(partition)}, {"group", group}});
+    (void)dispatcher_.pass(position, false);
+  } else if (!replays_.is_new(partition, order)) {
+    (void)dispatcher_.pass(position, true);
+  } else {
+    dispatcher_.revoke(partition);
+    dispatcher_.revoke(record.where());
+    replay_orders_.emplace(partition, std::move(order));
   }
 }
 
@@ -211,6 +299,7 @@ void Subscriber::note_rewind(const RecordPosition& position) {
   const GroupParts& parts = handler_.parts();
   // Replaces any offset of the old log, which would make the partition's next owner skip records.
   to_commit_[{position.topic, position.partition}] = position.offset;
+  replays_.forget({position.topic, position.partition});
   parts.metrics->rewinds.with({position.topic, parts.group}).increment();
   log::warning("partition offsets went backwards: the topic was re-created or truncated",
                {{"position", position.to_string()}, {"group", parts.group}});
@@ -218,15 +307,7 @@ void Subscriber::note_rewind(const RecordPosition& position) {
 
 void Subscriber::take_in(Signal signal) {
   if (auto* handled = std::get_if<Handled>(&signal)) return end(std::move(handled->outcome));
-  if (auto* swept = std::get_if<Swept>(&signal)) {
-    sweeping_ = false;
-    for (Release& release : swept->releases) {
-      // If the key is busy, the preceding event releases this one anyway.
-      if (!dispatcher_.idle(release.record)) continue;
-      dispatcher_.push_parked({.record = std::move(release.record), .gap_given_up = release.gap_given_up});
-    }
-    return;
-  }
+  if (auto* swept = std::get_if<Swept>(&signal)) return take_sweep(std::move(*swept));
   auto& committed = std::get<Committed>(signal);
   committing_ = false;
   if (committed.result) return;
@@ -234,9 +315,56 @@ void Subscriber::take_in(Signal signal) {
                {{"group", handler_.parts().group}, {"error", committed.result.error().to_string()}});
   for (const kafka::PartitionOffset& lost : committed.offsets) {
     // Reassigned partitions are committed by their new owner.
-    if (dispatcher_.assigned(lost.partition)) to_commit_.try_emplace(lost.partition, lost.offset);
+    if (replays_.owns(lost.partition)) to_commit_.try_emplace(lost.partition, lost.offset);
   }
   next_commit_ = steady_now() + kCommitRetryPause;
+}
+
+void Subscriber::take_sweep(Swept swept) {
+  sweeping_ = false;
+  for (Release& release : swept.releases) {
+    // If the key is busy, the preceding event releases this one anyway.
+    if (!dispatcher_.idle(release.record)) continue;
+    dispatcher_.push_parked({.record = std::move(release.record), .gap_given_up = release.gap_given_up});
+  }
+  for (kafka::Record& record : swept.due_retries) {
+    dispatcher_.push_parked({.record = std::move(record), .suspect = true, .queued = true});
+  }
+  for (const auto& [partition, full] : swept.queue_is_full) dispatcher_.set_blocked(partition, full);
+}
+
+void Subscriber::start_replays() {
+  for (auto next = replay_orders_.begin(); next != replay_orders_.end();) {
+    const auto& [partition, order] = *next;
+    const kafka::TopicPartition retries{order.position.topic, order.position.partition};
+    if (dispatcher_.running(partition) > 0 || dispatcher_.running(retries) > 0) {
+      ++next;
+      continue;
+    }
+    const OffsetTracker& offsets = dispatcher_.offsets(partition);
+    std::int64_t end = offsets.end();
+    const auto unfinished = end < 0 ? std::nullopt : std::optional(offsets.oldest().value_or(end));
+    // The partition's last owner may have handled records that this member has not received yet.
+    for (const kafka::PartitionLag& lag : source_->lag()) {
+      if (lag.partition == partition) end = std::max(end, lag.end);
+    }
+    const std::int64_t start = replays_.carry_out(partition, order, unfinished, end);
+    const std::int64_t unread = dispatcher_.offsets(retries).oldest().value_or(order.position.offset);
+    gather_commits();
+    to_commit_[partition] = start;
+    dispatcher_.remove(partition);
+    dispatcher_.remove(retries);
+    log::info(order.request.cancel ? "a replay was cancelled" : "a replay has started",
+              {{"position", RecordPosition{partition.topic, partition.partition, start}.to_string()},
+               {"group", handler_.parts().group}});
+    Result<> sought = source_->seek({{partition, start}, {retries, std::min(unread, order.position.offset)}});
+    // ABORTED: a revocation is on its way, and the next owner starts at the commit.
+    if (!sought && sought.error().code() != Code::kAborted) {
+      failure_ = std::move(sought).error();
+      stopping_ = true;
+    }
+    next = replay_orders_.erase(next);
+  }
 }
 
 void Subscriber::end(Outcome outcome) {
@@ -244,6 +372,11 @@ void Subscriber::end(Outcome outcome) {
     return dispatcher_.retry(std::move(outcome.delivery), steady_now() + *outcome.pause);
   }
   // Push before finishing the predecessor, so that the released event is next in its lane.
+  if (outcome.next_queued) {
+    dispatcher_.push_parked({.record = *std::move(outcome.next_queued), .suspect = true, .queued = true});
+  }
+  // After an outage, more events are due than one sweep takes.
+  if (outcome.delivery.queued && ++retries_since_sweep_ >= kMaxDueRetries) next_tick_ = steady_now();
   if (outcome.released) dispatcher_.push_parked({.record = *std::move(outcome.released)});
   dispatcher_.finish(outcome.delivery);
 }
@@ -263,9 +396,12 @@ Task<> Subscriber::finish_revocation() {
   for (const kafka::TopicPartition& partition : partitions) {
     dispatcher_.remove(partition);
     to_commit_.erase(partition);
+    replays_.remove(partition);
+    replay_orders_.erase(partition);
     const std::string number = std::to_string(partition.partition);
     handler_.parts().metrics->lag.with({group, partition.topic, number}).set(0);
     handler_.parts().metrics->parked.with({partition.topic, group, number}).set(0);
+    handler_.parts().metrics->queued_retries.with({partition.topic, group, number}).set(0);
   }
   source_->confirm(*revoked_);
   revoked_.reset();
@@ -275,9 +411,7 @@ Task<> Subscriber::finish_revocation() {
 Task<> Subscriber::commit_now(std::chrono::milliseconds limit) {
   gather_commits();
   if (to_commit_.empty()) co_return;
-  std::vector<kafka::PartitionOffset> offsets;
-  for (auto& [partition, offset] : std::exchange(to_commit_, {})) offsets.push_back({partition, offset});
-  const Result<> result = co_await with_timeout(limit, source_->commit(std::move(offsets))).result();
+  const Result<> result = co_await with_timeout(limit, source_->commit(take_commits())).result();
   if (!result) {
     log::warning("offsets could not be committed",
                  {{"group", handler_.parts().group}, {"error", result.error().to_string()}});
@@ -286,6 +420,24 @@ Task<> Subscriber::commit_now(std::chrono::milliseconds limit) {
 
 void Subscriber::gather_commits() {
   for (kafka::PartitionOffset& moved : dispatcher_.take_commits()) to_commit_[moved.partition] = moved.offset;
+}
+
+std::vector<kafka::PartitionOffset> Subscriber::take_commits() {
+  std::vector<kafka::PartitionOffset> offsets;
+  for (auto& [partition, offset] : std::exchange(to_commit_, {})) {
+    offsets.push_back({partition, offset, replays_.metadata(partition)});
+  }
+  return offsets;
+}
+
+// Transaction markers take offsets too. They count as done once the dispatcher has every record before them.
+void Subscriber::pass_markers() {
+  for (const kafka::PartitionLag& lag : source_->lag()) {
+    if (lag.skipped_to <= 0 || !dispatcher_.assigned(lag.partition)) continue;
+    const std::int64_t end = dispatcher_.offsets(lag.partition).end();
+    if (end < lag.position || end >= lag.skipped_to) continue;
+    (void)dispatcher_.pass({lag.partition.topic, lag.partition.partition, lag.skipped_to - 1}, true);
+  }
 }
 
 void Subscriber::set_gauges() {

@@ -9,6 +9,9 @@
 //  1. Only the loop uses the dispatcher and the source, except for the source's receive().
 //  2. Nothing is read from the source while a revocation is pending. It is confirmed once the handlers of its
 //     partitions have finished and their offsets are committed. Lost partitions are not committed.
+//  3. A replay request stops its partition and the retry topic's like a revocation. Once their handlers have finished,
+//     both are read again, and count as unassigned until the source announces them. The request's own offset is thus
+//     committed no earlier than the replay's state.
 #pragma once
 
 #include <chrono>
@@ -20,6 +23,8 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
+#include "skerry/events/replay/replay_control.h"
+#include "skerry/events/retry/retry_gate.h"
 #include "skerry/events/subscriber/group_handler.h"
 #include "skerry/events/subscriber/keyed_dispatcher.h"
 #include "skerry/events/subscriber/record_source.h"
@@ -31,8 +36,9 @@ struct SubscriberOptions {
   std::chrono::milliseconds stop_limit{10'000};
   /// The minimum interval between commits.
   std::chrono::milliseconds commit_interval{100};
-  /// How often parked events are scanned and gauges updated.
+  /// How often parked and queued events are scanned and gauges updated.
   std::chrono::milliseconds tick{1'000};
+  std::chrono::milliseconds max_in_place_delay = kMaxInPlaceDelay;
 };
 
 class Subscriber {
@@ -56,6 +62,13 @@ class Subscriber {
   };
   struct Swept {
     std::vector<Release> releases;
+    std::vector<kafka::Record> due_retries;
+    std::map<kafka::TopicPartition, bool> queue_is_full;
+  };
+  struct Received {
+    kafka::Incoming incoming;
+    /// For an assignment: the partitions' committed offsets.
+    std::vector<kafka::PartitionOffset> committed = {};
   };
   using Signal = std::variant<Handled, Committed, Swept>;
 
@@ -63,6 +76,7 @@ class Subscriber {
   Task<> drain();
   Task<> leave();
   Task<> feed();
+  Task<std::vector<kafka::PartitionOffset>> read_commits(std::vector<kafka::TopicPartition> partitions);
   Task<> wait_for_something(bool accept);
 
   void start_handlers(Scope& scope);
@@ -71,15 +85,23 @@ class Subscriber {
   Task<> run_handler(Delivery delivery);
   Task<> run_commit(std::vector<kafka::PartitionOffset> offsets);
   Task<> run_sweep(std::vector<kafka::TopicPartition> partitions);
+  Task<> sweep_parked(kafka::TopicPartition partition, Swept& swept);
+  Task<> sweep_retries(kafka::TopicPartition partition, Swept& swept);
 
-  void take_in(kafka::Incoming incoming);
+  void take_in(Received received);
+  void take_record(kafka::Record record);
+  void take_instruction(const std::string& topic, kafka::Record record);
   void take_in(Signal signal);
+  void take_sweep(Swept swept);
+  void start_replays();
   void note_rewind(const RecordPosition& position);
   void end(Outcome outcome);
   void apply_pauses();
   Task<> finish_revocation();
   Task<> commit_now(std::chrono::milliseconds limit);
   void gather_commits();
+  std::vector<kafka::PartitionOffset> take_commits();
+  void pass_markers();
   void set_gauges();
   Moment next_wake() const;
 
@@ -87,7 +109,12 @@ class Subscriber {
   GroupHandler& handler_;
   const SubscriberOptions options_;
   KeyedDispatcher dispatcher_;
-  Channel<Result<kafka::Incoming>> incoming_;
+  RetryGate gate_;
+  ReplayControl replays_;
+  std::map<std::string, std::string> original_topics_;  // by retry topic
+  // The requests whose partitions still have running handlers.
+  std::map<kafka::TopicPartition, ReplayControl::Order> replay_orders_;
+  Channel<Result<Received>> incoming_;
   Channel<Signal> signals_;
   Channel<bool> stop_;
   bool stopping_ = false;
@@ -97,6 +124,7 @@ class Subscriber {
   Moment next_commit_ = {};
   bool sweeping_ = false;
   Moment next_tick_ = {};
+  std::int64_t retries_since_sweep_ = 0;
   std::optional<Error> failure_;
 };
 

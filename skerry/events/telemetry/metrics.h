@@ -14,10 +14,11 @@
 //   skerry_events_rewinds_total               {topic, group}
 //   skerry_events_parked                      {topic, group, partition}
 //   skerry_events_oldest_unhandled_seconds    {group}
-//   skerry_events_unsent_dead_letters
+//   skerry_events_queued_retries              {topic, group, partition}
+//   skerry_events_scheduled, skerry_events_unsent_dead_letters
 //   skerry_outbox_events, skerry_outbox_oldest_seconds, skerry_outbox_relayed_total, skerry_outbox_failures_total
 //
-// The outcome is handled, duplicate, stale, parked, dead or passed_over.
+// The outcome is handled, duplicate, stale, parked, dead, passed_over or replayed.
 #pragma once
 
 #include "skerry/telemetry/metrics.h"
@@ -38,6 +39,8 @@ struct EventMetrics {
   telemetry::CounterFamily rewinds;
   telemetry::GaugeFamily parked;
   telemetry::GaugeFamily oldest;
+  telemetry::GaugeFamily queued_retries;
+  telemetry::Gauge scheduled;
   telemetry::Gauge unsent_dead_letters;
   telemetry::Gauge outbox_events;
   telemetry::Gauge outbox_oldest;

@@ -18,8 +18,8 @@ namespace skerry::events::internal {
 inline constexpr std::string_view kCausationAttribute = "skerry.event.causation_id";
 inline constexpr std::string_view kSequenceAttribute = "skerry.event.sequence";
 inline constexpr std::string_view kAttemptAttribute = "skerry.event.attempt";
-/// The event's outcome: "handled", "duplicate", "stale", "parked" or "dead" (fate_name). Absent if the attempt will be
-/// retried.
+/// The event's outcome: "handled", "duplicate", "stale", "parked", "dead" or "replayed" (fate_name). Absent if the
+/// attempt will be retried.
 inline constexpr std::string_view kOutcomeAttribute = "skerry.event.outcome";
 
 telemetry::SpanName publish_span_name(const OutgoingEvent& outgoing);

@@ -17,6 +17,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/events/bus/wall_clock.h"
 #include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/testing/simulated_kafka.h"
 #include "skerry/sql/testing/test_databases.h"
@@ -35,6 +36,7 @@ class Bench {
   Bench(sql::Database& of, telemetry::Telemetry& to)
       : database(of), store(of, "payment"), metrics(to.metrics()), registry(to.metrics()), telemetry(to) {
     kafka.create("orders", 2);
+    kafka.create(retry_topic("orders", "payment"), 2);
     options.retry = {.max_attempts = 3, .first = std::chrono::milliseconds(1), .max = std::chrono::milliseconds(2)};
     subscriber_options.tick = std::chrono::milliseconds(5);
     subscriber_options.commit_interval = std::chrono::milliseconds(1);
@@ -86,12 +88,29 @@ class Bench {
     publish_options.topic = "orders";
     auto event = make_event(message, "order", std::move(key), std::move(publish_options));
     EXPECT_TRUE(event.has_value());
-    return internal::to_record(*std::move(event));
+    kafka::Record made = internal::to_record(*std::move(event));
+    made.timestamp = std::chrono::floor<std::chrono::milliseconds>(system_now());
+    return made;
   }
   void publish(const std::string& text, std::string key, PublishOptions publish_options = {}) {
     StringValue message;
     message.set_value(text);
     kafka.append(record(message, std::move(key), std::move(publish_options)));
+  }
+
+  /// Sends a result of redriven(), discarded() or key_release() through the retry topic.
+  void instruct(kafka::Record record) {
+    record.topic = retry_topic("orders", "payment");
+    record.timestamp = std::chrono::floor<std::chrono::milliseconds>(system_now());
+    kafka.append(std::move(record));
+  }
+  /// Requests a replay of both partitions from this offset, or cancels it.
+  void replay(const std::string& id, std::int64_t from = 0, bool cancel = false) {
+    for (std::int32_t partition = 0; partition < 2; ++partition) {
+      const auto end = static_cast<std::int64_t>(kafka.log({"orders", partition}).size());
+      const internal::ReplayName name{.id = id, .requested_ms = internal::now_ms(), .partitions = 2};
+      instruct(internal::request_record({"orders", "payment", cancel, name, 0, std::min(from, end), end}, partition));
+    }
   }
 
   Task<> until_all_committed() {

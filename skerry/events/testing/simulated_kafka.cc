@@ -34,7 +34,7 @@ class SimulatedMember final : public internal::RecordSource {
   void confirm(const kafka::Revoked& revoked) override {
     for (const kafka::TopicPartition& partition : revoked.partitions) {
       auto& state = kafka_->partitions_.at(partition);
-      if (state.owner == this) state = {.committed = state.committed};
+      if (state.owner == this) state = {.committed = state.committed, .metadata = state.metadata};
     }
     kafka_->assign_free();
     wake_.set();
@@ -49,7 +49,35 @@ class SimulatedMember final : public internal::RecordSource {
   Task<> commit(std::vector<kafka::PartitionOffset> offsets) override {
     return kafka_->commit(*this, std::move(offsets));
   }
-  std::vector<kafka::PartitionLag> lag() const override { return {}; }
+  Task<std::vector<kafka::PartitionOffset>> committed(std::vector<kafka::TopicPartition> partitions) override {
+    std::vector<kafka::PartitionOffset> offsets;
+    for (const auto& name : partitions) offsets.push_back({name, kafka_->committed(name), kafka_->metadata(name)});
+    co_return offsets;
+  }
+  Result<> seek(const std::vector<kafka::PartitionOffset>& offsets) override {
+    kafka::Assigned assigned;
+    for (const auto& offset : offsets) {
+      if (!positions_.contains(offset.partition)) return fail(Error::aborted("the partition is being revoked"));
+      assigned.partitions.push_back(offset.partition);
+    }
+    for (const auto& offset : offsets) sought_[offset.partition] = offset.offset;
+    tell(std::move(assigned));
+    return {};
+  }
+  std::vector<kafka::PartitionLag> lag() const override {
+    std::vector<kafka::PartitionLag> lags;
+    for (const auto& [partition, position] : positions_) {
+      if (sought_.contains(partition)) continue;
+      const std::int64_t returned = returned_.at(partition);
+      const auto& log = kafka_->logs_.at(partition);
+      const bool after_marker = position > 0 && is_marker(log.at(static_cast<std::size_t>(position - 1)));
+      lags.push_back({.partition = partition,
+                      .position = returned,
+                      .end = static_cast<std::int64_t>(log.size()),
+                      .skipped_to = after_marker ? position : -1});
+    }
+    return lags;
+  }
   Task<> close() override {
     std::erase(kafka_->members_, this);
     kafka_->rebalance();
@@ -77,19 +105,26 @@ class SimulatedMember final : public internal::RecordSource {
   void begin(const kafka::Assigned& assigned) {
     for (const auto& partition : assigned.partitions) {
       const auto& state = kafka_->partitions_.at(partition);
+      const auto sought = sought_.extract(partition);
       if (state.owner != this || state.revoking) continue;
-      positions_[partition] = state.committed;
+      positions_[partition] = sought ? sought.mapped() : state.committed;
+      returned_[partition] = -1;
       paused_.erase(partition);
     }
   }
   std::optional<kafka::Record> next_record() {
     for (auto& [partition, position] : positions_) {
       const auto& log = kafka_->logs_.at(partition);
-      if (paused_.contains(partition) || position >= static_cast<std::int64_t>(log.size())) continue;
-      return log[static_cast<std::size_t>(position++)];
+      while (!paused_.contains(partition) && position < static_cast<std::int64_t>(log.size())) {
+        const kafka::Record& record = log[static_cast<std::size_t>(position++)];
+        if (is_marker(record)) continue;
+        returned_[partition] = position;
+        return record;
+      }
     }
     return std::nullopt;
   }
+  static bool is_marker(const kafka::Record& record) { return record.topic.empty(); }
   bool owns_any() const {
     return std::ranges::any_of(kafka_->partitions_, [this](const auto& entry) { return entry.second.owner == this; });
   }
@@ -97,6 +132,8 @@ class SimulatedMember final : public internal::RecordSource {
   SimulatedKafka* kafka_;
   std::deque<kafka::Incoming> control_;
   std::map<kafka::TopicPartition, std::int64_t> positions_;
+  std::map<kafka::TopicPartition, std::int64_t> returned_;
+  std::map<kafka::TopicPartition, std::int64_t> sought_;
   std::set<kafka::TopicPartition> paused_;
   Event wake_;
   bool closed_ = false;
@@ -130,6 +167,15 @@ std::int64_t SimulatedKafka::committed(const kafka::TopicPartition& partition) c
   return partitions_.at(partition).committed;
 }
 
+const std::string& SimulatedKafka::metadata(const kafka::TopicPartition& partition) const {
+  return partitions_.at(partition).metadata;
+}
+
+void SimulatedKafka::append_marker(const kafka::TopicPartition& partition) {
+  logs_.at(partition).emplace_back();
+  wake_all();
+}
+
 bool SimulatedKafka::all_committed() const {
   return std::ranges::all_of(
       logs_, [this](const auto& log) { return committed(log.first) == static_cast<std::int64_t>(log.second.size()); });
@@ -160,17 +206,17 @@ std::vector<kafka::TopicPartition> SimulatedKafka::paused() const {
 void SimulatedKafka::leave(SimulatedMember& member) {
   std::erase(members_, &member);
   for (auto& [name, partition] : partitions_) {
-    if (partition.owner == &member) partition = {.committed = partition.committed};
+    if (partition.owner == &member) partition = {.committed = partition.committed, .metadata = partition.metadata};
   }
   rebalance();
 }
 
 // Distributes the partitions, revoking only those that move.
 void SimulatedKafka::rebalance() {
-  std::size_t next = 0;
   std::map<SimulatedMember*, std::vector<kafka::TopicPartition>> revocations;
   for (auto& [name, partition] : partitions_) {
-    SimulatedMember* const wanted = members_.empty() ? nullptr : members_[next++ % members_.size()];
+    SimulatedMember* const wanted =
+        members_.empty() ? nullptr : members_[static_cast<std::size_t>(name.partition) % members_.size()];
     wanted_[name] = wanted;
     if (partition.owner == nullptr || partition.owner == wanted || partition.revoking) continue;
     partition.revoking = true;
@@ -207,7 +253,9 @@ Task<> SimulatedKafka::commit(SimulatedMember& member, std::vector<kafka::Partit
   const bool failing = failing_commits_ > 0;
   if (failing) --failing_commits_;
   for (const auto& offset : offsets) {
-    if (!failing || failing_applied_) partitions_.at(offset.partition).committed = offset.offset;
+    if (failing && !failing_applied_) continue;
+    partitions_.at(offset.partition).committed = offset.offset;
+    partitions_.at(offset.partition).metadata = offset.metadata;
   }
   if (failing) co_await Error::make(failing_code_, "the commit failed as the test wanted");
 }

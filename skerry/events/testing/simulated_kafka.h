@@ -2,7 +2,7 @@
 //
 // SimulatedKafka provides in-memory logs and one consumer group for testing users of RecordSource. Members can join,
 // leave and crash. Partitions move as with kafka::Consumer: revoked, confirmed, then reassigned at the committed
-// offset. Not thread-safe.
+// offset. Partitions with the same number stay together. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -29,8 +29,11 @@ class SimulatedKafka {
   void create(const std::string& topic, std::int32_t partitions);
   /// Appends to the record's partition, or to the one chosen by its key. Returns the offset.
   std::int64_t append(kafka::Record record);
+  /// Appends a transaction marker, which takes an offset but is never delivered.
+  void append_marker(const kafka::TopicPartition& partition);
   const std::vector<kafka::Record>& log(const kafka::TopicPartition& partition) { return logs_.at(partition); }
   std::int64_t committed(const kafka::TopicPartition& partition) const;
+  const std::string& metadata(const kafka::TopicPartition& partition) const;
   /// True if every record in the logs is committed.
   bool all_committed() const;
   /// Fails the next `count` commits with this error. If `applied`, they still take effect.
@@ -47,6 +50,7 @@ class SimulatedKafka {
     std::int64_t committed = 0;
     SimulatedMember* owner = nullptr;
     bool revoking = false;
+    std::string metadata = {};
   };
 
   void leave(SimulatedMember& member);

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Derives an EventSchema from a described struct or a protobuf message.
+#pragma once
+
+#include <algorithm>
+#include <concepts>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "skerry/base/json.h"
+#include "skerry/events/schema.h"
+
+namespace google::protobuf {
+class Descriptor;
+}
+
+namespace skerry::events::internal {
+
+std::vector<SchemaField> protobuf_fields(const google::protobuf::Descriptor& message);
+
+/// Returns the field `step` ("name", "[]" or "{}") of the field `parent` in JSON.
+SchemaField json_field(const std::string& parent, std::string_view step, bool required);
+
+/// Adds the members of T. `Enclosing` are the structs around it; a recursive type is described once.
+template <class T, class... Enclosing>
+void add_json_members(const std::string& parent, std::vector<SchemaField>& fields);
+
+template <class T, class... Enclosing>
+void add_json_field(SchemaField field, std::vector<SchemaField>& fields) {
+  namespace mapping = skerry::internal;
+  if (fields.size() >= kMaxSchemaFields) return;
+  const std::string id = field.id;
+  const auto add = [&](std::string type) {
+    field.type = std::move(type);
+    fields.push_back(std::move(field));
+  };
+  if constexpr (mapping::kIsOptional<T>) {
+    field.optional = true;
+    // As an element, an optional value is written and read as null.
+    if (id.ends_with(']') || id.ends_with('}')) field.required = false;
+    add_json_field<typename T::value_type, Enclosing...>(std::move(field), fields);
+  } else if constexpr (std::same_as<T, boost::json::value>) {
+    add("any");
+  } else if constexpr (std::same_as<T, bool>) {
+    add("bool");
+  } else if constexpr (mapping::JsonInteger<T>) {
+    add((std::is_signed_v<T> ? "int" : "uint") + std::to_string(sizeof(T) * 8));
+  } else if constexpr (std::is_floating_point_v<T>) {
+    add("number");
+  } else if constexpr (std::convertible_to<const T&, std::string_view>) {
+    add("string");
+  } else if constexpr (mapping::DescribedEnum<T>) {
+    for (const T value : mapping::enumerator_values<T>()) {
+      const std::string quoted = to_json(value);
+      field.values.push_back(quoted.substr(1, quoted.size() - 2));
+    }
+    add("enum");
+  } else if constexpr (mapping::kIsVector<T>) {
+    add("array");
+    add_json_field<typename T::value_type, Enclosing...>(json_field(id, "[]", true), fields);
+  } else if constexpr (mapping::kIsStringMap<T>) {
+    add("map");
+    add_json_field<typename T::mapped_type, Enclosing...>(json_field(id, "{}", true), fields);
+  } else {
+    add("object");
+    if constexpr (mapping::DescribedStruct<T> && !(std::same_as<T, Enclosing> || ...)) {
+      add_json_members<T, Enclosing...>(id, fields);
+    }
+  }
+}
+
+template <class T, class... Enclosing>
+void add_json_members(const std::string& parent, std::vector<SchemaField>& fields) {
+  boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto descriptor) {
+    using Member = std::remove_cvref_t<decltype(std::declval<T&>().*descriptor.pointer)>;
+    constexpr std::string_view key = skerry::internal::json_key(decltype(descriptor)::name);
+    add_json_field<Member, T, Enclosing...>(json_field(parent, key, skerry::internal::is_required<T>(key)), fields);
+  });
+}
+
+template <class T>
+EventSchema describe_event(std::string type) {
+  EventSchema schema{.type = std::move(type), .format = "protobuf"};
+  if constexpr (skerry::internal::DescribedStruct<T>) {
+    schema.format = "json";
+    add_json_members<T>("", schema.fields);
+  } else if constexpr (requires { protobuf_fields(*T::descriptor()); }) {
+    schema.fields = protobuf_fields(*T::descriptor());
+  }
+  return schema;
+}
+
+}  // namespace skerry::events::internal

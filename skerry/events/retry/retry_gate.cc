@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/events/retry/retry_gate.h"
+
+#include <utility>
+
+#include "skerry/telemetry/log.h"
+
+namespace skerry::events::internal {
+
+Task<Outcome> RetryGate::handle(Delivery delivery) {
+  if (handler_.parts().topics.at(delivery.record.topic).options.retry_queue) {
+    const std::optional<Redrive> redrive = redrive_of(delivery.record).value_or(std::nullopt);
+    if (!redrive || redrive->action == Redrive::Action::kHandle) return handle_in_turn(std::move(delivery));
+  }
+  return handler_.handle(std::move(delivery));
+}
+
+Task<Outcome> RetryGate::handle_in_turn(Delivery delivery) {
+  if (!delivery.admitted) {
+    const Result<bool> admitted = co_await admit(delivery).result();
+    if (!admitted) co_return handler_.postpone(std::move(delivery), admitted.error());
+    if (!*admitted) co_return Outcome{.delivery = std::move(delivery), .pause = {}, .released = {}};
+    delivery.admitted = true;
+  }
+  const std::uint32_t obstacles = delivery.obstacles;
+  Outcome outcome = co_await handler_.handle(std::move(delivery));
+  // An outage of the database or of Kafka affects all keys, so there is nothing to step aside for.
+  if (outcome.delivery.obstacles > obstacles) co_return outcome;
+  const Result<> settled = co_await settle(outcome).result();
+  if (!settled) {
+    // The event is retried in place, or stays due for the next sweep.
+    log::warning("cannot update the retry queue", {{"position", position_of(outcome.delivery.record).to_string()},
+                                                   {"group", handler_.parts().group},
+                                                   {"error", settled.error().to_string()}});
+  }
+  co_return outcome;
+}
+
+Task<bool> RetryGate::admit(Delivery& delivery) {
+  if (delivery.queued) co_return co_await queue().resume(delivery);
+  const std::optional<std::int64_t> first = co_await queue().first_offset(delivery.record);
+  if (!first) co_return true;
+  // A parked event stays parked. The gap before it is not real while the missing event may be in the queue.
+  if (delivery.parked) co_return !delivery.gap_given_up && *first > delivery.record.offset;
+  const bool joined = co_await queue().join(delivery);
+  co_return !joined;
+}
+
+Task<> RetryGate::settle(Outcome& outcome) {
+  Delivery& delivery = outcome.delivery;
+  if (!outcome.pause) {
+    if (delivery.queued) outcome.next_queued = co_await queue().remove(delivery.record);
+    co_return;
+  }
+  delivery.delayed += *outcome.pause;
+  if (!delivery.queued && delivery.delayed < max_in_place_delay_) co_return;
+  co_await queue().postpone(delivery, *outcome.pause);
+  outcome.pause.reset();
+}
+
+}  // namespace skerry::events::internal

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/events/retry/retry_topic.h"
+
+#include <algorithm>
+
+namespace skerry::events::internal {
+
+Task<std::int32_t> RetryTopic::open() {
+  if (partitions_ > 0) co_return partitions_;
+  const std::vector<kafka::TopicDescription> topics = co_await admin_.topics();
+  const auto partitions_of = [&topics](const std::string& name) {
+    const auto found = std::ranges::find(topics, name, &kafka::TopicDescription::name);
+    return found == topics.end() ? 0 : static_cast<std::int32_t>(found->partitions.size());
+  };
+  const std::int32_t wanted = partitions_of(topic_);
+  const std::int32_t existing = partitions_of(name_);
+  if (wanted == 0 && existing == 0) co_return Error::not_found("there is no topic {}: create it first", topic_);
+  Result<> made;
+  if (existing == 0) {
+    kafka::TopicSpec spec = co_await permanent_topic(admin_.options().connection.properties);
+    spec.name = name_;
+    spec.partitions = wanted;
+    made = co_await admin_.ensure_topic(std::move(spec)).result();
+  } else if (existing < wanted) {
+    made = co_await admin_.add_partitions(name_, wanted).result();
+  }
+  if (!made) co_return std::move(made).error().annotate(fmt::format("{} needs {} partitions", name_, wanted));
+  partitions_ = std::max(existing, wanted);
+  co_return partitions_;
+}
+
+Task<> RetryTopic::send(kafka::Record record) {
+  const std::int32_t partitions = co_await open();
+  record.topic = name_;
+  // The original topic may have been re-created with fewer partitions.
+  if (record.partition) *record.partition %= partitions;
+  co_await producer_.prepare(name_);
+  (void)co_await producer_.send(std::move(record));
+}
+
+Result<kafka::TopicSpec> permanent_topic(const kafka::Properties& properties) {
+  const kafka::TopicSpec spec{.partitions = 1, .config = {{"retention.ms", "-1"}, {"retention.bytes", "-1"}}};
+  return kafka::configure_topic(spec, properties, kafka::kDeadLetterPropertyPrefix);
+}
+
+std::optional<kafka::Record> restore_original(kafka::Record record, const std::string& topic,
+                                              const std::string& group) {
+  const std::optional<Redrive> redrive = redrive_of(record).value_or(std::nullopt);
+  if (!redrive || redrive->group != group || redrive->died.topic != topic) return std::nullopt;
+  record.topic = topic;
+  // A key release names no partition; its key has chosen one.
+  if (redrive->died.offset != kAllLettersOfKey) record.partition = redrive->died.partition;
+  record.offset = redrive->died.offset;
+  record.timestamp = original_timestamp(record);
+  return record;
+}
+
+kafka::Timestamp original_timestamp(const kafka::Record& record) {
+  const std::string* header = record.header("dlq_timestamp");
+  const bool redriven = header != nullptr && record.header("dlq_redrive") != nullptr;
+  const std::optional<Time> time = redriven ? parse_time(*header) : std::nullopt;
+  return time ? std::chrono::floor<std::chrono::milliseconds>(*time) : record.timestamp;
+}
+
+}  // namespace skerry::events::internal

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/events/schedule/schedule.h"
+
+#include <boost/describe/class.hpp>
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "skerry/async/select.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/events/outbox/record_storage.h"
+#include "skerry/sql/internal/portable_script.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::events::internal {
+namespace {
+
+constexpr std::chrono::milliseconds kScheduleRetryDelay{500};
+
+struct ScheduledRow {
+  std::int64_t due_at = 0;
+  std::int64_t position = 0;
+  sql::Blob record;
+};
+BOOST_DESCRIBE_STRUCT(ScheduledRow, (), (due_at, position, record))
+
+// The outer condition is checked again if a concurrent transaction has rescheduled the event.
+Task<> release_batch(sql::Transaction& tx, std::int64_t now, Schedule::Release& release) {
+  auto rows = co_await tx.query<ScheduledRow>(
+      "delete from skerry_scheduled where due_at <= ? and position in (select position from skerry_scheduled "
+      "where due_at <= ? order by due_at, position limit ?) returning due_at, position, record",
+      now, now, kMaxReleasedEvents);
+  std::ranges::sort(rows, {}, [](const ScheduledRow& row) { return std::tuple(row.due_at, row.position); });
+  for (const ScheduledRow& row : rows) {
+    kafka::Record record = co_await load_record(row.record.bytes);
+    CloudEvent event = co_await decode_event(record.headers, std::move(record.value).value_or(""));
+    OutgoingEvent due{.topic = std::move(record.topic), .key = record.key.value_or(""), .event = std::move(event)};
+    co_await release(tx, std::move(due));
+  }
+}
+
+}  // namespace
+
+Task<> Schedule::create_tables() {
+  co_await database_.fill_once("skerry_scheduled_1", [](sql::Transaction& tx) {
+    return sql::internal::portable_script(
+        tx,
+        "create table skerry_scheduled (position {serial}, name text not null unique, due_at {int64} not null, "
+        "record {blob} not null) {strict};"
+        "create index skerry_scheduled_by_time on skerry_scheduled (due_at, position);");
+  });
+}
+
+Task<> Schedule::add(sql::Transaction& tx, OutgoingEvent event) {
+  const std::int64_t due = std::chrono::ceil<std::chrono::milliseconds>(event.deliver_at->time_since_epoch()).count();
+  std::string name = event.schedule_name.empty() ? event.event.id : event.schedule_name;
+  sql::Blob record{store_record(to_record(std::move(event)))};
+  co_await tx.execute(
+      "insert into skerry_scheduled (name, due_at, record) values (?, ?, ?) "
+      "on conflict (name) do update set due_at = excluded.due_at, record = excluded.record",
+      std::move(name), due, std::move(record));
+  tx.on_commit([this, due] {
+    if (due < next_look_ms_.load()) wake_.try_send(true);
+  });
+}
+
+Task<bool> Schedule::cancel(sql::Transaction& tx, std::string name) {
+  const std::int64_t deleted = co_await tx.execute("delete from skerry_scheduled where name = ?", std::move(name));
+  co_return deleted == 1;
+}
+
+Task<> Schedule::run(Release release) {
+  auto next_count = steady_now();
+  for (;;) {
+    const Result<std::chrono::milliseconds> wait = co_await release_due(release).result();
+    if (!wait) log::warning("cannot release scheduled events; retrying", {{"error", wait.error().to_string()}});
+    if (wait && wait->count() > 0 && steady_now() >= next_count) {
+      next_count = steady_now() + kScheduleSweepInterval;
+      (void)co_await update_gauge().result();
+    }
+    std::optional<bool> woken;
+    (void)co_await select(wake_.on_receive(woken), after(wait.value_or(kScheduleRetryDelay)));
+  }
+}
+
+Task<std::chrono::milliseconds> Schedule::release_due(Release& release) {
+  next_look_ms_ = kNever;
+  const auto first =
+      co_await database_.one<std::int64_t>("select due_at from skerry_scheduled order by due_at limit 1");
+  if (!first) co_return kScheduleSweepInterval;
+  const std::int64_t now = co_await clock_.synchronize(database_);
+  if (*first > now) {
+    const std::int64_t wait = std::min<std::int64_t>(*first - now, kScheduleSweepInterval.count());
+    next_look_ms_ = now + wait;
+    co_return std::chrono::milliseconds(wait);
+  }
+  // The lock keeps the timers of several processes from reordering the events of a key.
+  const sql::TransactionOptions alone{.lock = "skerry_scheduled"};
+  co_await database_.transaction(alone, [&](sql::Transaction& tx) { return release_batch(tx, now, release); });
+  co_return std::chrono::milliseconds(0);
+}
+
+Task<> Schedule::update_gauge() {
+  std::optional<std::int64_t> count;
+  if (next_look_ms_ != kNever) count = co_await database_.one<std::int64_t>("select count(*) from skerry_scheduled");
+  waiting_.set(static_cast<double>(count.value_or(0)));
+}
+
+Task<> schedule_alone(sql::Database* database, Outbox* outbox, OutgoingEvent event) {
+  if (database == nullptr) {
+    co_await Error::failed_precondition(
+        "a scheduled event waits in the database: call app.database() before run(), or set BusOptions::database");
+  }
+  co_await database->transaction([&](sql::Transaction& tx) { return outbox->publish(tx, event); });
+}
+
+}  // namespace skerry::events::internal

@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/events/schema/schema_check.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/kafka/admin.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::events::internal {
+namespace {
+
+// These limit how long a publisher, or a bus that is stopping, waits for Kafka.
+constexpr std::chrono::milliseconds kSchemaProbeTimeout{250};
+constexpr std::chrono::seconds kSchemaConnectTimeout{2};
+constexpr std::chrono::seconds kSchemaTimeout{4};
+// A changed schema is judged by a record that is at most this old.
+constexpr std::chrono::seconds kMaxSchemaAge{2};
+constexpr std::chrono::seconds kSchemaOutageDelay{5};
+constexpr std::chrono::seconds kSchemaRefusalDelay{300};
+
+bool same_type_and_topic(const SchemaEntry& a, const SchemaEntry& b) {
+  return a.topic == b.topic && a.schema.type == b.schema.type;
+}
+
+bool has_entry(const std::vector<SchemaEntry>& entries, const SchemaEntry& entry) {
+  return std::ranges::find(entries, entry) != entries.end();
+}
+
+// The version that the entry's owner has recorded last, or null.
+const SchemaEntry* last_version(const std::vector<SchemaEntry>& entries, const SchemaEntry& of) {
+  const auto found = std::find_if(entries.rbegin(), entries.rend(), [&of](const SchemaEntry& entry) {
+    return entry.role == of.role && entry.owner == of.owner && same_type_and_topic(entry, of);
+  });
+  return found == entries.rend() ? nullptr : &*found;
+}
+
+// Reports the counterparts of a new entry that it does not fit.
+void warn_of_mismatches(const std::vector<SchemaEntry>& entries, const SchemaEntry& added) {
+  for (const SchemaEntry& other : entries) {
+    if (other.role == added.role || !same_type_and_topic(other, added)) continue;
+    if (last_version(entries, other) != &other) continue;
+    const auto& [writer, reader] =
+        added.role == SchemaRole::kPublisher ? std::tie(added, other) : std::tie(other, added);
+    const std::vector<std::string> problems = incompatibilities(writer.schema, reader.schema);
+    if (problems.empty()) continue;
+    log::warning("a subscriber cannot read all events of a publisher",
+                 {{"topic", added.topic},
+                  {"publisher", writer.owner},
+                  {"group", reader.owner},
+                  {"problems", fmt::format("{}", fmt::join(problems, "; "))}});
+  }
+}
+
+}  // namespace
+
+Result<> judge_schema(const std::vector<SchemaEntry>& entries, const SchemaEntry& published) {
+  const SchemaEntry* before = last_version(entries, published);
+  if (before == nullptr || has_entry(entries, published)) return {};
+  for (const SchemaEntry& reader : entries) {
+    if (reader.role != SchemaRole::kSubscriber || !same_type_and_topic(reader, published)) continue;
+    const std::vector<std::string> problems = breaking_changes(before->schema, published.schema, reader.schema);
+    if (problems.empty()) continue;
+    return fail(Error::failed_precondition(
+                    "the new schema breaks the subscriber \"{0}\" of {1}: {2}. Add a new field or event type instead, "
+                    "or update that subscriber first. If it is retired, run `skerry ctl schemas forget {1} {0}`. To "
+                    "publish anyway, set allow_breaking_change or the Kafka property skerry.schema.allow={3}",
+                    reader.owner, published.topic, fmt::join(problems, "; "), published.schema.type)
+                    .with_detail("reason", "BREAKING_SCHEMA_CHANGE"));
+  }
+  return {};
+}
+
+SchemaCheck::SchemaCheck(kafka::Producer& producer, kafka::Admin& admin, std::string source)
+    : schemas_(producer, admin), admin_(admin), source_(std::move(source)) {}
+
+Result<std::unique_ptr<SchemaCheck>> SchemaCheck::create(kafka::Producer& producer, kafka::Admin& admin,
+                                                         std::string source) {
+  std::unique_ptr<SchemaCheck> check(new SchemaCheck(producer, admin, std::move(source)));
+  for (const auto& [name, value] : admin.options().connection.properties) {
+    if (!name.starts_with(kafka::kSchemaPropertyPrefix)) continue;
+    if (name == "skerry.schema.check" && (value == "true" || value == "false")) {
+      check->enabled_ = value == "true";
+    } else if (name == "skerry.schema.allow") {
+      std::string list = value;
+      std::ranges::replace(list, ',', ' ');
+      std::istringstream words(list);
+      for (std::string type; words >> type;) check->allowed_types_.insert(type);
+    } else if (name != "skerry.schema.topic" || !check_topic(value)) {
+      return fail(
+          Error::invalid_argument("invalid Kafka property {}: expected skerry.schema.check=true or false, "
+                                  "skerry.schema.allow=TYPE,TYPE or skerry.schema.topic=TOPIC",
+                                  name));
+    }
+  }
+  return check;
+}
+
+Task<> SchemaCheck::check(const OutgoingEvent& event) {
+  const auto pass = []() -> Task<> { co_return; };
+  if (!enabled_ || event.schema == nullptr) return pass();
+  Version version(event.schema, event.topic);
+  std::lock_guard lock(mutex_);
+  if (accepted_.contains(version)) return pass();
+  return check_version(std::move(version), event.allow_breaking_change || allowed_types_.contains(event.schema->type));
+}
+
+bool SchemaCheck::needs_reading(const SchemaEntry& published) const {
+  const Clock::time_point now = steady_now();
+  if (now < retry_at_) return false;
+  if (!entries_) return true;
+  const bool changed = last_version(*entries_, published) != nullptr && !has_entry(*entries_, published);
+  return changed && now - read_at_ > kMaxSchemaAge;
+}
+
+Task<> SchemaCheck::check_version(Version version, bool allowed) {
+  const SchemaEntry published{version.second, SchemaRole::kPublisher, source_, *version.first};
+  bool outdated = false;
+  {
+    std::lock_guard lock(mutex_);
+    outdated = needs_reading(published);
+  }
+  if (outdated) (void)co_await read(steady_now()).result();
+  Result<> verdict;
+  {
+    std::lock_guard lock(mutex_);
+    if (!entries_) co_return;
+    verdict = judge_schema(*entries_, published);
+    if ((verdict || allowed) && accepted_.insert(std::move(version)).second && !has_entry(*entries_, published)) {
+      warn_of_mismatches(*entries_, published);
+      unrecorded_.push_back(published);
+      wake_.try_send(true);
+    }
+  }
+  if (!allowed) co_await std::move(verdict);
+}
+
+// Short probes notice a refused connection early.
+Task<std::vector<SchemaEntry>> SchemaCheck::fetch() {
+  const Clock::time_point deadline = steady_now() + kSchemaConnectTimeout;
+  while (!admin_.connection().connected) {
+    const auto probed = co_await with_timeout(kSchemaProbeTimeout, admin_.topics()).result();
+    const kafka::ConnectionState state = admin_.connection();
+    if (probed || state.connected) break;
+    if (state.last_error || steady_now() >= deadline) co_return Error::unavailable("no broker is reachable");
+  }
+  co_return co_await with_timeout(kSchemaTimeout, schemas_.list());
+}
+
+Task<> SchemaCheck::read(Clock::time_point asked_at) {
+  const auto guard = co_await reading_.lock();
+  {
+    std::lock_guard lock(mutex_);
+    if (read_at_ > asked_at) co_return;
+  }
+  Result<std::vector<SchemaEntry>> entries = co_await fetch().result();
+  if (!entries) (void)note_failure(entries.error());
+  {
+    std::lock_guard lock(mutex_);
+    read_at_ = steady_now();
+    if (entries) {
+      entries_ = *std::move(entries);
+      retry_at_ = {};
+      co_return;
+    }
+  }
+  co_await std::move(entries).error();
+}
+
+std::chrono::seconds SchemaCheck::note_failure(const Error& error) {
+  const bool outage = error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
+  const std::chrono::seconds delay = outage ? kSchemaOutageDelay : kSchemaRefusalDelay;
+  std::lock_guard lock(mutex_);
+  // Until the record has been read once, run() keeps trying, so that publishers need not.
+  retry_at_ = running_ && !entries_ ? Clock::time_point::max() : steady_now() + delay;
+  if (!std::exchange(warned_, true)) {
+    log::warning("cannot use the schema topic, so changes of event schemas may go unchecked",
+                 {{"error", error.to_string()}});
+  }
+  return delay;
+}
+
+Task<> SchemaCheck::run(std::vector<SchemaEntry> subscribed) {
+  if (!enabled_) co_return;
+  {
+    std::lock_guard lock(mutex_);
+    running_ = true;
+  }
+  for (;;) {
+    const Result<> recorded = co_await record_subscriptions(subscribed).result();
+    if (recorded) break;
+    co_await sleep(note_failure(recorded.error()));
+  }
+  for (;;) {
+    const Result<> recorded = co_await record_accepted().result();
+    if (recorded) {
+      (void)co_await wake_.receive();
+    } else {
+      co_await sleep(note_failure(recorded.error()));
+    }
+  }
+}
+
+Task<> SchemaCheck::record_subscriptions(std::vector<SchemaEntry> subscribed) {
+  co_await read(steady_now());
+  std::optional<std::vector<SchemaEntry>> entries;
+  {
+    std::lock_guard lock(mutex_);
+    entries = entries_;
+  }
+  if (!entries) co_await Error::unavailable("the schema topic could not be read");
+  for (const SchemaEntry& entry : subscribed) {
+    if (has_entry(*entries, entry)) continue;
+    warn_of_mismatches(*entries, entry);
+    co_await with_timeout(kSchemaTimeout, schemas_.add(entry));
+  }
+  // The types that a group no longer handles in a topic that it still reads.
+  for (const SchemaEntry& entry : *entries) {
+    const bool ours = std::ranges::any_of(subscribed, [&entry](const SchemaEntry& one) {
+      return one.role == entry.role && one.owner == entry.owner && one.topic == entry.topic;
+    });
+    if (ours && last_version(subscribed, entry) == nullptr) {
+      co_await with_timeout(kSchemaTimeout, schemas_.remove(entry));
+    }
+  }
+}
+
+Task<> SchemaCheck::record_accepted() {
+  for (;;) {
+    std::optional<SchemaEntry> entry;
+    {
+      std::lock_guard lock(mutex_);
+      if (unrecorded_.empty()) co_return;
+      entry = unrecorded_.front();
+    }
+    co_await with_timeout(kSchemaTimeout, schemas_.add(*entry));
+    std::lock_guard lock(mutex_);
+    std::erase(unrecorded_, *entry);
+  }
+}
+
+Task<> SchemaCheck::record_unless_running() {
+  {
+    std::lock_guard lock(mutex_);
+    if (running_ || unrecorded_.empty() || steady_now() < retry_at_) co_return;
+  }
+  const Result<> recorded = co_await record_accepted().result();
+  if (!recorded) (void)note_failure(recorded.error());
+}
+
+}  // namespace skerry::events::internal

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// SchemaCheck refuses to publish an event whose schema has changed in a way that breaks a recorded subscriber, and
+// records the schemas of its bus (skerry/events/schemas.h).
+//
+// Only a version that the service has never published to the topic is judged. A recorded version stays accepted, so
+// neither a rollback nor a subscriber's deployment stops a publisher. The outbox must work without Kafka, so events
+// pass unchecked while the record cannot be read. Thread-safe.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "skerry/async/channel.h"
+#include "skerry/async/sync.h"
+#include "skerry/events/publish.h"
+#include "skerry/events/schemas.h"
+
+namespace skerry::events::internal {
+
+/// Returns an error if the publisher's new schema breaks one of the subscribers in `entries`, which are oldest first.
+Result<> judge_schema(const std::vector<SchemaEntry>& entries, const SchemaEntry& published);
+
+class SchemaCheck {
+ public:
+  /// Reads the admin client's `skerry.schema.*` properties. The clients must outlive the check.
+  static Result<std::unique_ptr<SchemaCheck>> create(kafka::Producer& producer, kafka::Admin& admin,
+                                                     std::string source);
+
+  /// Waits for Kafka only for a version that it has not accepted before. FAILED_PRECONDITION for a breaking change.
+  Task<> check(const OutgoingEvent& event);
+  /// Records the subscriptions' schemas, and then those that check() accepts, until cancelled.
+  Task<> run(std::vector<SchemaEntry> subscribed);
+  /// Records the accepted schemas of a bus that only publishes and never runs. Logs a failure.
+  Task<> record_unless_running();
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  using Version = std::pair<const EventSchema*, std::string>;  // with the topic
+
+  SchemaCheck(kafka::Producer& producer, kafka::Admin& admin, std::string source);
+  Task<> check_version(Version version, bool allowed);
+  /// Requires the lock. True if the verdict needs a record that is newer than the one in memory.
+  bool needs_reading(const SchemaEntry& published) const;
+  /// Reads the record, unless another task has done so since `asked_at`.
+  Task<> read(Clock::time_point asked_at);
+  Task<std::vector<SchemaEntry>> fetch();
+  Task<> record_subscriptions(std::vector<SchemaEntry> subscribed);
+  Task<> record_accepted();
+  /// Logs the first failure, and returns the time until the next attempt.
+  std::chrono::seconds note_failure(const Error& error);
+
+  Schemas schemas_;
+  kafka::Admin& admin_;
+  const std::string source_;
+  bool enabled_ = true;
+  std::set<std::string> allowed_types_;
+  Mutex reading_;
+  const Channel<bool> wake_{1};
+
+  mutable std::mutex mutex_;
+  std::optional<std::vector<SchemaEntry>> entries_;
+  Clock::time_point read_at_ = {};
+  // At most one for each event type and topic of the program.
+  std::set<Version> accepted_;
+  std::vector<SchemaEntry> unrecorded_;
+  bool running_ = false;
+  // After a failure: publishers do not wait for Kafka before this time.
+  Clock::time_point retry_at_ = {};
+  bool warned_ = false;
+};
+
+}  // namespace skerry::events::internal
