@@ -215,9 +215,11 @@ def held_keys(setup: Setup) -> None:
         clinic.heal()
         clinic.wait_for_log("released held keys")
         setup.ctl("release", setup.topic, setup.topic, "released")
+        retries = f"{setup.topic}.{setup.topic}.retry"
+        wait_until("the key is released", lambda: setup.kafka.committed(retries, setup.topic) == 1, TIMEOUT_SECONDS)
         for key in ("expired", "released", "held"):
             setup.kafka.publish(setup.topic, [key], key)
-        setup.wait_for_commit(7)
+        setup.wait_for_commit(6)
         assert sorted(clinic.handled()) == ["expired", "released"]
     setup.kafka.delete_topic(queue)
     wait_until("the topic is gone", lambda: setup.kafka.setting(queue, "retention.ms") is None)
@@ -371,13 +373,13 @@ def passes(scenario: Callable[[Setup], None], shared: Setup) -> bool:
     return True
 
 
-def main(programs: str, kind: str, *wanted: str) -> int:
+def main(programs: str, kind: str, *wanted: str, instead: list[Callable[[Setup], None]] | None = None) -> int:
     if kind == "apache" and (problem := apache_kafka.problem()):
         print(f"SKIPPED: {problem}")
         return SKIPPED
     start, scenarios = {"skerry": (skerry_brokers, ANY_BROKER),
                         "apache": (apache_broker, WITH_SASL_AND_ACLS + ANY_BROKER)}[kind]
-    chosen = [scenario for scenario in scenarios if not wanted or scenario.__name__ in wanted]
+    chosen = [scenario for scenario in instead or scenarios if not wanted or scenario.__name__ in wanted]
     assert chosen, f"there is no scenario {' '.join(wanted)}"
     with tempfile.TemporaryDirectory(prefix="kafka-service-") as folder:
         subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "key.pem", "-out",
