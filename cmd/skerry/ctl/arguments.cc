@@ -33,12 +33,22 @@ void add_limit(CLI::App& command, std::size_t& limit) {
       ->capture_default_str();
 }
 
-void add_kafka_client_options(CLI::App& command, CtlOptions& options) {
+void add_broker_options(CLI::App& command, CtlOptions& options) {
+  add_common_options(command, options);
+  command.add_option("--kafka", options.kafka,
+                     "host:port of the event broker; default: SKERRY_KAFKA, then endpoints.json");
   command.add_option("--kafka-config", options.kafka_config,
                      "File of Kafka client properties, such as TLS and SASL settings (default: SKERRY_KAFKA_CONFIG)");
   command.add_option("--kafka-property", options.kafka_properties, "A Kafka client property; may be repeated")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
+}
+
+template <class Arguments>
+std::optional<Arguments> broker_arguments(const CLI::App* command, Arguments arguments) {
+  if (command == nullptr || !command->parsed()) return std::nullopt;
+  if (arguments.kafka.empty()) arguments.kafka = process_variable("SKERRY_KAFKA").value_or("");
+  return arguments;
 }
 
 void add_etcd_options(CLI::App& command, CtlOptions& options) {
@@ -91,6 +101,8 @@ void CtlArguments::add_to(CLI::App& app) {
     add_etcd_options(command, config_);
   });
   add_dead_letters(*ctl);
+  replay_command_ = add_replay_command(*ctl, replay_, [this](CLI::App& one) { add_broker_options(one, replay_); });
+  schemas_command_ = add_schemas_command(*ctl, schemas_, [this](CLI::App& one) { add_broker_options(one, schemas_); });
   add_keys(*ctl);
   add_sagas(*ctl);
   add_gateway(*ctl);
@@ -113,10 +125,7 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
   dead_letter_command_->require_subcommand(1);
   const auto add = [&](const char* name, const char* what, DeadLetterAction action) {
     CLI::App* command = dead_letter_command_->add_subcommand(name, what);
-    add_common_options(*command, options);
-    command->add_option("--kafka", options.kafka,
-                        "host:port of the event broker; default: SKERRY_KAFKA, then endpoints.json");
-    add_kafka_client_options(*command, options);
+    add_broker_options(*command, options);
     command->preparse_callback([&options, action](std::size_t) { options.action = action; });
     auto* topic = command->add_option("TOPIC", options.topic, "The topic that the events were published to");
     auto* group = command->add_option("GROUP", options.group, "The consumer group that failed to handle the events");
@@ -131,9 +140,8 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
   show->add_option("ID", options.ids, "PARTITION:OFFSET, as `list` shows it")
       ->required()
       ->check(check_letter_id, "", "");
-  for (CLI::App* command :
-       {add("redrive", "Republish dead letters to their topic, for this group only", DeadLetterAction::kRedrive),
-        add("discard", "Discard dead letters without handling them", DeadLetterAction::kDiscard)}) {
+  for (CLI::App* command : {add("redrive", "Send dead letters back to this group", DeadLetterAction::kRedrive),
+                            add("discard", "Discard dead letters without handling them", DeadLetterAction::kDiscard)}) {
     add_selection(*command, options.ids, options.all, "PARTITION:OFFSET, as `list` shows it");
     command->get_option("ID")->check(check_letter_id, "", "");
   }
@@ -283,11 +291,12 @@ std::optional<GatewayArguments> CtlArguments::gateway() const {
 }
 
 std::optional<DeadLetterArguments> CtlArguments::dead_letters() const {
-  if (dead_letter_command_ == nullptr || !dead_letter_command_->parsed()) return std::nullopt;
-  DeadLetterArguments arguments = dead_letters_;
-  if (arguments.kafka.empty()) arguments.kafka = process_variable("SKERRY_KAFKA").value_or("");
-  return arguments;
+  return broker_arguments(dead_letter_command_, dead_letters_);
 }
+
+std::optional<ReplayArguments> CtlArguments::replay() const { return broker_arguments(replay_command_, replay_); }
+
+std::optional<SchemasArguments> CtlArguments::schemas() const { return broker_arguments(schemas_command_, schemas_); }
 
 std::optional<ConfigArguments> CtlArguments::config() const {
   if (config_command_ == nullptr || !config_command_->parsed()) return std::nullopt;

@@ -7,6 +7,8 @@
 //   skerry ctl dlq redrive TOPIC GROUP ID...   skerry ctl saga retry ID...
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
+//   skerry ctl replay start TOPIC GROUP --since DURATION | status [TOPIC [GROUP]] | cancel TOPIC GROUP
+//   skerry ctl schemas list [TOPIC] | pin TOPIC NAME | forget TOPIC NAME
 //   skerry ctl gateway [enable KIND NAME | disable KIND NAME | set KIND NAME POSITION]
 //   skerry ctl config list | get NAME | put NAME FILE | ... (config_arguments.h)
 //   skerry ctl services [list | show SERVICE | balance SERVICE [ALGORITHM]]
@@ -33,6 +35,8 @@
 #include "cmd/skerry/ctl/keys_command.h"
 #include "cmd/skerry/ctl/logs_command.h"
 #include "cmd/skerry/ctl/query_command.h"
+#include "cmd/skerry/ctl/replay_command.h"
+#include "cmd/skerry/ctl/schemas_command.h"
 #include "cmd/skerry/ctl/targets.h"
 
 #include "skerry/events/dead_letters.h"
@@ -87,6 +91,8 @@ class CtlArguments {
   /// own fallback would apply the variable for every subcommand sharing the option, overriding it.)
   std::optional<DeadLetterArguments> dead_letters() const;
   std::optional<ConfigArguments> config() const;
+  std::optional<ReplayArguments> replay() const;
+  std::optional<SchemasArguments> schemas() const;
   std::optional<KeysArguments> keys() const;
   std::optional<DiscoveryArguments> services_or_instances() const;
   std::optional<SagaArguments> sagas() const;
@@ -105,6 +111,8 @@ class CtlArguments {
 
   DeadLetterArguments dead_letters_;
   ConfigArguments config_;
+  ReplayArguments replay_;
+  SchemasArguments schemas_;
   KeysArguments keys_;
   DiscoveryArguments discovery_;
   SagaArguments sagas_;
@@ -114,6 +122,8 @@ class CtlArguments {
   LogsArguments logs_;
   CLI::App* dead_letter_command_ = nullptr;
   CLI::App* config_command_ = nullptr;
+  CLI::App* replay_command_ = nullptr;
+  CLI::App* schemas_command_ = nullptr;
   CLI::App* keys_command_ = nullptr;
   CLI::App* services_command_ = nullptr;
   CLI::App* instances_command_ = nullptr;

@@ -51,6 +51,14 @@ int run_ctl(const CtlArguments& arguments) {
     const Result<> outcome = runtime.run([&] { return run_dead_letter_command(*dead_letters, output); });
     return finish("dlq", outcome, output);
   }
+  if (const auto replay = arguments.replay()) {
+    const Result<> outcome = runtime.run([&] { return run_replay_command(*replay, output); });
+    return finish("replay", outcome, output);
+  }
+  if (const auto schemas = arguments.schemas()) {
+    const Result<> outcome = runtime.run([&] { return run_schemas_command(*schemas, output); });
+    return finish("schemas", outcome, output);
+  }
   if (const auto config = arguments.config()) {
     const Result<> outcome = runtime.run([&] { return run_config_command(*config, output); });
     return finish("config", outcome, output);
