@@ -96,3 +96,5 @@ foreach(test outcome_test.py)
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600)
 endforeach()
+
+add_subdirectory(ledger)
