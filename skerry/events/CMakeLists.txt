@@ -18,6 +18,7 @@ skerry_library(events
        replays.cc replay/publishing_guard.cc replay/replay_control.cc replay/replay_format.cc retry/retry_gate.cc
        retry/retry_queue.cc retry/retry_topic.cc schedule/schedule.cc schema.cc schemas.cc schema/schema_check.cc
        internal/contract.cc internal/schema_fields.cc
+       bus/pruning.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc

@@ -8,6 +8,7 @@
 #include "skerry/events/bus/memory_bus.h"
 #include "skerry/events/bus/missing_topics.h"
 #include "skerry/events/bus/subscriptions.h"
+#include "skerry/events/bus/transport.h"
 #include "skerry/events/schedule/schedule.h"
 #include "skerry/telemetry/log.h"
 
@@ -73,6 +74,8 @@ Task<> ServiceBus::send(Result<OutgoingEvent> event) {
     co_await bus_->publish(std::move(outgoing));
   } else if (outgoing.deliver_at) {
     co_await internal::schedule_alone(options_.database, outbox_.get(), std::move(outgoing));
+  } else if (transport_) {
+    co_await transport_->send(std::move(outgoing));
   } else if (memory_) {
     co_await memory_->send(internal::to_record(std::move(outgoing)));
   } else {
@@ -88,7 +91,9 @@ Task<> ServiceBus::run() {
   internal::Subscriptions checked(options_.database != nullptr);
   for (const Subscription& one : subscriptions_) checked.add(one.topic, one.group, one.handler, one.options);
   co_await checked.check();
-  if (memory_) {
+  if (transport_) {
+    co_await transport_->run(std::move(checked), options_, outbox_.get());
+  } else if (memory_) {
     co_await memory_->run(std::move(checked));
   } else if (bus_) {
     for (const Subscription& one : subscriptions_) bus_->add(one.topic, one.group, one.handler, one.options);

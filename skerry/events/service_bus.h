@@ -29,7 +29,8 @@ inline constexpr std::int32_t kDefaultTopicPartitions = 4;
 
 namespace internal {
 class MemoryBus;
-}
+class Transport;
+}  // namespace internal
 
 /// Set it up from one task before run(). publish() and outbox() are thread-safe once it is open.
 class ServiceBus {
@@ -87,6 +88,8 @@ class ServiceBus {
   /// After use_memory: handles the record as if a broker had delivered it, retrying without delays. Errors: ABORTED
   /// with the cause if the record became a dead letter; NOT_FOUND if no handler subscribes to its topic.
   Task<> deliver(kafka::Record record);
+  /// For Service: without a broker, events travel by this transport. Call before open().
+  void use_transport(std::shared_ptr<internal::Transport> transport) { transport_ = std::move(transport); }
 
  private:
   struct Subscription {
@@ -110,6 +113,7 @@ class ServiceBus {
   std::unique_ptr<Bus> bus_;
   std::unique_ptr<Outbox> outbox_;
   std::unique_ptr<internal::MemoryBus> memory_;
+  std::shared_ptr<internal::Transport> transport_;
 };
 
 }  // namespace skerry::events

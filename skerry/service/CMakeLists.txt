@@ -15,4 +15,7 @@ skerry_library(service_queue
 # For services that call Service::subscribe or Service::publish.
 skerry_library(service_events
   SRCS events.cc
-  DEPS skerry::events skerry::service)
+  DEPS skerry::events skerry::service
+  PRIVATE_DEPS skerry::events_http
+  TESTS http_events_test.cc
+  TEST_DEPS skerry::testing_service)

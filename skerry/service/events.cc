@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A library of its own, skerry::service_events, so that services without events do not link librdkafka.
+#include "skerry/events/internal/http_events.h"
 #include "skerry/events/service_bus.h"
 #include "skerry/service/lifecycle/state.h"
 #include "skerry/service/service.h"
@@ -14,8 +15,17 @@ std::shared_ptr<events::ServiceBus> make_service_bus(const std::string& service)
 void connect_service_bus(Service& app, ServiceState& state) {
   const std::shared_ptr<events::ServiceBus> bus = app.events();
   sql::Database* database = state.has_database() || bus->needs_database() ? &app.database() : nullptr;
+  const std::string transport = app.flag("--event-transport", "kafka", "kafka, or http on Knative", "SKERRY_EVENTS");
+  const std::string sink = app.flag("--event-sink", "", "URL that takes published events over http", "K_SINK");
+  std::string brokers = app.kafka();
+  if (transport == "http") {
+    brokers.clear();
+    if (Result<> used = events::internal::use_http_events(*bus, app.routes(), sink); !used) state.refuse(used.error());
+  } else if (transport != "kafka") {
+    state.refuse(Error::invalid_argument("SKERRY_EVENTS: expected kafka or http, got '{}'", transport));
+  }
   state.add_first_start_hook(
-      [&app, bus, database] { return bus->open(database, app.kafka(), app.kafka_properties()); });
+      [&app, bus, database, brokers] { return bus->open(database, brokers, app.kafka_properties()); });
   app.background("events", [bus] { return bus->run(); });
 }
 

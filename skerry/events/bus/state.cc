@@ -9,6 +9,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/events/bus/pruning.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/retry/retry_topic.h"
 #include "skerry/events/schedule/schedule.h"
@@ -20,7 +21,6 @@
 namespace skerry::events::internal {
 namespace {
 
-constexpr std::chrono::minutes kPruneInterval{10};
 constexpr std::chrono::minutes kHoldCheckInterval{10};
 constexpr std::chrono::seconds kResendInterval{5};
 
@@ -135,7 +135,7 @@ Task<> BusState::run() {
 Task<> BusState::work(Scope& scope, Channel<bool> stop) {
   scope.go([this] { return schema_check_->run(subscribed_schemas()); });
   if (outbox_) scope.go([this] { return relay(); });
-  if (outbox_) scope.go([this] { return prune(); });
+  if (outbox_) scope.go([this] { return keep_pruned(&options_); });
   if (outbox_) scope.go([this] { return resend_dead_letters(); });
   for (const auto& [group, topics] : subscriptions_.groups()) {
     for (const auto& [topic, subscription] : topics) {
@@ -213,25 +213,6 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
 
 Task<> BusState::relay() {
   return outbox_->relay([this](kafka::Record record) { return send_record(std::move(record)); });
-}
-
-Task<> BusState::prune() {
-  Inbox inbox(*options_.database);
-  for (;;) {
-    const auto more = co_await prune_some(inbox).result();
-    if (!more) log::warning("the inbox could not be pruned", {{"error", more.error().to_string()}});
-    co_await sleep(more && *more ? std::chrono::seconds(1) : std::chrono::seconds(kPruneInterval));
-  }
-}
-
-// True if there may be more.
-Task<bool> BusState::prune_some(Inbox& inbox) {
-  sql::Database& database = *options_.database;
-  const Time now = system_now();
-  const std::int64_t ids = co_await inbox.prune(now - options_.inbox_retention);
-  co_await Attempts::prune(database, now - options_.inbox_retention);
-  const std::int64_t aggregates = co_await OrderingGuard::prune(database, now - options_.ordering_retention);
-  co_return ids == kMaxPrunedIds || aggregates == kMaxPrunedAggregates;
 }
 
 }  // namespace skerry::events::internal

@@ -48,8 +48,6 @@ class BusState {
   kafka::ConsumerOptions consumer_options(const std::string& group, const Topics& topics) const;
   std::vector<SchemaEntry> subscribed_schemas() const;
   Task<> relay();
-  Task<> prune();
-  Task<bool> prune_some(Inbox& inbox);
   Task<> send_record(kafka::Record record);
   Task<> resend_dead_letters();
   Task<> check_holds(std::string topic, std::string group);

@@ -48,6 +48,13 @@ void Subscriptions::add(std::string topic, std::string group, ErasedHandler hand
   }
 }
 
+void Subscriptions::add_records(std::string topic, std::string group, RecordHandler handler, SubscribeOptions options) {
+  if (Result<> named = check_names(topic, group); !named) refuse(std::move(named).error());
+  TopicSubscription& subscription = groups_[std::move(group)][std::move(topic)];
+  subscription.options = std::move(options);
+  subscription.records = std::move(handler);
+}
+
 Result<> Subscriptions::check() const {
   if (refusal_) return fail(Error(*refusal_));
   return {};

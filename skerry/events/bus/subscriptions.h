@@ -20,6 +20,8 @@ class Subscriptions {
   explicit Subscriptions(bool has_database) : has_database_(has_database) {}
 
   void add(std::string topic, std::string group, ErasedHandler handler, SubscribeOptions options);
+  /// Precondition: the group has no other handler for the topic.
+  void add_records(std::string topic, std::string group, RecordHandler handler, SubscribeOptions options);
   /// Fails if a subscription was invalid; see Bus::subscribe.
   Result<> check() const;
   const std::map<std::string, Topics>& groups() const { return groups_; }

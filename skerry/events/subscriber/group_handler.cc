@@ -14,6 +14,7 @@
 #include "skerry/events/telemetry/flow.h"
 #include "skerry/events/telemetry/span.h"
 #include "skerry/resilience/backoff.h"
+#include "skerry/resilience/retry_after.h"
 #include "skerry/telemetry/in_span.h"
 #include "skerry/telemetry/log.h"
 
@@ -83,6 +84,7 @@ Task<GroupHandler::Step> GroupHandler::process(Delivery& delivery) {
   }
   if (redrive && !*redrive && is_tombstone(delivery.record)) co_return done(delivery, Fate::kPassedOver);
   const TopicSubscription& topic = parts_.topics.at(delivery.record.topic);
+  if (redrive && topic.records.handle) co_return co_await process_record(delivery, *std::move(redrive));
   const bool plain = redrive && topic.options.accept_plain_records.value_or(false) && is_plain(delivery.record);
   auto event = plain ? event_of_plain_record(delivery.record, topic, *redrive)
                      : decode_event(delivery.record.headers, delivery.record.value.value_or(""));
@@ -130,6 +132,15 @@ Task<std::optional<Fate>> GroupHandler::screen_replay(Delivery& delivery, CloudE
   co_return std::nullopt;
 }
 
+Task<GroupHandler::Step> GroupHandler::process_record(Delivery& delivery, std::optional<Redrive> redrive) {
+  Result<std::optional<CloudEvent>> event = parts_.topics.at(delivery.record.topic).records.describe(delivery.record);
+  if (event && !*event) co_return done(delivery, Fate::kPassedOver);
+  if (event) co_return co_await process_event(delivery, **std::move(event), std::move(redrive));
+  delivery.condemned = Condemned{.reason = DeadReason::kNotAnEvent, .error = event.error().message()};
+  co_await write_dead_letter(delivery, nullptr);
+  co_return done(delivery, Fate::kDead);
+}
+
 Task<GroupHandler::Step> GroupHandler::process_discard(Delivery& delivery, Redrive redrive) {
   if (parts_.store != nullptr) {
     co_await parts_.store->database.transaction([&](sql::Transaction& tx) {
@@ -169,6 +180,11 @@ Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string ty
       co_return refusing(type, stored, DeadReason::kHeld,
                          Error::failed_precondition("an earlier event with the same key is a dead letter"));
     }
+  }
+  if (topic.records.handle) {
+    co_return ErasedHandler{.type = std::move(type), .handle = [&topic, &delivery](EventContext, sql::Transaction*) {
+                              return topic.records.handle(delivery.record);
+                            }};
   }
   if (const auto found = topic.handlers.find(type); found != topic.handlers.end()) co_return found->second;
   if (topic.options.unknown_type == UnknownType::kIgnore) co_return ignoring(type, stored);
@@ -280,7 +296,8 @@ Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delive
     co_return std::nullopt;
   }
   parts_.metrics->retries.with({delivery.record.topic, parts_.group}).increment();
-  co_return retry.delay_after(delivery.attempts);
+  const std::chrono::nanoseconds delay = retry.delay_after(delivery.attempts);
+  co_return std::max(delay, retry_after(failure.error).value_or(delay));
 }
 
 Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {

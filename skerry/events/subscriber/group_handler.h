@@ -72,6 +72,7 @@ class GroupHandler {
   Task<Step> process(Delivery& delivery);
   Task<Step> process_event(Delivery& delivery, CloudEvent event, std::optional<Redrive> redrive);
   Task<std::optional<Fate>> screen_replay(Delivery& delivery, CloudEvent& event, ReplayMark mark, bool redriven);
+  Task<Step> process_record(Delivery& delivery, std::optional<Redrive> redrive);
   Task<Step> process_discard(Delivery& delivery, Redrive redrive);
   Task<ErasedHandler> handler_for(Delivery& delivery, std::string type, bool despite_hold);
   Task<std::optional<Step>> attempt(Delivery& delivery, Handling& handling);

@@ -23,10 +23,18 @@
 
 namespace skerry::events::internal {
 
+/// Takes a topic's records whatever their type and format, in place of typed handlers.
+struct RecordHandler {
+  /// Returns the event's attributes, or nullopt to pass over the record. An error makes it a dead letter.
+  std::function<Result<std::optional<CloudEvent>>(const kafka::Record&)> describe = nullptr;
+  std::function<Task<>(const kafka::Record&)> handle = nullptr;
+};
+
 /// A group's subscription to one topic.
 struct TopicSubscription {
   SubscribeOptions options;
   std::map<std::string, ErasedHandler, std::less<>> handlers;  // by type
+  RecordHandler records = {};
 };
 
 /// A group's state in the service's database.
