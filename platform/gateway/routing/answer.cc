@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Routes that the gateway responds to itself: redirects and fixed responses.
+// Routes that the gateway responds to itself: redirects, fixed responses and published events.
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/routing/publish.h"
 #include "platform/gateway/routing/target_template.h"
 
 namespace skerry::platform::gateway {
@@ -45,10 +46,12 @@ struct FixedResponseSettings {
 struct AnswerKeys {
   std::optional<RedirectSettings> redirect;
   std::optional<FixedResponseSettings> respond;
+  std::optional<PublishSettings> publish;
 
   void declare(Fields& fields) {
     fields.add("redirect", redirect, "Redirects instead of forwarding. A string is short for `to`.");
     fields.add("respond", respond, "Sends a fixed response instead of forwarding.");
+    fields.add("publish", publish, "Publishes CloudEvents instead of forwarding. A string is short for `topic`.");
   }
 };
 
@@ -91,11 +94,14 @@ Result<StagePtr> make_redirect_stage(const RedirectSettings& settings, const Rou
   return std::make_shared<RedirectStage>(settings, *std::move(to));
 }
 
-Result<StagePtr> make_answer_stage(Setup&, const Route& route) {
-  const auto& [redirect, respond] = route.settings.get<AnswerKeys>();
-  if (int{redirect.has_value()} + int{respond.has_value()} + int{!route.upstream().empty()} != 1) {
-    return fail(Error::invalid_argument("set exactly one of service, url, redirect and respond"));
+Result<StagePtr> make_answer_stage(Setup& setup, const Route& route) {
+  const auto& [redirect, respond, publish] = route.settings.get<AnswerKeys>();
+  if (int{redirect.has_value()} + int{respond.has_value()} + int{publish.has_value()} +
+          int{!route.upstream().empty()} !=
+      1) {
+    return fail(Error::invalid_argument("set exactly one of service, url, redirect, respond and publish"));
   }
+  if (publish) return make_publish_stage(setup, *publish);
   if (redirect) return make_redirect_stage(*redirect, route);
   if (!respond) return nullptr;
   http::ResponseHead head{.status = respond->status};
