@@ -10,9 +10,10 @@ skerry_library(cmd
        supervisor/launch_plan.cc supervisor/listing.cc supervisor/monitored_instance.cc supervisor/prober.cc
        supervisor/project_routes.cc supervisor/service_problems.cc supervisor/supervised_service.cc
        supervisor/supervisor.cc servers/port_access.cc
+       project/sidecar_entry.cc project/triggers.cc servers/gateway_events.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
-       skerry::process skerry::cmd_scaling skerry::kafka
+       skerry::process skerry::cmd_scaling skerry::events_triggers skerry::kafka
   TESTS dev/dev_finder_test.cc dev/endpoints_file_test.cc dev/process_test.cc dev/supervised_instance_test.cc
         dev/terminal_test.cc project/project_file_test.cc dev/source_files_test.cc
         dev/output_queue_test.cc dev/printed_log_test.cc supervisor/service_problems_test.cc)
@@ -23,11 +24,12 @@ add_subdirectory(alerts)
 add_subdirectory(console)
 add_subdirectory(ctl)
 add_subdirectory(new)
+add_subdirectory(sidecar)
 add_subdirectory(scaling)
 
 add_executable(skerry main.cc)
 target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_alerts skerry::cmd_ctl skerry::cmd_new CLI11::CLI11)
-target_link_libraries(skerry PRIVATE skerry::cmd_console)
+target_link_libraries(skerry PRIVATE skerry::cmd_console skerry::cmd_sidecar)
 if(NOT SKERRY_SANITIZE)
   # Requests are often freed on another thread than the one that allocated them, so a registry write costs a third more
   # CPU with the C library's allocator. Sanitizers bring their own allocator.

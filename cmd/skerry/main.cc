@@ -12,6 +12,7 @@
 #include "cmd/skerry/dev/dev_command.h"
 #include "cmd/skerry/new/new_command.h"
 #include "cmd/skerry/servers/server_commands.h"
+#include "cmd/skerry/sidecar/sidecar_command.h"
 
 #include "skerry/async/crash_report.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -212,6 +213,8 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
       ->add_option("--registry-cache", options.registry_cache,
                    "File for the last known instances, to start during a registry outage")
       ->envname("SKERRY_REGISTRY_CACHE");
+  command->add_option("--kafka", options.kafka, "host:port of the event brokers, for routes that publish")
+      ->envname("SKERRY_KAFKA");
   command->add_option("--zone", options.zone, "Zone of this gateway, for services that prefer the same zone")
       ->envname("SKERRY_ZONE");
   command->add_option("--tls-ca", options.tls.ca, "Call services over TLS, trusting these CAs (PEM)")
@@ -235,6 +238,7 @@ int run_gateway_command(const CLI::App& command, const GatewayCommand& options) 
 int main(int argc, char** argv) {
   skerry::reserve_standard_descriptors();
   skerry::report_crashes();
+  if (const std::optional<int> exit_code = run_service_command(argc, argv)) return *exit_code;
   CLI::App app("Skerry: a microservices platform in one process", "skerry");
   app.set_version_flag("--version", std::string(skerry::kVersion));
   app.require_subcommand(1);
@@ -273,6 +277,9 @@ int main(int argc, char** argv) {
 
   DashboardCommand dashboard;
   CLI::App* dashboard_command = add_dashboard_command(app, dashboard);
+
+  app.add_subcommand("sidecar", "Run a program in any language as a service");
+  app.add_subcommand("triggers", "Deliver events to the HTTP endpoints of a project file's triggers");
 
   CtlArguments ctl;
   ctl.add_to(app);

@@ -70,6 +70,8 @@ def reason_against(file, target):
         return None if file.is_test else f"{source[0]}/ includes nothing from {target.split('/')[0]}/"
     if there is None or there == source:
         return None
+    if there == ("skerry", "service") and file.path.startswith("cmd/skerry/sidecar/"):
+        return None  # The sidecar is a service.
     if there in (("skerry", "sim"), ("skerry", "testing")) and file.is_test:
         return None
     return reason_between(source, there)

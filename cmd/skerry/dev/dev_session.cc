@@ -72,6 +72,8 @@ PlatformOptions DevSession::platform_options() {
   platform.telemetry = settings_.project.telemetry;
   platform.dashboard.kafka_properties = settings_.project.platform.kafka_properties;
   platform.dashboard.amqp = settings_.project.platform.amqp.value_or("");
+  platform.triggers = settings_.project.triggers;
+  platform.kafka_properties = settings_.project.platform.kafka_properties;
   platform.page = platform::dashboard::find_page(this_program());
   platform.gateway_settings.set(supervisor_.gateway_settings());
   platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/dev/platform.h"
 
+#include "cmd/skerry/servers/gateway_events.h"
 #include "cmd/skerry/servers/registry_access.h"
+#include "cmd/skerry/supervisor/supervisor_context.h"
 
 #include "platform/dashboard/etcd_registry.h"
 #include "platform/gateway/admin.h"
+#include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/auth/internal/port_guard.h"
@@ -93,6 +96,7 @@ Task<> Platform::open() {
   co_await naming("trace collector", open_collector());
   co_await naming("gateway", open_gateway());
   co_await naming("event broker", open_broker());
+  broker_.set({.brokers = endpoints_.kafka, .client_id = "gateway", .properties = options_.kafka_properties});
   co_await naming("admin listener", open_admin());
   co_await naming("dashboard", open_dashboard());
 }
@@ -171,6 +175,7 @@ Task<> Platform::open_gateway() {
   gateway::GatewayOptions base;
   base.registry = registry_;
   base.settings = options_.gateway_settings;
+  base.settings.set(make_event_sink(broker_));
   gateway_ = co_await gateway::LiveGateway::make(
       {.file = options_.project_file, .section = options_.gateway, .base = base, .directory = directory_});
   const net::Address address = co_await gateway_->gateway().listen(loopback(options_.ports.gateway));
@@ -223,11 +228,21 @@ Task<> Platform::follow_gateway_configuration() {
   co_await gateway_->run();
 }
 
+Task<> Platform::deliver_events() {
+  const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  const Mutex::Guard running = co_await triggers_running_.lock();
+  events::internal::TriggerOptions options = gateway_triggers(options_.gateway_settings, directory_);
+  options.triggers = options_.triggers;
+  options.kafka = *broker_.get();
+  co_await race(events::internal::run_triggers(std::move(options)), wait_for_event(&triggers_stopping_));
+}
+
 Task<> Platform::run() {
   co_await with_scope([this](Scope& servers) -> Task<> {
     if (etcd_ != nullptr) servers.go([this] { return etcd_->run(); });
     servers.go([this] { return output_exporter_->run(); });
     if (kafka_ != nullptr) servers.go([this] { return kafka_->run(); });
+    servers.go([this] { return deliver_events(); });
     Result<> followed = co_await with_scope([this](Scope& followers) -> Task<> {
                           followers.go([this] { return follow_registry(); });
                           followers.go([this] { return register_gateway(); });
@@ -241,7 +256,9 @@ Task<> Platform::run() {
 
 Task<> Platform::stop_gateway(std::chrono::nanoseconds limit) {
   readiness_.stop();
+  triggers_stopping_.set();
   if (gateway_ != nullptr) co_await gateway_->gateway().stop(limit);
+  const Mutex::Guard triggers_ended = co_await triggers_running_.lock();
 }
 
 Task<> Platform::stop() {

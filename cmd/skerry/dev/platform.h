@@ -11,6 +11,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -76,6 +77,9 @@ struct PlatformOptions {
   platform::dashboard::DashboardOptions dashboard = {};
   /// Gateway settings that do not come from the file.
   platform::gateway::Sections gateway_settings = {};
+  std::vector<events::internal::Trigger> triggers = {};
+  /// For triggers and for routes that publish.
+  std::map<std::string, std::string> kafka_properties = {};
 };
 
 /// Belongs to the worker that started it.
@@ -98,7 +102,7 @@ class Platform {
 
   /// Runs the registry, the registry watch and the gateway's registration until stop(). Fails if any of them fails.
   Task<> run();
-  /// Stops accepting external requests and drains those in flight for at most `limit`.
+  /// Stops the triggers, stops accepting external requests and drains those in flight for at most `limit`.
   Task<> stop_gateway(std::chrono::nanoseconds limit);
   /// Stops everything else, the registry last.
   Task<> stop();
@@ -115,6 +119,7 @@ class Platform {
   Task<> register_gateway();
   Task<> follow_registry();
   Task<> follow_gateway_configuration();
+  Task<> deliver_events();
 
   const PlatformOptions options_;
   Endpoints endpoints_;
@@ -137,6 +142,10 @@ class Platform {
   std::unique_ptr<platform::dashboard::Dashboard> dashboard_;
   std::unique_ptr<http::Server> admin_server_;
   std::vector<telemetry::MetricCallback> metrics_;
+  /// Has no brokers until the broker is open.
+  const Live<kafka::ConnectionOptions> broker_{kafka::ConnectionOptions{.brokers = ""}};
+  Event triggers_stopping_;
+  Mutex triggers_running_;
   Event stopping_;
 };
 

@@ -32,6 +32,10 @@ Environment this_environment();
 /// returns true, leaving its exit status to its Process, so call it periodically.
 void reap_orphans(const std::function<bool(pid_t)>& is_owned);
 
+/// Finds an executable as a shell does: a name with a slash is a path from `folder`, and any other is looked up in the
+/// PATH of `variables`. NOT_FOUND says where it was looked for.
+Result<std::string> find_executable(const std::string& name, const Environment& variables, const std::string& folder);
+
 struct ProcessOptions {
   /// A path; it is not looked up in PATH.
   std::string program;

@@ -68,13 +68,8 @@ Result<ProcessOptions> SupervisedInstance::options_for(const std::string& id) {
   const Result<net::ListenAddress> bound = net::bind_listen_address(*net::Address::from_ip("127.0.0.1", options_.port));
   if (!bound) return fail(bound.error());
   port_ = bound->address.port();
-  const std::string port = std::to_string(port_);
-  program.environment["PORT"] = port;
-  for (std::string& argument : program.arguments) {
-    for (std::size_t at = argument.find(kPortReference); at != std::string::npos; at = argument.find(kPortReference)) {
-      argument.replace(at, kPortReference.size(), port);
-    }
-  }
+  program.environment["PORT"] = std::to_string(port_);
+  insert_port(program.arguments, port_);
   return program;
 }
 

@@ -11,6 +11,8 @@
 #include <span>
 #include <utility>
 
+#include "cmd/skerry/project/sidecar_entry.h"
+#include "cmd/skerry/project/triggers.h"
 #include "cmd/skerry/servers/registry_access.h"
 #include "cmd/skerry/this_program.h"
 
@@ -58,7 +60,9 @@ std::string_view advice_on_key(std::string_view key) {
 
 bool is_skipped(std::string_view section, ProjectUse use) {
   if (use == ProjectUse::kEverything) return false;
-  return section == "services" || section == (use == ProjectUse::kGateway ? "telemetry" : "gateway");
+  if (use == ProjectUse::kTriggers) return section != "triggers";
+  return section == "services" || section == "triggers" ||
+         section == (use == ProjectUse::kGateway ? "telemetry" : "gateway");
 }
 
 /// A value of the document, and its path for messages. `value` is null for a missing key.
@@ -112,10 +116,12 @@ class ProjectReader {
     constexpr auto kMapped = skerry::internal::json_keys<ProjectFile>();
     std::vector<std::string_view> sections(kMapped.begin(), kMapped.end());
     sections.emplace_back("telemetry");
+    sections.emplace_back("triggers");
     expect_keys(root, sections);
     platform::collector::TelemetrySettings telemetry = take_telemetry(root);
     read_platform(root["platform"], use);
     read_gateway(root["gateway"]);
+    std::vector<events::internal::Trigger> triggers = take_triggers(root);
     const std::vector<Setting> services = expect_list(root["services"], "[{name: order, program: shop-order}]");
     const std::vector<Setting> typed_services = typed["services"].elements();
     for (std::size_t i = 0; i < services.size(); ++i) read_service(services[i], typed_services[i]);
@@ -126,6 +132,7 @@ class ProjectReader {
     if (!monitored) return fail(std::move(monitored));
     project->telemetry = std::move(telemetry);
     project->telemetry.alerts.services = *std::move(monitored);
+    project->triggers = std::move(triggers);
     project->warnings = std::move(warnings_);
     return project;
   }
@@ -267,9 +274,30 @@ class ProjectReader {
     }
   }
 
+  /// Removes the section from the document, because the JSON mapping cannot read it.
+  std::vector<events::internal::Trigger> take_triggers(const Setting& root) {
+    const Setting list = root["triggers"];
+    expand(list);
+    if (list.value == nullptr || error_) return {};
+    auto triggers = read_triggers(*list.value, folder_);
+    root.value->get_object().erase("triggers");
+    if (triggers) return *std::move(triggers);
+    error_ = std::move(triggers).error();
+    return {};
+  }
+
+  void read_sidecar(const Setting& service) {
+    const Setting sidecar = service["sidecar"];
+    expand(sidecar);
+    if (sidecar.value == nullptr || error_) return;
+    Result<json::value> options = read_sidecar_options(*sidecar.value, folder_);
+    if (!options) return refuse(service, options.error().message());
+    *sidecar.value = *std::move(options);
+  }
+
   /// Removes each `slo` from the document, because the JSON mapping cannot read it.
   Result<std::vector<platform::collector::MonitoredService>> take_objectives(const Setting& services, ProjectUse use) {
-    if (services.is_unset() || use == ProjectUse::kGateway) return {};
+    if (services.is_unset() || use == ProjectUse::kGateway || use == ProjectUse::kTriggers) return {};
     auto monitored = platform::collector::read_monitored_services(*services.value, folder_);
     for (const Setting& service : services.elements()) {
       if (service.is_mapping()) service.value->get_object().erase("slo");
@@ -404,6 +432,7 @@ class ProjectReader {
     make_list(service["depends_on"]);
     read_command(service["command"]);
     read_scale(service);
+    read_sidecar(service);
     read_environment(service["env"]);
     read_traits(service);
     if (const Setting settings = service["config"]; !settings.is_unset()) {
@@ -438,6 +467,10 @@ Result<> check_launch(const ServiceEntry& service) {
   }
   if (!service.protocol.empty() && service.protocol != "http1" && service.protocol != "http2") {
     return fail(invalid_field("protocol", "expected http1 or http2"));
+  }
+  if (service.sidecar && service.command.empty()) return fail(invalid_field("sidecar", "applies only to a command"));
+  if (service.sidecar && service.health_check == kNoHealthCheck) {
+    return fail(invalid_field("health_check", "a sidecar needs a program that listens; remove `none`"));
   }
   if (service.health_check.empty()) return {};
   if (service.health_check == kNoHealthCheck) {
@@ -516,6 +549,14 @@ Result<> ProjectFile::validate() const {
     if (Result<> valid = check_dependencies(services, i, path, checked); !valid) return valid;
   }
   return {};
+}
+
+void insert_port(std::vector<std::string>& arguments, std::uint16_t port) {
+  for (std::string& argument : arguments) {
+    for (std::size_t at = argument.find(kPortReference); at != std::string::npos; at = argument.find(kPortReference)) {
+      argument.replace(at, kPortReference.size(), std::to_string(port));
+    }
+  }
 }
 
 Result<std::string> find_program(const std::string& program, const std::string& project_path) {

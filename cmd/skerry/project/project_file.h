@@ -26,6 +26,7 @@
 
 #include "platform/collector/telemetry_settings.h"
 #include "skerry/base/json.h"
+#include "skerry/events/internal/trigger.h"
 
 namespace skerry::cmd {
 
@@ -87,12 +88,15 @@ struct ServiceEntry {
   std::vector<std::string> depends_on = {};
   /// Instead of `instances`.
   std::optional<ScaleEntry> scale = {};
+  /// Set if the command runs behind `skerry sidecar`: its further options (see sidecar_entry.h).
+  std::optional<std::vector<std::string>> sidecar = {};
   static constexpr std::array<std::string_view, 1> kRequiredFields{"name"};
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ServiceEntry, (),
                       (name, program, instances, env, config, release_of, build, watch, version, zone, weight, tags,
-                       metadata, check, command, working_directory, port, health_check, protocol, depends_on, scale))
+                       metadata, check, command, working_directory, port, health_check, protocol, depends_on, scale,
+                       sidecar))
 
 struct ProjectFile {
   PlatformEntry platform;
@@ -103,6 +107,8 @@ struct ProjectFile {
   std::vector<std::string> warnings = {};
   /// May hold secrets.
   skerry::platform::collector::TelemetrySettings telemetry = {};
+  /// May hold secrets.
+  std::vector<events::internal::Trigger> triggers = {};
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ProjectFile, (), (platform, gateway, services))
@@ -113,10 +119,13 @@ Result<ProjectFile> parse_project_file(const std::string& text);
 
 /// A standalone server skips the sections and the platform entries that it does not use, and so needs none of their
 /// secrets.
-enum class ProjectUse : std::uint8_t { kEverything, kGateway, kCollector };
+enum class ProjectUse : std::uint8_t { kEverything, kGateway, kCollector, kTriggers };
 
 /// Reads and parses the file. NOT_FOUND says which file is missing.
 Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use = ProjectUse::kEverything);
+
+/// Replaces each kPortReference in the arguments of a command.
+void insert_port(std::vector<std::string>& arguments, std::uint16_t port);
 
 /// The path of a service's program: beside the project file, else beside this binary. NOT_FOUND names both places.
 Result<std::string> find_program(const std::string& program, const std::string& project_path);

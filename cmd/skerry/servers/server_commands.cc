@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cmd/skerry/project/project_file.h"
+#include "cmd/skerry/servers/gateway_events.h"
 #include "cmd/skerry/servers/registry_access.h"
 #include "cmd/skerry/servers/server_process.h"
 
@@ -206,6 +207,10 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
   platform::gateway::LiveGatewayOptions options{.file = command.project_file, .section = std::move(project.gateway)};
   if (command.registry.empty()) command.registry = project.platform.registry.value_or("");
   options.zone = command.zone;
+  if (!command.kafka.empty() && command.kafka != "none") {
+    const kafka::ConnectionOptions broker{command.kafka, "gateway", co_await kafka::load_properties()};
+    options.base.settings.set(make_event_sink(Live(broker)));
+  }
   options.base.upstream_tls = co_await make_tls_client(command.tls);
   if (command.etcd != "none" || !command.registry.empty()) {
     const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(command.etcd_tls, command.tls);

@@ -102,6 +102,8 @@ struct GatewayCommand : ServerCommand {
   /// The file for the last known instances. May be empty.
   std::string registry_cache = {};
   std::string zone = {};
+  /// The brokers for routes that publish. Empty or "none": those routes respond with 503.
+  std::string kafka = {};
 };
 
 int run_gateway(const GatewayCommand& command);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/supervisor/launch_plan.h"
 
-#include <unistd.h>
-
 #include <filesystem>
-#include <sstream>
 #include <utility>
+
+#include "cmd/skerry/project/sidecar_entry.h"
+#include "cmd/skerry/this_program.h"
 
 namespace skerry::cmd {
 namespace {
@@ -18,19 +18,11 @@ Result<std::string> working_directory_of(const ServiceEntry& service, const std:
   return fail(Error::not_found("{}: the working directory {} does not exist", service.name, path.string()));
 }
 
-// As a shell does: a name with a slash is a path, and any other is looked up in PATH.
 Result<std::string> find_command(const DevSettings& settings, const ServiceEntry& service, const std::string& folder) {
-  const std::string& name = service.command.front();
   const Environment& variables = service.env.contains("PATH") ? service.env : settings.inherited;
-  std::istringstream directories(variables.contains("PATH") ? variables.at("PATH") : "/usr/bin:/bin");
-  if (name.contains('/')) directories.str(".");
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    const std::filesystem::path path = std::filesystem::path(folder) / directory / name;
-    std::error_code ignored;
-    if (::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, ignored)) return path.string();
-  }
-  return fail(Error::not_found("{}: there is no executable \"{}\" in {}; install it, or correct the command",
-                               service.name, name, name.contains('/') ? folder : "PATH"));
+  Result<std::string> path = find_executable(service.command.front(), variables, folder);
+  if (!path) return fail(std::move(path).error().annotate(service.name));
+  return path;
 }
 
 void plan_command(const ServiceEntry& service, const Endpoints& endpoints, InstanceOptions& instance) {
@@ -41,13 +33,18 @@ void plan_command(const ServiceEntry& service, const Endpoints& endpoints, Insta
   // Python would hold back output that goes to a pipe.
   process.environment.try_emplace("PYTHONUNBUFFERED", "1");
   instance.gets_instance_flag = false;
+  if (service.sidecar) {
+    process.program = this_program().string();
+    process.arguments = sidecar_arguments(service);
+    return;
+  }
   instance.gets_port = service.health_check != kNoHealthCheck;
   instance.port = service.port;
 }
 
 }  // namespace
 
-bool registers_itself(const ServiceEntry& service) { return service.command.empty(); }
+bool registers_itself(const ServiceEntry& service) { return service.command.empty() || service.sidecar.has_value(); }
 
 Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints) {
   const Result<std::string> folder = working_directory_of(service, settings.project_file);
@@ -71,6 +68,8 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
   const discovery::TraitTexts traits{service.version, service.zone,     service.weight,
                                      service.tags,    service.metadata, service.check};
   plan.traits = discovery::parse_traits(traits).value_or(plan.traits);
+  // A sidecar runs the check itself, and reports the result at its admin address.
+  if (service.sidecar) return plan;
   if (service.health_check.empty() && !plan.registers_itself) plan.health_check.emplace();
   if (const auto probed = discovery::parse_traits({.check = service.health_check}); probed && probed->check) {
     plan.health_check = probed->check;

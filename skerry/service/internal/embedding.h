@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "skerry/base/error.h"
+#include "skerry/http/message.h"
 
 namespace skerry::internal {
 
@@ -19,6 +20,10 @@ struct Embedding {
   std::map<std::string, std::string> environment;
   /// Receives the error that run() would otherwise print.
   std::function<void(const Error&)> on_failure;
+  /// For a command of `skerry` that is a Service: it handles SIGINT and SIGTERM after all.
+  bool owns_process = false;
+  /// For the sidecar: takes every request of the service port, also gRPC calls, except /health and /ready.
+  http::Handler proxy = nullptr;
 };
 
 }  // namespace skerry::internal

@@ -59,7 +59,9 @@ Task<net::Address> naming(std::string_view option, Task<net::Address> listening)
 
 ServiceState::ServiceState(std::string service, const std::vector<std::string>& arguments,
                            std::optional<Embedding> embedding)
-    : signals_(embedding ? nullptr : std::make_unique<SignalSet>(std::initializer_list<int>{SIGINT, SIGTERM})),
+    : signals_(embedding && !embedding->owns_process
+                   ? nullptr
+                   : std::make_unique<SignalSet>(std::initializer_list<int>{SIGINT, SIGTERM})),
       embedding_(std::move(embedding)),
       name_(std::move(service)),
       started_(readiness_.add("started")),
@@ -294,6 +296,9 @@ Task<http::Response> ServiceState::handle(http::Request request) {
 }
 
 Task<http::Response> ServiceState::dispatch(http::Request&& request) {
+  if (embedding_ && embedding_->proxy && request.path() != "/health" && request.path() != "/ready") {
+    return embedding_->proxy(std::move(request));
+  }
   // The browser protocols are served as routes, so that middleware applies to them.
   const std::string_view content_type = request.headers.get("content-type").value_or("");
   if (grpc::parse_content_type(content_type).protocol == grpc::Protocol::kGrpc) return grpc_.handle(std::move(request));
@@ -326,7 +331,7 @@ void ServiceState::add_grpc_routes() {
 
 int ServiceState::run() {
   // The reader of standard output may exit first.
-  if (!embedding_) std::signal(SIGPIPE, SIG_IGN);
+  if (signals_ != nullptr) std::signal(SIGPIPE, SIG_IGN);
   if (answer_ && answer_->is_help) answer_->text += flags_.help();
   if (answer_) return print_to(stdout, "{}", answer_->text) ? answer_->exit_code : 1;
   grpc_.add(grpc::health_definition(health_));

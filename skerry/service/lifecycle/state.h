@@ -118,8 +118,8 @@ class ServiceState {
   discovery::Instance instance() const;
   void add_grpc_routes();
 
-  std::unique_ptr<SignalSet> signals_;        // declared first: must be constructed before any thread starts
-  const std::optional<Embedding> embedding_;  // if set, there are no signals
+  std::unique_ptr<SignalSet> signals_;  // declared first: must be constructed before any thread starts
+  const std::optional<Embedding> embedding_;
   const std::string name_;
   ServiceOptions options_;
   Flags flags_;

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// gRPC and WebSockets through a sidecar's outgoing side and a relay to a program, as between two sidecars.
+#include "cmd/skerry/sidecar/relay.h"
+
+#include <gtest/gtest.h>
+
+#include "cmd/skerry/sidecar/loopback_api.h"
+
+#include "skerry/async/runtime.h"
+#include "skerry/grpc/call.h"
+#include "skerry/grpc/client.h"
+#include "skerry/grpc/open.h"
+#include "skerry/grpc/server.h"
+#include "skerry/grpc/testing/echo_service.h"
+#include "skerry/http/websocket.h"
+#include "skerry/telemetry/telemetry.h"
+#include "skerry/testing/eventually.h"
+
+namespace skerry::cmd {
+namespace {
+
+using namespace std::chrono_literals;
+using skerry::testing::EchoRequest;
+using skerry::testing::EchoResponse;
+using skerry::testing::EchoService;
+
+EchoRequest echo_request(std::string text, Code failure = {}) {
+  EchoRequest request;
+  request.set_text(std::move(text));
+  request.set_fail_code(static_cast<int>(failure));
+  return request;
+}
+
+net::HostPort host_port_of(const net::Address& address) { return {address.ip(), address.port()}; }
+
+Task<> echo_messages(http::WebSocket& socket) {
+  while (std::optional<http::WebSocketMessage> message = co_await socket.receive()) co_await socket.send(message->data);
+}
+
+class SidecarRelay : public ::testing::Test {
+ protected:
+  void run(const std::function<Task<>()>& body) {
+    grpc_.serve<EchoService>(implementation_);
+    routes_.get("/chat", http::websocket(echo_messages));
+    Runtime runtime({.workers = 1});
+    const Result<> outcome = runtime.run([&] { return serve(body); });
+    EXPECT_TRUE(outcome) << outcome.error().to_string();
+  }
+
+  std::unique_ptr<EchoService> client_of(const std::string& service) {
+    grpc::ChannelOptions options;
+    auto resolver = std::make_shared<http::StaticResolver>();
+    resolver->set(service, {{.address = api_address_}});
+    options.resolver = resolver;
+    return grpc::make_client<EchoService>(grpc::Channel::create(service, std::move(options)));
+  }
+
+  const std::shared_ptr<skerry::testing::EchoImplementation> implementation_ =
+      std::make_shared<skerry::testing::EchoImplementation>();
+  net::HostPort api_address_;
+
+ private:
+  Task<> serve(std::function<Task<>()> body) {
+    const net::Address any = co_await net::Address::from_ip("127.0.0.1", 0);
+    http::Server program([this](http::Request request) {
+      return is_grpc_request(request) ? grpc_.handle(std::move(request)) : routes_.handle(std::move(request));
+    });
+    const net::HostPort program_address = host_port_of(co_await program.listen(any));
+    Relay relay({}, telemetry_, telemetry::SpanKind::kServer);
+    const Relay::Forward forward = [&](http::Request request) {
+      return relay.send(std::move(request), program_address);
+    };
+    http::Server callee([&](http::Request request) { return relay.observe(std::move(request), "echo", forward); });
+    const http::Endpoint callee_endpoint{.address = host_port_of(co_await callee.listen(any))};
+    auto services = std::make_shared<http::StaticResolver>();
+    services->set("echo", {callee_endpoint});
+    services->set("away", {});
+    LoopbackApi api(settings_, {.resolver = services}, telemetry_, [] { return std::string("{}"); });
+    const kafka::ConnectionOptions no_broker{.brokers = ""};
+    const std::string url = co_await api.start(no_broker);
+    api_address_ = co_await net::HostPort::parse(url.substr(url.rfind('/') + 1));
+    Result<> outcome = co_await body().result();
+    co_await api.stop();
+    co_await callee.stop(1s);
+    co_await program.stop(1s);
+    co_await std::move(outcome);
+  }
+
+  const SidecarSettings settings_{.service = "caller", .command = {}};
+  telemetry::Telemetry telemetry_{{.service = "sidecar"}};
+  grpc::Server grpc_;
+  http::Routes routes_;
+};
+
+TEST_F(SidecarRelay, passes_grpc_calls_and_their_errors) {
+  run([this]() -> Task<> {
+    const auto echo = client_of("echo");
+    const std::string large(1'000'000, 'x');
+    const EchoResponse response = co_await echo->Echo(echo_request(large));
+    EXPECT_EQ(response.text(), large);
+    const Result<EchoResponse> failed = co_await echo->Echo(echo_request("100 %", Code::kNotFound)).result();
+    EXPECT_EQ(failed.error(), Error::not_found("100 %").with_detail("field", "text"));
+    const auto away = client_of("away");
+    const Result<EchoResponse> unreachable = co_await away->Echo(echo_request("")).result();
+    EXPECT_EQ(unreachable.error().code(), Code::kUnavailable);
+    EXPECT_TRUE(unreachable.error().message().contains("cannot call away")) << unreachable.error().message();
+  });
+}
+
+TEST_F(SidecarRelay, passes_grpc_streams_message_by_message) {
+  run([this]() -> Task<> {
+    const auto echo = client_of("echo");
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      auto chat = grpc::open(scope, *echo, &EchoService::Chat);
+      for (int i = 0; i < 20; ++i) {
+        co_await chat.requests.send(echo_request(std::to_string(i)));
+        const std::optional<EchoResponse> response = co_await chat.responses.receive();
+        EXPECT_EQ(response.value().text(), std::to_string(i));
+      }
+      chat.requests.close();
+      const std::optional<EchoResponse> end = co_await chat.responses.receive();
+      EXPECT_FALSE(end);
+    });
+  });
+}
+
+TEST_F(SidecarRelay, passes_on_a_grpc_deadline_and_cancellation) {
+  run([this]() -> Task<> {
+    const auto echo = client_of("echo");
+    EchoRequest slow = echo_request("slow");
+    slow.set_delay_ms(600'000);
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&] { return with_timeout(1h, echo->Echo(slow)); });
+      co_await skerry::testing::eventually([this] { return implementation_->running() == 1; });
+      scope.cancel();
+    }).result();
+    EXPECT_GT(implementation_->last_time_left().count(), 0);
+    co_await skerry::testing::eventually([this] { return implementation_->running() == 0; });
+  });
+}
+
+TEST_F(SidecarRelay, passes_websockets) {
+  run([this]() -> Task<> {
+    http::WebSocket socket = co_await http::WebSocket::connect("ws://" + api_address_.to_string() + "/call/echo/chat");
+    co_await socket.send("hello");
+    const std::optional<http::WebSocketMessage> answer = co_await socket.receive();
+    EXPECT_EQ(answer.value().data, "hello");
+  });
+}
+
+}  // namespace
+}  // namespace skerry::cmd

@@ -1,0 +1,239 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""CloudEvents over HTTP: the gateway's `publish` routes, and triggers to an endpoint in this process."""
+
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+from typing import Any
+
+import running
+from endpoint import Delivery, Endpoint
+from running import Answer, wait_until
+from standalone import Standalone, binary, environment
+
+APP = [sys.executable, "-B", str(pathlib.Path(__file__).resolve().parent / "sidecar" / "app.py")]
+QUICK = {"attempts": 3, "delay": "1ms"}
+TRIGGERS: dict[str, dict[str, Any]] = {
+    "binary": {"topic": "modes", "headers": {"authorization": "Bearer token"}},
+    "structured": {"topic": "modes", "mode": "structured"},
+    "filtered": {"filter": {"type": ["a.*", "b"], "tenant": "blue"}},
+    "statuses": {"retry": QUICK},
+    "later": {"retry": QUICK},
+    "ordered": {"retry": QUICK | {"attempts": 100_000, "max_delay": "20ms"}},
+    "slow": {"retry": {"attempts": 1}, "timeout": "100ms"},
+    "asking": {"reply": "answers"},
+    "answers": {},
+    "loop": {"reply": "loop"},
+    "plain": {},
+    "protobuf": {"descriptors": "note.protoset"},
+    "original": {"topic": "protobuf", "data": "original"},
+}
+
+
+def event(identifier: str, **members: Any) -> dict[str, Any]:
+    return {"specversion": "1.0", "id": identifier, "source": "/test", "type": "note"} | members
+
+
+def ids(deliveries: list[Delivery]) -> list[str]:
+    return [delivery.headers["ce-id"] for delivery in deliveries]
+
+
+class Triggers(unittest.TestCase):
+    dev: running.Running
+    endpoint: Endpoint
+    repaired = threading.Event()
+    unblocked = threading.Event()
+    finished = threading.Event()
+    late_port = running.free_ports(1)[0]
+
+    @classmethod
+    def respond(cls, delivery: Delivery) -> Answer | None:
+        identifier = delivery.headers.get("ce-id", "")
+        earlier = [other for other in cls.endpoint.deliveries if other.path == delivery.path and other is not delivery]
+        if delivery.path == "/statuses" and not cls.repaired.is_set():
+            return None if identifier == "broken" else Answer(int(identifier), {"location": "/moved"}, b"no way")
+        if delivery.path == "/later" and not earlier:
+            return Answer(429, {"retry-after": "1"}, b"")
+        if identifier == "blocked-1" and not cls.unblocked.is_set():
+            return Answer(500, {}, b"")
+        if delivery.path == "/slow":
+            cls.finished.wait()
+            return None
+        if delivery.path in ("/asking", "/loop"):
+            reply = event(identifier + "+", data={"asked": delivery.headers["prefer"]})
+            return Answer(200, {"content-type": "application/cloudevents+json"}, json.dumps(reply).encode())
+        return Answer(204, {}, b"")
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        (folder / "note.proto").write_text('syntax = "proto3"; package test; message Note { string note_text = 1; }')
+        subprocess.run(["protoc", "--descriptor_set_out=note.protoset", "note.proto"], cwd=folder, check=True)
+        cls.endpoint = cls.enterClassContext(Endpoint(cls.respond))
+        cls.addClassCleanup(cls.finished.set)
+        triggers = [{"name": name, "topic": name, "url": f"{cls.endpoint.url}/{name}"} | settings
+                    for name, settings in TRIGGERS.items()]
+        triggers += [{"name": "away", "topic": "away", "url": f"http://127.0.0.1:{cls.late_port}",
+                      "retry": {"attempts": 1, "delay": "10ms", "max_delay": "100ms"}},
+                     {"name": "wake", "topic": "wake", "service": "sleeper", "path": "/event"}]
+        routes: list[dict[str, Any]] = [{"path": f"/{topic}", "publish": topic}
+                                        for topic in {trigger["topic"] for trigger in triggers}]
+        routes += [{"path": "/hook", "publish": {"topic": "plain", "type": "hook", "max_body_bytes": 100}},
+                   {"path": "/private", "publish": "plain", "auth": "keys"},
+                   {"path": "/events", "service": "sleeper"}]
+        (folder / "skerry.yaml").write_text(json.dumps({
+            "gateway": {"auth": {"keys": {"api_key": True}}, "routes": routes}, "triggers": triggers,
+            "services": [{"name": "sleeper", "command": APP, "scale": {"min": 0, "idle_timeout": "10m"}}]}))
+        cls.dev = cls.enterClassContext(running.Running(folder / "skerry.yaml", running.EndToEnd.binaries))
+
+    def post_batch(self, topic: str, *events: dict[str, Any]) -> Answer:
+        return self.dev.request("POST", f"/{topic}", json.dumps(events),
+                                {"content-type": "application/cloudevents-batch+json"})
+
+    def publish(self, topic: str, *events: dict[str, Any]) -> Answer:
+        answer = self.post_batch(topic, *events)
+        self.assertEqual(answer.status, 202, answer.body)
+        return answer
+
+    def dlq(self, *words: str) -> "subprocess.CompletedProcess[str]":
+        command = [binary("skerry"), "ctl", "dlq", *words, "--kafka", self.dev.endpoints["kafka"], "--json"]
+        return subprocess.run(command, capture_output=True, text=True, check=False, env=environment())
+
+    def dead_letters(self, name: str, count: int) -> list[dict[str, Any]]:
+        def listed() -> list[dict[str, Any]] | None:
+            letters = json.loads(self.dlq("list", name, f"trigger-{name}").stdout or "{}").get("letters", [])
+            return letters if len(letters) >= count else None
+
+        return list(wait_until(f"{count} dead letters of {name}", listed))
+
+    def test_an_event_arrives_in_both_modes_and_in_its_trace(self) -> None:
+        sent = event("m1", subject="Euro €", tenant="blue", datacontenttype="image/png", data_base64="AP8K")
+        trace = self.publish("modes", sent).headers["x-trace-id"]
+        [in_headers] = self.endpoint.wait_for(1, "/binary")
+        self.assertEqual(in_headers.body, b"\0\xff\n")
+        expected = {"ce-subject": "Euro%20%E2%82%AC", "ce-tenant": "blue", "content-type": "image/png",
+                    "authorization": "Bearer token"}
+        self.assertEqual({name: in_headers.headers[name] for name in expected}, expected)
+        self.assertIn(trace, in_headers.headers["traceparent"])
+        document = json.loads(self.endpoint.wait_for(1, "/structured")[0].body)
+        self.assertEqual({name: document[name] for name in sent}, sent)
+        self.dev.trace(trace, lambda spans: {("gateway", "publish modes"), ("gateway", "process modes")} <= {
+            (span["service"], span["operationName"]) for span in spans})
+
+    def test_a_filter_needs_every_attribute(self) -> None:
+        cases = [("a.x", "blue"), ("a.x", "red"), ("bb", "blue"), ("b", None), ("b", "blue")]
+        self.publish("filtered", *(event(str(i), type=kind, tenant=tenant, subject="key")
+                                   for i, (kind, tenant) in enumerate(cases)))
+        self.assertEqual(ids(self.endpoint.wait_for(2, "/filtered")), ["0", "4"])
+
+    def test_statuses_decide_about_retries_and_dead_letters_can_be_redriven(self) -> None:
+        attempts = dict.fromkeys(["404", "408", "409", "429", "500", "503", "broken"], 3)
+        attempts |= dict.fromkeys(["307", "400", "401", "403", "413", "422"], 1)
+        self.publish("statuses", *(event(name, subject=name) for name in attempts))
+        letters = {letter["key"]: letter for letter in self.dead_letters("statuses", len(attempts))}
+        self.assertEqual({key: letter["attempts"] for key, letter in letters.items()}, attempts)
+        self.assertEqual((letters["500"]["reason"], letters["400"]["reason"]), ("failed", "permanent"))
+        self.assertIn("400 Bad Request: no way", letters["400"]["error"])
+        before = len(self.endpoint.wait_for(1, "/statuses"))
+        self.assertEqual(before, sum(attempts.values()))
+        self.repaired.set()
+        self.assertEqual(self.dlq("redrive", "statuses", "trigger-statuses", "--all").returncode, 0)
+        self.assertCountEqual(ids(self.endpoint.wait_for(before + len(attempts), "/statuses")[before:]), attempts)
+
+    def test_retry_after_delays_the_next_attempt(self) -> None:
+        self.publish("later", event("l1"))
+        first, second = self.endpoint.wait_for(2, "/later")
+        self.assertGreaterEqual(second.time - first.time, 1)
+
+    def test_a_failing_key_holds_up_only_its_own_events(self) -> None:
+        self.publish("ordered", *(event(f"{key}-{i}", partitionkey=key) for i in (1, 2) for key in ("blocked", "free")))
+        wait_until("the other key", lambda: "free-2" in ids(self.endpoint.wait_for(5, "/ordered")))
+        self.assertNotIn("blocked-2", ids(self.endpoint.wait_for(1, "/ordered")))
+        self.unblocked.set()
+        wait_until("the blocked key", lambda: ids(self.endpoint.wait_for(1, "/ordered"))[-1] == "blocked-2")
+
+    def test_a_hanging_endpoint_times_out(self) -> None:
+        self.publish("slow", event("s1"))
+        self.assertIn("did not respond within 100 ms", self.dead_letters("slow", 1)[0]["error"])
+
+    def test_events_wait_for_an_endpoint_that_is_down(self) -> None:
+        self.publish("away", event("a1"))
+        wait_until("two refused connections", lambda: self.dev.output().count("trigger-away") >= 2)
+        with Endpoint(port=self.late_port) as late:
+            self.assertEqual(ids(late.wait_for(1)), ["a1"])
+
+    def test_a_reply_is_published_as_caused_by_the_event(self) -> None:
+        trace = self.publish("asking", event("q1")).headers["x-trace-id"]
+        [reply] = self.endpoint.wait_for(1, "/answers")
+        self.assertEqual((reply.headers["ce-id"], reply.headers["ce-causationid"]), ("q1+", "q1"))
+        self.assertEqual(json.loads(reply.body), {"asked": "reply"})
+        self.assertIn(trace, reply.headers["traceparent"])
+
+    def test_a_loop_of_replies_ends(self) -> None:
+        self.publish("loop", event("l", skerryhops=253))
+        self.assertIn("look like a loop", self.dead_letters("loop", 1)[0]["error"])
+        self.assertEqual(ids(self.endpoint.wait_for(1, "/loop")), ["l", "l+", "l++"])
+
+    def test_protobuf_becomes_json_where_its_type_is_known(self) -> None:
+        data = {"datacontenttype": "application/protobuf", "data_base64": "CgJoaQ=="}
+        self.publish("protobuf", *(event(kind, type=kind, **data) for kind in ("test.Note", "test.Other")))
+        [converted] = self.endpoint.wait_for(1, "/protobuf")
+        self.assertEqual(converted.headers["content-type"], "application/json")
+        self.assertEqual(converted.body, b'{"noteText":"hi"}')
+        self.assertIn("test.Other is unknown; set `descriptors`", self.dead_letters("protobuf", 1)[0]["error"])
+        self.assertEqual([delivery.body for delivery in self.endpoint.wait_for(2, "/original")], [b"\n\x02hi"] * 2)
+
+    def test_a_trigger_wakes_its_service(self) -> None:
+        def state() -> str:
+            return str(self.dev.request("GET", "/api/project/services/sleeper", to="dashboard").json["state"])
+
+        self.assertEqual(state(), "sleeping")
+        self.publish("wake", event("w1"))
+        wait_until("the service runs", lambda: state() == "ready")
+        [received] = wait_until("the event", lambda: self.dev.request("GET", "/events").json)
+        self.assertEqual(received["headers"]["ce-id"], "w1")
+
+    def test_the_gateway_publishes_only_what_is_valid_and_allowed(self) -> None:
+        for answer, status, text in (
+                (self.dev.request("POST", "/plain", {}), 400, "not a CloudEvent"),
+                (self.post_batch("plain", event("first", subject="k"), event("")), 400, "event 2 of the batch"),
+                (self.post_batch("plain", event("first"), event("big", data="x" * 1_000_000)), 413, "exceeds"),
+                (self.post_batch("private", event("secret")), 401, ""),
+                (self.dev.request("POST", "/hook", "x" * 101), 413, ""),
+                (self.dev.request("GET", "/hook"), 405, "not allowed")):
+            self.assertEqual(answer.status, status, answer.body)
+            self.assertIn(text, answer.error["message"])
+        self.assertEqual(self.dev.request("POST", "/hook", {"n": 1}).status, 202)
+        [delivery] = self.endpoint.wait_for(1, "/plain")
+        self.assertEqual((delivery.headers["ce-type"], delivery.body), ("hook", b'{"n": 1}'))
+
+
+class SeparateProcesses(Standalone):
+    def test_an_accepted_event_survives_the_broker_and_is_delivered(self) -> None:
+        endpoint = self.enterContext(Endpoint())
+        project = self.folder / "skerry.yaml"
+        project.write_text(json.dumps({
+            "gateway": {"routes": [{"path": "/notes", "publish": {"topic": "notes", "type": "note"}}]},
+            "triggers": [{"name": "notes", "topic": "notes", "url": endpoint.url}]}))
+        address = f"127.0.0.1:{running.free_ports(1)[0]}"
+        broker = self.server("kafka", "--group-initial-delay-ms", "0", listen=address)
+        gateway = self.server("gateway", str(project), SKERRY_KAFKA=address)
+        self.assertEqual(running.request(gateway.url, "POST", "/notes", "kept").status, 202)
+        broker.close()
+        self.server("kafka", "--group-initial-delay-ms", "0", listen=address)
+        triggers = self.start(binary("skerry"), "triggers", str(project), "--kafka", address)
+        self.assertEqual(endpoint.wait_for(1)[0].body, b"kept")
+        self.assertEqual((triggers.stop(), gateway.stop()), (0, 0))
+
+        refused = running.request(self.server("gateway", str(project)).url, "POST", "/notes", "lost")
+        self.assertEqual(refused.status, 503)
+        self.assertIn("--kafka", refused.error["message"])
+
+
+if __name__ == "__main__":
+    running.main()
