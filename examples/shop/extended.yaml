@@ -11,6 +11,7 @@ gateway:
     - {path_prefix: /api/points, methods: [GET, POST], service: points}
     - {path_prefix: /api/shipments, methods: [GET, POST], service: logistics}
     - {path_prefix: /api/reviews, methods: [GET], service: risk}
+    - {path_prefix: /api/reports, methods: [GET], service: reports}
 
 services:
   - {name: user, program: shop-user}
@@ -23,3 +24,9 @@ services:
   - name: risk
     program: shop-risk
     config: {max_payment_cents: 200000, max_hourly_cents: 500000}
+  # A Python service. Its sidecar registers it, delivers events to it and makes its calls.
+  - name: reports
+    command: [python3, reports/reports.py]
+    health_check: http:/health
+    sidecar:
+      subscribe: [{topic: shop.orders, path: /events}]
