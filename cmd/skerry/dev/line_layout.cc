@@ -65,10 +65,12 @@ Tone tone_of(std::string_view text) {
   constexpr std::size_t kClockBytes = std::string_view("03:04:05.678 ").size();
   const bool is_record = text.size() > kClockBytes && text[2] == ':' && text[5] == ':' && text[8] == '.';
   if (is_record) text = text.substr(kClockBytes, std::string_view("WARNING").size());
-  for (const std::string_view start : {"ERROR", "Error", "error", "FATAL", "Traceback", "*** fatal", "CMake Error"}) {
+  for (const std::string_view start : {"ERROR", "Error", "error", "FATAL", "*** fatal", "CMake Error"}) {
     if (text.starts_with(start)) return Tone::kError;
   }
-  if (text.contains(": error") || text.contains(": fatal error")) return Tone::kError;
+  if (text.contains(": error") || text.contains(": fatal error") || text.contains("Error: ") ||
+      text.contains(": cannot start: "))
+    return Tone::kError;
   const bool warns = text.starts_with("WARN") || text.starts_with("warning") || text.contains(": warning");
   return warns ? Tone::kWarning : Tone::kPlain;
 }

@@ -11,6 +11,7 @@ namespace skerry::cmd {
 namespace {
 
 constexpr int kPanicWindowsPerWindow = 10;
+constexpr double kNegligibleConcurrency = 0.05;
 constexpr int kDecisionsPerWindow = 60;
 constexpr int kDecisionsPerIdleTimeout = 4;
 constexpr std::chrono::milliseconds kMinDecisionInterval{10};
@@ -105,6 +106,8 @@ ScaleDecision Autoscaler::by_requests(TimePoint now, std::uint32_t ready) {
     return fmt::format("{:.1f} concurrent requests over the last {}, with a target of {:g} per instance", concurrency,
                        seconds_text(window), target());
   };
+  // The idle timeout decides about the last instance, and explains it better.
+  if (now >= panic_until_ && for_stable <= 1 && stable < kNegligibleConcurrency) return {};
   if (now >= panic_until_) return {for_stable, describe(stable, policy_.window)};
   panic_instances_ = std::max({panic_instances_, for_recent, for_stable});
   if (panic_instances_ == for_recent) return {panic_instances_, "a burst: " + describe(recent, panic_window), true};

@@ -12,6 +12,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/utf8.h"
 
 namespace skerry::cmd {
 namespace {
@@ -32,6 +33,7 @@ constexpr int kStartProbeShare = 20;
 constexpr std::chrono::milliseconds kMinStartProbeInterval{1};
 constexpr std::chrono::milliseconds kMaxStartProbeInterval{250};
 constexpr std::uint32_t kReadyProbeIntervalMs = 2'000;
+constexpr std::size_t kMaxQuotedErrorBytes = 160;
 constexpr int kCrashLoopExits = 3;
 // After a crash loop, a process must last this long to count as recovered.
 constexpr std::chrono::seconds kRecoveryTime{10};
@@ -40,6 +42,16 @@ InstanceOptions numbered_instance(const LaunchPlan& plan, std::uint32_t number) 
   InstanceOptions options = plan.instance;
   options.label = fmt::format("{}-{}", options.service, number);
   return options;
+}
+
+// Such as `, after "error: no database"`, or empty.
+std::string last_error_in(const std::vector<std::string>& lines) {
+  const auto found =
+      std::find_if(lines.rbegin(), lines.rend(), [](const std::string& line) { return tone_of(line) == Tone::kError; });
+  if (found == lines.rend()) return {};
+  std::string quoted;
+  append_valid_utf8(quoted, found->substr(0, std::min(found->find('\n'), kMaxQuotedErrorBytes)));
+  return fmt::format(", after \"{}\"", quoted);
 }
 
 bool is_suspended(pid_t pid) {
@@ -238,12 +250,13 @@ void MonitoredInstance::mark_ready() {
 void MonitoredInstance::record_exit(const std::string& cause) {
   if (process_.last_run() >= process_.options().restart.healthy) crashes_ = 0;
   if (crashes_++ == 0) crashing_since_ = system_now();
-  exit_cause_ = cause;
+  const std::vector<std::string> lines = process_.shown_lines();
+  exit_cause_ = cause + last_error_in(lines);
   if (process_.failure() && !started_.is_set()) {
     context_.terminal->say(process_.failure()->message(), Tone::kError);
     started_.set();
   }
-  options_.on_exit({format_time(system_now()), process_.options().label, cause, process_.shown_lines()});
+  options_.on_exit({format_time(system_now()), process_.options().label, cause, lines});
   options_.on_change();
 }
 

@@ -23,6 +23,11 @@ Task<std::shared_ptr<RequestGate>> start_with_gate(Fixture* fixture, RequestGate
   co_return gate;
 }
 
+Task<http::Response> serve_after(Event* release) {
+  co_await release->wait();
+  co_return http::text("served");
+}
+
 Task<> expect_answer(Fixture* fixture, int status, std::string part) {
   const Answer answer = co_await fixture->get("/a");
   EXPECT_EQ(answer.status, status) << answer.body;
@@ -33,10 +38,7 @@ Task<> expect_answer(Fixture* fixture, int status, std::string part) {
 TEST(Activation, requests_wait_for_capacity_and_the_excess_is_refused) {
   with_gateway([](Fixture* fixture) -> Task<> {
     Event release;
-    const auto slow = [&release](http::Request) -> Task<http::Response> {
-      co_await release.wait();
-      co_return http::text("served");
-    };
+    const auto slow = [&release](http::Request) { return serve_after(&release); };
     RequestGateOptions options{.service = "risk", .max_waiting = 3};
     const std::shared_ptr<RequestGate> gate = co_await start_with_gate(fixture, options, slow);
     EXPECT_FALSE(gate->take_sample().is_active);
