@@ -22,6 +22,7 @@ skerry_fuzzer(printed_log SRC dev/printed_log_fuzzer.cc DEPS skerry::cmd
 
 add_subdirectory(alerts)
 add_subdirectory(console)
+add_subdirectory(control)
 add_subdirectory(ctl)
 add_subdirectory(new)
 add_subdirectory(sidecar)
@@ -29,7 +30,7 @@ add_subdirectory(scaling)
 
 add_executable(skerry main.cc)
 target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_alerts skerry::cmd_ctl skerry::cmd_new CLI11::CLI11)
-target_link_libraries(skerry PRIVATE skerry::cmd_console skerry::cmd_sidecar)
+target_link_libraries(skerry PRIVATE skerry::cmd_console skerry::cmd_control skerry::cmd_sidecar)
 if(NOT SKERRY_SANITIZE)
   # Requests are often freed on another thread than the one that allocated them, so a registry write costs a third more
   # CPU with the C library's allocator. Sanitizers bring their own allocator.

@@ -8,6 +8,7 @@
 #include "cmd/skerry/alerts/alerting_commands.h"
 #include "cmd/skerry/console/console_commands.h"
 #include "cmd/skerry/console/dashboard_command.h"
+#include "cmd/skerry/control/control_commands.h"
 #include "cmd/skerry/ctl/ctl_command.h"
 #include "cmd/skerry/dev/dev_command.h"
 #include "cmd/skerry/new/new_command.h"
@@ -285,6 +286,7 @@ int main(int argc, char** argv) {
   ctl.add_to(app);
   AlertingCommands alerting(app);
   ConsoleCommands console(app);
+  ControlCommands control(app);
 
   // The parser would only say that a command is required.
   if (const auto misspelt = misspelt_command(app, argc, argv)) {
@@ -310,6 +312,7 @@ int main(int argc, char** argv) {
   if (gateway_command->parsed()) return run_gateway_command(*gateway_command, gateway);
   if (dashboard_command->parsed()) return run_dashboard(dashboard);
   if (const std::optional<int> exit_code = console.run()) return *exit_code;
+  if (const std::optional<int> exit_code = control.run()) return *exit_code;
   if (const std::optional<int> exit_code = alerting.run()) return *exit_code;
   return run_ctl(ctl);
 }
