@@ -93,6 +93,14 @@ foreach(test reports_test.py sidecar_test.py triggers_test.py)
   set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600)
 endforeach()
 
+# The supervisor: programs in other languages, commands, scaling on demand, and their page.
+foreach(test scaling_test.py services_page_test.py supervisor_test.py)
+  cmake_path(GET test STEM name)
+  add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
+    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+endforeach()
+
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)
 add_dependencies(e2e_programs programs e2e-clinic e2e-lazy e2e-patterns e2e-relay)

@@ -36,7 +36,7 @@ class InTheBrowser(running.EndToEnd):
         return trace
 
     def test_the_services_are_shown_with_their_instances(self):
-        page = self.open("#/services")
+        page = self.open("#/services?view=registry")
         ready = {instance for service in INSTANCES for instance in self.shop.instances(service)}
         self.assertEqual(len(ready), sum(INSTANCES.values()))
 
@@ -53,7 +53,7 @@ class InTheBrowser(running.EndToEnd):
 
     def test_an_order_is_found_and_its_way_is_drawn(self):
         trace = self.traced_order()
-        page = self.open("#/services")
+        page = self.open("#/services?view=registry")
         page.click('.to-traces[href*="service=order"]')
         link = f'.traces a[href="#/trace/{trace}"]'
         page.wait_for("the order among the traces", lambda: page.text(link))

@@ -48,6 +48,9 @@ class WatchTest(unittest.TestCase):
     def wait_for_text(self, text: str) -> None:
         wait_until(text, lambda: text in self.dev.output())
 
+    def build_failure(self) -> dict[str, str]:
+        return self.dev.request("GET", "/api/project/services/hello", to="dashboard").json.get("build_failure", {})
+
     def test_only_the_changed_service_restarts_and_a_failed_build_stops_nothing(self) -> None:
         with self.dev as dev:
             before = {name: dev.pids(name) for name in ("hello", "greeter", "todo")}
@@ -56,11 +59,13 @@ class WatchTest(unittest.TestCase):
             self.assertIn("hello/main.cc:1:1: error: expected ';'", dev.output())
             self.assertEqual(dev.request("GET", "/hello/ada").status, 200)
             self.assertEqual(dev.pids("hello"), before["hello"])
+            self.assertEqual(self.build_failure()["cause"], "hello/main.cc:1:1: error: expected ';'")
 
             self.save("hello/main.cc", "hello", "second")
             self.wait_for_text("hello is second")
             wait_until("the new process answers", lambda: dev.request("GET", "/hello/ada").status == 200)
             self.assertFalse(any(map(is_alive, before["hello"].values())))
+            self.assertEqual(self.build_failure(), {})
             self.assertEqual(dev.pids("todo"), before["todo"])
 
             self.save("out/todo", "todo", "built elsewhere")

@@ -5,7 +5,7 @@ import { ApiError } from "../api";
 import { observe, parseRegistry } from "../model/registry";
 import { lineageOf } from "../../test/events";
 import { lineageDelay } from "../parts/lineage_view";
-import { filterServices } from "./services_page";
+import { filterServices } from "./registry_view";
 import { refreshDelay } from "./trace_page";
 
 describe("a trace", () => {

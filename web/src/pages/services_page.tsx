@@ -1,139 +1,106 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useRef, useState } from "preact/hooks";
-import { fetchRegistry } from "../api";
-import { useNow, usePolled, useTitle } from "../hooks";
-import { plural } from "../model/format";
-import { steadily } from "../model/poller";
-import { observe, type RegisteredService, type SeenService } from "../model/registry";
-import { Failed, Loading, Notice, Stale } from "../parts/notice";
-import { ServiceTable } from "../parts/service_table";
+//
+// Every service that the project file expects, worst first. A dashboard without a supervisor shows the registry.
+import { useEffect, useState } from "preact/hooks";
+import { useApi } from "../hooks";
+import { hashOf, type Address } from "../model/address";
+import { formatNumber, plural } from "../model/format";
+import { kProjectPath, matching, noteOf, toneOf, type ProjectService } from "../model/project";
+import { DataTable, type Column } from "../parts/data_table";
+import { Live, PageHead, Tabs } from "../parts/live";
+import { MainAction, RunStatus } from "../parts/service_actions";
+import { RegistryView } from "./registry_view";
+import { ServicePage } from "./service_page";
 
-const kRefreshMs = 2000;
+const kRatesRefreshMs = 5000;
 
-export function ServicesPage() {
-  useTitle("Services");
-  const now = useNow();
-  const registry = usePolled("registry", fetchRegistry, steadily(kRefreshMs));
-  const services = useObserved(registry.data, registry.updatedAt, now);
+interface MapNode {
+  id: string;
+  rate: number;
+  error_rate: number;
+}
+
+export function ServicesPage({ address }: { address: Address }) {
+  const [isSupervised, setSupervised] = useState(true);
+  const name = address.path[0];
+  if (name !== undefined) return <ServicePage key={name} name={name} />;
+  if (!isSupervised) return <RegistryView />;
+  if (address.params.get("view") === "registry") return <RegistryView tabs={<Views registry />} />;
+  return <ProjectView onMissing={() => setSupervised(false)} />;
+}
+
+function Views({ registry = false }: { registry?: boolean }) {
+  const tabs = [
+    { text: "Project", hash: hashOf(["services"]), current: !registry },
+    { text: "Registry", hash: hashOf(["services"], { view: "registry" }), current: registry },
+  ];
+  return <Tabs label="Views of the services" tabs={tabs} />;
+}
+
+function ProjectView({ onMissing }: { onMissing: () => void }) {
+  const project = useApi<{ services: ProjectService[] }>(kProjectPath);
+  const isMissing = project.error?.failure === "not_found";
+  useEffect(() => (isMissing ? onMissing() : undefined), [isMissing]);
+  if (isMissing) return null;
   return (
     <>
-      <div class="page-head">
-        <h1>Services</h1>
-        {services !== null && <Totals services={services} live={registry.error === null} />}
-      </div>
-      {registry.error !== null && registry.updatedAt !== null && (
-        <Stale error={registry.error} updatedAt={registry.updatedAt} now={now} />
-      )}
-      {services !== null ? (
-        <Content services={services} now={now} />
-      ) : registry.error !== null ? (
-        <Failed error={registry.error} part="registry" retry={registry.reload} />
-      ) : (
-        <Loading what="services" />
-      )}
+      <PageHead title="Services">{project.data && summaryOf(project.data.services)}</PageHead>
+      <Views />
+      <Live loaded={project} what="services" part="supervisor">
+        {({ services }) => <ProjectTable services={services} reload={project.reload} />}
+      </Live>
     </>
   );
 }
 
-/** What is registered with the marks of what changed; carried from one answer to the next. */
-function useObserved(current: RegisteredService[] | null, updatedAt: number | null, now: number): SeenService[] | null {
-  const seen = useRef<{ at: number; answer: RegisteredService[]; services: SeenService[] } | null>(null);
-  if (current !== null && updatedAt !== null) {
-    // Each answer once, and again as time passes, so that marks of changes fade.
-    const at = Math.max(updatedAt, now);
-    if (seen.current?.answer !== current || seen.current.at !== at) {
-      seen.current = { at, answer: current, services: observe(seen.current?.services ?? null, current, at) };
-    }
-  }
-  return seen.current?.services ?? null;
+function summaryOf(services: ProjectService[]): string {
+  const count = (test: (service: ProjectService) => boolean) => services.filter(test).length;
+  const ready = services.reduce((sum, service) => sum + service.ready, 0);
+  const sleeping = count(({ state }) => state === "sleeping");
+  const failing = count(({ state }) => toneOf(state) === "bad");
+  const parts = [plural(services.length, "service"), plural(ready, "ready instance")];
+  if (sleeping > 0) parts.push(`${sleeping} sleeping`);
+  if (failing > 0) parts.push(`${failing} failing`);
+  return parts.join(" · ");
 }
 
-function Totals({ services, live }: { services: SeenService[]; live: boolean }) {
-  const instances = services.flatMap((service) => service.instances).filter((seen) => seen.leftAt === null);
-  const registered = services.filter((service) => service.instances.some((seen) => seen.leftAt === null));
-  return (
-    <p class="totals">
-      {plural(registered.length, "service")} · {plural(instances.length, "instance")}
-      <span class={live ? "live on" : "live off"}>{live ? "live" : "not live"}</span>
-    </p>
-  );
-}
-
-function Content({ services, now }: { services: SeenService[]; now: number }) {
+function ProjectTable({ services, reload }: { services: ProjectService[]; reload: () => void }) {
   const [filter, setFilter] = useState("");
-  const announced = useAnnouncement(services);
-  if (services.length === 0) {
-    return (
-      <Notice title="No services registered">
-        <p>
-          Services register automatically at startup and then appear here. To start the platform with the services in
-          a project file, run:
-        </p>
-        <pre>skerry dev skerry.yaml</pre>
-        <p>If services are running, check that they use the same registry as this dashboard.</p>
-      </Notice>
-    );
-  }
-  const shown = filterServices(services, filter);
+  const map = useApi<{ nodes: MapNode[] }>("/api/map", kRatesRefreshMs);
+  const nodes = new Map(map.data?.nodes.map((node) => [node.id, node]));
+  const perSecond = (service: ProjectService, key: "rate" | "error_rate") => {
+    const value = nodes.get(`service/${service.name}`)?.[key] ?? 0;
+    return value > 0 ? formatNumber(value) : null;
+  };
+  const columns: Column<ProjectService>[] = [
+    { title: "Service", cell: ({ name }) => <a href={hashOf(["services", name])}>{name}</a> },
+    { title: "State", cell: ({ state }) => <RunStatus state={state} /> },
+    { title: "Ready", numeric: true, cell: ({ ready, desired }) => `${ready}/${desired}` },
+    { title: "Restarts", numeric: true, minor: true, cell: ({ restarts }) => restarts || null },
+    { title: "Requests/s", numeric: true, minor: true, cell: (service) => perSecond(service, "rate") },
+    { title: "Errors/s", numeric: true, minor: true, cell: (service) => perSecond(service, "error_rate") },
+    { title: "Why", minor: true, cell: (service) => noteOf(service) || null },
+    { title: "Action", numeric: true, cell: (service) => <MainAction service={service} onDone={reload} /> },
+  ];
   return (
-    <>
+    <div class="project project-list">
       <div class="toolbar">
-        <label class="visually-hidden" for="service-filter">
-          Filter services
-        </label>
         <input
           id="service-filter"
           type="search"
-          placeholder="Filter by name, address, metadata"
+          aria-label="Filter services"
+          placeholder="Filter by name, state, zone, tag"
           value={filter}
           onInput={(event) => setFilter(event.currentTarget.value)}
         />
       </div>
-      <p class="visually-hidden" aria-live="polite">
-        {announced}
-      </p>
-      {shown.length > 0 ? (
-        <ServiceTable services={shown} now={now} />
-      ) : (
-        <Notice title="No matching services">
-          <p>No registered service or instance matches “{filter}”.</p>
-          <button type="button" onClick={() => setFilter("")}>
-            Show all services
-          </button>
-        </Notice>
-      )}
-    </>
+      <DataTable
+        label="Services"
+        columns={columns}
+        rows={matching(services, filter)}
+        rowKey={({ name }) => name}
+        empty={`No service matches “${filter}”.`}
+      />
+    </div>
   );
-}
-
-/** Services whose name contains the words, and of the others the instances that do. */
-export function filterServices(services: SeenService[], filter: string): SeenService[] {
-  const words = filter.toLowerCase().split(/\s+/).filter((word) => word !== "");
-  const contains = (haystack: string) => words.every((word) => haystack.toLowerCase().includes(word));
-  return services.flatMap((service) => {
-    if (contains(`${service.namespace} ${service.name}`)) return [service];
-    const instances = service.instances.filter(({ instance }) =>
-      contains(`${service.namespace} ${service.name} ${JSON.stringify(instance)}`),
-    );
-    return instances.length > 0 ? [{ ...service, instances }] : [];
-  });
-}
-
-/** For screen readers: which instances came and went last. */
-function useAnnouncement(services: SeenService[]): string {
-  const [text, setText] = useState("");
-  const changes = services.flatMap((service) =>
-    service.instances.flatMap((seen) =>
-      seen.leftAt !== null
-        ? [{ at: seen.leftAt, text: `An instance of ${service.name} left.` }]
-        : seen.joinedAt !== null
-          ? [{ at: seen.joinedAt, text: `An instance of ${service.name} joined.` }]
-          : [],
-    ),
-  );
-  const newest = changes.reduce((latest, change) => Math.max(latest, change.at), 0);
-  useEffect(() => {
-    if (newest > 0) setText(changes.filter((change) => change.at === newest).map((change) => change.text).join(" "));
-  }, [newest]);
-  return text;
 }

@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A service in another language, for the tests of the supervisor. It listens on PORT and exits at once on SIGTERM.
+
+Files in its working directory, named after the service, change what it does: with NAME.crash it exits at its start,
+with NAME.crash-once it does so once, with NAME.hang it does not listen, with NAME.sick /health fails, and with
+NAME.hold requests to paths that end in /hold wait.
+"""
+
+import http.server
+import json
+import os
+import pathlib
+import sys
+import threading
+
+NAME = os.environ["OTEL_SERVICE_NAME"]
+
+
+def flag(name: str) -> pathlib.Path:
+    return pathlib.Path(f"{NAME}.{name}")
+
+
+def wait_while(name: str) -> None:
+    while flag(name).exists():
+        threading.Event().wait(0.02)
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def do_GET(self) -> None:
+        if self.path.endswith("/hold"):
+            wait_while("hold")
+        sick = self.path == "/health" and flag("sick").exists()
+        body = b"no database" if sick else json.dumps({"pid": os.getpid(), "folder": os.getcwd()}).encode()
+        self.send_response(503 if sick else 200)
+        self.send_header("content-length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+def main() -> None:
+    print("<b>connecting</b> to the database")
+    if flag("crash").exists() or flag("crash-once").exists():
+        flag("crash-once").unlink(missing_ok=True)
+        print("error: the disk is on fire")
+        sys.exit(3)
+    wait_while("hang")
+    http.server.ThreadingHTTPServer.request_queue_size = 128
+    http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
+
+
+if __name__ == "__main__":
+    main()
