@@ -133,6 +133,46 @@ Result<std::vector<std::string>> list_group_clients(rd_kafka_t* client, const st
   return clients;
 }
 
+Result<GroupDescription> to_group_description(const rd_kafka_ConsumerGroupDescription_t* group, std::string_view what) {
+  if (const rd_kafka_error_t* error = rd_kafka_ConsumerGroupDescription_error(group)) {
+    return fail(to_error(rd_kafka_error_code(error), what, rd_kafka_error_string(error)));
+  }
+  GroupDescription description{rd_kafka_ConsumerGroupDescription_group_id(group),
+                               rd_kafka_consumer_group_state_name(rd_kafka_ConsumerGroupDescription_state(group)),
+                               {}};
+  for (std::size_t i = 0; i < rd_kafka_ConsumerGroupDescription_member_count(group); ++i) {
+    const rd_kafka_MemberDescription_t* member = rd_kafka_ConsumerGroupDescription_member(group, i);
+    const auto* assigned = rd_kafka_MemberAssignment_partitions(rd_kafka_MemberDescription_assignment(member));
+    description.members.push_back(
+        {rd_kafka_MemberDescription_consumer_id(member), rd_kafka_MemberDescription_client_id(member),
+         rd_kafka_MemberDescription_host(member),
+         assigned != nullptr ? internal::to_partitions(assigned) : std::vector<TopicPartition>()});
+  }
+  std::ranges::sort(description.members, {}, &GroupMember::id);
+  return description;
+}
+
+Result<std::vector<Watermarks>> query_watermarks(rd_kafka_t* client, const std::vector<TopicPartition>& partitions,
+                                                 int timeout_ms) {
+  std::vector<Watermarks> marks(partitions.size());
+  // These two offsets are also the special timestamps of a ListOffsets request.
+  for (const std::int64_t edge : {RD_KAFKA_OFFSET_BEGINNING, RD_KAFKA_OFFSET_END}) {
+    const internal::ListPtr list = internal::to_list(partitions);
+    for (int i = 0; i < list->cnt; ++i) list->elems[i].offset = edge;
+    const auto code = rd_kafka_offsets_for_times(client, list.get(), timeout_ms);
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "read the watermarks of partitions"));
+    for (std::size_t i = 0; i < partitions.size(); ++i) {
+      const auto* entry =
+          rd_kafka_topic_partition_list_find(list.get(), partitions[i].topic.c_str(), partitions[i].partition);
+      if (entry->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
+        return fail(to_error(entry->err, fmt::format("read the watermarks of {}", to_string(partitions[i]))));
+      }
+      (edge == RD_KAFKA_OFFSET_END ? marks[i].end : marks[i].first) = entry->offset;
+    }
+  }
+  return marks;
+}
+
 template <class Number>
 bool parse_count(std::string_view text, Number& count) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
@@ -254,6 +294,14 @@ Task<Watermarks> Admin::watermarks(TopicPartition partition) {
                     });
 }
 
+Task<std::vector<Watermarks>> Admin::all_watermarks(std::vector<TopicPartition> partitions) {
+  if (partitions.empty()) co_return std::vector<Watermarks>();
+  auto query = [partitions = std::move(partitions)](rd_kafka_t* client, int timeout_ms) {
+    return query_watermarks(client, partitions, timeout_ms);
+  };
+  co_return co_await ask_leader(core_, std::move(query));
+}
+
 Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {
   const std::int64_t found =
       co_await ask_leader(core_, [partition, when](rd_kafka_t* client, int timeout_ms) -> Result<std::int64_t> {
@@ -275,6 +323,20 @@ Task<std::vector<std::string>> Admin::group_clients(std::string group, std::chro
   return AdminCore::run_blocking(core_, [group = std::move(group), timeout](rd_kafka_t* client, int) {
     return list_group_clients(client, group, static_cast<int>(timeout.count()));
   });
+}
+
+Task<GroupDescription> Admin::describe_group(std::string group) {
+  const std::string what = fmt::format("describe group {}", group);
+  EventPtr event = co_await AdminCore::ask(
+      core_, RD_KAFKA_ADMIN_OP_DESCRIBECONSUMERGROUPS, what, [&group](const AdminCore::Request& request) {
+        const char* name = group.c_str();
+        rd_kafka_DescribeConsumerGroups(request.client, &name, 1, request.options, request.queue);
+      });
+  std::size_t count = 0;
+  const auto* result = rd_kafka_event_DescribeConsumerGroups_result(event.get());
+  const auto* const* groups = rd_kafka_DescribeConsumerGroups_result_groups(result, &count);
+  if (count == 0) co_return Error::internal("{}: the broker's response is empty", what);
+  co_return co_await to_group_description(groups[0], what);
 }
 
 Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {

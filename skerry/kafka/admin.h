@@ -80,6 +80,22 @@ struct Watermarks {
   friend bool operator==(const Watermarks&, const Watermarks&) = default;
 };
 
+struct GroupMember {
+  /// Assigned by the broker.
+  std::string id;
+  std::string client_id;
+  std::string host;
+  /// Empty during a rebalance.
+  std::vector<TopicPartition> partitions;
+};
+
+struct GroupDescription {
+  std::string name;
+  /// "Stable", "Empty", "PreparingRebalance", "CompletingRebalance", "Dead" or "Unknown".
+  std::string state;
+  std::vector<GroupMember> members;
+};
+
 /// Limits on the result of one read_range() call.
 struct ReadLimits {
   std::size_t max_records = 10'000;
@@ -117,6 +133,8 @@ class Admin {
   /// Returns the partition's offset range. Errors: NOT_FOUND for an unknown topic, INVALID_ARGUMENT for an unknown
   /// partition.
   Task<Watermarks> watermarks(TopicPartition partition);
+  /// Like watermarks() for many partitions, in their order, with two requests per broker.
+  Task<std::vector<Watermarks>> all_watermarks(std::vector<TopicPartition> partitions);
   /// Returns the offset of the first record with a timestamp at or after `when`, or the end offset if there is none.
   Task<std::int64_t> offset_at(TopicPartition partition, Timestamp when);
 
@@ -124,6 +142,8 @@ class Admin {
   Task<std::vector<std::string>> groups();
   /// Returns the client ids of a group's members. Empty for an unknown group. `timeout` replaces that of the options.
   Task<std::vector<std::string>> group_clients(std::string group, std::chrono::milliseconds timeout);
+  /// Returns a group's state and its members with their partitions. An unknown group has no members.
+  Task<GroupDescription> describe_group(std::string group);
   /// Returns all of a group's committed offsets, sorted by partition. Empty for an unknown group.
   Task<std::vector<PartitionOffset>> committed(std::string group);
   /// Sets the committed offsets of a group without members. FAILED_PRECONDITION while it has members.
