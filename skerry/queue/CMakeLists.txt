@@ -1,6 +1,6 @@
 skerry_library(queue
   SRCS broker.cc internal/untyped_queue.cc storage/envelope.cc storage/kafka_storage.cc storage/kafka_subscription.cc
-       storage/partition_progress.cc storage/rabbitmq.cc worker/queue_worker.cc
+       storage/partition_progress.cc storage/rabbitmq.cc worker/queue_worker.cc internal/layout.cc
   DEPS skerry::async skerry::resilience
   PRIVATE_DEPS skerry::amqp skerry::kafka skerry::telemetry
   TESTS storage/storage_test.cc)

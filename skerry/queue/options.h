@@ -69,6 +69,10 @@ struct DeadTask {
   std::uint32_t attempts = 0;
   /// The error of the last attempt.
   std::string error;
+  /// "application/json" or "application/protobuf".
+  std::string content_type = {};
+  /// The W3C trace context of the push. Empty if there was none.
+  std::string traceparent = {};
 };
 
 }  // namespace skerry::queue

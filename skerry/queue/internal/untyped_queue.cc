@@ -86,13 +86,18 @@ Task<> UntypedQueue::work(UntypedHandler handler, WorkOptions options) {
 }
 
 Task<std::vector<DeadTask>> UntypedQueue::dead_tasks(std::size_t limit) {
-  co_await usable_;
   std::vector<DeadTask> found;
+  co_await visit_dead(limit, [&found](DeadTask task) { found.push_back(std::move(task)); });
+  co_return found;
+}
+
+Task<> UntypedQueue::visit_dead(std::size_t limit, std::function<void(DeadTask)> visit) {
+  co_await usable_;
   co_await storage_->sweep_dead(std::min(limit, kMaxDeadTasks), [&](Envelope task) -> Task<bool> {
-    found.push_back({std::move(task.id), std::move(task.body), task.attempts, std::move(task.error)});
+    visit({std::move(task.id), std::move(task.body), task.attempts, std::move(task.error),
+           std::move(task.content_type), std::move(task.traceparent)});
     co_return false;
   });
-  co_return found;
 }
 
 Task<std::size_t> UntypedQueue::take_dead(std::optional<std::string> id, bool redrive) {
@@ -119,5 +124,7 @@ Task<> UntypedQueue::remove_dead(std::string id, bool redrive) {
 }
 
 Task<std::size_t> UntypedQueue::redrive_all() { return take_dead(std::nullopt, true); }
+
+Task<std::size_t> UntypedQueue::discard_all() { return take_dead(std::nullopt, false); }
 
 }  // namespace skerry::queue::internal

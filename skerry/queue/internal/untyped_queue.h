@@ -27,8 +27,11 @@ class UntypedQueue {
   Task<std::string> push(std::string body, const char* content_type, PushOptions options);
   Task<> work(UntypedHandler handler, WorkOptions options);
   Task<std::vector<DeadTask>> dead_tasks(std::size_t limit);
+  /// Like dead_tasks(), without keeping the tasks in memory.
+  Task<> visit_dead(std::size_t limit, std::function<void(DeadTask)> visit);
   Task<> remove_dead(std::string id, bool redrive);
   Task<std::size_t> redrive_all();
+  Task<std::size_t> discard_all();
 
  private:
   /// Without an id, takes all dead tasks.

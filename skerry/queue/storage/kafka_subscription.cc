@@ -4,6 +4,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
+#include "skerry/queue/internal/layout.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::queue::internal {
@@ -65,7 +66,7 @@ KafkaSubscription::KafkaSubscription(KafkaStorage& storage, std::uint32_t concur
 Task<> KafkaSubscription::join() {
   co_await storage_.ensure_topics();
   kafka::ConsumerOptions options{.connection = storage_.connection(),
-                                 .group = storage_.queue() + ".workers",
+                                 .group = worker_group(storage_.queue()),
                                  .revoke_limit = kMaxDrainTimeout + 3 * kHandBackTimeout,
                                  .close_limit = kHandBackTimeout};
   for (const auto& entry : topics_) options.topics.push_back(entry.first);

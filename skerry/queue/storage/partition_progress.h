@@ -28,6 +28,9 @@ class PartitionProgress {
 
   std::int64_t offset() const { return unfinished_.empty() ? next_ : *unfinished_.begin(); }
   std::string metadata() const;
+  /// The offset of the next task to start, and the number of unfinished tasks before it.
+  std::int64_t next() const { return next_; }
+  std::int64_t unfinished() const { return static_cast<std::int64_t>(unfinished_.size()); }
 
  private:
   std::set<std::int64_t> unfinished_;
