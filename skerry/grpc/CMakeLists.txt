@@ -22,6 +22,7 @@ add_subdirectory(testing)
 skerry_library(grpc_services
   SRCS health.cc reflection.cc internal/transcoder.cc transcoding/remote_schema.cc transcoding/upstream_call.cc
        internal/remote_openapi.cc
+       internal/remote_type.cc
   DEPS skerry::grpc
   PRIVATE_DEPS skerry_grpc_services_proto
   TESTS health_test.cc reflection_test.cc

@@ -102,6 +102,19 @@ Task<std::shared_ptr<const RemoteSchema>> RemoteSchema::fetch(http::Handler upst
   co_return schema;
 }
 
+Task<std::shared_ptr<const RemoteSchema>> RemoteSchema::fetch_type(http::Handler upstream, std::string name) {
+  ReflectionClient client(std::move(upstream));
+  // This also finds the server's protocol version.
+  (void)co_await client.list_services();
+  const auto schema = std::make_shared<RemoteSchema>();
+  co_await client.read_files(std::vector<std::string>(1, name), &schema->files_);
+  schema->pool_.AllowUnknownDependencies();
+  const google::protobuf::Descriptor* type = schema->pool_.FindMessageTypeByName(name);
+  if (type == nullptr) co_return Error::not_found("the server does not know the message type {}", name);
+  schema->type_ = schema->messages_.GetPrototype(type);
+  co_return schema;
+}
+
 Result<> RemoteSchema::define(const std::vector<std::string>& services) {
   // Servers often lack the imports that only define options.
   pool_.AllowUnknownDependencies();

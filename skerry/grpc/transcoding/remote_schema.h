@@ -27,6 +27,8 @@ class RemoteSchema {
  public:
   /// Fails with the server's error, or with INTERNAL if its descriptors are invalid.
   static Task<std::shared_ptr<const RemoteSchema>> fetch(http::Handler upstream);
+  /// Reads one message type instead of the services. Fails with the server's error, or with NOT_FOUND.
+  static Task<std::shared_ptr<const RemoteSchema>> fetch_type(http::Handler upstream, std::string name);
 
   /// Looks up "/pkg.Service/Method". Returns null if the method is unknown.
   const MethodDefinition* find(std::string_view path) const;
@@ -34,6 +36,8 @@ class RemoteSchema {
   /// The routes of the google.api.http annotations.
   const http::Router<RestRoute>& rest() const { return rest_; }
   std::size_t method_count() const { return methods_.size(); }
+  /// The prototype of the type that fetch_type() has read; otherwise null.
+  const google::protobuf::Message* type() const { return type_; }
 
  private:
   Result<> define(const std::vector<std::string>& services);
@@ -44,6 +48,7 @@ class RemoteSchema {
   google::protobuf::DynamicMessageFactory messages_{&pool_};
   std::map<std::string, MethodDefinition, std::less<>> methods_;
   http::Router<RestRoute> rest_;
+  const google::protobuf::Message* type_ = nullptr;
 };
 
 }  // namespace skerry::grpc
