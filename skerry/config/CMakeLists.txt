@@ -17,6 +17,7 @@ skerry_library(config_subscription
 # toml++ is used header-only, so programs that link the installed library do not need it.
 skerry_library(config_store
   SRCS archive.cc store.cc formats/convert.cc formats/properties.cc formats/schema_set.cc formats/toml.cc
+       internal/followers.cc
   DEPS skerry::config_subscription
   TESTS gray_release_test.cc secrets_test.cc formats/convert_test.cc formats/schema_set_test.cc)
 target_include_directories(skerry_config_store SYSTEM PRIVATE ${SKERRY_TOML_HEADERS})
