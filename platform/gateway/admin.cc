@@ -9,6 +9,7 @@ namespace skerry::platform::gateway {
 namespace {
 
 constexpr std::size_t kMaxSwitchRequestBytes = 16 * 1024;
+constexpr std::string_view kRoutesPath = "/gateway/routes";
 
 Task<http::Response> administer(std::shared_ptr<LiveGateway> live, http::Request request) {
   if (!live) co_return Error::unavailable("the gateway is not running");
@@ -23,6 +24,7 @@ Task<http::Response> administer(std::shared_ptr<LiveGateway> live, http::Request
     const SwitchRequest change = co_await parse_json<SwitchRequest>(body, {.unknown_fields = UnknownFields::kReject});
     co_await live->gateway().set_switch(change);
   }
+  if (request.path() == kRoutesPath) co_return http::json(to_json(RouteSummaries{live->gateway().route_summaries()}));
   co_return http::json(to_json(MechanismStates{live->states()}));
 }
 
@@ -33,6 +35,7 @@ void add_admin_routes(http::Routes& routes, const AdministeredGateway& gateway) 
     return administer(gateway.get()->lock(), std::move(request));
   };
   routes.get("/gateway/state", handler);
+  routes.get(kRoutesPath, handler);
   routes.post("/gateway/switch", handler);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The gateway's routes on an admin listener. GET /gateway/state returns MechanismStates. POST /gateway/switch takes a
-// SwitchRequest and returns the same.
+// SwitchRequest and returns the same. GET /gateway/routes returns RouteSummaries.
 #pragma once
 
 #include <memory>

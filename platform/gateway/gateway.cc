@@ -112,6 +112,22 @@ Result<> Gateway::set_routes(std::vector<Route> routes) {
 
 Task<http::Response> Gateway::handle(http::Request request) { return Chain::handle(chain(), std::move(request)); }
 
+std::vector<RouteSummary> Gateway::route_summaries() const {
+  const std::shared_ptr<const Chain> current = chain();
+  std::vector<RouteSummary> summaries;
+  for (const Route& route : current->routes()) {
+    summaries.push_back({.id = route.id,
+                         .path = route.pattern(),
+                         .is_prefix = route.path.empty(),
+                         .methods = route.methods,
+                         .hosts = route.hosts,
+                         .service = route.service,
+                         .url = route.url,
+                         .deadline_ms = route.deadline.value_or(current->options().limits.deadline).count()});
+  }
+  return summaries;
+}
+
 std::vector<MechanismState> Gateway::states() const {
   const std::shared_ptr<const Chain> current = chain();
   std::vector<MechanismState> states;

@@ -30,6 +30,7 @@
 
 #include "platform/gateway/gateway_options.h"
 #include "platform/gateway/mechanism_state.h"
+#include "platform/gateway/route_summary.h"
 #include "platform/gateway/route_table.h"
 #include "skerry/async/live.h"
 #include "skerry/http/server.h"
@@ -63,6 +64,8 @@ class Gateway {
   Result<> set_routes(std::vector<Route> routes);
   bool uses_tls() const;
 
+  /// The routes in effect, including those that services advertise. Thread-safe.
+  std::vector<RouteSummary> route_summaries() const;
   /// The state of breakers, limits and other mechanisms, sorted by kind and name. Thread-safe.
   std::vector<MechanismState> states() const;
   /// Fails with NOT_FOUND if no mechanism has this switch. Thread-safe.

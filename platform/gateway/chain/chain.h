@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "platform/gateway/chain/setup.h"
@@ -24,6 +25,7 @@ class Chain {
   static Task<http::Response> handle(std::shared_ptr<const Chain> chain, http::Request request);
 
   const GatewayOptions& options() const { return options_; }
+  std::span<const Route> routes() const { return table_.routes(); }
   const Components& components() const { return components_; }
 
  private:

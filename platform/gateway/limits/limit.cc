@@ -117,6 +117,7 @@ Limit::Limit(Setup& setup, const Route& route, LimitSettings settings, int ordin
   table_ =
       setup.component<CounterTable>(kind, max_clients, [&] { return std::make_shared<CounterTable>(max_clients); });
   mechanism_ = MechanismBoard::of(setup)->get(kind, name);
+  mechanism_->set_detail("allowance", allowance_text(rule));
 }
 
 LimitCharge Limit::charge(const RequestContext& context) const {
