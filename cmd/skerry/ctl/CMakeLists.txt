@@ -1,9 +1,11 @@
+skerry_library(cmd_text_table SRCS text_table.cc DEPS skerry::base)
+
 # `skerry ctl`.
 skerry_library(cmd_ctl
-  SRCS arguments.cc ctl_command.cc dead_letter_command.cc dead_letter_text.cc saga_admin.cc saga_command.cc saga_text.cc
-       gateway_command.cc keys_command.cc targets.cc text_table.cc
+  SRCS arguments.cc ctl_command.cc dead_letter_command.cc dead_letter_text.cc saga_command.cc saga_text.cc
+       gateway_command.cc keys_command.cc targets.cc
        query_command.cc
-       config_arguments.cc config_command.cc config_text.cc line_diff.cc
+       config_arguments.cc config_command.cc config_text.cc
        analyze_command.cc analyze_text.cc
        discovery_arguments.cc discovery_command.cc discovery_text.cc logs_command.cc
        dashboard_client.cc

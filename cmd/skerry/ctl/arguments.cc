@@ -5,21 +5,15 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "cmd/skerry/ctl/discovery_arguments.h"
+#include "cmd/skerry/operations/dead_letter_admin.h"
 
 #include "skerry/process/options.h"
 #include "skerry/saga/progress.h"
 
 namespace skerry::cmd {
 namespace {
-
-template <class T>
-bool read_number(std::string_view text, T& number) {
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && stop == text.data() + text.size() && number >= 0;
-}
 
 void add_common_options(CLI::App& command, CtlOptions& options) {
   command.add_option("--data", options.data, "Data directory of `skerry dev`, which holds endpoints.json")
@@ -326,18 +320,6 @@ std::optional<SagaArguments> CtlArguments::sagas() const {
   read_etcd_variables(arguments);
   return arguments;
 }
-
-Result<events::DeadLetterSelection::One> parse_letter_id(std::string_view text) {
-  events::DeadLetterSelection::One one;
-  const std::size_t colon = text.find(':');
-  if (colon != std::string_view::npos && read_number(text.substr(0, colon), one.partition) &&
-      read_number(text.substr(colon + 1), one.offset)) {
-    return one;
-  }
-  return fail(Error::invalid_argument("expected PARTITION:OFFSET, such as 0:17, got \"{}\"", text));
-}
-
-std::string letter_id(std::int32_t partition, std::int64_t offset) { return fmt::format("{}:{}", partition, offset); }
 
 std::optional<std::string> misspelt_command(const CLI::App& app, int argc, const char* const* argv) {
   const CLI::App* command = &app;

@@ -38,14 +38,9 @@
 #include "cmd/skerry/ctl/replay_command.h"
 #include "cmd/skerry/ctl/schemas_command.h"
 #include "cmd/skerry/ctl/targets.h"
-
-#include "skerry/events/dead_letters.h"
+#include "cmd/skerry/operations/listing.h"
 
 namespace skerry::cmd {
-
-/// Default and maximum --limit for `list`.
-inline constexpr std::size_t kDefaultListed = 100;
-inline constexpr std::size_t kMaxListed = 1'000;
 
 enum class DeadLetterAction : std::uint8_t { kList, kShow, kRedrive, kDiscard, kRelease };
 
@@ -133,10 +128,6 @@ class CtlArguments {
   CLI::App* query_command_ = nullptr;
   CLI::App* logs_command_ = nullptr;
 };
-
-/// "0:17" is the dead letter at offset 17 of partition 0. INVALID_ARGUMENT for another form.
-Result<events::DeadLetterSelection::One> parse_letter_id(std::string_view text);
-std::string letter_id(std::int32_t partition, std::int64_t offset);
 
 /// Returns the error message for an unknown subcommand, or nullopt if there is none. `argv` begins with the program
 /// name, and `app` is its parser.

@@ -6,6 +6,8 @@
 
 #include <cstdlib>
 
+#include "cmd/skerry/operations/dead_letter_admin.h"
+
 namespace skerry::cmd {
 namespace {
 

@@ -10,7 +10,7 @@
 #include <cstdio>
 
 #include "cmd/skerry/ctl/config_text.h"
-#include "cmd/skerry/ctl/line_diff.h"
+#include "cmd/skerry/operations/document_admin.h"
 
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -139,11 +139,7 @@ class ConfigCommand {
             .force = arguments_.force};
   }
 
-  Task<std::optional<config::StoredDocument>> current() {
-    Result<config::StoredDocument> stored = co_await store_.get(key_).result();
-    if (!stored && stored.error().code() == Code::kNotFound) co_return std::optional<config::StoredDocument>();
-    co_return std::optional(co_await std::move(stored));
-  }
+  DocumentAdmin admin() { return {store_, key_}; }
 
   // The file, with its secrets encrypted.
   Task<config::Document> read_document() {
@@ -152,7 +148,7 @@ class ConfigCommand {
     if (text.empty() && !arguments_.force) {
       co_return Error::invalid_argument("the document is empty; pass --force to publish it, or use `delete`");
     }
-    const std::optional<config::StoredDocument> stored = co_await current();
+    const std::optional<config::StoredDocument> stored = co_await admin().current();
     const config::Format format =
         co_await (arguments_.format.empty()
                       ? format_of_file(arguments_.file, stored ? std::optional(stored->format) : std::nullopt, text)
@@ -160,18 +156,6 @@ class ConfigCommand {
     const std::filesystem::path folder = std::filesystem::path(arguments_.file).parent_path();
     text = co_await keys_.encrypt_references(text, folder, stored ? stored->text : "");
     co_return config::Document{.format = format, .text = std::move(text)};
-  }
-
-  // The last version that all instances had before the current value.
-  Task<std::int64_t> previous_version() {
-    using enum config::Action;
-    const std::int64_t now = (co_await store_.status(key_)).version;
-    for (const config::Change& change : co_await store_.history(key_)) {
-      const config::Action action = change.action;
-      const bool was_served = action == kPublish || action == kRollback || action == kGrayPromote || action == kAdopt;
-      if (was_served && change.version != now) co_return change.version;
-    }
-    co_return Error::not_found("{} has no earlier version", document_name(key_));
   }
 
   Task<> get() {
@@ -192,40 +176,19 @@ class ConfigCommand {
                                       : stored.text;
   }
 
-  // Without a version, the current text, which is empty if the document does not exist.
-  Task<std::string> text_of(std::optional<std::int64_t> version) {
-    if (version) co_return (co_await store_.get_version(key_, *version)).text;
-    const std::optional<config::StoredDocument> stored = co_await current();
-    co_return stored ? stored->text : std::string();
-  }
-
   Task<> diff() {
-    std::optional<std::int64_t> from = arguments_.version;
-    std::optional<std::int64_t> to = arguments_.to_version;
-    if (!from && arguments_.file.empty()) {
-      if (const std::optional<config::GrayRelease> gray = (co_await store_.status(key_)).gray) {
-        to = gray->version;
-      } else {
-        from = co_await previous_version();
-      }
-    }
-    const auto label = [](std::optional<std::int64_t> version) {
-      return version ? fmt::format("version {}", *version) : std::string("current");
-    };
-    const std::string before = co_await text_of(from);
-    std::string after;
+    VersionPair versions{.from = arguments_.version, .to = arguments_.to_version};
+    if (arguments_.file.empty()) versions = co_await admin().with_defaults(versions);
+    const config::Document before = co_await admin().content(versions.from);
+    config::Document after;
     if (arguments_.file.empty()) {
-      after = co_await text_of(to);
+      after = co_await admin().content(versions.to);
     } else {
-      const config::Document document = co_await read_document();
-      after = document.text;
-      if (document.format != config::Format::kText) after = co_await decode_saved_text(document.text);
+      after = co_await read_document();
+      if (after.format != config::Format::kText) after.text = co_await decode_saved_text(after.text);
     }
-    std::string text = unified_diff(before, after);
-    if (!text.empty()) {
-      text =
-          fmt::format("--- {}\n+++ {}\n{}", label(from), arguments_.file.empty() ? label(to) : arguments_.file, text);
-    }
+    const std::string after_label = arguments_.file.empty() ? version_label(versions.to) : arguments_.file;
+    const std::string text = labelled_diff(version_label(versions.from), before.text, after_label, after.text);
     print("diff", to_json(text), text);
   }
 
@@ -266,15 +229,9 @@ class ConfigCommand {
   Task<> schema() {
     if (arguments_.clear) co_await store_.remove_schemas(key_);
     if (!arguments_.file.empty()) co_await store_.set_schema(key_, co_await read_config_input(arguments_.file));
-    JsonWriter json;
-    json.begin_object();
     std::string text;
-    for (const auto& [name, stored] : co_await store_.schemas(key_)) {
-      json.key(name).raw(stored);
-      text += stored + '\n';
-    }
-    json.end_object();
-    print("schemas", std::move(json).text(), text.empty() ? "no schema\n" : text);
+    for (const auto& [name, stored] : co_await store_.schemas(key_)) text += stored + '\n';
+    print("schemas", co_await admin().schemas_json(), text.empty() ? "no schema\n" : text);
   }
 
   config::GrayRelease with_arguments(config::GrayRelease gray) const {
@@ -308,11 +265,7 @@ class ConfigCommand {
       changed.version = options.if_version.value_or(gray->version);
       co_return co_await store_.change_gray(key_, std::move(changed), options);
     }
-    if (arguments_.version) co_return co_await store_.rollback(key_, *arguments_.version, options);
-    // "The version before" must not change its meaning through a concurrent change.
-    const std::optional<config::StoredDocument> stored = co_await current();
-    if (!options.if_revision) options.if_revision = stored ? stored->revision : 0;
-    co_return co_await store_.rollback(key_, co_await previous_version(), options);
+    co_return co_await admin().rollback(arguments_.version, options);
   }
 
   Task<> report(config::Store::Outcome outcome) {
@@ -324,9 +277,7 @@ class ConfigCommand {
     // The change has been made, so its record is printed whatever happens to the status.
     const Result<config::DocumentStatus> found = co_await settled_status().result();
     if (found) text += arguments_.wait ? config_status_text(*found) : gray_selection_text(*found);
-    output_ += arguments_.json ? fmt::format("{{\"change\":{},\"status\":{}}}\n", to_json(outcome),
-                                             found ? to_json(*found) : "null")
-                               : text;
+    output_ += arguments_.json ? change_json(outcome, found) + '\n' : text;
     if (arguments_.wait) co_await (found ? verdict(*found) : Result<>(fail(found.error())));
   }
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cmd/skerry/ctl/text_table.h"
+#include "cmd/skerry/operations/document_admin.h"
 
 namespace skerry::cmd {
 namespace {
@@ -32,8 +33,6 @@ std::string instance_state_text(const config::DocumentStatus& status, const conf
 }
 
 }  // namespace
-
-std::string document_name(const config::ConfigKey& key) { return key.path().substr(config::kConfigRoot.size()); }
 
 std::string documents_text(const std::vector<config::DocumentInfo>& documents) {
   TextTable table({"NAME", "VERSION", "FORMAT", "CHANGED", "AUTHOR", "GRAY RELEASE"});

@@ -10,9 +10,6 @@
 
 namespace skerry::cmd {
 
-/// "public/shop/order".
-std::string document_name(const config::ConfigKey& key);
-
 std::string documents_text(const std::vector<config::DocumentInfo>& documents);
 std::string history_text(const std::vector<config::Change>& changes);
 std::string config_status_text(const config::DocumentStatus& status);

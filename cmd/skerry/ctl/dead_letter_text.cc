@@ -1,71 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/ctl/dead_letter_text.h"
 
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
 #include <fmt/core.h>
 
-#include "cmd/skerry/ctl/arguments.h"
 #include "cmd/skerry/ctl/text_table.h"
-
-#include "skerry/base/encoding.h"
+#include "cmd/skerry/operations/dead_letter_admin.h"
+#include "cmd/skerry/operations/message_view.h"
 
 namespace skerry::cmd {
 namespace {
 
 using events::DeadLetter;
-namespace json = boost::json;
 
 std::string letter_time(events::Time time) { return time_text(std::chrono::floor<std::chrono::milliseconds>(time)); }
-
-std::string header_text(const DeadLetter& letter, std::string_view name) {
-  const std::string* value = letter.record.header(name);
-  return value == nullptr ? std::string() : *value;
-}
-
-json::value text_or_null(const std::optional<std::string>& bytes) {
-  if (!bytes || !is_plain_text(*bytes)) return nullptr;
-  return json::string(*bytes);
-}
-
-json::value base64_or_null(const std::optional<std::string>& bytes) {
-  if (!bytes) return nullptr;
-  return json::string(base64_encode(*bytes));
-}
 
 std::string line(std::string_view name, std::string_view value) { return fmt::format("{:<10}{}\n", name, value); }
 
 }  // namespace
-
-json::value queue_json(const events::DeadLetterQueue& queue) {
-  return json::object{{"topic", queue.topic}, {"group", queue.group}, {"letters", queue.letters}};
-}
-
-json::value letter_json(const DeadLetter& letter) {
-  const events::DeathCertificate& death = letter.death;
-  json::object headers;
-  for (const kafka::Header& header : letter.record.headers) headers[header.name] = one_line(header.value);
-  return json::object{
-      {"id", letter_id(letter.partition, letter.offset)},
-      {"reason", events::dead_reason_name(death.reason)},
-      {"error", one_line(death.error)},
-      {"attempts", death.attempts},
-      {"group", death.group},
-      {"died_at", letter_time(death.died_at)},
-      {"key_held", death.key_held},
-      {"topic", death.position.topic},
-      {"partition", death.position.partition},
-      {"offset", death.position.offset},
-      {"timestamp", time_text(death.timestamp)},
-      {"key", text_or_null(letter.record.key)},
-      {"key_base64", base64_or_null(letter.record.key)},
-      {"headers", std::move(headers)},
-      {"value", text_or_null(letter.record.value)},
-      {"value_base64", base64_or_null(letter.record.value)},
-      {"truncated", letter.truncated},
-  };
-}
 
 std::string queues_text(const std::vector<events::DeadLetterQueue>& queues) {
   if (queues.empty()) return "no dead letters\n";
@@ -80,7 +31,7 @@ std::string letters_text(const std::vector<DeadLetter>& letters) {
   for (const DeadLetter& letter : letters) {
     table.add({letter_id(letter.partition, letter.offset), letter_time(letter.death.died_at),
                std::string(events::dead_reason_name(letter.death.reason)), std::to_string(letter.death.attempts),
-               letter.death.position.to_string(), header_text(letter, "ce_type"),
+               letter.death.position.to_string(), header_or_empty(letter.record, "ce_type"),
                escaped_bytes(letter.record.key.value_or("")), letter.death.error});
   }
   return table.text();

@@ -5,6 +5,8 @@
 #include <boost/json/value.hpp>
 #include <gtest/gtest.h>
 
+#include "cmd/skerry/operations/dead_letter_admin.h"
+
 #include "skerry/base/json.h"
 
 namespace skerry::cmd {

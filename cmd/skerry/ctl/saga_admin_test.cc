@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Runs against real loopback admin listeners that mimic saga::add_admin_routes.
-#include "cmd/skerry/ctl/saga_admin.h"
+#include "cmd/skerry/operations/saga_admin.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/ctl/saga_command.h"
 
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/core.h>
 
@@ -10,6 +8,7 @@
 
 #include "cmd/skerry/ctl/saga_text.h"
 #include "cmd/skerry/ctl/text_table.h"
+#include "cmd/skerry/operations/saga_changes.h"
 
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -18,112 +17,45 @@
 namespace skerry::cmd {
 namespace {
 
-namespace json = boost::json;
-
 // Registry timeout. Short, because the command is interactive.
 constexpr std::chrono::seconds kRegistryLimit{5};
 
-/// A saga that is to be changed.
-struct ChosenSaga {
-  std::string service;
-  std::string id;
-};
-
 Task<> list_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output) {
-  auto sagas = co_await admin.list({.state = arguments.state, .saga = arguments.saga, .limit = arguments.limit + 1});
-  const bool more = sagas.size() > arguments.limit;
-  if (more) sagas.resize(arguments.limit);
+  const SagaFilter filter{.state = arguments.state, .saga = arguments.saga, .limit = arguments.limit};
+  const SagaPage page = co_await admin.page(filter);
   if (arguments.json) {
-    output += fmt::format("{{\"sagas\":{},\"more\":{}}}\n", to_json(sagas), more);
+    output += to_json(page) + '\n';
     co_return;
   }
-  output += sagas_text(sagas);
-  if (more) output += fmt::format("showing the newest {}; raise --limit for more\n", arguments.limit);
+  output += sagas_text(page.sagas);
+  if (page.more) output += fmt::format("showing the newest {}; raise --limit for more\n", arguments.limit);
 }
 
 Task<> show_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output) {
-  std::vector<ShownSaga> sagas;
-  for (const std::string& id : arguments.ids) sagas.push_back(co_await admin.show(id));
+  ShownSagas shown;
+  for (const std::string& id : arguments.ids) shown.sagas.push_back(co_await admin.show(id));
   if (arguments.json) {
-    output += fmt::format("{{\"sagas\":{}}}\n", to_json(sagas));
+    output += to_json(shown) + '\n';
     co_return;
   }
-  for (const ShownSaga& saga : sagas) output += (&saga == &sagas.front() ? "" : "\n") + saga_text(saga);
+  for (const ShownSaga& saga : shown.sagas) output += (&saga == &shown.sagas.front() ? "" : "\n") + saga_text(saga);
 }
 
-Task<std::vector<ChosenSaga>> chosen_by_filter(SagaAdmin& admin, SagaArguments arguments) {
-  const std::string state = arguments.state.empty() ? std::string(state_name(saga::State::kStuck)) : arguments.state;
-  std::vector<ChosenSaga> chosen;
-  for (ListedSaga& saga : co_await admin.list({.state = state, .saga = arguments.saga})) {
-    chosen.push_back({.service = std::move(saga.service), .id = std::move(saga.id)});
+std::string changed_sagas_text(const ChangedSagas& changed) {
+  std::string text;
+  for (const ChangedSaga& saga : changed.sagas) {
+    text += saga.error ? fmt::format("{}: {}\n", one_line(saga.id), one_line(*saga.error))
+                       : fmt::format("{} {}: {}\n", one_line(*saga.service), one_line(saga.id), *saga.state);
   }
-  co_return chosen;
+  return text.empty() ? "no sagas\n" : text;
 }
-
-Task<ChosenSaga> chosen_by_id(SagaAdmin& admin, std::string id) {
-  ShownSaga shown = co_await admin.show(id);
-  co_return ChosenSaga{.service = std::move(shown.service), .id = std::move(id)};
-}
-
-/// Retries or compensates one saga after the other.
-class SagaChanges {
- public:
-  SagaChanges(SagaAdmin& admin, SagaArguments arguments) : admin_(admin), arguments_(std::move(arguments)) {}
-
-  Task<> run() {
-    if (arguments_.all) {
-      for (const ChosenSaga& saga : co_await chosen_by_filter(admin_, arguments_)) co_await change(saga);
-      co_return;
-    }
-    for (const std::string& id : arguments_.ids) {
-      auto saga = co_await chosen_by_id(admin_, id).result();
-      if (saga) {
-        co_await change(*saga);
-      } else {
-        note({.service = {}, .id = id}, fail(std::move(saga)));
-      }
-    }
-  }
-
-  std::string output() const {
-    if (arguments_.json) return json_text(json::object{{"sagas", changed_}}) + '\n';
-    return text_.empty() ? "no sagas\n" : text_;
-  }
-  const std::optional<Error>& failure() const { return failure_; }
-
- private:
-  Task<> change(ChosenSaga saga) {
-    const bool retry = arguments_.action == SagaAction::kRetry;
-    auto changing =
-        retry ? admin_.retry(saga.service, saga.id) : admin_.compensate(saga.service, saga.id, arguments_.reason);
-    note(saga, co_await std::move(changing).result());
-  }
-
-  void note(const ChosenSaga& saga, Result<std::string> state) {
-    json::object told{{"id", saga.id}};
-    if (!saga.service.empty()) told["service"] = saga.service;
-    if (state) {
-      told["state"] = *state;
-      text_ += fmt::format("{} {}: {}\n", one_line(saga.service), one_line(saga.id), *state);
-    } else {
-      told["error"] = state.error().message();
-      text_ += fmt::format("{}: {}\n", one_line(saga.id), one_line(state.error().message()));
-      if (!failure_) failure_ = std::move(state).error();
-    }
-    changed_.push_back(std::move(told));
-  }
-
-  SagaAdmin& admin_;
-  const SagaArguments arguments_;
-  json::array changed_;
-  std::string text_;
-  std::optional<Error> failure_;
-};
 
 Task<> change_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output) {
-  SagaChanges changes(admin, std::move(arguments));
+  SagaChanges changes(
+      admin, arguments.action == SagaAction::kRetry ? SagaRemedy::kRetry : SagaRemedy::kCompensate,
+      {{arguments.ids, arguments.all}, arguments.service, arguments.saga, arguments.state, arguments.reason});
   Result<> ended = co_await changes.run().result();
-  output += changes.output();
+  output += arguments.json ? to_json(changes.outcomes()) + '\n' : changed_sagas_text(changes.outcomes());
   co_await std::move(ended);
   if (changes.failure()) co_await *changes.failure();
 }

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cmd/skerry/ctl/arguments.h"
-#include "cmd/skerry/ctl/saga_admin.h"
+#include "cmd/skerry/operations/saga_admin.h"
 
 #include "skerry/async/task.h"
 

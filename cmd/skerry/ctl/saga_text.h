@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/ctl/saga_admin.h"
+#include "cmd/skerry/operations/saga_admin.h"
 
 namespace skerry::cmd {
 

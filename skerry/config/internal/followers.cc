@@ -18,7 +18,8 @@ Task<Followers> read_followers(std::shared_ptr<etcd::Client> client) {
     std::size_t end = rest.find('/');
     for (int part = 1; part < 3 && end != std::string_view::npos; ++part) end = rest.find('/', end + 1);
     Result<InstanceStatus> status = parse_json<InstanceStatus>(entry.value);
-    if (status && end != std::string_view::npos) followers[std::string(rest.substr(0, end))].push_back(*std::move(status));
+    if (status && end != std::string_view::npos)
+      followers[std::string(rest.substr(0, end))].push_back(*std::move(status));
   }
   co_return followers;
 }

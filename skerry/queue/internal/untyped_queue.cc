@@ -94,8 +94,8 @@ Task<std::vector<DeadTask>> UntypedQueue::dead_tasks(std::size_t limit) {
 Task<> UntypedQueue::visit_dead(std::size_t limit, std::function<void(DeadTask)> visit) {
   co_await usable_;
   co_await storage_->sweep_dead(std::min(limit, kMaxDeadTasks), [&](Envelope task) -> Task<bool> {
-    visit({std::move(task.id), std::move(task.body), task.attempts, std::move(task.error),
-           std::move(task.content_type), std::move(task.traceparent)});
+    visit({std::move(task.id), std::move(task.body), task.attempts, std::move(task.error), std::move(task.content_type),
+           std::move(task.traceparent)});
     co_return false;
   });
 }

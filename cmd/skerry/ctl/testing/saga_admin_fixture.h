@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/ctl/saga_admin.h"
+#include "cmd/skerry/operations/saga_admin.h"
 
 #include "skerry/async/runtime.h"
 #include "skerry/base/json.h"

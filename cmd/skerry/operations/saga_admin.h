@@ -49,14 +49,28 @@ struct SagaFilter {
   std::optional<std::size_t> limit = {};
 };
 
+struct SagaPage {
+  std::vector<ListedSaga> sagas;
+  bool more = false;
+  /// Unset if every instance has answered.
+  std::optional<std::vector<std::string>> warnings = {};
+};
+BOOST_DESCRIBE_STRUCT(SagaPage, (), (sagas, more, warnings))
+
+struct ShownSagas {
+  std::vector<ShownSaga> sagas;
+};
+BOOST_DESCRIBE_STRUCT(ShownSagas, (), (sagas))
+
 /// Returns the registered instances, skipping entries that are not instances.
 Task<std::vector<discovery::Instance>> read_instances(std::shared_ptr<discovery::Registry> registry);
 
 /// For use by a single task. The client must outlive this object.
 class SagaAdmin {
  public:
-  SagaAdmin(http::Client& client, std::vector<discovery::Instance> instances)
-      : client_(client), instances_(std::move(instances)) {}
+  SagaAdmin(http::Client& client, std::vector<discovery::Instance> instances,
+            std::chrono::nanoseconds probe_timeout = kAdminLimit)
+      : client_(client), instances_(std::move(instances)), probe_timeout_(probe_timeout) {}
   SagaAdmin(const SagaAdmin&) = delete;
   SagaAdmin& operator=(const SagaAdmin&) = delete;
 
@@ -65,9 +79,15 @@ class SagaAdmin {
   Task<> find_services(std::string service);
   /// One line per skipped instance, with the reason.
   const std::vector<std::string>& warnings() const { return warnings_; }
+  /// The instances that answered that they have no sagas.
+  const std::vector<discovery::Instance>& without_sagas() const { return without_sagas_; }
 
   /// The newest first.
   Task<std::vector<ListedSaga>> list(SagaFilter filter);
+  /// Like list(), and says whether there are more. The filter must have a limit.
+  Task<SagaPage> page(SagaFilter filter);
+  /// The sagas with this id, at most one per service.
+  Task<std::vector<ShownSaga>> find(std::string id);
   /// NOT_FOUND; FAILED_PRECONDITION when several services have a saga of this id.
   Task<ShownSaga> show(std::string id);
   /// Both return the saga's new state. Errors: those of show and of the admin routes.
@@ -81,15 +101,18 @@ class SagaAdmin {
   };
 
   Task<Answer> ask(std::string admin_address, std::string method, std::string target);
-  Task<> add_host(discovery::Instance instance);
+  Task<> probe(std::string admin_address, Result<Answer>& answer);
+  void add_host(const discovery::Instance& instance, const Result<Answer>& answer);
   Task<std::vector<ListedSaga>> list_of(std::string service, std::string admin_address, SagaFilter filter);
   Task<std::string> change(std::string service, std::string target);
   Error none_found(const std::string& service, bool asked_somebody) const;
 
   http::Client& client_;
   const std::vector<discovery::Instance> instances_;
+  const std::chrono::nanoseconds probe_timeout_;
   std::map<std::string, std::vector<std::string>> hosts_;  // admin addresses by service
   std::vector<std::string> warnings_;
+  std::vector<discovery::Instance> without_sagas_;
 };
 
 }  // namespace skerry::cmd

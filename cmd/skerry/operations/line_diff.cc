@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cmd/skerry/ctl/line_diff.h"
+#include "cmd/skerry/operations/line_diff.h"
 
 #include <fmt/core.h>
 

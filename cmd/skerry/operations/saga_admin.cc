@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cmd/skerry/ctl/saga_admin.h"
+#include "cmd/skerry/operations/saga_admin.h"
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
@@ -7,9 +7,11 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <tuple>
 
+#include "skerry/async/parallel_map.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/json.h"
 #include "skerry/http/http_error.h"
@@ -19,6 +21,7 @@ namespace skerry::cmd {
 namespace {
 
 constexpr std::string_view kSagasPath = "/debug/sagas";
+constexpr std::size_t kMaxConcurrentProbes = 32;
 constexpr int kOk = 200;
 constexpr int kNotFound = 404;
 constexpr int kUnavailable = 503;
@@ -74,24 +77,32 @@ Task<SagaAdmin::Answer> SagaAdmin::ask(std::string admin_address, std::string me
 }
 
 Task<> SagaAdmin::find_services(std::string service) {
-  bool asked_somebody = false;
-  for (const discovery::Instance& instance : instances_) {
-    if (!service.empty() && instance.service != service) continue;
-    asked_somebody = true;
-    co_await add_host(instance);
-  }
+  std::vector<discovery::Instance> asked = instances_;
+  std::erase_if(asked, [&](const discovery::Instance& one) { return !service.empty() && one.service != service; });
+  const bool asked_somebody = !asked.empty();
+  std::erase_if(asked, [](const discovery::Instance& one) { return one.admin_address.empty(); });
+  // Concurrently, so that frozen instances cost one timeout together.
+  std::vector<Result<Answer>> answers(asked.size());
+  co_await parallel_map(std::views::iota(std::size_t{0}, asked.size()), kMaxConcurrentProbes,
+                        [&](std::size_t i) { return probe(asked[i].admin_address, answers[i]); });
+  for (std::size_t i = 0; i < asked.size(); ++i) add_host(asked[i], answers[i]);
   if (hosts_.empty()) co_await none_found(service, asked_somebody);
 }
 
-Task<> SagaAdmin::add_host(discovery::Instance instance) {
-  if (instance.admin_address.empty()) co_return;
-  auto answer = co_await ask(instance.admin_address, "GET", fmt::format("{}?limit=0", kSagasPath)).result();
+Task<> SagaAdmin::probe(std::string admin_address, Result<Answer>& answer) {
+  auto asking = ask(std::move(admin_address), "GET", fmt::format("{}?limit=0", kSagasPath));
+  answer = co_await with_timeout(probe_timeout_, std::move(asking)).result();
+}
+
+void SagaAdmin::add_host(const discovery::Instance& instance, const Result<Answer>& answer) {
   if (!answer) {
     warnings_.push_back(
         fmt::format("{} is unreachable at {}: {}", instance.id, instance.admin_address, answer.error().message()));
   } else if (answer->status == kOk) {
     hosts_[instance.service].push_back(instance.admin_address);
-  } else if (answer->status != kNotFound) {
+  } else if (answer->status == kNotFound) {
+    without_sagas_.push_back(instance);
+  } else {
     warnings_.push_back(fmt::format("{}: {}", instance.id, error_of(answer->status, answer->body).message()));
   }
 }
@@ -139,7 +150,17 @@ Task<std::vector<ListedSaga>> SagaAdmin::list(SagaFilter filter) {
   co_return sagas;
 }
 
-Task<ShownSaga> SagaAdmin::show(std::string id) {
+Task<SagaPage> SagaAdmin::page(SagaFilter filter) {
+  const std::size_t limit = (*filter.limit)++;
+  SagaPage found;
+  found.sagas = co_await list(std::move(filter));
+  found.more = found.sagas.size() > limit;
+  if (found.more) found.sagas.resize(limit);
+  if (!warnings_.empty()) found.warnings = warnings_;
+  co_return found;
+}
+
+Task<std::vector<ShownSaga>> SagaAdmin::find(std::string id) {
   std::map<std::string, ShownSaga> found;
   for (const auto& [service, addresses] : hosts_) {
     for (const std::string& address : addresses) {
@@ -151,15 +172,23 @@ Task<ShownSaga> SagaAdmin::show(std::string id) {
       if (!added && details.known) known->second = ShownSaga{std::move(details), service};
     }
   }
+  std::vector<ShownSaga> sagas;
+  for (auto& [service, saga] : found) sagas.push_back(std::move(saga));
+  co_return sagas;
+}
+
+Task<ShownSaga> SagaAdmin::show(std::string id) {
+  std::vector<ShownSaga> found = co_await find(id);
+  if (found.size() == 1) co_return std::move(found.front());
   std::vector<std::string> services;
-  for (const auto& [service, addresses] : found.empty() ? hosts_ : decltype(hosts_)()) services.push_back(service);
-  if (found.empty()) co_await Error::not_found("no saga \"{}\" in {}", id, fmt::join(services, ", "));
-  for (const auto& [service, details] : found) services.push_back(service);
-  if (found.size() > 1) {
-    co_await Error::failed_precondition("saga \"{}\" exists in several services ({}); choose one with --service", id,
-                                        fmt::join(services, ", "));
+  if (found.empty()) {
+    for (const auto& [service, addresses] : hosts_) services.push_back(service);
+    if (services.empty()) co_return Error::not_found("no saga \"{}\": no running service has sagas", id);
+    co_return Error::not_found("no saga \"{}\" in {}", id, fmt::join(services, ", "));
   }
-  co_return std::move(found.begin()->second);
+  for (const ShownSaga& saga : found) services.push_back(saga.service);
+  co_return Error::failed_precondition("saga \"{}\" exists in several services ({}); choose one with --service", id,
+                                       fmt::join(services, ", "));
 }
 
 // An instance without the saga definition returns 503; another instance may succeed.
