@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// #/events/groups/{name}: the members of a consumer group, and its lag in each partition.
+import { useApi } from "../hooks";
+import { hashOf } from "../model/address";
+import { plural } from "../model/format";
+import type { Group, GroupDetails } from "../model/messages";
+import { DataTable } from "../parts/data_table";
+import { apiPath, Count } from "../parts/entries";
+import { Card, Live, PageHead } from "../parts/live";
+import { Status } from "../parts/small";
+
+export function GroupState({ group }: { group: Group }) {
+  if (group.scaled_to_zero) return <Status tone="quiet">scaled to zero</Status>;
+  if (group.member_count === 0) return <Status tone={group.lag > 0 ? "bad" : "quiet"}>no member</Status>;
+  return group.state === "Stable" ? <Status tone="good">stable</Status> : <Status tone="warn">rebalancing</Status>;
+}
+
+export function GroupPage({ name }: { name: string }) {
+  const loaded = useApi<GroupDetails>(apiPath("events", "groups", name));
+  return (
+    <>
+      <PageHead title={`Consumer group ${name}`}>
+        {loaded.data && (
+          <>
+            <GroupState group={loaded.data} /> · {plural(loaded.data.lag, "event")} waiting
+          </>
+        )}
+      </PageHead>
+      <Live loaded={loaded} what="the consumer group" part="event broker">
+        {(group) => (
+          <div class="stack">
+            <Card title="Members">
+              <Members group={group} />
+            </Card>
+            <Card title="Partitions, largest lag first">
+              <Positions group={group} />
+            </Card>
+          </div>
+        )}
+      </Live>
+    </>
+  );
+}
+
+function Members({ group }: { group: GroupDetails }) {
+  return (
+    <DataTable
+      label="Members"
+      rows={group.members.map((member, index) => ({ ...member, number: index + 1 }))}
+      rowKey={(member) => member.id}
+      empty="No instance is reading. Events wait in their topic until one joins."
+      columns={[
+        { title: "Member", cell: (member) => <span title={member.id}>{member.number}</span> },
+        { title: "Client", minor: true, cell: (member) => member.client_id },
+        { title: "Host", cell: (member) => member.host.replace(/^\//, "") },
+        { title: "Partitions", numeric: true, cell: (member) => member.partition_count },
+      ]}
+    />
+  );
+}
+
+function Positions({ group }: { group: GroupDetails }) {
+  const numberOf = (id: string) => group.members.findIndex((member) => member.id === id) + 1;
+  return (
+    <DataTable
+      label="Partitions"
+      rows={[...group.positions].sort((a, b) => b.lag - a.lag)}
+      rowKey={(one) => `${one.topic} ${one.partition}`}
+      empty="The group has no partitions yet."
+      columns={[
+        {
+          title: "Topic",
+          cell: (one) => <a href={hashOf(["events", "topics", one.topic], { partition: one.partition })}>{one.topic}</a>,
+        },
+        { title: "Partition", numeric: true, cell: (one) => one.partition },
+        { title: "Lag", numeric: true, cell: (one) => <Count value={one.lag} /> },
+        { title: "Committed", numeric: true, minor: true, cell: (one) => <Count value={one.committed_offset} /> },
+        { title: "End offset", numeric: true, minor: true, cell: (one) => <Count value={one.end_offset} /> },
+        { title: "Member", numeric: true, minor: true, cell: (one) => <Count value={numberOf(one.member) || null} /> },
+      ]}
+    />
+  );
+}
