@@ -7,8 +7,10 @@
 //   POST /api/events/{text}    publishes an event
 //   GET  /api/events           the texts that were handled, in their order
 //   POST /api/sagas/{id}       starts a saga
+//   POST /api/tasks/{text}     pushes a task, which is handled like an event; ?delay=SECONDS
 //
-// The variables CLINIC_TOPIC, CLINIC_GROUP and CLINIC_HOLD_KEYS change its subscription.
+// The variables CLINIC_TOPIC, CLINIC_GROUP and CLINIC_HOLD_KEYS change its subscription. CLINIC_QUEUE names its work
+// queue; without it, there is none. CLINIC_CLASSIC makes that a classic queue on RabbitMQ.
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <google/protobuf/wrappers.pb.h>
@@ -18,6 +20,7 @@
 
 #include "skerry/base/json.h"
 #include "skerry/events/bus.h"
+#include "skerry/queue/queue.h"
 #include "skerry/saga/admin.h"
 #include "skerry/saga/runner.h"
 #include "skerry/service/service.h"
@@ -33,6 +36,23 @@ struct Treatment {
   std::string patient;
 };
 BOOST_DESCRIBE_STRUCT(Treatment, (), (patient))
+
+struct ClinicSettings {
+  int beds = 1;
+  std::string password;
+
+  static constexpr std::array<std::string_view, 1> kSecretFields{"password"};
+  Result<> validate() const {
+    if (beds > 0) return {};
+    return fail(invalid_field("beds", "expected at least 1"));
+  }
+};
+BOOST_DESCRIBE_STRUCT(ClinicSettings, (), (beds, password))
+
+struct TaskDelay {
+  int delay = 0;
+};
+BOOST_DESCRIBE_STRUCT(TaskDelay, (), (delay))
 
 constexpr std::size_t kMaxBodyBytes = 100;
 
@@ -87,6 +107,11 @@ class Clinic {
     co_return http::text("started", 202);
   }
 
+  Task<> treat(Treatment task) {
+    if (!well_) co_await Error::invalid_argument("the clinic is too ill for {}", task.patient);
+    co_await database_->execute("insert into handled (text) values (?)", task.patient);
+  }
+
  private:
   Task<> handle(StringValue event, sql::Transaction& tx) {
     if (!well_) co_await Error::invalid_argument("the clinic is ill");
@@ -113,6 +138,13 @@ class Clinic {
   std::unique_ptr<saga::Runner> sagas_;
 };
 
+Task<http::Response> push_task(queue::Queue<Treatment> tasks, http::Request request) {
+  const TaskDelay query = co_await http::parse_query<TaskDelay>(request);
+  const Treatment task{.patient = request.param("text")};
+  const queue::PushOptions options{.delay = std::chrono::seconds(query.delay)};
+  co_return http::text(co_await tasks.push(task, options), 202);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -125,5 +157,11 @@ int main(int argc, char** argv) {
   app.post("/api/events/{text}", [&clinic](http::Request request) { return clinic.publish(std::move(request)); });
   app.get("/api/events", [&clinic](http::Request request) { return clinic.handled(std::move(request)); });
   app.post("/api/sagas/{id}", [&clinic](http::Request request) { return clinic.start(std::move(request)); });
+  const Live<ClinicSettings> settings = app.config<ClinicSettings>();
+  if (const auto name = process_variable("CLINIC_QUEUE")) {
+    const auto tasks = app.queue<Treatment>(*name, {.quorum = !process_variable("CLINIC_CLASSIC")});
+    app.work(tasks, [&clinic](Treatment task) { return clinic.treat(std::move(task)); });
+    app.post("/api/tasks/{text}", [tasks](http::Request request) { return push_task(tasks, std::move(request)); });
+  }
   return app.run();
 }
