@@ -192,6 +192,7 @@ class StoppedService(operating.Operating):
 
         wait_until("the group has caught up", lambda: group()["lag"] == 0)
         self.assertEqual({one["member"] for one in group()["positions"]}, {group()["members"][0]["id"]})
+        self.assertEqual(group()["replays"], [])
         self.post("project/services/clinic/stop", {})
         subprocess.run(["kcat", "-P", "-b", self.shop.endpoints["kafka"], "-t", TOPIC], input=b"a\nb\n", check=True,
                        timeout=running.LIMIT_SECONDS)

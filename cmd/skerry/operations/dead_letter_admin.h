@@ -61,6 +61,7 @@ class DeadLetterAdmin {
   DeadLetterAdmin(std::shared_ptr<kafka::Admin> admin, std::shared_ptr<kafka::Producer> producer);
 
   const std::shared_ptr<kafka::Admin>& admin() const { return admin_; }
+  kafka::Producer& producer() { return *producer_; }
 
   /// The queues that hold letters. An empty `topic` selects all.
   Task<std::vector<events::DeadLetterQueue>> queues(std::string topic);

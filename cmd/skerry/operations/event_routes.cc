@@ -10,6 +10,8 @@
 #include "cmd/skerry/operations/selection.h"
 #include "cmd/skerry/operations/survey_view.h"
 
+#include "skerry/events/replays.h"
+
 namespace skerry::cmd {
 namespace {
 
@@ -43,6 +45,26 @@ dashboard::Problem group_problem(const SurveyedGroup& group, std::string_view ki
       .cause = fmt::format("{} waiting in {}", counted(group.lag(), "event"), fmt::join(topics_of(group, true), ", ")),
       .link = page_link({"events", "groups", group.name()}),
       .link_text = "Show the group"};
+}
+
+// The latest replay of each of the group's topics.
+Task<boost::json::array> replays_of(BrokerSession& session, std::shared_ptr<const BrokerSurvey> survey,
+                                    std::string group) {
+  events::Replays replays(session.letters().producer(), session.admin());
+  boost::json::array found;
+  for (const std::string& topic : topics_of(*survey->group(group), false)) {
+    if (survey->topic(events::retry_topic(topic, group)) == nullptr) continue;
+    const std::optional<events::ReplayProgress> replay = co_await replays.progress(topic, group);
+    if (!replay) continue;
+    found.push_back(boost::json::object{{"id", replay->id},
+                                        {"topic", topic},
+                                        {"status", events::replay_status_name(replay->status)},
+                                        {"since", events::format_time(replay->since)},
+                                        {"requested_at", events::format_time(replay->requested_at)},
+                                        {"done", replay->done},
+                                        {"total", replay->total}});
+  }
+  co_return found;
 }
 
 void find_topics(const BrokerSurvey& survey, const std::string& text, SearchHits& hits) {
@@ -116,7 +138,10 @@ Task<http::Response> EventRoutes::groups(http::Request request) {
   if (const std::string name = request.param("group"); !name.empty()) {
     const SurveyedGroup* group = survey->group(name);
     if (group == nullptr) co_return Error::not_found("the broker has no consumer group {}", name);
-    co_return json_reply(describe(*group, true));
+    boost::json::object json = describe(*group, true);
+    boost::json::array replays = co_await replays_of(*session, survey, name);
+    json["replays"] = std::move(replays);
+    co_return json_reply(json);
   }
   boost::json::array list;
   for (const SurveyedGroup& group : survey->groups) {

@@ -67,7 +67,18 @@ export interface Group {
   scaled_to_zero: boolean;
 }
 
+export interface Replay {
+  id: string;
+  topic: string;
+  status: "pending" | "running" | "done" | "cancelled";
+  since: string;
+  requested_at: string;
+  done: number;
+  total: number;
+}
+
 export interface GroupDetails extends Group {
+  replays: Replay[];
   members: { id: string; client_id: string; host: string; partition_count: number }[];
   positions: {
     topic: string;

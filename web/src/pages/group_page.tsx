@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// #/events/groups/{name}: the members of a consumer group, and its lag in each partition.
+// #/events/groups/{name}: the replays and members of a consumer group, and its lag in each partition.
 import { useApi } from "../hooks";
 import { hashOf } from "../model/address";
 import { plural } from "../model/format";
-import type { Group, GroupDetails } from "../model/messages";
+import type { Group, GroupDetails, Replay } from "../model/messages";
 import { DataTable } from "../parts/data_table";
 import { apiPath, Count } from "../parts/entries";
 import { Card, Live, PageHead } from "../parts/live";
-import { Status } from "../parts/small";
+import { Status, Time } from "../parts/small";
 
 export function GroupState({ group }: { group: Group }) {
   if (group.scaled_to_zero) return <Status tone="quiet">scaled to zero</Status>;
@@ -30,6 +30,11 @@ export function GroupPage({ name }: { name: string }) {
       <Live loaded={loaded} what="the consumer group" part="event broker">
         {(group) => (
           <div class="stack">
+            {group.replays.length > 0 && (
+              <Card title="Replays">
+                <Replays replays={group.replays} />
+              </Card>
+            )}
             <Card title="Members">
               <Members group={group} />
             </Card>
@@ -40,6 +45,32 @@ export function GroupPage({ name }: { name: string }) {
         )}
       </Live>
     </>
+  );
+}
+
+const kReplayTones = { pending: "warn", running: "warn", done: "good", cancelled: "quiet" } as const;
+
+function Replays({ replays }: { replays: Replay[] }) {
+  const progress = ({ done, total, topic }: Replay) => (
+    <>
+      <progress aria-label={`Replay of ${topic}`} value={done} max={Math.max(total, 1)} /> {done.toLocaleString("en")}{" "}
+      of {total.toLocaleString("en")}
+    </>
+  );
+  return (
+    <DataTable
+      label="Replays"
+      rows={replays}
+      rowKey={(one) => one.id}
+      empty=""
+      columns={[
+        { title: "Topic", cell: (one) => one.topic },
+        { title: "Status", cell: (one) => <Status tone={kReplayTones[one.status]}>{one.status}</Status> },
+        { title: "Progress", minor: true, cell: progress },
+        { title: "From", minor: true, cell: (one) => <Time at={one.since} /> },
+        { title: "Requested", minor: true, cell: (one) => <Time at={one.requested_at} /> },
+      ]}
+    />
   );
 }
 
