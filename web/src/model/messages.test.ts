@@ -8,6 +8,10 @@ describe("indentJson", () => {
     expect(indentJson(JSON.stringify(value))).toBe(JSON.stringify(value, null, 2));
   });
 
+  it("removes needless escapes", () => {
+    expect(indentJson('"\\u003c\\n"')).toBe('"<\\n"');
+  });
+
   it("keeps large integers", () => {
     expect(indentJson('{"id": 9007199254740993}')).toBe('{\n  "id": 9007199254740993\n}');
   });

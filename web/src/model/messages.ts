@@ -119,6 +119,8 @@ export function indentJson(json: string): string {
     if (token === "}" || token === "]") depth = Math.max(0, depth - 1);
     if (token === "{" || token === "[" || token === ",") text += token + line();
     else if (token === "}" || token === "]") text += line() + token;
+    // Protobuf writes "<" as \u003c.
+    else if (token.startsWith('"')) text += JSON.stringify(JSON.parse(token));
     else text += token === ":" ? ": " : token;
   }
   return text;

@@ -149,7 +149,7 @@ function History({ path, status, changes, onDone }: PartProps & { changes: Chang
           body={{ version, if_revision: status.revision }}
           label="Roll back"
           subject={`to version ${version}`}
-          confirm={<Version {...{ path, version }} />}
+          confirm={<Version key={status.revision} {...{ path, version }} />}
           onDone={() => onDone(`Published the text of version ${version} again.`)}
         />
       )}

@@ -70,8 +70,8 @@ function Protection({ mechanisms }: { mechanisms: Mechanism[] }) {
     <span class="inline-list">
       {worst.map((one) => (
         <span key={one.kind}>
-          <State mechanism={one} />{" "}
-          <a href={hashOf(["gateway", "mechanisms"], { kind: one.kind })}>{inWords(one.kind)}</a>
+          <a href={hashOf(["gateway", "mechanisms"], { kind: one.kind })}>{inWords(one.kind)}</a>{" "}
+          <State mechanism={one} />
         </span>
       ))}
     </span>
@@ -198,7 +198,7 @@ function MechanismTable({ mechanisms, onDone }: TableProps) {
       empty="Nothing yet. A circuit breaker appears with its route's first request."
       columns={[
         { title: "Name", cell: (one) => <code>{one.name}</code> },
-        { title: "Kind", cell: (one) => inWords(one.kind) },
+        { title: "Kind", minor: true, cell: (one) => inWords(one.kind) },
         { title: "State", cell: (one) => <State mechanism={one} /> },
         { title: "Detail", minor: true, cell: details },
         { title: "", minor: true, cell: switches },

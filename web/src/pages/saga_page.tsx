@@ -147,7 +147,8 @@ function History({ saga }: { saga: SagaDetails }) {
           <Moment milliseconds={entry.ms} now={Date.now()} />
           <span>
             {entry.span === undefined ? entry.text : <a href={traceHash(id, entry.span)}>{entry.text}</a>}
-            {entry.error !== "" && <span class="entry-error"> {entry.error}</span>}
+            {entry.error !== "" && ": "}
+            <span class="entry-error">{entry.error}</span>
           </span>
         </li>
       ))}

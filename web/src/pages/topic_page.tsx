@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // #/events/topics/{name}?partition=&before=: the messages of a topic, newest first, and its partitions.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { useApi } from "../hooks";
 import { hashOf, withParams } from "../model/address";
 import { plural } from "../model/format";
-import type { Message, Partition, Topic } from "../model/messages";
+import { readableText, type Message, type Partition, type Topic } from "../model/messages";
 import { DataTable } from "../parts/data_table";
 import { apiPath, Count, Entry, EventView, TraceLink } from "../parts/entries";
 import { Card, Live, PageHead } from "../parts/live";
@@ -107,6 +107,7 @@ function Messages({ topic, partition, before }: { topic: TopicDetails; partition
 }
 
 function MessageEntry({ message }: { message: Message }) {
+  const preview = useMemo(() => readableText(message.data).replace(/\s+/g, " "), [message]);
   const head = (
     <>
       <strong>{message.attributes["type"] ?? "Record"}</strong>
@@ -118,7 +119,7 @@ function MessageEntry({ message }: { message: Message }) {
     </>
   );
   return (
-    <Entry head={head} line={message.data.text} actions={<TraceLink id={message.trace_id} />}>
+    <Entry head={head} line={preview} actions={<TraceLink id={message.trace_id} />}>
       <EventView event={message} />
     </Entry>
   );

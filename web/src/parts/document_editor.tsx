@@ -49,7 +49,7 @@ export function DocumentEditor({ path, status, initial, onClose }: EditorProps) 
   const [draft, setDraft] = useState(initial);
   const [verdict, fresh] = useCheck(path, draft, status.revision);
   const area = useRef<HTMLTextAreaElement>(null);
-  useEffect(() => area.current?.focus(), []);
+  useEffect(() => area.current?.focus(), [draft.revision]);
   const overtaken = status.revision !== draft.revision;
   const format = (
     <select
