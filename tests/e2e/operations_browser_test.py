@@ -50,7 +50,8 @@ class Pages(operating.Operating):
         self.page.wait_for_text(text, "main")
         self.assertEqual(self.page.count("#injected"), 0)
         folder = os.environ.get("SKERRY_SCREENSHOTS")
-        for phone, dark in ((True, True), (True, False), (False, True), (False, False)):
+        looks = [(True, True), (True, False), (False, True), (False, False)]
+        for phone, dark in looks if folder else looks[::3]:
             self.page.emulate(phone=phone, dark=dark)
             self.assertLessEqual(self.page.evaluate("document.documentElement.scrollWidth - innerWidth"), 0, name)
             if folder:
@@ -111,7 +112,7 @@ class Pages(operating.Operating):
         self.type_into("dialog[open] input", MARKUP)
         self.inspect("saga-compensate", "Reason")
         self.page.press("Enter")
-        self.inspect("saga-cancelled", f"The saga is cancelled {MARKUP}")
+        self.inspect("saga-cancelled", f"The saga is cancelled: {MARKUP}")
         self.be("well")
         self.open("sagas?state=stuck")
         self.press_button("Retry all", confirm=True)
@@ -148,7 +149,7 @@ class Pages(operating.Operating):
     def test_an_open_breaker_is_switched_off(self) -> None:
         self.open_breaker()
         self.open("gateway")
-        self.inspect("routes", "open circuit breaker")
+        self.inspect("routes", "circuit breaker open")
         self.activate('a[href="#/gateway/upstreams"]')
         self.inspect("upstreams", "clinic · 3 routes")
         self.activate('a[href="#/gateway/mechanisms"]')

@@ -4,6 +4,7 @@
 import json
 import subprocess
 
+import on_events
 import operating
 import running
 from operating import DOCUMENT, GROUP, LETTERS, QUEUE, TOPIC, Json
@@ -194,6 +195,7 @@ class StoppedService(operating.Operating):
         self.assertEqual({one["member"] for one in group()["positions"]}, {group()["members"][0]["id"]})
         self.assertEqual(group()["replays"], [])
         self.post("project/services/clinic/stop", {})
+        wait_until("the member has left", lambda: not group()["members"])
         subprocess.run(["kcat", "-P", "-b", self.shop.endpoints["kafka"], "-t", TOPIC], input=b"a\nb\n", check=True,
                        timeout=running.LIMIT_SECONDS)
         cause = f"2 events waiting in {TOPIC}"
@@ -201,6 +203,16 @@ class StoppedService(operating.Operating):
         self.assertEqual(self.get(f"events/topics/{TOPIC}")["groups"], [{"name": GROUP, "lag": 2}])
         self.assertEqual(self.get("sagas")["sagas"], [])
         self.assertEqual(self.shop.stop(), 0)
+
+
+class Shop(on_events.OnEvents, operating.Operating):
+    def test_events_have_the_field_names_of_their_publisher_and_an_order_finds_its_saga(self) -> None:
+        location = self.accept()
+        order = location.rsplit("/", 1)[1]
+        wait_until("the saga completes", lambda: self.get(f"sagas/order/{order}")["sagas"][0]["state"] == "completed")
+        data = [one["data"] for one in self.get("events/topics/shop.payment/messages")["messages"]]
+        self.assertEqual([(one["format"], json.loads(one["text"])["orderId"]) for one in data], [("protobuf", order)])
+        self.assertIn(f"#/sagas/order/{order}", [hit["link"] for hit in self.get(f"search?q={order}")["hits"]])
 
 
 if __name__ == "__main__":
