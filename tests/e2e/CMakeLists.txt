@@ -1,7 +1,8 @@
 # A service that makes dead letters and stuck sagas, for ctl_test.py.
 add_executable(e2e-clinic clinic/main.cc)
 target_include_directories(e2e-clinic PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(e2e-clinic PRIVATE skerry::events skerry::saga skerry::service skerry::sql protobuf::libprotobuf)
+target_link_libraries(e2e-clinic PRIVATE skerry::events skerry::saga skerry::service skerry::service_queue skerry::sql
+  protobuf::libprotobuf)
 skerry_use_pch(e2e-clinic)
 
 # Services and servers started directly, as an orchestrator starts them.
@@ -95,6 +96,14 @@ endforeach()
 
 # The supervisor: programs in other languages, commands, scaling on demand, and their page.
 foreach(test scaling_test.py services_page_test.py supervisor_test.py)
+  cmake_path(GET test STEM name)
+  add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
+    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+endforeach()
+
+# The dashboard's routes and pages for events, queues, sagas, configuration and the gateway.
+foreach(test operations_test.py operations_browser_test.py)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

@@ -182,7 +182,7 @@ class Routes(operating.Operating):
         self.assertNotIn("odd", [topic["name"][:3] for topic in self.get("events/topics")["topics"]])
 
 
-class StoppedService(operating.Operating):
+class Groups(operating.Operating):
     def test_a_stopped_service_leaves_its_group_without_members(self) -> None:
         self.be("well")
         self.send("events", "before")

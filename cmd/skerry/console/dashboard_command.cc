@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "cmd/skerry/operations/operation_groups.h"
 #include "cmd/skerry/project/project_file.h"
 #include "cmd/skerry/servers/port_access.h"
 #include "cmd/skerry/servers/server_process.h"
@@ -44,6 +45,7 @@ Task<DashboardOptions> dashboard_options(DashboardCommand command) {
   options.data = command.data;
   options.allowed_hosts = co_await allowed_hosts_of(command.allowed_hosts, command.listen);
   options.tls = co_await make_tls_server(command.tls);
+  add_operation_groups(options, groups_scaled_to_zero(project));
   co_return options;
 }
 

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "cmd/skerry/operations/operation_groups.h"
 #include "cmd/skerry/supervisor/project_routes.h"
 #include "cmd/skerry/this_program.h"
 
@@ -74,6 +75,7 @@ PlatformOptions DevSession::platform_options() {
   platform.dashboard.amqp = settings_.project.platform.amqp.value_or("");
   platform.triggers = settings_.project.triggers;
   platform.kafka_properties = settings_.project.platform.kafka_properties;
+  platform.groups_scaled_to_zero = groups_scaled_to_zero(settings_.project);
   platform.page = platform::dashboard::find_page(this_program());
   platform.gateway_settings.set(supervisor_.gateway_settings());
   platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/dev/platform.h"
 
+#include "cmd/skerry/operations/operation_groups.h"
 #include "cmd/skerry/servers/gateway_events.h"
 #include "cmd/skerry/servers/registry_access.h"
 #include "cmd/skerry/supervisor/supervisor_context.h"
@@ -193,6 +194,7 @@ Task<> Platform::open_dashboard() {
   options.gateway = endpoints_.gateway;
   options.gateway_admin = endpoints_.admin;
   options.data = options_.data / "dashboard";
+  add_operation_groups(options, options_.groups_scaled_to_zero);
   dashboard_ = co_await dashboard::Dashboard::make(std::move(options));
   endpoints_.dashboard = url_of(co_await dashboard_->listen(loopback(options_.ports.dashboard)));
 }

@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -80,6 +81,8 @@ struct PlatformOptions {
   std::vector<events::internal::Trigger> triggers = {};
   /// For triggers and for routes that publish.
   std::map<std::string, std::string> kafka_properties = {};
+  /// Consumer groups for which the dashboard expects no member.
+  std::set<std::string> groups_scaled_to_zero = {};
 };
 
 /// Belongs to the worker that started it.

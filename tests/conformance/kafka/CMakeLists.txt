@@ -37,6 +37,12 @@ foreach(test path_test flow_test "events_test Events" "events_test Switch")
     ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/e2e/${script}.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${words})
 endforeach()
 
+# The dashboard's view of topics, groups, dead letters and queues.
+foreach(class Routes Groups)
+  apache_kafka_test(operations_${class} ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/e2e/operations_test.py
+    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${class})
+endforeach()
+
 # A service and `skerry ctl` with TLS, SASL, ACLs, deleted topics and refused dead letters.
 foreach(broker skerry apache)
   set(name conformance.kafka.${broker}.service)

@@ -12,6 +12,11 @@ import { OverviewPage } from "./overview_page";
 import { SearchPage } from "./search_page";
 import { ApiPage } from "./api_page";
 import { LogsPage } from "./logs_page";
+import { ConfigPage } from "./config_page";
+import { EventsPage } from "./events_page";
+import { GatewayPage } from "./gateway_page";
+import { QueuesPage } from "./queues_page";
+import { SagasPage } from "./sagas_page";
 import { ServicesPage } from "./services_page";
 import { TracePage } from "./trace_page";
 import { TracesPage } from "./traces_page";
@@ -32,6 +37,11 @@ export const kPages: PageEntry[] = [
   { name: "logs", label: "Logs", component: LogsPage },
   { name: "traces", label: "Traces", component: Traces },
   { name: "trace", under: "traces", component: Traces },
+  { name: "events", label: "Events", component: EventsPage },
+  { name: "queues", label: "Queues", component: QueuesPage },
+  { name: "sagas", label: "Sagas", component: SagasPage },
+  { name: "config", label: "Configuration", component: ConfigPage },
+  { name: "gateway", label: "Gateway", component: GatewayPage },
   { name: "api", label: "API", component: ApiPage },
   { name: "changes", label: "Changes", component: ChangesPage },
   { name: "alerts", under: "", component: AlertsPage },
