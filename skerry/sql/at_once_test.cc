@@ -115,6 +115,37 @@ TEST_F(AtOnceTest, shares_commits_between_transactions_that_wait) {
   }));
 }
 
+TEST_F(AtOnceTest, rolls_back_and_commits_changes_that_outgrow_the_memory_of_a_savepoint) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute(
+        "with recursive numbers(n) as (select 1 union all select n + 1 from numbers where n < 2000) "
+        "insert into t select n || hex(zeroblob(400)), 1 from numbers");
+    co_await db.transaction([](Transaction& tx) -> Task<> {
+      co_await tx.execute("update t set v = v + 1");
+      const Result<> undone = co_await tx
+                                  .savepoint([&tx]() -> Task<> {
+                                    co_await tx.execute("delete from t where v = 2");
+                                    co_await Error::aborted("no");
+                                  })
+                                  .result();
+      EXPECT_EQ(undone.error().code(), Code::kAborted);
+    });
+    co_await expect_equal(db.one<int>("select sum(v) from t"), std::optional(4'000));
+  }));
+}
+
+TEST_F(AtOnceTest, runs_a_single_list_of_execute_each_on_the_worker) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    while (db.stats().at_once == 0) {
+      co_await db.transaction([](Transaction& tx) -> Task<> {
+        std::vector<std::vector<Value>> lists{values("one")};
+        const auto changed = co_await tx.execute_each("insert or replace into t values (?, 1)", std::move(lists));
+        EXPECT_EQ(changed, 1);
+      });
+    }
+  }));
+}
+
 // The worker must not wait for the lock that only its own task can release.
 TEST_F(AtOnceTest, waits_on_the_pool_for_a_lock_that_another_connection_holds) {
   Runtime runtime({.workers = 1});

@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <mutex>
 #include <thread>
 
 #include "skerry/base/clock.h"
@@ -60,6 +61,17 @@ struct Binder {
   }
 };
 
+// Each transaction of a group commit runs in a savepoint, for which SQLite keeps a copy of every page that it changes.
+// Beyond this size, by default 16 pages, the copies go to a temporary file for the rest of the group. SQLite moves
+// them there in one write, which fails with "disk is full" from 128 KiB on.
+constexpr int kMaxSavepointMemoryBytes = 127 << 10;
+
+// The setting is global. SQLite refuses it if the program has already opened a database of its own, which is harmless.
+void keep_savepoints_in_memory() {
+  static std::once_flag once;
+  std::call_once(once, [] { sqlite3_config(SQLITE_CONFIG_STMTJRNL_SPILL, kMaxSavepointMemoryBytes); });
+}
+
 bool is_blank(std::string_view sql) {
   return std::all_of(sql.begin(), sql.end(), [](char c) { return c == ' ' || c == '\n' || c == '\t' || c == ';'; });
 }
@@ -74,6 +86,7 @@ Connection::~Connection() {
 }
 
 Result<std::unique_ptr<Connection>> Connection::open(ConnectionOptions options) {
+  keep_savepoints_in_memory();
   std::unique_ptr<Connection> connection(new Connection(std::move(options)));
   Result<> opened = connection->open_file();
   if (opened) opened = connection->configure();
@@ -255,7 +268,8 @@ Result<Answer> Connection::run(std::string_view sql, std::span<const Value> para
 
 std::optional<Result<Answer>> Connection::run_at_once(std::string_view sql, std::span<const Value> parameters) {
   const auto found = by_sql_.find(sql);
-  if (found == by_sql_.end() || !found->second->quick || found->second->control != controlling_) return std::nullopt;
+  if (found == by_sql_.end() || found->second->slow_runs_left == 0 || found->second->control != controlling_)
+    return std::nullopt;
   statements_.splice(statements_.begin(), statements_, found->second);
   deadline_ = steady_now() + kRunAtOnceLimit;
   busy_end_ = Deadline::min();
@@ -276,7 +290,12 @@ Result<Answer> Connection::execute(Statement& statement, std::span<const Value> 
   if (!bound) return fail(std::move(bound));
   const auto begun = steady_now();
   auto answer = step_to_end(statement.handle);
-  statement.quick = steady_now() - begun <= kQuickRun;
+  const auto took = steady_now() - begun;
+  if (took <= kQuickRun) {
+    statement.slow_runs_left = kMaxSlowRuns;
+  } else {
+    statement.slow_runs_left = took < kRunAtOnceLimit ? std::max(statement.slow_runs_left - 1, 0) : 0;
+  }
   return answer;
 }
 

@@ -27,9 +27,12 @@ namespace skerry::sql::internal {
 /// The size of each connection's LRU cache of prepared statements.
 inline constexpr std::size_t kMaxCachedStatements = 128;
 
-/// A statement is "quick" if its previous run took at most this long, which is about the cost of a round trip to
-/// another thread. Most statements find their data in memory and are faster.
+/// A statement is "quick" after a run that took at most this long, which is about the cost of a round trip to another
+/// thread. Most statements find their data in memory and are faster.
 inline constexpr std::chrono::microseconds kQuickRun{50};
+/// It stays quick for this many longer runs in a row, unless one exceeds kRunAtOnceLimit. A page split or a cache miss
+/// makes an occasional run of any write take longer.
+inline constexpr int kMaxSlowRuns = 4;
 /// A quick read that exceeds this time on a worker is interrupted and restarted on the blocking pool.
 inline constexpr std::chrono::milliseconds kRunAtOnceLimit{1};
 
@@ -77,7 +80,7 @@ class Connection {
     std::string sql;
     sqlite3_stmt* handle;
     bool control;
-    bool quick = false;
+    int slow_runs_left = 0;  // quick while positive
   };
 
   explicit Connection(ConnectionOptions options);

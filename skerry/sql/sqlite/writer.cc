@@ -79,6 +79,10 @@ std::optional<Result<Answer>> Writer::Turn::run_at_once(const std::string& sql, 
 
 Task<std::int64_t> Writer::Turn::run_each(std::string sql, std::vector<std::vector<Value>> lists) {
   auto guard = co_await one_at_a_time_.lock();
+  if (lists.size() == 1) {
+    co_await skerry::internal::EndIfCancelled();
+    if (auto answer = run_at_once(sql, lists.front())) co_return (co_await *std::move(answer)).changes;
+  }
   co_return co_await on_connection(
       [sql = std::move(sql), lists = std::move(lists)](Connection& connection, Connection::Deadline deadline) {
         return connection.run_each(sql, lists, deadline);
@@ -143,15 +147,22 @@ Task<> Writer::Turn::finish(bool succeeded) {
   }
   if (own_failure_) co_await *own_failure_;
   if (!succeeded) co_return;
-  if (!group_->outcome) {
-    // Transactions that are already queued run first and join the group. The first member to resume commits for all.
-    writer_.holder_.store(nullptr, std::memory_order_relaxed);
-    guard_.reset();
-    guard_.emplace(co_await writer_.mutex_.lock());
-    if (!group_->outcome) co_await insist([this] { writer_.commit(); });
+  if (!group_->outcome) co_await wait_for_commit();
+  if (guard_) writer_.wal_reset_watch_.report();
+  co_await Result<>(*group_->outcome);
+}
+
+// Transactions that are already queued run first and join the group.
+Task<> Writer::Turn::wait_for_commit() {
+  const bool is_committer = !std::exchange(group_->has_committer, true);
+  writer_.holder_.store(nullptr, std::memory_order_relaxed);
+  guard_.reset();
+  if (!is_committer) {
+    co_await group_->ended.wait();
+    co_return;
   }
-  writer_.wal_reset_watch_.report();
-  co_await *group_->outcome;
+  guard_.emplace(co_await writer_.mutex_.lock());
+  if (!group_->outcome) co_await insist([this] { writer_.commit(); });
 }
 
 Result<> Writer::begin(Turn& turn, Connection::Deadline deadline) {
@@ -213,14 +224,20 @@ void Writer::commit() {
   if (!committed) return roll_back(std::move(committed));
   commits_.fetch_add(1, std::memory_order_relaxed);
   transactions_.fetch_add(open_group_->succeeded, std::memory_order_relaxed);
-  std::exchange(open_group_, nullptr)->outcome.emplace();
+  end_group({});
   wal_reset_watch_.look(*connection_);
 }
 
 // SQLite may already have rolled back, so an error from this rollback is ignored.
 void Writer::roll_back(Result<> outcome) {
   if (connection_->in_transaction()) (void)connection_->control("rollback", Connection::Deadline::max());
-  std::exchange(open_group_, nullptr)->outcome = std::move(outcome);
+  end_group(std::move(outcome));
+}
+
+void Writer::end_group(Result<> outcome) {
+  const std::shared_ptr<Group> group = std::exchange(open_group_, nullptr);
+  group->outcome = std::move(outcome);
+  group->ended.set();
 }
 
 }  // namespace skerry::sql::internal

@@ -8,8 +8,8 @@
 //  1. The connection is used only by the task that holds mutex_, or by a pool thread on its behalf. Workers run only
 //     quick statements and never wait for the disk.
 //  2. open_group_ is set exactly while the connection is in a transaction (after BEGIN).
-//  3. A successful member of the open group queues for mutex_ again, so the group commits no later than when all
-//     transactions queued before that member have run.
+//  3. The first successful member of the open group queues for mutex_ again, so the group commits no later than when
+//     all transactions queued before that member have run. The other members wait for the group to end.
 #pragma once
 
 #include <atomic>
@@ -39,7 +39,9 @@ class Writer {
  public:
   struct Group {
     std::size_t succeeded = 0;
+    bool has_committer = false;
     std::optional<Result<>> outcome;
+    Event ended;  // set after `outcome`
   };
 
   /// One transaction's ownership of the writer. The transaction begins lazily, at its first statement.
@@ -67,6 +69,7 @@ class Writer {
     template <class F>
     auto on_connection(F use);
     std::optional<Result<Answer>> run_at_once(const std::string& sql, const std::vector<Value>& arguments);
+    Task<> wait_for_commit();
 
     Writer& writer_;
     const TransactionKind kind_;
@@ -97,6 +100,7 @@ class Writer {
   void end(Turn& turn, bool succeeded, bool commit_now);
   void commit();
   void roll_back(Result<> outcome);
+  void end_group(Result<> outcome);
 
   const std::unique_ptr<Connection> connection_;
   Mutex mutex_;
