@@ -10,6 +10,7 @@
 namespace skerry::saga::internal {
 namespace {
 
+// Not clustered: on SQLite, rows of a kilobyte would make the tree deep and spill into overflow pages.
 constexpr const char* kScript = R"(
 create table skerry_saga (
   id text primary key,
@@ -27,7 +28,7 @@ create table skerry_saga (
   owner text,
   lease_until_ms {int64},
   fence {int64} not null
-) {clustered};
+) {strict};
 create index skerry_saga_due on skerry_saga (definition, version, due_ms) where due_ms is not null;
 create index skerry_saga_leased on skerry_saga (definition, version, lease_until_ms) where owner is not null;
 create index skerry_saga_open on skerry_saga (definition, version, state, created_ms)
@@ -60,6 +61,15 @@ Task<> create_tables(sql::Database& database) {
 }
 
 Task<> save_row(sql::Transaction& tx, SagaRow row) {
+  if (tx.engine() == sql::Engine::kSqlite) {
+    // Most turns keep the state and the lease. SQLite rewrites the index entries of every column that a statement sets.
+    const std::int64_t changed = co_await tx.execute(
+        "update skerry_saga set data = ?, progress = ?, baggage = ?, changed_ms = ?, due_ms = ?, fence = ? "
+        "where id = ? and state = ? and owner is ? and lease_until_ms is ?",
+        row.data, row.progress, row.baggage, row.changed_ms, row.due_ms, row.fence, row.id, row.state, row.owner,
+        row.lease_until_ms);
+    if (changed == 1) co_return;
+  }
   co_await tx.execute(
       "insert into skerry_saga (id, definition, version, state, data, progress, traceparent, tracestate, baggage, "
       "created_ms, changed_ms, due_ms, owner, lease_until_ms, fence) "
