@@ -21,6 +21,11 @@ constexpr std::chrono::milliseconds kDatabaseRetryPause{500};
 
 }  // namespace
 
+std::chrono::milliseconds gather_delay(std::size_t lanes) {
+  const auto counted = static_cast<std::int64_t>(lanes - std::min(lanes, kLanesWithoutDelay));
+  return std::min(kMaxGatherDelay, counted * kGatherDelayPerLane);
+}
+
 OutboxRelay::OutboxRelay(OutboxStore& store, std::size_t shard, const OutboxOptions& options, Outbox::Send send,
                          Channel<bool> wake, EventMetrics& metrics)
     : store_(store),
@@ -47,6 +52,7 @@ Task<> OutboxRelay::run() {
 
 // One iteration. Fails only on a database error, without losing data.
 Task<> OutboxRelay::work(Scope& scope) {
+  co_await gather();
   const Moment now = steady_now();
   wake_lanes(now);
   if (now >= next_sweep_) {
@@ -58,6 +64,22 @@ Task<> OutboxRelay::work(Scope& scope) {
   if (can_read()) co_await read_on(scope);
   if (leased_ && in_flight_.empty() && !unread_) co_await give_back_lease();
   if (!can_read()) co_await wait();
+}
+
+Task<> OutboxRelay::gather() {
+  if (steady_now() < next_round_) co_await sleep_until(next_round_);
+  // Otherwise the relay would give back its lease, only to find this signal and ask for it again.
+  if (wake_.try_receive()) note_commit();
+}
+
+void OutboxRelay::delay_next_round(Moment now, std::chrono::milliseconds delay) {
+  next_round_ = now + std::min(delay, options_.lease / 4);
+}
+
+void OutboxRelay::note_commit() {
+  unread_ = true;
+  // A commit in this process requests the lease again, so that a holder about to release it checks for rows once more.
+  if (!leased_) lease_end_ = Moment();
 }
 
 bool OutboxRelay::can_read() const {
@@ -86,6 +108,8 @@ Task<> OutboxRelay::take_lease() {
   leased_ = !left;
   lease_end_ = now + left.value_or(options_.lease);
   if (leased_) cursor_ = 0;
+  // Each request is a commit, and a holder that stays busy finds this process's rows without one.
+  if (!leased_) delay_next_round(now, kMaxGatherDelay);
 }
 
 Task<> OutboxRelay::give_back_lease() {
@@ -122,6 +146,7 @@ Task<> OutboxRelay::read_on(Scope& scope) {
     std::string lane = row.lane;
     batch[std::move(lane)].push_back(std::move(row));
   }
+  if (!unread_) delay_next_round(steady_now(), gather_delay(batch.size()));
   for (auto& [lane, of_lane] : batch) start_lane(scope, lane, std::move(of_lane));
 }
 
@@ -222,12 +247,7 @@ Task<> OutboxRelay::wait() {
   const std::size_t chosen =
       co_await select(ends_.on_receive(end), wake_.on_receive(woken), after(std::max(left, Moment::duration::zero())));
   if (chosen == 0) ended_.push_back(*std::move(end));
-  if (chosen == 1) {
-    unread_ = true;
-    // A commit in this process requests the lease again, so that a holder about to release it checks for rows once
-    // more.
-    if (!leased_) lease_end_ = Moment();
-  }
+  if (chosen == 1) note_commit();
 }
 
 }  // namespace skerry::events::internal

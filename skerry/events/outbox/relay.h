@@ -6,6 +6,10 @@
 // A cursor reads the table in position order. It skips rows whose lane is busy or backing off, and restarts when that
 // lane is free, so blocked lanes never delay the others, however many rows they have. Where positions do not commit in
 // order, a cursor would miss rows, so every read starts from the beginning and the database skips the blocked lanes.
+//
+// Every round of the relay costs a commit, a read and a request per partition, and wakes the subscribers for another
+// commit each, however few rows it carries. So a busy relay pauses between rounds: the more lanes a read found, the
+// longer. The pause dies away below one lane per kGatherDelayPerLane, and an idle relay sends at once.
 #pragma once
 
 #include <chrono>
@@ -27,6 +31,13 @@ namespace skerry::events::internal {
 
 /// Maximum number of in-flight batches. Up to max_batch times this many rows are in memory.
 inline constexpr std::size_t kMaxRelayBatches = 4;
+/// The pause after a read: kGatherDelayPerLane for each lane beyond kLanesWithoutDelay, up to kMaxGatherDelay.
+inline constexpr std::size_t kLanesWithoutDelay = 2;
+inline constexpr std::chrono::milliseconds kGatherDelayPerLane{1};
+inline constexpr std::chrono::milliseconds kMaxGatherDelay{30};
+
+/// Returns how long the relay lets rows gather after a read that started this many lanes.
+std::chrono::milliseconds gather_delay(std::size_t lanes);
 
 class OutboxRelay {
  public:
@@ -59,6 +70,7 @@ class OutboxRelay {
   };
 
   Task<> work(Scope& scope);
+  Task<> gather();
   Task<> take_lease();
   Task<> give_back_lease();
   Task<> read_on(Scope& scope);
@@ -70,6 +82,8 @@ class OutboxRelay {
   void start_lane(Scope& scope, std::string lane, std::deque<OutboxRow> rows);
   void end_lane(LaneEnd end);
   void wake_lanes(Moment now);
+  void note_commit();
+  void delay_next_round(Moment now, std::chrono::milliseconds delay);
   bool can_read() const;
   Moment next_wake() const;
 
@@ -90,6 +104,7 @@ class OutboxRelay {
   std::unordered_map<std::string, LaneState> lanes_;
   std::unordered_set<std::int64_t> in_flight_;
   Moment next_sweep_ = {};
+  Moment next_round_ = {};
 };
 
 }  // namespace skerry::events::internal

@@ -10,6 +10,7 @@
 #include <csignal>
 #include <fstream>
 
+#include "skerry/base/clock.h"
 #include "skerry/events/testing/outbox_bench.h"
 #include "skerry/testing/eventually.h"
 
@@ -120,6 +121,37 @@ TEST_F(OutboxRelayTest, keeps_lease_while_busy) {
       co_await until_empty(holder);
     });
     EXPECT_EQ(slow.texts("k"), (Texts{"x"}));
+  });
+}
+
+TEST(OutboxGatherDelay, is_zero_for_a_quiet_relay_and_grows_with_the_load_up_to_a_limit) {
+  EXPECT_EQ(internal::gather_delay(0), 0ms);
+  EXPECT_EQ(internal::gather_delay(2), 0ms);
+  EXPECT_EQ(internal::gather_delay(12), 10ms);
+  EXPECT_EQ(internal::gather_delay(500), internal::kMaxGatherDelay);
+}
+
+TEST_F(OutboxRelayTest, lets_rows_gather_after_a_read_with_many_keys) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    // Enough for the longest pause in each of PostgreSQL's shards.
+    constexpr std::size_t kKeys = 480;
+    co_await user.database->transaction([&](sql::Transaction& tx) -> Task<> {
+      const PublishOptions options{.topic = "orders"};
+      for (const std::string& key : numbers(kKeys)) {
+        co_await user.outbox->publish(tx, testing::StringValue(), key, options);
+      }
+    });
+    RecordingKafka kafka;
+    const auto started = steady_now();
+    co_await relaying(user, kafka, [&]() -> Task<> {
+      co_await eventually([&] { return kafka.records.size() == kKeys; }, {.poll_interval = 0ms});
+      co_await user.publish("late", "k");
+      co_await eventually([&] { return kafka.records.size() > kKeys; }, {.poll_interval = 0ms});
+      EXPECT_GE(steady_now() - started, internal::kMaxGatherDelay);
+      co_await until_empty(user);
+    });
+    EXPECT_EQ(kafka.texts("k"), (Texts{"late"}));
   });
 }
 

@@ -18,12 +18,21 @@ constexpr std::chrono::milliseconds kCommitLimit{5'000};
 constexpr std::chrono::milliseconds kCommitRetryPause{500};
 constexpr std::chrono::milliseconds kReceiveRetryPause{1'000};
 
+// Such handlers run one at a time. Spreading them over the workers would only add a thread switch to each.
+bool handlers_hold_sqlite_writer(const GroupParts& parts) {
+  if (parts.store == nullptr || parts.store->database.engine() != sql::Engine::kSqlite) return false;
+  return std::ranges::all_of(parts.topics, [](const auto& topic) {
+    return std::ranges::all_of(topic.second.handlers, [](const auto& handler) { return handler.second.transactional; });
+  });
+}
+
 }  // namespace
 
 Subscriber::Subscriber(std::unique_ptr<RecordSource> source, GroupHandler& handler, SubscriberOptions options)
     : source_(std::move(source)),
       handler_(handler),
       options_(options),
+      on_one_worker_(handlers_hold_sqlite_writer(handler.parts())),
       dispatcher_(options.limits),
       gate_(handler, options.max_in_place_delay),
       replays_(handler.parts()),
@@ -164,7 +173,7 @@ void Subscriber::start_handlers(Scope& scope) {
   const Moment now = steady_now();
   Runtime& runtime = Runtime::current();
   while (std::optional<Delivery> delivery = dispatcher_.take(now)) {
-    Worker& worker = runtime.worker(delivery->lane % runtime.worker_count());
+    Worker& worker = on_one_worker_ ? *Worker::current() : runtime.worker(delivery->lane % runtime.worker_count());
     scope.go_on(worker, [this](Delivery taken) { return run_handler(std::move(taken)); }, *std::move(delivery));
   }
 }

@@ -108,6 +108,7 @@ class Subscriber {
   const std::unique_ptr<RecordSource> source_;
   GroupHandler& handler_;
   const SubscriberOptions options_;
+  const bool on_one_worker_;
   KeyedDispatcher dispatcher_;
   RetryGate gate_;
   ReplayControl replays_;
