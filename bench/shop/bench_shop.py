@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """What the callers of the shop gain by events: the latency of three operations by calls (mode sync) and by events, with
-the service times below, and the orders that the shop sustains in both modes without them. The
-peer is the mode sync. Every session has a platform, processes and data of its own, with all guarantees on.
+the service times below. Without those, in both modes: an order's latency from end to end, the orders that the shop
+sustains, and their processor time. The peer is the mode sync. Every session has a platform, processes and data of its
+own, with all guarantees on.
 
-    bench_shop [--rounds N] [--requests N] [--seconds N]
+    bench_shop [--rounds N] [--requests N] [--seconds N] [--orders-only]
 """
 
 import argparse
@@ -26,6 +27,7 @@ WITH_MODES = ("order", "points", "logistics")
 INSTANCES = {"inventory": 2}
 ROUTES = {"/api/orders": "order", "/api/points": "points", "/api/shipments": "logistics"}
 REQUESTS_PER_SECOND = 10
+END_TO_END_ORDERS_PER_SECOND = 50
 CALLERS = 16
 WARM_UP_REQUESTS = 10
 COMPLETIONS = 20
@@ -86,14 +88,24 @@ def measure_latencies(rounds, requests):
     return samples
 
 
-def measure_sustained(rounds, seconds):
-    rates: dict[str, list] = {"sync": [], "events": []}
+def measure_orders(session, requests, seconds, samples):
+    """Appends to samples[what]."""
     orders = shop_load.operations()[0]
+    rate, processor_ms = shop_load.sustained_orders(session, orders, seconds, WARM_UP_SECONDS, CALLERS,
+                                                    MOST_ON_THEIR_WAY)
+    samples["rate"].append(rate)
+    samples["processor"].append(processor_ms)
+    samples["end to end"] += shop_load.paced_latencies(session.endpoints()["gateway"], orders, requests,
+                                                       END_TO_END_ORDERS_PER_SECOND, CALLERS, until_done=True)
+
+
+def measure_without_times(rounds, requests, seconds):
+    samples: dict[str, dict] = {mode: {"rate": [], "processor": [], "end to end": []} for mode in ("sync", "events")}
     for _ in range(rounds):
-        for mode, of_mode in rates.items():
-            of_mode.append(in_session(mode, NO_TIMES_MS, lambda session: shop_load.sustained_orders(
-                session, orders, seconds, WARM_UP_SECONDS, CALLERS, MOST_ON_THEIR_WAY)))
-    return rates
+        for mode, of_mode in samples.items():
+            in_session(mode, NO_TIMES_MS,
+                       lambda session, into=of_mode: measure_orders(session, requests, seconds, into))
+    return samples
 
 
 def figure(name, unit, ours, peer, ratio, **more):
@@ -116,16 +128,28 @@ def latency_figures(samples):
     return figures
 
 
+def order_figures(samples):
+    figures = []
+    for percent in (50, 99):
+        ours, peer = (percentile(samples[mode]["end to end"], percent) for mode in ("events", "sync"))
+        figures.append(figure(f"order, end to end at {END_TO_END_ORDERS_PER_SECOND} per second: p{percent}", "ms",
+                              ours, peer, peer / ours))
+    ours, peer = (statistics.median(samples[mode]["rate"]) for mode in ("events", "sync"))
+    figures.append(figure("orders completed, sustained", "per second", ours, peer, ours / peer))
+    ours, peer = (statistics.median(samples[mode]["processor"]) for mode in ("events", "sync"))
+    figures.append(figure("processor time per order, sustained", "ms", ours, peer, peer / ours))
+    return figures
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--requests", type=int, default=150, help="of each operation, mode and round")
     parser.add_argument("--seconds", type=int, default=15, help="of each load for the orders per second")
+    parser.add_argument("--orders-only", action="store_true", help="skip the sessions with service times")
     options = parser.parse_args()
-    figures = latency_figures(measure_latencies(options.rounds, options.requests))
-    rates = measure_sustained(options.rounds, options.seconds)
-    ours, peer = statistics.median(rates["events"]), statistics.median(rates["sync"])
-    figures.append(figure("orders completed, sustained", "per second", ours, peer, ours / peer))
+    figures = [] if options.orders_only else latency_figures(measure_latencies(options.rounds, options.requests))
+    figures += order_figures(measure_without_times(options.rounds, options.requests, options.seconds))
     os.makedirs(os.path.dirname(RESULT), exist_ok=True)
     with open(RESULT, "w", encoding="utf-8") as file:
         json.dump(figures, file, indent=2)

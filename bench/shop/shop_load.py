@@ -56,9 +56,12 @@ class Operation:
         self.done = done
         self.numbers = itertools.count(1)
 
-    def call(self, caller):
+    def call(self, caller, until_done=False):
         """Gives the id of the order."""
-        return caller.ask("POST", self.path, self.body(next(self.numbers)), expected=201)["order_id"]
+        answer = caller.ask("POST", self.path, self.body(next(self.numbers)), expected=201)
+        if until_done and answer["status"] != self.done:
+            self.wait_until_done(caller, answer["order_id"])
+        return answer["order_id"]
 
     def wait_until_done(self, caller, order_id):
         deadline = time.monotonic() + LIMIT_SECONDS
@@ -122,8 +125,9 @@ def in_threads(count, work):
             thread.result()
 
 
-def paced_latencies(gateway, operation, requests, per_second, callers):
-    """The latencies in ms of requests at a steady pace, each counted from the moment when it was due."""
+def paced_latencies(gateway, operation, requests, per_second, callers, until_done=False):
+    """The latencies in ms of requests at a steady pace, each counted from the moment when it was due: until its
+    response, or until a response says that it is done."""
     numbers = itertools.count()
     latencies = []
     begun = time.monotonic() + 0.1
@@ -133,7 +137,7 @@ def paced_latencies(gateway, operation, requests, per_second, callers):
         while (number := next(numbers)) < requests:
             due = begun + number / per_second
             let_pass(due - time.monotonic())
-            operation.call(caller)
+            operation.call(caller, until_done)
             latencies.append(1000 * (time.monotonic() - due))
 
     in_threads(callers, work)
@@ -188,7 +192,8 @@ class Backlog:
 
 
 def sustained_orders(session, operation, seconds, warm_up, callers, most_on_their_way):
-    """Orders completed per second, while so many at the most are on their way."""
+    """Orders completed per second, while so many at the most are on their way, and the processor time in ms that the
+    platform and the services spend on each."""
     gateway = session.endpoints()["gateway"]
     backlog = Backlog(session.data, most_on_their_way)
     begun = time.monotonic()
@@ -199,14 +204,18 @@ def sustained_orders(session, operation, seconds, warm_up, callers, most_on_thei
         while time.monotonic() < until and backlog.enter(until):
             operation.call(caller)
 
-    marks = []
+    marks: list[tuple[float, int]] = []
+    used_before = 0
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
         load = pool.submit(in_threads, callers, work)
         while (now := time.monotonic()) < until:
             completed = backlog.look()
             if now >= begun + warm_up:
+                if not marks:
+                    used_before = session.processor_seconds()
                 marks.append((now, completed))
             let_pass(BETWEEN_COUNTS_SECONDS)
+        used, ended = session.processor_seconds() - used_before, backlog.look()
         load.result()
     deadline = time.monotonic() + LIMIT_SECONDS
     while backlog.look() - backlog.before < backlog.accepted:
@@ -214,4 +223,4 @@ def sustained_orders(session, operation, seconds, warm_up, callers, most_on_thei
             raise RuntimeError("accepted orders were not completed")
         let_pass(BETWEEN_COUNTS_SECONDS)
     (first_time, first), (last_time, last) = marks[0], marks[-1]
-    return (last - first) / (last_time - first_time)
+    return (last - first) / (last_time - first_time), 1000 * used / (ended - first)

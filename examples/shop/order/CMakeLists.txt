@@ -7,3 +7,7 @@ shop_service(order
   TEST_DEPS shop_inventory shop_logistics shop_payment shop_points shop_user)
 target_link_libraries(shop_order PUBLIC skerry::auth skerry::queue skerry::saga)
 target_link_libraries(shop-order PRIVATE skerry::service_queue)
+if(NOT SKERRY_SANITIZE)
+  # SQLite allocates and frees a large block in every transaction, which defeats the C library's caches of small ones.
+  target_link_libraries(shop-order PRIVATE PkgConfig::jemalloc)
+endif()
