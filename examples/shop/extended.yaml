@@ -20,9 +20,10 @@ services:
   - {name: points, program: shop-points}
   - {name: logistics, program: shop-logistics}
   - {name: order, program: shop-order, config: {mode: events}}
-  # Reviews payments and stops suspicious orders.
+  # Reviews payments and stops suspicious orders. It runs only while there are payments to review.
   - name: risk
     program: shop-risk
+    scale: {min: 0, max: 1, idle_timeout: 5s, lag: {topic: shop.payment}}
     config: {max_payment_cents: 200000, max_hourly_cents: 500000}
   # A Python service. Its sidecar registers it, delivers events to it and makes its calls.
   - name: reports
