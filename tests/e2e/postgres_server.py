@@ -60,15 +60,27 @@ class PostgresServer:
 
         running.wait_until("PostgreSQL accepts connections", is_ready)
 
-    def kill(self) -> None:
-        """Sends SIGKILL to the server and all its backends."""
+    def signal_backends(self, number: signal.Signals) -> list[int]:
+        """Suspends the server, so that it starts no further backends, and signals those that it has."""
         self.process.send_signal(signal.SIGSTOP)
-        os.waitpid(self.process.pid, os.WUNTRACED)
+        running.wait_until("the server is suspended", lambda: running.process_status(self.process.pid)[0] == "T")
         pids = [int(entry.name) for entry in pathlib.Path("/proc").glob("[0-9]*")]
         children = [pid for pid in pids if running.process_status(pid)[1:2] == [str(self.process.pid)]]
         for pid in children:
             with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)
+                os.kill(pid, number)
+        return children
+
+    def freeze(self) -> None:
+        self.signal_backends(signal.SIGSTOP)
+
+    def resume(self) -> None:
+        self.signal_backends(signal.SIGCONT)
+        self.process.send_signal(signal.SIGCONT)
+
+    def kill(self) -> None:
+        """Sends SIGKILL to the server and all its backends."""
+        children = self.signal_backends(signal.SIGKILL)
         self.process.kill()
         self.process.wait()
         running.wait_until("the backends are gone", lambda: not any(map(running.is_alive, children)))
