@@ -114,8 +114,8 @@ endforeach()
 add_custom_target(e2e_programs)
 add_dependencies(e2e_programs programs e2e-clinic e2e-lazy e2e-patterns e2e-relay)
 
-# The outcome of an order in its traces.
-foreach(test outcome_test.py)
+# The outcome of an order in its traces, and the service that stops risky orders.
+foreach(test outcome_test.py risk_test.py)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

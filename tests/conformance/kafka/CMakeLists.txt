@@ -59,3 +59,12 @@ skerry_test(kafka_crash_test
 target_compile_definitions(kafka_crash_test PRIVATE
   SKERRY_PROGRAM="$<TARGET_FILE:skerry>")
 add_dependencies(kafka_crash_test skerry)
+
+# The shop while its processes are killed and frozen. ./dev conformance raises the number of orders.
+foreach(engine Sqlite Postgres)
+  string(TOLOWER conformance.kafka.shop_faults.${engine} name)
+  add_test(NAME ${name}
+    COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/e2e/fault_schedule_test.py
+      ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} On${engine})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 3600 ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
+endforeach()
