@@ -13,9 +13,9 @@ function(kafka_client_tests client script)
 endfunction()
 
 kafka_client_tests(kcat kcat_test.py
-  metadata records compression idempotence offsets groups large_messages restart page_cache)
+  metadata records compression idempotence offsets groups large_messages restart page_cache compaction logins)
 kafka_client_tests(console console_tools_test.py
-  topics records compression groups members configs offsets performance restart)
+  topics records compression groups members configs offsets performance restart topic_ids compaction users)
 kafka_client_tests(kafkajs kafkajs_test.py
   admin records idempotence compression groups offsets errors)
 
@@ -50,6 +50,24 @@ foreach(broker skerry apache)
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/service_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}
       ${broker})
   set_tests_properties(${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
+endforeach()
+
+add_test(NAME conformance.kafka.connect.debezium
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/connect_test.py $<TARGET_FILE:skerry>)
+set_tests_properties(conformance.kafka.connect.debezium PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
+  ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN}")
+
+# The suites of events, sagas and the shop with TLS and SCRAM: on our broker, and on one and three nodes of Apache Kafka.
+set(suites e2e_programs events_test saga_test)
+foreach(service order participant user inventory payment points logistics)
+  list(APPEND suites shop_${service}_test)
+endforeach()
+foreach(brokers embedded one three)
+  set(name conformance.kafka.suites.${brokers})
+  add_test(NAME ${name}
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/suites_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}
+      ${brokers})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 1800 SKIP_RETURN_CODE 77 RUN_SERIAL ON SKERRY_NEEDS "${suites}")
 endforeach()
 
 skerry_test(kafka_crash_test

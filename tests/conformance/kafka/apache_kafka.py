@@ -7,6 +7,7 @@
         run_tool("org.apache.kafka.tools.TopicCommand", "--bootstrap-server", kafka.address, "--list")
 
 peer/pom.xml names the version, peer/jars.sha512 every file that belongs to it with its checksum: others are not run.
+connect/ does the same for Kafka Connect and Debezium.
 """
 
 import hashlib
@@ -24,7 +25,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 JARS = ROOT / "build" / "kafka" / "jars"
 LOCK = HERE / "peer" / "jars.sha512"
-POM = HERE / "peer" / "pom.xml"
+CONNECT_JARS = ROOT / "build" / "kafka" / "connect"
+CONNECT_LOCK = HERE / "connect" / "jars.sha512"
 COPY_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
 CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg"
 TOOL_LIMIT_SECONDS = 120
@@ -55,42 +57,42 @@ log4j.appender.err.layout.ConversionPattern=%d %p %m (%c)%n
 """
 
 
-def locked():
+def locked(lock=LOCK):
     """The checksums by file name."""
-    lines = LOCK.read_text(encoding="utf-8").splitlines()
+    lines = lock.read_text(encoding="utf-8").splitlines()
     return {name: checksum for checksum, name in (line.split() for line in lines)}
 
 
-def problem(directory=JARS):
+def problem(directory=JARS, lock=LOCK):
     """What is wrong with the files, as a sentence; none when all are there and as they should be."""
     if not directory.is_dir():
-        return "Apache Kafka is not there: ./dev conformance kafka fetches it"
-    expected = locked()
+        return f"{directory} is not there: ./dev conformance kafka fetches it"
+    expected = locked(lock)
     found = {path.name: path for path in directory.iterdir()}
     if found.keys() != expected.keys():
         return f"{directory}: files missing or not expected: {sorted(found.keys() ^ expected.keys())}"
     for name, path in found.items():
         if hashlib.sha512(path.read_bytes()).hexdigest() != expected[name]:
-            return f"{path} has another checksum than {LOCK.name} says"
+            return f"{path} has another checksum than {lock.name} says"
     return None
 
 
-def fetch():
-    """Has Maven bring what is not there; gives the exit code."""
-    if problem() is None:
+def fetch(directory=JARS, lock=LOCK):
+    """Has Maven bring what the pom.xml beside `lock` names, unless it is there; gives the exit code."""
+    if problem(directory, lock) is None:
         return 0
-    JARS.parent.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=JARS.parent) as folder:
+    directory.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=directory.parent) as folder:
         # Maven writes beside the file that it reads, and checks every file that it gets against its repository.
-        shutil.copy(POM, folder)
+        shutil.copy(lock.with_name("pom.xml"), folder)
         subprocess.run(["mvn", "--batch-mode", "--quiet", "--strict-checksums", "-Dstyle.color=never", COPY_JARS,
                         "-DincludeScope=runtime", "-DoutputDirectory=jars"], cwd=folder, check=True)
-        wrong = problem(pathlib.Path(folder) / "jars")
+        wrong = problem(pathlib.Path(folder) / "jars", lock)
         if wrong is not None:
             print(wrong, file=sys.stderr)
             return 1
-        shutil.rmtree(JARS, ignore_errors=True)
-        os.rename(pathlib.Path(folder) / "jars", JARS)
+        shutil.rmtree(directory, ignore_errors=True)
+        os.rename(pathlib.Path(folder) / "jars", directory)
     return 0
 
 
@@ -179,4 +181,4 @@ class ApacheKafka:
 if __name__ == "__main__":
     if sys.argv[1:] != ["fetch"]:
         sys.exit(__doc__)
-    sys.exit(fetch())
+    sys.exit(fetch() or fetch(CONNECT_JARS, CONNECT_LOCK))

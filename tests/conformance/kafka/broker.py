@@ -28,12 +28,12 @@ def end_with_parent():
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
-def wait_until(what, condition, limit=COMMAND_LIMIT_SECONDS):
+def wait_until(what, condition, limit=COMMAND_LIMIT_SECONDS, interval=BETWEEN_LOOKS_SECONDS):
     """Gives what `condition` gives as soon as that is true."""
     deadline = time.monotonic() + limit
     while not (found := condition()):
         assert time.monotonic() < deadline, f"waited {limit} s in vain: {what}"
-        threading.Event().wait(BETWEEN_LOOKS_SECONDS)
+        threading.Event().wait(interval)
     return found
 
 
@@ -58,11 +58,11 @@ class Broker:
         self.kill()
         shutil.rmtree(self.directory, ignore_errors=True)
 
-    def start(self):
-        """Waits until it serves; after a kill it has another port."""
+    def start(self, listen="127.0.0.1:0"):
+        """Waits until it serves; by default it has another port after a kill."""
         # Tests of groups do not wait for members that never come.
         self.process = subprocess.Popen([*self.command, self.program, "kafka", "--data", self.directory, "--listen",
-                                         "127.0.0.1:0", "--group-initial-delay-ms", "0", *self.options],
+                                         listen, "--group-initial-delay-ms", "0", *self.options],
                                         stdout=subprocess.PIPE, text=True, preexec_fn=end_with_parent)
         self.announced = self.process.stdout.readline()
         ready = READY.match(self.announced)
@@ -73,6 +73,19 @@ class Broker:
         self.process.kill()
         self.process.wait()
         self.process.stdout.close()
+
+    def restart(self, *options, listen="127.0.0.1:0"):
+        """Kills it and starts it again with these further options."""
+        self.kill()
+        self.options += options
+        self.start(listen)
+
+
+def make_certificate(folder):
+    """Writes cert.pem and key.pem for 127.0.0.1 into the folder."""
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "key.pem", "-out",
+                    "cert.pem", "-subj", "/CN=127.0.0.1", "-addext", "subjectAltName=IP:127.0.0.1"],
+                   cwd=folder, check=True, capture_output=True)
 
 
 def run_scenarios(scenarios, program, wanted, make_broker=Broker):

@@ -7,6 +7,7 @@
 Ends with 77, which ctest reports as skipped, where they were not fetched.
 """
 
+import pathlib
 import re
 import subprocess
 import sys
@@ -14,6 +15,7 @@ import sys
 import apache_kafka
 import broker as kafka
 from broker import wait_until
+from wire_client import EAGER_COMPACTION, WireClient
 
 TOPICS = "org.apache.kafka.tools.TopicCommand"
 PRODUCER = "kafka.tools.ConsoleProducer"
@@ -192,7 +194,62 @@ def restart(broker):
     assert broker.consume("t", 30, "--group", "readers") == numbers(50)[20:]
 
 
-SCENARIOS = [topics, records, compression, groups, members, configs, offsets, performance, restart]
+def topic_ids(broker):
+    """A topic is found by its id, also after a restart; a new topic of the same name has another."""
+
+    def topic_id(*selector):
+        return re.search(r"Topic: t\s+TopicId: (\S{22})", broker.tool(TOPICS, "--describe", *selector)).group(1)
+
+    WireClient(broker.address).create_topic("t")
+    first = topic_id("--topic", "t")
+    broker.restart()
+    assert topic_id("--topic-id", first) == first
+    WireClient(broker.address).delete_topic("t")
+    WireClient(broker.address).create_topic("t")
+    assert topic_id("--topic", "t") != first
+
+
+def compaction(broker):
+    """The Java client reads the batches that compaction has rewritten, in each codec and with a tombstone."""
+    broker.restart("--maintenance-interval-ms", "50")
+    WireClient(broker.address).create_topic("t", EAGER_COMPACTION)
+    value = "v" * 40_000  # so that what stays of a batch has several blocks
+    expected = []
+    for codec in ("gzip", "snappy", "lz4", "zstd"):
+        newest = [f"{codec}-{key}\t{value}" for key in "abc"] + [f"{codec}-d\tnull"]
+        broker.produce("t", [f"{codec}-{key}\told" for key in "abcd"] + newest, "--compression-codec", codec,
+                       "--batch-size", "500000", "--property", "parse.key=true", "--property", "null.marker=null")
+        expected += newest
+    wait_until("only the newest records are left",
+               lambda: broker.consume("t", len(expected), "--from-beginning", "--property", "print.key=true") == expected)
+
+
+def users(broker):
+    """kafka-configs creates, shows and deletes SCRAM users, who outlive a kill."""
+
+    def as_user(name, mechanism, *arguments, **options):
+        config = pathlib.Path(broker.directory, "client.properties")
+        config.write_text(f"security.protocol=SASL_PLAINTEXT\nsasl.mechanism={mechanism}\nsasl.jaas.config="
+                          "org.apache.kafka.common.security.scram.ScramLoginModule required "
+                          f'username="{name}" password="{name}-secret";\n')
+        return broker.tool(CONFIGS, "--command-config", str(config), "--entity-type", "users", *arguments, **options)
+
+    broker.tool(CONFIGS, "--alter", "--user", "admin", "--add-config", "SCRAM-SHA-512=[password=admin-secret]")
+    broker.restart("--sasl", "--super-user", "admin")
+    as_user("admin", "SCRAM-SHA-512", "--alter", "--entity-name", "order", "--add-config",
+            "SCRAM-SHA-256=[iterations=8192,password=order-secret]")
+    shown = as_user("admin", "SCRAM-SHA-512", "--describe")
+    assert "'order' are SCRAM-SHA-256=iterations=8192" in shown and "'admin' are SCRAM-SHA-512" in shown, shown
+    deletion = ("--alter", "--entity-name", "order", "--delete-config", "SCRAM-SHA-256")
+    refused = as_user("order", "SCRAM-SHA-256", *deletion, fails=True)
+    assert "may not manage users" in refused, refused
+    as_user("admin", "SCRAM-SHA-512", *deletion)
+    refused = as_user("order", "SCRAM-SHA-256", "--describe", fails=True)
+    assert "Invalid username or password" in refused, refused
+
+
+SCENARIOS = [topics, records, compression, groups, members, configs, offsets, performance, restart, topic_ids,
+             compaction, users]
 
 
 def main():

@@ -8,12 +8,14 @@ Ends with 77, which ctest reports as skipped, where kcat is not installed.
 """
 
 import json
+import pathlib
 import shutil
 import subprocess
 import sys
 
 import broker as kafka
-from broker import COMMAND_LIMIT_SECONDS, SKIPPED
+from broker import COMMAND_LIMIT_SECONDS, SKIPPED, make_certificate, wait_until
+from wire_client import EAGER_COMPACTION, WireClient
 
 KCAT = shutil.which("kcat")
 
@@ -21,12 +23,12 @@ KCAT = shutil.which("kcat")
 class Broker(kafka.Broker):
     """With kcat to talk to it."""
 
-    def kcat(self, *arguments, text=""):
-        """Runs kcat to its end and gives what it prints."""
+    def kcat(self, *arguments, text="", fails=False):
+        """Runs kcat to its end and gives what it prints: on standard error where it `fails`."""
         done = subprocess.run([KCAT, "-b", self.address, *arguments], input=text, capture_output=True, text=True,
                               timeout=COMMAND_LIMIT_SECONDS)
-        assert done.returncode == 0, f"kcat {' '.join(arguments)}: {done.returncode}\n{done.stderr}"
-        return done.stdout
+        assert (done.returncode != 0) == fails, f"kcat {' '.join(arguments)}: {done.returncode}\n{done.stderr}"
+        return done.stderr if fails else done.stdout
 
     def produce(self, topic, lines, *arguments):
         self.kcat("-P", "-t", topic, *arguments, text="".join(line + "\n" for line in lines))
@@ -125,7 +127,51 @@ def page_cache(broker):
     assert broker.consume("t") == numbers(50)
 
 
-SCENARIOS = [metadata, records, compression, idempotence, offsets, groups, large_messages, restart, page_cache]
+def compaction(broker):
+    """In every codec only the newest record of a key stays, and a consumer passes over an end that was removed."""
+    broker.restart("--maintenance-interval-ms", "50")
+    codecs = ("none", "gzip", "snappy", "lz4", "zstd")
+    for codec in codecs:
+        WireClient(broker.address).create_topic(codec, {**EAGER_COMPACTION, "delete.retention.ms": "0"})
+        broker.produce(codec, [f"k{number % 3}:{'v' * 100}" for number in range(300)], "-K:", "-z", codec)
+        broker.produce(codec, ["k0:"], "-K:", "-Z")
+
+    def is_compacted():
+        return all(broker.consume(codec, "-f", "%o %k %S\\n") == ["298 k1 100", "299 k2 100"] for codec in codecs)
+
+    wait_until("only the newest records are left", is_compacted)
+    broker.restart()
+    assert is_compacted()
+    assert "Broker failed to validate record" in broker.kcat("-P", "-t", "none", text="no key\n", fails=True)
+
+
+def logins(broker):
+    """SCRAM with and without TLS, and PLAIN only with it, for the users of a file as Windows saves it."""
+    folder = pathlib.Path(broker.directory)
+    make_certificate(folder)
+    (folder / "users").write_bytes("# who may log in\r\norder = pa=ss,wörd".encode("utf-8-sig"))
+
+    def login(protocol, mechanism, password="pa=ss,wörd"):
+        properties = {"security.protocol": protocol, "sasl.mechanism": mechanism, "sasl.username": "order",
+                      "sasl.password": password, "ssl.ca.location": folder / "cert.pem"}
+        return [word for name, value in properties.items() for word in ("-X", f"{name}={value}")]
+
+    def refusal(*arguments):
+        return broker.kcat("-L", "-m", "2", *arguments, fails=True)
+
+    broker.restart("--users", folder / "users")
+    broker.produce("t", ["secret"], *login("SASL_PLAINTEXT", "SCRAM-SHA-256"))
+    assert broker.consume("t", *login("SASL_PLAINTEXT", "SCRAM-SHA-512")) == ["secret"]
+    refusal()
+    assert "SCRAM-SHA-256,SCRAM-SHA-512" in refusal(*login("SASL_PLAINTEXT", "PLAIN"))
+    broker.restart("--tls-cert", folder / "cert.pem", "--tls-key", folder / "key.pem")
+    for mechanism in ("SCRAM-SHA-512", "PLAIN"):
+        assert broker.consume("t", *login("SASL_SSL", mechanism)) == ["secret"]
+        assert "Invalid username or password" in refusal(*login("SASL_SSL", mechanism, "wrong"))
+
+
+SCENARIOS = [metadata, records, compression, idempotence, offsets, groups, large_messages, restart, page_cache,
+             compaction, logins]
 
 
 def main():

@@ -27,7 +27,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import apache_kafka
-from broker import SKIPPED, Broker, end_with_parent, wait_until
+from broker import SKIPPED, Broker, end_with_parent, make_certificate, wait_until
 from wire_client import CREATE, GROUP, READ, SASL_AUTHENTICATE, SASL_HANDSHAKE, TOPIC, WRITE, WireClient
 
 TIMEOUT_SECONDS = 120
@@ -322,18 +322,20 @@ def dropped_logins(setup: Setup) -> None:
             clinic.wait_for_events(["after"])
 
 
-ANY_BROKER = [errors_name_the_cause, held_keys, tls_service_and_ctl, stops_after_topic_deletion,
+ANY_BROKER = [wrong_password, errors_name_the_cause, held_keys, tls_service_and_ctl, stops_after_topic_deletion,
               recreated_topic_is_shorter, recreated_topic_is_longer, large_dead_letter, truncated_dead_letter,
               recreated_topic_of_a_running_publisher]
-WITH_SASL_AND_ACLS = [wrong_password, read_only_user, dropped_logins, shop_creates_configured_topics]
+WITH_SASL_AND_ACLS = [read_only_user, dropped_logins, shop_creates_configured_topics]
 
 
 @contextlib.contextmanager
 def skerry_brokers(programs: pathlib.Path, folder: pathlib.Path) -> Iterator[Setup]:
-    tls = ["--tls-cert", folder / "cert.pem", "--tls-key", folder / "key.pem"]
+    tls = ["--tls-cert", folder / "cert.pem", "--tls-key", folder / "key.pem", "--users", folder / "users"]
+    (folder / "users").write_text(f"service={PASSWORD}\n")
     with Broker(programs / "skerry") as plain, Broker(programs / "skerry", tls) as secured:
         yield Setup(programs, folder, WireClient(plain.address), secured.address,
-                    {"security.protocol": "SSL", "ssl.ca.location": str(folder / "cert.pem")})
+                    {"security.protocol": "SASL_SSL", "ssl.ca.location": str(folder / "cert.pem"),
+                     "sasl.mechanism": "SCRAM-SHA-256", "sasl.username": "service", "sasl.password": PASSWORD})
 
 
 @contextlib.contextmanager
@@ -382,9 +384,7 @@ def main(programs: str, kind: str, *wanted: str, instead: list[Callable[[Setup],
     chosen = [scenario for scenario in instead or scenarios if not wanted or scenario.__name__ in wanted]
     assert chosen, f"there is no scenario {' '.join(wanted)}"
     with tempfile.TemporaryDirectory(prefix="kafka-service-") as folder:
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "key.pem", "-out",
-                        "cert.pem", "-subj", "/CN=127.0.0.1", "-addext", "subjectAltName=IP:127.0.0.1"],
-                       cwd=folder, check=True, capture_output=True)
+        make_certificate(folder)
         with (start(pathlib.Path(programs).resolve(), pathlib.Path(folder)) as setup,
               concurrent.futures.ThreadPoolExecutor(MAX_CONCURRENT_SCENARIOS) as pool):
             results = list(pool.map(lambda scenario: passes(scenario, setup), chosen))

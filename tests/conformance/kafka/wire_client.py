@@ -14,9 +14,11 @@ from broker import COMMAND_LIMIT_SECONDS, wait_until
 PRODUCE, OFFSET_FETCH, CREATE_TOPICS, DELETE_TOPICS, DELETE_RECORDS = 0, 9, 19, 20, 21
 SASL_HANDSHAKE, CREATE_ACLS, DESCRIBE_CONFIGS, SASL_AUTHENTICATE = 17, 30, 32, 36
 UNKNOWN_TOPIC, NOT_LEADER, TOPIC_EXISTS = 3, 6, 36
+# The settings of a topic that is compacted at every opportunity.
+EAGER_COMPACTION = {"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"}
 TOPIC, GROUP = 2, 3
 READ, WRITE, CREATE = 3, 4, 5
-PREFIXED, ALLOW = 4, 3
+LITERAL, PREFIXED, ALLOW = 3, 4, 3
 
 
 def int32(number: int) -> bytes:
@@ -88,8 +90,9 @@ class WireClient:
             with connection.makefile("rb") as stream:
                 return stream.read(int.from_bytes(stream.read(4), "big"))[4:]
 
-    def create_topic(self, topic: str) -> None:
-        spec = string(topic) + struct.pack(">ih", 1, 1) + array() + array()
+    def create_topic(self, topic: str, settings: dict[str, str] | None = None) -> None:
+        configs = [string(name) + string(value) for name, value in (settings or {}).items()]
+        spec = string(topic) + struct.pack(">ih", 1, 1) + array() + array(*configs)
         response = self.call(CREATE_TOPICS, 2, array(spec) + TIMEOUT + b"\0")
         assert field_after(response, topic, ">h") in (0, TOPIC_EXISTS), response
 
@@ -124,7 +127,9 @@ class WireClient:
         return rest[2:2 + int.from_bytes(rest[:2], "big")].decode() if rest else None
 
     def allow(self, user: str, resource: int, prefix: str, *operations: int) -> None:
+        """The prefix "*" stands for every name."""
+        pattern = LITERAL if prefix == "*" else PREFIXED
         for operation in operations:
-            acl = bytes([resource]) + string(prefix) + bytes([PREFIXED]) + string(f"User:{user}") + string("*")
+            acl = bytes([resource]) + string(prefix) + bytes([pattern]) + string(f"User:{user}") + string("*")
             response = self.call(CREATE_ACLS, 1, array(acl + bytes([operation, ALLOW])))
             assert response[8:10] == b"\0\0", response
