@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/panic.h"
 #include "skerry/base/check.h"
 #include "skerry/events/bus/memory_bus.h"
@@ -40,6 +41,8 @@ Task<> ServiceBus::open(sql::Database* database, std::string brokers, kafka::Pro
   options_.brokers = std::move(brokers);
   options_.properties = std::move(properties);
   if (!options_.brokers.empty()) {
+    // The bus reads the environment itself, but the client that creates the topics needs it too.
+    options_.properties.merge(co_await blocking([] { return kafka::load_properties(); }));
     bus_ = co_await Bus::create(options_);
     co_return;
   }
