@@ -50,7 +50,7 @@ TEST_F(PaymentCommands, a_payment_is_charged_once_and_refunded_to_the_cent) {
       const std::int64_t before = co_await balance("u1");
       for (int i = 0; i < 2; ++i) co_await asker.send(charge_command("u1", 1390));
       const Texts charged = co_await asker.answers(2);
-      EXPECT_EQ(charged[0], R"(PaymentCharged step: "o1/payment" order_id: "o1" amount_cents: 1390)");
+      EXPECT_EQ(charged[0], R"(PaymentCharged step: "o1/payment" order_id: "o1" amount_cents: 1390 user_id: "u1")");
       EXPECT_EQ(charged[1], charged[0]);
       const std::int64_t between = co_await balance("u1");
       EXPECT_EQ(between, before - 1390);
