@@ -57,9 +57,9 @@ add_test(NAME conformance.kafka.connect.debezium
 set_tests_properties(conformance.kafka.connect.debezium PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
   ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN}")
 
-# The suites of events, sagas and the shop with TLS and SCRAM: on our broker, and on one and three nodes of Apache Kafka.
+# The suites of events, sagas and the shop with TLS and SCRAM: on our broker, and on 1 and 3 nodes of Apache Kafka.
 set(suites e2e_programs events_test saga_test)
-foreach(service order participant user inventory payment points logistics)
+foreach(service order participant user inventory payment points logistics risk)
   list(APPEND suites shop_${service}_test)
 endforeach()
 foreach(brokers embedded one three)

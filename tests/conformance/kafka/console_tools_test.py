@@ -220,8 +220,8 @@ def compaction(broker):
         broker.produce("t", [f"{codec}-{key}\told" for key in "abcd"] + newest, "--compression-codec", codec,
                        "--batch-size", "500000", "--property", "parse.key=true", "--property", "null.marker=null")
         expected += newest
-    wait_until("only the newest records are left",
-               lambda: broker.consume("t", len(expected), "--from-beginning", "--property", "print.key=true") == expected)
+    arguments = ("--from-beginning", "--property", "print.key=true")
+    wait_until("only the newest records are left", lambda: broker.consume("t", len(expected), *arguments) == expected)
 
 
 def users(broker):

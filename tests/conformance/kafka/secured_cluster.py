@@ -27,6 +27,7 @@ process.roles=broker,controller
 node.id={node.number}
 controller.quorum.voters={voters}
 controller.listener.names=CONTROLLER
+listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL
 listeners=PLAINTEXT://{node.plain},SASL_SSL://{node.secured},CONTROLLER://{node.controller}
 advertised.listeners=PLAINTEXT://{node.plain},SASL_SSL://{node.secured}
 log.dirs={node.folder}/data

@@ -33,7 +33,7 @@ import running  # noqa: E402
 
 SUITE_TIMEOUT_SECONDS = 900
 USER, PASSWORD = "service", "suites-secret"
-SHOP_SERVICES = ("order", "participant", "user", "inventory", "payment", "points", "logistics")
+SHOP_SERVICES = ("order", "participant", "user", "inventory", "payment", "points", "logistics", "risk")
 # The suites of a stage run at the same time. Unit tests use unique topic names; a whole shop needs "shop.*" to itself.
 STAGES = {"events": ["events_test", "saga_test"],
           "services": [f"shop_{service}_test" for service in SHOP_SERVICES],
