@@ -1,8 +1,7 @@
 # Part of skerry::testing. It is a separate target so that the tests of skerry/net do not depend on skerry/http.
 skerry_library(testing_tls
   SRCS certificate_authority.cc
-  DEPS skerry::net
-  PRIVATE_DEPS OpenSSL::Crypto)
+  DEPS skerry::net)
 
 skerry_library(testing
   SRCS http.cc

@@ -9,6 +9,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/uri.h"
+#include "skerry/net/internal/service_tls_client.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -16,16 +17,16 @@ namespace {
 constexpr std::string_view kHttps = "https";
 
 /// The host name to verify the certificate against; empty without TLS.
-std::string tls_host_of(const std::string& scheme, const std::string& authority) {
-  if (scheme != kHttps) return {};
+std::string tls_host_of(const std::string& scheme, const std::string& authority, const ClientOptions& options) {
+  if (scheme != kHttps && !net::internal::ServiceTlsClient::encrypts(options.tls.get(), authority)) return {};
   const Result<Authority> parsed = Authority::parse(authority);
   return parsed ? parsed->host : authority;
 }
 
 /// Returns the route to the authority's server under these options.
 ClientRoute route_to(const std::string& scheme, const std::string& authority, const ClientOptions& options) {
-  const bool https = scheme == kHttps;
-  ClientRoute route{.tls_host = tls_host_of(scheme, authority)};
+  ClientRoute route{.tls_host = tls_host_of(scheme, authority, options)};
+  const bool https = !route.tls_host.empty();
   const Result<Authority> parsed = Authority::parse(authority);
   // An invalid authority is rejected when the request is sent.
   if (!parsed) return route;
@@ -172,7 +173,7 @@ Task<std::shared_ptr<ClientExchange>> ClientPool::start_at(Endpoint endpoint, co
     co_return Error::resource_exhausted("the HTTP client has reached its limit of {} endpoints", pools_.size());
   }
   // An explicit endpoint bypasses the proxy.
-  const ClientRoute route{.tls_host = tls_host_of(head->scheme, head->authority)};
+  const ClientRoute route{.tls_host = tls_host_of(head->scheme, head->authority, config_->options)};
   const auto found = pools_.find({endpoint.address, route});
   std::shared_ptr<EndpointPool> pool = found != pools_.end() ? found->second : pool_of(std::move(endpoint), route);
   co_return co_await pool->start(head, end);

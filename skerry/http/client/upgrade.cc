@@ -10,6 +10,7 @@
 #include "skerry/http/http1_serializer.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/uri.h"
+#include "skerry/net/internal/service_tls_client.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -26,7 +27,7 @@ struct Way {
 
 Result<Way> way_to(const RequestHead& head, const UpgradeRoute& route) {
   Way way{.tls = route.tls};
-  const bool https = head.scheme == "https";
+  const bool https = head.scheme == "https" || net::internal::ServiceTlsClient::encrypts(route.tls, head.authority);
   if (!https && route.proxies == nullptr) return way;
   const Result<Authority> server = Authority::parse(head.authority);
   if (!server) return fail(Error(server.error()));
