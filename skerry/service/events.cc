@@ -19,8 +19,9 @@ void connect_service_bus(Service& app, ServiceState& state) {
   const std::string sink = app.flag("--event-sink", "", "URL that takes published events over http", "K_SINK");
   std::string brokers = app.kafka();
   if (transport == "http") {
-    brokers.clear();
-    if (Result<> used = events::internal::use_http_events(*bus, app.routes(), sink); !used) state.refuse(used.error());
+    const kafka::ConnectionOptions kafka{std::exchange(brokers, {}), app.name(), app.kafka_properties()};
+    Result<> used = events::internal::use_http_events(*bus, app.routes(), sink, kafka);
+    if (!used) state.refuse(std::move(used).error());
   } else if (transport != "kafka") {
     state.refuse(Error::invalid_argument("SKERRY_EVENTS: expected kafka or http, got '{}'", transport));
   }

@@ -15,6 +15,7 @@
 #include "skerry/events/telemetry/span.h"
 #include "skerry/http/client.h"
 #include "skerry/http/uri.h"
+#include "skerry/kafka/producer.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -22,7 +23,7 @@ namespace {
 
 class HttpTransport final : public Transport {
  public:
-  explicit HttpTransport(std::string sink) : sink_(std::move(sink)) {}
+  HttpTransport(std::string sink, kafka::ConnectionOptions kafka) : sink_(std::move(sink)), kafka_(std::move(kafka)) {}
 
   Task<> run(Subscriptions subscriptions, BusOptions options, Outbox* outbox) override {
     if (options.database != nullptr) {
@@ -33,7 +34,7 @@ class HttpTransport final : public Transport {
     running_.set();
     if (outbox == nullptr) co_return;
     co_await with_scope([&](Scope& scope) -> Task<> {
-      if (!sink_.empty()) {
+      if (!sink_.empty() || !kafka_.brokers.empty()) {
         scope.go([&] { return outbox->relay([this](kafka::Record record) { return post(std::move(record)); }); });
       }
       co_await keep_pruned(&options);
@@ -57,8 +58,21 @@ class HttpTransport final : public Transport {
   }
 
  private:
+  Task<std::shared_ptr<kafka::Producer>> producer() {
+    const Mutex::Guard guard = co_await opening_.lock();
+    kafka::ProducerOptions options{.connection = kafka_, .delivery_timeout = kPublishTimeout};
+    if (producer_ == nullptr) producer_ = co_await kafka::Producer::create(std::move(options));
+    co_return producer_;
+  }
+
   Task<> post(kafka::Record record) {
-    if (sink_.empty()) co_await Error::failed_precondition("cannot publish to {} without K_SINK", record.topic);
+    if (sink_.empty() && !kafka_.brokers.empty()) {
+      const std::shared_ptr<kafka::Producer> opened = co_await producer();
+      (void)co_await opened->send(std::move(record));
+      co_return;
+    }
+    if (sink_.empty())
+      co_await Error::failed_precondition("cannot publish to {} without K_SINK or --kafka", record.topic);
     Envelope event = co_await record_envelope(record);
     event.attributes.emplace(kTopicAttribute, record.topic);
     // The outbox relay runs outside the publisher's trace.
@@ -77,6 +91,9 @@ class HttpTransport final : public Transport {
   }
 
   const std::string sink_;
+  const kafka::ConnectionOptions kafka_;
+  Mutex opening_;
+  std::shared_ptr<kafka::Producer> producer_;
   http::Client client_{{.redirects = {.max = 0}}};
   std::optional<EventReceiver> receiver_;  // constant once running_ is set
   Event running_;
@@ -84,9 +101,10 @@ class HttpTransport final : public Transport {
 
 }  // namespace
 
-Result<> use_http_events(ServiceBus& bus, http::Routes& routes, const std::string& sink) {
+Result<> use_http_events(ServiceBus& bus, http::Routes& routes, const std::string& sink,
+                         kafka::ConnectionOptions kafka) {
   if (!sink.empty() && !http::Uri::parse(sink)) return fail(Error::invalid_argument("K_SINK: expected an HTTP URL"));
-  const auto transport = std::make_shared<HttpTransport>(sink);
+  const auto transport = std::make_shared<HttpTransport>(sink, std::move(kafka));
   bus.use_transport(transport);
   return routes.add("POST", std::string(kEventPathPrefix) + "{topic}",
                     [transport](http::Request request) { return transport->receive(std::move(request)); });

@@ -18,7 +18,9 @@ inline constexpr std::string_view kEventPathPrefix = "/skerry/events/";
 inline constexpr std::string_view kTopicAttribute = "skerrytopic";
 
 /// Adds the route for incoming events. Call it before `bus` is opened, which must be without brokers. Without a `sink`,
-/// events wait in the outbox. Fails with INVALID_ARGUMENT if the sink is not a URL.
-Result<> use_http_events(ServiceBus& bus, http::Routes& routes, const std::string& sink);
+/// events are published to `kafka`; if that has no brokers either, they wait in the outbox. Fails with INVALID_ARGUMENT
+/// if the sink is not a URL.
+Result<> use_http_events(ServiceBus& bus, http::Routes& routes, const std::string& sink,
+                         kafka::ConnectionOptions kafka);
 
 }  // namespace skerry::events::internal
