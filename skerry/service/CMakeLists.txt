@@ -1,6 +1,7 @@
 skerry_library(service
   SRCS service.cc service_options.cc lifecycle/state.cc internal/flags.cc
        lifecycle/configuration.cc lifecycle/request_counts.cc lifecycle/runtime_settings.cc lifecycle/discovery.cc
+       lifecycle/grpc_refusal.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process skerry::sql skerry::config_subscription
   TESTS service_options_test.cc service_test.cc

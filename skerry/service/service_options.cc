@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <span>
 #include <vector>
 
 #include "skerry/base/ids.h"
@@ -121,6 +122,22 @@ bool is_wildcard(std::string_view host) { return host == "0.0.0.0" || host == ":
 
 std::string url_option(const std::string& text) { return text == kNone ? std::string() : text; }
 
+// Knative sets these variables, routes requests to the port and counts them, so the instance must not register its own
+// address. Nothing else listens on the pod's loopback interface. Whoever chooses the address keeps the usual defaults.
+OptionTexts default_texts(std::span<const char* const> arguments, const ReadEnvironment& environment) {
+  OptionTexts texts;
+  const auto is_listen = [](std::string_view word) { return word == "--listen" || word.starts_with("--listen="); };
+  if (std::ranges::any_of(arguments, is_listen) || !environment("SKERRY_LISTEN").value_or("").empty()) return texts;
+  const std::string port = environment("PORT").value_or("");
+  const std::string service = environment("K_SERVICE").value_or("");
+  if (port.empty() || service.empty()) return texts;
+  texts.listen = "0.0.0.0:" + port;
+  texts.advertise = service + ":0";
+  texts.etcd = texts.kafka = texts.otlp = texts.registry = kNone;
+  texts.version = environment("K_REVISION").value_or("");
+  return texts;
+}
+
 Result<ServiceOptions> check(const std::string& service, const OptionTexts& texts) {
   ServiceOptions options;
   Result<net::HostPort> listen = address_option("--listen", texts.listen);
@@ -180,7 +197,7 @@ Result<ServiceOptions> read_service_options(const std::string& service, int argc
                                             const ReadEnvironment& environment,
                                             std::optional<CommandLineAnswer>& answer,
                                             std::vector<std::string>* others) {
-  OptionTexts texts;
+  OptionTexts texts = default_texts({argv, static_cast<std::size_t>(argc)}, environment);
   CLI::App parser("The service '" + service + "'", service);
   parser.set_version_flag("--version", std::string(kVersion));
   for (const OptionName& option : kOptions) {

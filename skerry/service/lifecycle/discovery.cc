@@ -8,14 +8,13 @@
 #include "skerry/async/timeout.h"
 #include "skerry/config/yaml.h"
 #include "skerry/discovery/resolver.h"
+#include "skerry/net/internal/service_tls_client.h"
 
 namespace skerry::internal {
 namespace {
 
 // How long the first call to a service waits for the registry's list of instances.
 constexpr std::chrono::seconds kFirstListingTimeout{5};
-
-bool is_service_name(std::string_view authority) { return authority.find_first_of(".:") == std::string_view::npos; }
 
 // Does not report a service as having no instances while the registry is still being listed for the first time.
 class ListingResolver final : public http::Resolver {
@@ -93,7 +92,7 @@ std::shared_ptr<http::Resolver> ServiceDiscovery::resolver(TaskQueue& watches, c
     resolver_ = std::make_shared<ListingResolver>(directory_);
     watches.push({"discovery", [directory = directory_] { return directory->run(); }});
   }
-  if (!service.empty() && is_service_name(service)) directory_->addresses(service);
+  if (!service.empty() && net::internal::is_service_name(service)) directory_->addresses(service);
   return resolver_;
 }
 

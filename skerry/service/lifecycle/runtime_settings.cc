@@ -5,12 +5,11 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/config/json_schema.h"
-#include "skerry/grpc/content_type.h"
-#include "skerry/grpc/status.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/middleware.h"
 #include "skerry/http/uri.h"
 #include "skerry/resilience/rate_limit.h"
+#include "skerry/service/lifecycle/grpc_refusal.h"
 #include "skerry/service/lifecycle/request_counts.h"
 
 namespace skerry::internal {
@@ -78,16 +77,6 @@ sql::DatabaseOptions with_settings(sql::DatabaseOptions options, const RuntimeDa
   if (settings.acquire_timeout_ms) postgres.acquire_timeout = milliseconds(*settings.acquire_timeout_ms);
   if (settings.statement_timeout_ms) postgres.statement_timeout = milliseconds(*settings.statement_timeout_ms);
   return options;
-}
-
-// A response without messages, which has the status in its headers.
-Task<http::Response> grpc_refusal(Error error) {
-  http::count_limit_of(error);
-  http::Response response(200);
-  co_await response.headers.set("content-type", "application/grpc");
-  co_await response.headers.set("grpc-status", std::string(grpc::status_text(error.code())));
-  co_await response.headers.set("grpc-message", grpc::encode_status_message(error.message()));
-  co_return std::move(response);
 }
 
 }  // namespace
@@ -179,8 +168,7 @@ Result<> RuntimeSettings::admit(const Limits& limits, std::uint64_t running) {
 Task<http::Response> RuntimeSettings::handle(http::Request request, http::Handler next) {
   if (is_probe_path(request.path())) co_return co_await next(std::move(request));
   const std::shared_ptr<const Limits> limits = *limits_.get();
-  const bool is_grpc =
-      grpc::parse_content_type(request.headers.get("content-type").value_or("")).protocol == grpc::Protocol::kGrpc;
+  const bool is_grpc = is_grpc_call(request);
   const Result<> admitted = admit(*limits, running_.fetch_add(1, std::memory_order_relaxed) + 1);
   const Defer leave([this] { running_.fetch_sub(1, std::memory_order_relaxed); });
   if (!admitted && !is_grpc) co_return admitted.error();

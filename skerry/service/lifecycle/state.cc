@@ -15,12 +15,14 @@
 #include "skerry/discovery/policy_balancer.h"
 #include "skerry/discovery/rest_paths.h"
 #include "skerry/etcd/connect.h"
-#include "skerry/grpc/content_type.h"
 #include "skerry/grpc/openapi.h"
 #include "skerry/grpc/reflection.h"
 #include "skerry/http/internal/route_warnings.h"
+#include "skerry/net/internal/service_tls_client.h"
 #include "skerry/otlp/internal/settings.h"
+#include "skerry/process/internal/identity.h"
 #include "skerry/process/internal/option_parsing.h"
+#include "skerry/service/lifecycle/grpc_refusal.h"
 #include "skerry/service/lifecycle/request_counts.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
@@ -54,6 +56,8 @@ Task<net::Address> naming(std::string_view option, Task<net::Address> listening)
   if (!address) co_return std::move(address).error().annotate(option);
   co_return *address;
 }
+
+Task<http::Response> http_refusal(Error error) { co_return error; }
 
 }  // namespace
 
@@ -148,7 +152,31 @@ void ServiceState::add_stop_hook(Hook hook) {
   stop_hooks_.push_back(std::move(hook));
 }
 
+Result<> ServiceState::load_identity(const std::string& directory) {
+  if (!options_.tls.cert.empty() || !options_.tls.ca.empty()) {
+    return fail(Error::invalid_argument("{} replaces --tls-cert and --tls-ca; remove them", kIdentityVariable));
+  }
+  Result<Identity> identity = internal::load_identity(directory);
+  if (!identity) return fail(std::move(identity));
+  server_options_.tls = identity->server;
+  tls_client_ = identity->client;
+  has_identity_ = true;
+  return {};
+}
+
 void ServiceState::load_certificates() {
+  if (const std::string rules = variable(kCallerRulesVariable).value_or(""); !rules.empty()) {
+    auto callers = parse_json<std::vector<CallerRule>>(rules, {.unknown_fields = UnknownFields::kReject});
+    if (!callers) return refuse(std::move(callers).error().annotate(kCallerRulesVariable));
+    callers_ = *std::move(callers);
+  }
+  if (const std::string directory = variable(kIdentityVariable).value_or(""); !directory.empty()) {
+    if (Result<> loaded = load_identity(directory); !loaded) refuse(std::move(loaded).error());
+    return;
+  }
+  if (callers_ && options_.tls.client_ca.empty()) {
+    refuse(Error::invalid_argument("{}: requires {} or --tls-client-ca", kCallerRulesVariable, kIdentityVariable));
+  }
   if (Result<std::shared_ptr<net::TlsServer>> tls = make_tls_server(options_.tls)) {
     server_options_.tls = *std::move(tls);
   } else {
@@ -240,7 +268,8 @@ std::shared_ptr<grpc::Channel> ServiceState::grpc_channel(std::string service, g
   if (const auto found = channels_.find(key); found != channels_.end()) return found->second;
   grpc::ChannelOptions options;
   options.interceptors = std::move(interceptors);
-  options.tls = tls_client_;
+  // An address has no identity to verify.
+  if (!has_identity_ || net::internal::is_service_name(service)) options.tls = tls_client_;
   options.resolver = resolver(service);
   options.balancer = std::make_shared<discovery::PolicyBalancer>(options_.traits.zone);
   if (channels_.size() == kMaxSharedChannels) return grpc::Channel::create(std::move(service), std::move(options));
@@ -290,6 +319,12 @@ const std::optional<std::string>& ServiceState::use_file_config() {
 }
 
 Task<http::Response> ServiceState::handle(http::Request request) {
+  if (callers_ && !is_probe_path(request.path())) {
+    const net::TlsInfo* tls = request.connection ? request.connection->tls.get() : nullptr;
+    if (const Result<> allowed = check_caller(*callers_, tls, request.method, request.path()); !allowed) {
+      return is_grpc_call(request) ? grpc_refusal(allowed.error()) : http_refusal(allowed.error());
+    }
+  }
   if (!runtime_settings_.has_limits()) return dispatch(std::move(request));
   return runtime_settings_.handle(std::move(request),
                                   [this](http::Request&& admitted) { return dispatch(std::move(admitted)); });
@@ -300,8 +335,7 @@ Task<http::Response> ServiceState::dispatch(http::Request&& request) {
     return embedding_->proxy(std::move(request));
   }
   // The browser protocols are served as routes, so that middleware applies to them.
-  const std::string_view content_type = request.headers.get("content-type").value_or("");
-  if (grpc::parse_content_type(content_type).protocol == grpc::Protocol::kGrpc) return grpc_.handle(std::move(request));
+  if (is_grpc_call(request)) return grpc_.handle(std::move(request));
   return routes_.handle(std::move(request));
 }
 
@@ -311,7 +345,9 @@ discovery::Instance ServiceState::instance() const {
   if (const auto alias = variable("SKERRY_REGISTER_AS"); alias && !alias->empty()) entry.service = *alias;
   entry.started_at = discovery::utc_now();
   if (!rest_paths_.empty()) entry.metadata.emplace(kRestPathsKey, rest_paths_);
-  return with_traits(std::move(entry), options_);
+  entry = with_traits(std::move(entry), options_);
+  if (entry.check && has_identity_) entry.check->tls = true;
+  return entry;
 }
 
 void ServiceState::add_grpc_routes() {

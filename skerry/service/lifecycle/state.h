@@ -24,6 +24,7 @@
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/admin_routes.h"
+#include "skerry/process/internal/caller_rules.h"
 #include "skerry/service/internal/embedding.h"
 #include "skerry/service/lifecycle/configuration.h"
 #include "skerry/service/lifecycle/discovery.h"
@@ -84,6 +85,7 @@ class ServiceState {
   /// Ends a startup that is still in progress when the service is asked to stop.
   Task<> watch_for_stop(Scope& scope);
   void load_certificates();
+  Result<> load_identity(const std::string& directory);
   void connect_registry();
   void connect_discovery();
   /// Starts the registry watch on first use. Requires clients_mutex_.
@@ -146,7 +148,9 @@ class ServiceState {
   std::string address_;
   std::string admin_address_;
 
-  std::shared_ptr<net::TlsClient> tls_client_;   // null without --tls-ca
+  std::optional<std::vector<CallerRule>> callers_;  // without rules, anybody may call
+  bool has_identity_ = false;
+  std::shared_ptr<net::TlsClient> tls_client_;   // null without --tls-ca or an identity
   std::shared_ptr<etcd::Client> registry_;       // null without a registry
   std::unique_ptr<ServiceDiscovery> discovery_;  // null without a registry of instances
   const Live<bool> registered_{false};

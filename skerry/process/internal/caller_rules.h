@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The rules that say who may call a service, by the SPIFFE ID in the caller's certificate. `skerry dev` and
+// `skerry deploy` derive them from the project file's `policies` and pass them as a JSON array.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "skerry/base/json.h"
+#include "skerry/net/tls.h"
+
+namespace skerry::internal {
+
+inline constexpr const char* kCallerRulesVariable = "SKERRY_ALLOWED_CALLERS";
+
+struct CallerRule {
+  /// SPIFFE IDs, or "*" for everybody who has one.
+  std::vector<std::string> from;
+  /// Matches whole segments. Empty: every path.
+  std::string path_prefix = {};
+  /// Empty: every method.
+  std::vector<std::string> methods = {};
+};
+BOOST_DESCRIBE_STRUCT(CallerRule, (), (from, path_prefix, methods))
+
+/// Fails with PERMISSION_DENIED, naming the caller, unless a rule allows the request. `path` is still percent-encoded.
+Result<> check_caller(const std::vector<CallerRule>& rules, const net::TlsInfo* tls, std::string_view method,
+                      std::string_view path);
+
+}  // namespace skerry::internal
