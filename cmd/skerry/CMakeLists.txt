@@ -13,7 +13,7 @@ skerry_library(cmd
        project/sidecar_entry.cc project/triggers.cc servers/gateway_events.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
-       skerry::process skerry::cmd_operations skerry::cmd_scaling skerry::events_triggers skerry::kafka
+       skerry::process skerry::cmd_mtls skerry::cmd_operations skerry::cmd_scaling skerry::events_triggers skerry::kafka
   TESTS dev/dev_finder_test.cc dev/endpoints_file_test.cc dev/process_test.cc dev/supervised_instance_test.cc
         dev/terminal_test.cc project/project_file_test.cc dev/source_files_test.cc
         dev/output_queue_test.cc dev/printed_log_test.cc supervisor/service_problems_test.cc)
@@ -24,6 +24,8 @@ add_subdirectory(alerts)
 add_subdirectory(console)
 add_subdirectory(control)
 add_subdirectory(ctl)
+add_subdirectory(deploy)
+add_subdirectory(mtls)
 add_subdirectory(new)
 add_subdirectory(operations)
 add_subdirectory(sidecar)
@@ -31,7 +33,7 @@ add_subdirectory(scaling)
 
 add_executable(skerry main.cc)
 target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_alerts skerry::cmd_ctl skerry::cmd_new CLI11::CLI11)
-target_link_libraries(skerry PRIVATE skerry::cmd_console skerry::cmd_control skerry::cmd_sidecar)
+target_link_libraries(skerry PRIVATE skerry::cmd_console skerry::cmd_control skerry::cmd_deploy skerry::cmd_sidecar)
 if(NOT SKERRY_SANITIZE)
   # Requests are often freed on another thread than the one that allocated them, so a registry write costs a third more
   # CPU with the C library's allocator. Sanitizers bring their own allocator.

@@ -10,6 +10,7 @@
 #include "cmd/skerry/console/dashboard_command.h"
 #include "cmd/skerry/control/control_commands.h"
 #include "cmd/skerry/ctl/ctl_command.h"
+#include "cmd/skerry/deploy/deploy_command.h"
 #include "cmd/skerry/dev/dev_command.h"
 #include "cmd/skerry/new/new_command.h"
 #include "cmd/skerry/servers/server_commands.h"
@@ -84,6 +85,23 @@ CLI::App* add_new_command(CLI::App& app, NewOptions& options) {
   command->add_option("--kind", options.kind, "http, grpc or events")->capture_default_str();
   command->add_option("--git-url", options.git_url, "Repository from which to build Skerry if it is not installed");
   command->add_option("--git-tag", options.git_tag, "Tag or commit in that repository");
+  return command;
+}
+
+CLI::App* add_deploy_command(CLI::App& app, DeployOptions& options) {
+  CLI::App* command = app.add_subcommand("deploy", "Print a project's manifests for Kubernetes or Knative");
+  command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
+  command->add_option("--image", options.image, "Each service's image, such as registry.example/{name}:1.0")
+      ->required();
+  command->add_option("--platform-image", options.platform_image, "Skerry's image; default: --image, named skerry");
+  command->add_option("--namespace", options.namespace_name, "The project's namespace")->capture_default_str();
+  command->add_option("--secret", options.secret, "The Secret with the values that FILE refers to")
+      ->capture_default_str();
+  command->add_flag("--knative", options.knative, "Use Knative services and triggers instead of KEDA");
+  command->add_option("--prometheus", options.prometheus,
+                      "URL of Prometheus for KEDA; default: the embedded collector");
+  command->add_option("--issuer", options.issuer, "A cert-manager Issuer for mutual TLS; default: a new CA");
+  command->add_option("--volume-size", options.volume_size, "Size of each persistent volume")->capture_default_str();
   return command;
 }
 
@@ -263,6 +281,9 @@ int main(int argc, char** argv) {
   add_etcd_tls_options(*dev_command, dev.etcd_ca, dev.etcd_cert, dev.etcd_key);
   add_kafka_property_options(*dev_command, dev);
 
+  DeployOptions deploy;
+  CLI::App* deploy_command = add_deploy_command(app, deploy);
+
   EtcdCommand etcd;
   std::string snapshot;
   CLI::App* etcd_command = add_etcd_command(app, etcd, snapshot);
@@ -299,6 +320,7 @@ int main(int argc, char** argv) {
     return app.exit(error) == 0 ? 0 : kWrongUse;
   }
   if (new_command->parsed()) return run_new(project);
+  if (deploy_command->parsed()) return run_deploy(deploy);
   if (dev_command->parsed()) {
     dev.free_ports = ports == "auto";
     if (!etcd_url.empty()) dev.etcd = etcd_url;

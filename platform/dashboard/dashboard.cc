@@ -21,6 +21,7 @@ struct Dashboard::Parts {
       : options(std::move(given)),
         page(options.page_directory),
         gate(auth::internal::PortGuard(options.token, options.allowed_hosts)),
+        client({.tls = options.service_tls}),
         query(client, std::move(trace_query), options.query_token),
         changes(disk, options.data.string()) {}
 

@@ -53,6 +53,8 @@ struct DashboardOptions {
   std::string query_token = {};
   /// Null means plaintext.
   std::shared_ptr<net::TlsServer> tls = nullptr;
+  /// For calls to services that require mutual TLS.
+  std::shared_ptr<net::TlsClient> service_tls = nullptr;
 };
 
 }  // namespace skerry::platform::dashboard

@@ -34,7 +34,7 @@ foreach(test gateway_configuration_test.py gateway_test.py project_file_test.py 
   set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600)
 endforeach()
 
-foreach(test tutorial_test.py watch_test.py)
+foreach(test mtls_test.py tutorial_test.py watch_test.py)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

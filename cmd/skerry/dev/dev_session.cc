@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "cmd/skerry/mtls/authority_problems.h"
 #include "cmd/skerry/operations/operation_groups.h"
 #include "cmd/skerry/supervisor/project_routes.h"
 #include "cmd/skerry/this_program.h"
@@ -16,6 +17,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/process/internal/identity.h"
 
 namespace skerry::cmd {
 namespace {
@@ -82,9 +84,25 @@ PlatformOptions DevSession::platform_options() {
   return platform;
 }
 
+Task<> DevSession::issue_identities(Scope* scope, PlatformOptions* platform) {
+  std::map<std::string, std::string> subjects;
+  subjects[kPlatformIdentity] = kPlatformIdentity;
+  for (const ServiceEntry& service : settings_.project.services) subjects[service.name] = service.own_name();
+  issuer_.emplace(*settings_.project.mtls, settings_.data, std::move(subjects),
+                  [this](const std::string& text) { terminal_->say(text); });
+  co_await issuer_->start();
+  run_beside(*scope, [this] { return race(issuer_->run(), wait_for_event(&stop_)); });
+  const internal::Identity own =
+      co_await internal::load_identity(IdentityIssuer::identity_of(settings_.data, kPlatformIdentity));
+  platform->service_tls = own.client;
+  platform->dashboard.groups.push_back(std::make_shared<AuthorityProblems>(issuer_->outage()));
+}
+
 Task<> DevSession::start(Scope& scope) {
   for (const std::string& warning : settings_.project.warnings) terminal_->say("warning: " + warning);
-  platform_ = co_await Platform::start(platform_options());
+  PlatformOptions platform = platform_options();
+  if (settings_.project.mtls) co_await issue_identities(&scope, &platform);
+  platform_ = co_await Platform::start(std::move(platform));
   supervisor_.follow(platform_->directory());
   run_beside(scope, [this] { return platform_->run(); });
   terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->registry_url(),

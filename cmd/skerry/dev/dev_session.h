@@ -12,6 +12,7 @@
 #include "cmd/skerry/dev/platform.h"
 #include "cmd/skerry/dev/rebuilder.h"
 #include "cmd/skerry/dev/terminal.h"
+#include "cmd/skerry/mtls/identity_issuer.h"
 #include "cmd/skerry/supervisor/supervisor.h"
 
 #include "skerry/async/scope.h"
@@ -38,6 +39,7 @@ class DevSession {
   void run_beside(Scope& scope, std::function<Task<>()> task);
   Result<> lock_data_directory();
   PlatformOptions platform_options();
+  Task<> issue_identities(Scope* scope, PlatformOptions* platform);
   Task<> build_sources();
   Task<> watch_sources();
   Task<> watch_startup();
@@ -51,6 +53,7 @@ class DevSession {
   const std::shared_ptr<Terminal> terminal_;
   /// Declared before everything that uses the data directory, so that it is released last.
   std::optional<disk::DirectoryLock> lock_;
+  std::optional<IdentityIssuer> issuer_;  // with mutual TLS
   Supervisor supervisor_;
   std::unique_ptr<Platform> platform_;
   std::optional<Rebuilder> rebuilder_;  // with --watch

@@ -8,9 +8,12 @@
 #include <string_view>
 #include <utility>
 
+#include "cmd/skerry/mtls/identity_issuer.h"
 #include "cmd/skerry/servers/registry_access.h"
 
 #include "skerry/kafka/properties.h"
+#include "skerry/process/internal/caller_rules.h"
+#include "skerry/process/internal/identity.h"
 
 namespace skerry::cmd {
 namespace {
@@ -194,6 +197,10 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   set_default("SKERRY_REDIS", settings.project.platform.redis.value_or(""));
   set_default("SKERRY_AMQP", settings.project.platform.amqp.value_or(""));
   if (service.config.is_object()) set_default("SKERRY_SERVICE_CONFIG", json_text(service.config));
+  if (const std::optional<MtlsSettings>& mtls = settings.project.mtls) {
+    set_default(internal::kIdentityVariable, IdentityIssuer::identity_of(settings.data, service.name));
+    set_default(internal::kCallerRulesVariable, mtls->caller_rules(service.own_name()));
+  }
   // The merged properties include the service's own.
   options.environment.erase(kafka::kPropertiesVariable);
   set_default(kafka::kPropertiesVariable, settings.kafka_properties.at(service.name));

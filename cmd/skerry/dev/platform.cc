@@ -175,6 +175,7 @@ Task<> Platform::open_gateway() {
   exporter_->start();
   gateway::GatewayOptions base;
   base.registry = registry_;
+  base.upstream_tls = options_.service_tls;
   base.settings = options_.gateway_settings;
   base.settings.set(make_event_sink(broker_));
   gateway_ = co_await gateway::LiveGateway::make(
@@ -190,6 +191,7 @@ Task<> Platform::open_dashboard() {
   options.read_registry = options_.registry ? read_directory(directory_) : dashboard::read_etcd(registry_);
   options.trace_query = endpoints_.trace_query;
   options.etcd = registry_;
+  options.service_tls = options_.service_tls;
   options.kafka = endpoints_.kafka;
   options.gateway = endpoints_.gateway;
   options.gateway_admin = endpoints_.admin;
@@ -220,7 +222,7 @@ Task<> Platform::follow_registry() {
   const telemetry::AttachTelemetry attached(*gateway_telemetry_);
   co_await with_scope([this](Scope& scope) -> Task<> {
     if (supervised_ != nullptr) scope.go([this] { return supervised_->run(); });
-    scope.go([this] { return check_health_beside(directory_, nullptr); });
+    scope.go([this] { return check_health_beside(directory_, options_.service_tls); });
     co_await directory_->run();
   });
 }
@@ -235,6 +237,7 @@ Task<> Platform::deliver_events() {
   const Mutex::Guard running = co_await triggers_running_.lock();
   events::internal::TriggerOptions options = gateway_triggers(options_.gateway_settings, directory_);
   options.triggers = options_.triggers;
+  options.client.tls = options_.service_tls;
   options.kafka = *broker_.get();
   co_await race(events::internal::run_triggers(std::move(options)), wait_for_event(&triggers_stopping_));
 }

@@ -74,6 +74,8 @@ struct PlatformOptions {
   std::string otlp = {};
   /// URL of the registry of instances. If unset, they register in etcd.
   std::optional<std::string> registry = {};
+  /// For calls to services. Null without mutual TLS.
+  std::shared_ptr<net::TlsClient> service_tls = nullptr;
   /// What the platform does not know itself, such as further API groups. It fills in the addresses and directories.
   platform::dashboard::DashboardOptions dashboard = {};
   /// Gateway settings that do not come from the file.

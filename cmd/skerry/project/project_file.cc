@@ -65,6 +65,22 @@ bool is_skipped(std::string_view section, ProjectUse use) {
          section == (use == ProjectUse::kGateway ? "telemetry" : "gateway");
 }
 
+Result<> check_mutual_tls(const ProjectFile& project) {
+  std::vector<std::string> names;
+  for (const ServiceEntry& service : project.services) {
+    const std::string path = fmt::format("services[{}]", &service - project.services.data());
+    if (service.release_of.empty()) names.push_back(service.name);
+    if (!service.command.empty() && !service.sidecar && service.health_check != kNoHealthCheck) {
+      return fail(invalid_field(path, "with platform.mtls, a command that serves requests needs sidecar: true"));
+    }
+    const auto traits = discovery::parse_traits({.check = service.command.empty() ? service.health_check : ""});
+    if (traits && traits->check && traits->check->kind != discovery::CheckKind::kTcp && traits->check->port == 0) {
+      return fail(invalid_field(path + ".health_check", "with platform.mtls, remove it to probe the admin port"));
+    }
+  }
+  return project.mtls->check_names(names);
+}
+
 /// A value of the document, and its path for messages. `value` is null for a missing key.
 struct Setting {
   json::value* value = nullptr;
@@ -108,6 +124,8 @@ class ProjectReader {
     if (root.is_unset()) warnings_.emplace_back("the file is empty: there are no services and no routes");
     // Before `services` is skipped: a standalone collector needs the objectives.
     auto monitored = take_objectives(root["services"], use);
+    Result<std::optional<MtlsSettings>> mtls = take_mtls_settings(*root.value, folder_);
+    if (!mtls) return fail(std::move(mtls));
     for (const std::string& key : root.keys()) {
       if (key.starts_with("x-") || is_skipped(key, use)) {
         root.value->get_object().erase(key);
@@ -117,6 +135,7 @@ class ProjectReader {
     std::vector<std::string_view> sections(kMapped.begin(), kMapped.end());
     sections.emplace_back("telemetry");
     sections.emplace_back("triggers");
+    sections.emplace_back("policies");
     expect_keys(root, sections);
     platform::collector::TelemetrySettings telemetry = take_telemetry(root);
     read_platform(root["platform"], use);
@@ -134,6 +153,9 @@ class ProjectReader {
     project->telemetry.alerts.services = *std::move(monitored);
     project->triggers = std::move(triggers);
     project->warnings = std::move(warnings_);
+    project->mtls = *std::move(mtls);
+    if (!project->mtls || use != ProjectUse::kEverything) return project;
+    if (Result<> checked = check_mutual_tls(*project); !checked) return fail(std::move(checked));
     return project;
   }
 
@@ -212,7 +234,10 @@ class ProjectReader {
   }
 
   void read_platform(const Setting& section, ProjectUse use) {
-    expect_keys(section, skerry::internal::json_keys<PlatformEntry>());
+    constexpr auto kMapped = skerry::internal::json_keys<PlatformEntry>();
+    std::vector<std::string_view> keys(kMapped.begin(), kMapped.end());
+    keys.emplace_back("mtls");
+    expect_keys(section, keys);
     read_addresses(section["etcd"]);
     expand(section["registry"]);
     if (const Setting url = section["registry"]; url.is_text()) url.set(absolute_registry_url(url.text(), folder_));

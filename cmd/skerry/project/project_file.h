@@ -22,6 +22,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/skerry/mtls/mtls_settings.h"
 #include "cmd/skerry/project/scale_entry.h"
 
 #include "platform/collector/telemetry_settings.h"
@@ -92,6 +93,8 @@ struct ServiceEntry {
   std::optional<std::vector<std::string>> sidecar = {};
   static constexpr std::array<std::string_view, 1> kRequiredFields{"name"};
   Result<> validate() const;
+  /// The name in the program: that of the service which this one is a release of, if any.
+  const std::string& own_name() const { return release_of.empty() ? name : release_of; }
 };
 BOOST_DESCRIBE_STRUCT(ServiceEntry, (),
                       (name, program, instances, env, config, release_of, build, watch, version, zone, weight, tags,
@@ -103,6 +106,8 @@ struct ProjectFile {
   /// Validated, but as written, with every scalar as a string (see platform/gateway/settings.h).
   boost::json::value gateway;
   std::vector<ServiceEntry> services;
+  /// Empty without mutual TLS.
+  std::optional<MtlsSettings> mtls = {};
   /// Settings that are valid but probably do not do what their author meant. The caller prints them.
   std::vector<std::string> warnings = {};
   /// May hold secrets.

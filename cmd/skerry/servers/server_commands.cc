@@ -25,6 +25,7 @@
 #include "skerry/kafka/properties.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
+#include "skerry/process/internal/identity.h"
 #include "skerry/process/options.h"
 #include "skerry/telemetry/log.h"
 
@@ -200,6 +201,18 @@ struct LoadedGateway {
   std::shared_ptr<LiveGateway> live;
 };
 
+Result<std::shared_ptr<net::TlsClient>> upstream_tls_of(const GatewayCommand& command, const ProjectFile& project) {
+  if (const std::string directory = process_variable(internal::kIdentityVariable).value_or(""); !directory.empty()) {
+    Result<internal::Identity> own = internal::load_identity(directory);
+    if (!own) return fail(std::move(own));
+    return own->client;
+  }
+  if (!project.mtls || !command.tls.ca.empty()) return make_tls_client(command.tls);
+  return fail(
+      Error::invalid_argument("platform.mtls: set {} to a directory with the gateway's tls.crt, tls.key and ca.crt",
+                              internal::kIdentityVariable));
+}
+
 // Uses no network: the registry client connects with its first call.
 Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
   if (command.etcd.empty()) command.etcd = project.platform.etcd.value_or("http://127.0.0.1:2379");
@@ -211,7 +224,7 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
     const kafka::ConnectionOptions broker{command.kafka, "gateway", co_await kafka::load_properties()};
     options.base.settings.set(make_event_sink(Live(broker)));
   }
-  options.base.upstream_tls = co_await make_tls_client(command.tls);
+  options.base.upstream_tls = co_await upstream_tls_of(command, project);
   if (command.etcd != "none" || !command.registry.empty()) {
     const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(command.etcd_tls, command.tls);
     if (command.etcd != "none") {

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The read-only registries: a file, CoreDNS, and the API server of Kubernetes."""
 
-import contextlib
 import json
-import subprocess
 
-from harness import DiscoveryTest, answers, peers, reaches, running, standalone
+from harness import DiscoveryTest, answers, peers, reaches, running
+from kubernetes_api import KubernetesApi
 
 
 class File(DiscoveryTest):
@@ -92,29 +91,6 @@ class Kubernetes(DiscoveryTest):
     def setUpClass(cls) -> None:
         cls.program = peers.program("kube-apiserver")
 
-    def api(self, method: str, path: str, body: object = None) -> running.Answer:
-        answer = running.request(f"https://127.0.0.1:{self.port}", method, path, body,
-                                 {"authorization": "Bearer admin", "content-type": "application/json"},
-                                 authority=self.cert)
-        self.assertLess(answer.status, 300, answer.body)
-        return answer
-
-    def start_api_server(self) -> standalone.Program:
-        def is_ready() -> bool:
-            with contextlib.suppress(OSError, AssertionError):
-                return bool(self.api("GET", "/readyz"))
-            return False
-
-        server = self.start(self.program, f"--etcd-servers={self.etcd}", f"--secure-port={self.port}",
-                            "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--authorization-mode=RBAC",
-                            "--endpoint-reconciler-type=none", "--token-auth-file=tokens.csv",
-                            f"--tls-cert-file={self.cert}", f"--tls-private-key-file={self.key}",
-                            "--service-cluster-ip-range=127.9.0.0/24",
-                            "--service-account-issuer=https://kubernetes.test",
-                            "--service-account-key-file=sa.pem", "--service-account-signing-key-file=sa.pem")
-        running.wait_until("the API server is ready", is_ready, 240)
-        return server
-
     def service_account(self) -> None:
         """What a pod finds in its service account folder, for the role in docs/discovery.md."""
         rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop"
@@ -128,7 +104,7 @@ class Kubernetes(DiscoveryTest):
         token = self.api("POST", "/api/v1/namespaces/shop/serviceaccounts/app/token", {"spec": {}})
         (self.folder / "token").write_text(token.json["status"]["token"])
         (self.folder / "namespace").write_text("shop")
-        (self.folder / "ca.crt").symlink_to(self.cert)
+        (self.folder / "ca.crt").symlink_to(self.api.cert)
 
     @staticmethod
     def slice(name: str, port: str, ready: bool = True, service: str = "web") -> dict[str, object]:
@@ -139,12 +115,9 @@ class Kubernetes(DiscoveryTest):
                                "targetRef": {"kind": "Pod", "name": name}}]}
 
     def test_lists_and_watches_endpoint_slices_with_a_service_account(self) -> None:
-        self.port = running.free_ports(1)[0]
-        self.cert, self.key = self.certificate("api")
-        self.etcd = self.server("etcd", "--data", "etcd").url
-        subprocess.run(["openssl", "genrsa", "-out", self.folder / "sa.pem", "2048"], check=True, capture_output=True)
-        (self.folder / "tokens.csv").write_text("admin,admin,1,system:masters\n")
-        server = self.start_api_server()
+        self.api = KubernetesApi(self, self.program)
+        self.port = self.api.port
+        server = self.api.start()
         self.service_account()
         self.variables = {"SKERRY_REGISTRY": f"kubernetes://?service_account={self.folder}",
                           "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(self.port)}
@@ -168,7 +141,7 @@ class Kubernetes(DiscoveryTest):
 
         server.close()
         self.assertEqual(answers(caller, "/call/web", 5), {"b": 5})
-        self.start_api_server()
+        self.api.start()
         self.api("PUT", f"{self.SLICES}/a", self.slice("a", a))
         self.api("DELETE", f"{self.SLICES}/b")
         reaches(caller, "/call/web", "a")

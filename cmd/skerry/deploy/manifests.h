@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The parts of a project's manifests. Each function adds to the plan.
+#pragma once
+
+#include "cmd/skerry/deploy/plan.h"
+#include "cmd/skerry/deploy/pod.h"
+
+namespace skerry::cmd::deploy {
+
+/// The gateway, and the embedded servers that the project file does not replace.
+void add_platform(Plan& plan);
+/// The cert-manager objects for mutual TLS.
+void add_certificates(Plan& plan);
+/// A Deployment with its Service, or a Knative Service.
+void add_service(Plan& plan, const ServiceEntry& service);
+/// The KEDA objects for a service with `scale`, and the variables that they read from `pod`. Returns false, after a
+/// warning, if KEDA cannot scale the service.
+bool add_keda_scaling(Plan& plan, const ServiceEntry& service, std::uint32_t max, Pod& pod);
+void add_knative_service(Plan& plan, const ServiceEntry& service, Pod& pod);
+/// The Knative Brokers, KafkaSources and Triggers that deliver events.
+void add_knative_events(Plan& plan);
+
+}  // namespace skerry::cmd::deploy

@@ -1,0 +1,230 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What `skerry deploy` writes: its content, its containers run as processes, and a real API server's verdict."""
+
+import os
+import pathlib
+import re
+import subprocess
+import sys
+from typing import Any
+
+import yaml
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parents[2]
+sys.path[:0] = [str(ROOT / "tests/e2e"), str(ROOT / "tests/conformance")]
+
+import crds  # noqa: E402
+import peers  # noqa: E402
+import running  # noqa: E402
+import standalone  # noqa: E402
+from kubernetes_api import KubernetesApi  # noqa: E402
+
+PROJECT = HERE / "project.yaml"
+SHOP = ROOT / "examples/shop"
+YAML = "application/apply-patch+yaml"
+
+
+class Deployed:
+    def __init__(self, project: pathlib.Path, *options: str, **variables: str) -> None:
+        command = [standalone.binary("skerry"), "deploy", project, "--image", "registry.example/{name}:1", *options]
+        self.done = subprocess.run(command, capture_output=True, text=True, check=False,
+                                   env=standalone.environment(**variables), timeout=running.LIMIT_SECONDS)
+        self.texts = re.split(r"^---\n", self.done.stdout, flags=re.MULTILINE)[1:]
+        self.objects = [yaml.safe_load(text) for text in self.texts]
+
+    def find(self, kind: str, name: str) -> Any:
+        assert self.done.returncode == 0, self.done.stderr
+        return next((one for one in self.objects if (one["kind"], one["metadata"]["name"]) == (kind, name)), None)
+
+    def container(self, kind: str, name: str) -> Any:
+        return self.find(kind, name)["spec"]["template"]["spec"]["containers"][0]
+
+    def environment(self, kind: str, name: str) -> dict[str, str]:
+        """As the kubelet expands it, with <KEY> as the value of each key of the Secret."""
+        values: dict[str, str] = {}
+        for entry in self.container(kind, name)["env"]:
+            assert entry["name"] not in values, entry
+            if "value" in entry:
+                values[entry["name"]] = re.sub(r"\$\$|\$\((\w+)\)", lambda match: values[match[1]] if match[1] else "$",
+                                               entry["value"])
+            elif reference := entry["valueFrom"].get("secretKeyRef"):
+                assert f"--from-literal={reference['key']}=" in self.done.stderr, reference
+                values[entry["name"]] = f"<{reference['key']}>"
+            else:
+                values[entry["name"]] = "127.0.0.1"
+        return values
+
+
+class Manifests(standalone.Standalone):
+    def test_secrets_stay_out_of_the_manifests_and_other_values_arrive_unchanged(self) -> None:
+        deployed = Deployed(PROJECT, MTLS="false", DATABASE_PASSWORD="from-the-shell")
+        self.assertNotIn("from-the-shell", deployed.done.stdout + deployed.done.stderr)
+        found = deployed.environment("Deployment", "lazy")
+        self.assertEqual(found["SKERRY_DATABASE"], "postgres://shop:<DATABASE_PASSWORD>@db/shop")
+        self.assertEqual([found[name] for name in ("TOKEN", "PRICE", "SWITCH", "EMPTY", "SKERRY_SERVICE_CONFIG")],
+                         ["<file_secrets_token>", "$(5) ${literal}", "no", "", '{"limit":7}'])
+        self.assertEqual(found["SKERRY_KAFKA"], "b-1:9096,b-2:9096")
+        self.assertIn("sasl.password=<KAFKA_PASSWORD>\n", found["SKERRY_KAFKA_PROPERTIES"])
+        self.assertIn("ssl.ca.location=/etc/kafka/ssl.ca.location", found["SKERRY_KAFKA_PROPERTIES"])
+        self.assertEqual(deployed.find("Deployment", "lazy")["spec"]["replicas"], 3)
+        self.assertIsNone(deployed.find("StatefulSet", "skerry-kafka"))
+
+    def test_keda_scales_by_lag_and_by_requests(self) -> None:
+        deployed = Deployed(PROJECT, MTLS="false")
+        risk = deployed.find("ScaledObject", "risk")["spec"]
+        self.assertEqual((risk["minReplicaCount"], risk["maxReplicaCount"]), (0, 4))
+        self.assertLessEqual({"topic": "shop.payments", "consumerGroup": "risk", "lagThreshold": "100", "tls": "enable",
+                              "sasl": "scram_sha512"}.items(), risk["triggers"][0]["metadata"].items())
+        self.assertNotIn("replicas", deployed.find("Deployment", "risk")["spec"])
+        echo = deployed.find("ScaledObject", "echo")["spec"]
+        self.assertEqual((echo["minReplicaCount"], echo["triggers"][0]["metadata"]["threshold"]), (1, "35"))
+        self.assertIn("echo keeps one pod", deployed.done.stderr)
+
+    def test_knative_gets_the_services_that_scale_and_their_events(self) -> None:
+        deployed = Deployed(PROJECT, "--knative", "--namespace", "shop", MTLS="false")
+        self.assertEqual(deployed.find("Service", "echo")["spec"]["template"]["spec"]["containerConcurrency"], 50)
+        self.assertIsNotNone(deployed.find("Deployment", "lazy"))
+        self.assertEqual(deployed.environment("Service", "risk")["SKERRY_EVENTS"], "http")
+        for name in ("echo", "risk", "files"):
+            # Knative's webhook refuses these, which its schema does not say.
+            self.assertNotIn("PORT", deployed.environment("Service", name))
+            self.assertNotIn("fieldRef", str(deployed.container("Service", name)))
+        self.assertEqual(deployed.find("KafkaSource", "shop-payments")["spec"]["topics"], ["shop.payments"])
+        self.assertEqual(deployed.find("Trigger", "risk-shop-payments")["spec"]["subscriber"]["ref"]["name"], "risk")
+        (welcome,) = (one for one in deployed.objects if one["spec" if "spec" in one else "data"].get("filters"))
+        self.assertEqual(welcome["spec"]["filters"],
+                         [{"any": [{"exact": {"type": "user.created"}}, {"prefix": {"type": "user.invited."}}]}])
+        gateway = yaml.safe_load(deployed.find("ConfigMap", "skerry-gateway")["data"]["skerry.yaml"])["gateway"]
+        self.assertEqual(gateway["routes"][1],
+                         {"path_prefix": "/api", "url": "http://echo.shop.svc", "protocol": "http2"})
+
+    def test_mutual_tls_uses_cert_manager(self) -> None:
+        deployed = Deployed(PROJECT, MTLS="true")
+        certificate = deployed.find("Certificate", "lazy-canary-identity")["spec"]
+        self.assertEqual((certificate["dnsNames"], certificate["uris"]),
+                         (["lazy-canary"], ["spiffe://skerry.local/service/lazy"]))
+        self.assertIn("service/gateway", deployed.environment("Deployment", "lazy")["SKERRY_ALLOWED_CALLERS"])
+        self.assertIn("SKERRY_IDENTITY", deployed.environment("Deployment", "skerry-gateway"))
+        self.assertIn("turn it off for --knative", Deployed(PROJECT, "--knative", MTLS="true").done.stderr)
+
+    def test_a_service_on_sqlite_gets_one_pod_and_a_volume(self) -> None:
+        deployed = Deployed(SHOP / "skerry.yaml")
+        inventory = deployed.find("Deployment", "inventory")["spec"]
+        self.assertEqual((inventory["replicas"], inventory["strategy"]), (1, {"type": "Recreate"}))
+        self.assertIsNotNone(deployed.find("PersistentVolumeClaim", "inventory"))
+        self.assertIn("inventory gets one pod", deployed.done.stderr)
+
+    def test_what_cannot_be_deployed_is_refused_with_the_next_step(self) -> None:
+        for text, expected in (("services: [{name: my_app, program: x}]", "rename the service my_app"),
+                               ("services: [{name: a, progam: x}]", "services[0].progam"),
+                               ("services: [{name: a, program: x}, {name: b, program: x, release_of: a}]",
+                                "set platform.database"), ("services: 3", "expected a list"), ("[", "line")):
+            (self.folder / "bad.yaml").write_text(text)
+            done = Deployed(self.folder / "bad.yaml").done
+            self.assertEqual((done.returncode, done.stdout), (2, ""))
+            self.assertIn(expected, done.stderr)
+
+    def run_container(self, deployed: Deployed, kind: str, name: str, program: str) -> standalone.Program:
+        """Runs the container as a process: its paths in a folder, its ports and the cluster's names on loopback."""
+        folder = self.folder / name
+        folder.mkdir()
+        if files := deployed.find("ConfigMap", name):
+            (folder / "skerry.yaml").write_text(files["data"]["skerry.yaml"])
+        own = dict(zip(("8080", "9090"), running.free_ports(2), strict=True)) | self.ports
+
+        def local(text: str) -> str:
+            text = re.sub(r"0\.0\.0\.0|skerry-\w+\.default\.svc", "127.0.0.1", text)
+            text = re.sub(r"(?<=127\.0\.0\.1:)\d+", lambda match: str(own[match[0]]), text)
+            return re.sub(r"/etc/skerry|/data", str(folder), text)
+
+        container = deployed.container(kind, name)
+        variables = deployed.environment(kind, name) if "env" in container else {}
+        variables = {key: "t" * 40 if value.startswith("<") else local(value) for key, value in variables.items()}
+        started = self.start(standalone.binary(program), *map(local, container.get("args", [])), **variables)
+        started.url = f"http://127.0.0.1:{own['8080']}"
+
+        def passes(probe: Any) -> bool:
+            self.assertIsNone(started.process.poll(), started.output())
+            try:
+                # The kubelet sends the pod's address as the host.
+                return running.request(f"http://127.0.0.1:{own[str(probe['port'])]}", "GET", probe["path"],
+                                       headers={"host": "10.1.2.3:9090"}).status == 200
+            except ConnectionError:
+                return False
+
+        running.wait_until(f"the probes of {name} pass", lambda: all(
+            passes(container[probe]["httpGet"]) for probe in ("startupProbe", "livenessProbe", "readinessProbe")))
+        return started
+
+    def test_the_containers_start_pass_their_probes_and_serve_a_request(self) -> None:
+        project = self.folder / "skerry.yaml"
+        project.write_text("gateway: {routes: [{path_prefix: /config, service: lazy}]}\n"
+                           "services: [{name: lazy, program: x, config: {limit: 7}, slo: {availability: 99}}]")
+        deployed = Deployed(project)
+        self.ports = dict(zip(("2379", "9092", "4317", "4318", "16686"), running.free_ports(5), strict=True))
+        for name in ("skerry-etcd", "skerry-kafka", "skerry-collector"):
+            self.run_container(deployed, "StatefulSet", name, "skerry")
+        self.run_container(deployed, "Deployment", "lazy", "e2e-lazy")
+        gateway = self.run_container(deployed, "Deployment", "skerry-gateway", "skerry")
+        running.wait_until("the service answers through the gateway", lambda: gateway.get("/config").body == b"7")
+        query = Deployed(PROJECT, MTLS="false").find("ScaledObject", "echo")["spec"]["triggers"][0]["metadata"]["query"]
+        answer = running.request(f"http://127.0.0.1:{self.ports['16686']}", "POST", "/api/v1/query", f"query={query}",
+                                 {"content-type": "application/x-www-form-urlencoded",
+                                  "authorization": "Bearer " + "t" * 40})
+        self.assertEqual(answer.json["status"], "success")
+
+
+class ApiServer(standalone.Standalone):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.program = peers.program("kube-apiserver")
+        cls.definitions = [yaml.safe_load(path.read_text()) for path in crds.files()]
+
+    def path_of(self, manifest: Any) -> str | None:
+        prefix = "/api/v1" if manifest["apiVersion"] == "v1" else f"/apis/{manifest['apiVersion']}"
+        listing = self.api.send("GET", prefix)
+        for resource in listing.json["resources"] if listing.status == 200 else []:
+            if resource["kind"] == manifest["kind"] and "/" not in resource["name"]:
+                metadata = manifest["metadata"]
+                return (f"{prefix}/namespaces/{metadata['namespace']}/{resource['name']}/{metadata['name']}"
+                        "?fieldManager=test&fieldValidation=Strict")
+        return None
+
+    def test_accepts_every_manifest_without_a_warning(self) -> None:
+        self.api = KubernetesApi(self, self.program)
+        self.api.start()
+        for definition in self.definitions:
+            # There are no webhooks.
+            definition["spec"].pop("conversion", None)
+            self.api("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
+        for spec in (definition["spec"] for definition in self.definitions):
+            probe = {"apiVersion": f"{spec['group']}/{spec['versions'][-1]['name']}", "kind": spec["names"]["kind"],
+                     "metadata": {"name": "x", "namespace": "x"}}
+            running.wait_until(f"{probe['kind']} is served", lambda probe=probe: self.path_of(probe))
+        cases = ((PROJECT, [], "true"), (PROJECT, ["--knative"], "false"), (SHOP / "skerry.yaml", [], ""),
+                 (SHOP / "extended.yaml", [], ""), (SHOP / "extended.yaml", ["--knative"], ""))
+        accepted, unchecked = 0, set()
+        for number, (project, options, mtls) in enumerate(cases):
+            labels = {"pod-security.kubernetes.io/warn": "restricted"}
+            self.api("POST", "/api/v1/namespaces", {"metadata": {"name": f"case-{number}", "labels": labels}})
+            deployed = Deployed(project, "--namespace", f"case-{number}", *options, MTLS=mtls)
+            self.assertEqual(deployed.done.returncode, 0, deployed.done.stderr)
+            for manifest, text in zip(deployed.objects, deployed.texts, strict=True):
+                if (path := self.path_of(manifest)) is None:
+                    unchecked.add(manifest["kind"])
+                    continue
+                answer = self.api("PATCH", path, text, YAML)
+                self.assertEqual(answer.status, 201, f"a second {manifest['kind']} {manifest['metadata']['name']}")
+                self.assertNotIn("warning", answer.headers, text)
+                accepted += 1
+        self.assertEqual(unchecked, set() if "SKERRY_TEST_CRDS" in os.environ else {"KafkaSource", "KafkaSink"})
+        print(f"{accepted} manifests accepted")
+        risk = Deployed(PROJECT, "--knative", MTLS="false").find("Service", "risk")
+        risk["spec"]["template"]["spec"]["containerConcurency"] = 1
+        refusal = self.api.send("PATCH", str(self.path_of(risk)), risk, YAML)
+        self.assertIn("containerConcurency", refusal.json["message"])
+
+
+if __name__ == "__main__":
+    running.main()
