@@ -85,6 +85,10 @@ class Explore(on_events.WithShop):
         shown = "[...document.querySelectorAll('.log-message')].map(line => line.textContent)"
         page.wait_for(f"the lines {messages[:3]}", lambda: page.evaluate(shown) == messages)
 
+    def screenshot(self, page: chromium.Page, name: str) -> None:
+        if folder := os.environ.get("SKERRY_SCREENSHOTS"):
+            page.save_screenshot(f"{folder}/{name}.png")
+
     def follow_link(self, page: chromium.Page, selector: str) -> None:
         page.tab_to(selector)
         page.press("Enter")
@@ -130,6 +134,28 @@ class Explore(on_events.WithShop):
         page = self.open(f"trace/{self.order_id}")
         page.wait_for_text("This is an order ID")
         self.assertEqual(page.count(f'main a[href="#/trace/{self.trace}"]'), 1)
+
+    def test_the_search_box_finds_a_trace_by_its_own_id_and_those_of_its_order_and_events(self) -> None:
+        event = self.api(f"/lineage/{self.trace}")["data"]["events"][0]["id"]
+        for kind, text in (("trace", self.trace), ("order", self.order_id), ("trace", event)):
+            self.assertIn({"kind": kind, "title": "POST /api/orders", "link": f"#/trace/{self.trace}", "exact": True,
+                           "detail": "cancelled: ADDRESS_NOT_SERVED (status 201)"},
+                          self.api(f"/search?q={text}")["hits"])
+
+    def test_an_event_has_no_subscriber_or_waits_for_one_that_is_down(self) -> None:
+        stopped = self.shop.request("POST", "/api/project/services/logistics/stop", {}, to="dashboard")
+        self.assertEqual(stopped.status, 200, stopped.body)
+        try:
+            page = self.open(f"trace/{self.order('u3').headers['x-trace-id']}/events")
+            waiting = re.compile(r"waiting \d+ s for logistics \(down\)")
+            page.wait_for("the wait", lambda: waiting.search(page.text(".lineage .remarks")))
+            self.assertIn("no subscriber", page.text(".event-graph"))
+            self.screenshot(page, "events")
+        finally:
+            self.shop.request("POST", "/api/project/services/logistics/start", {}, to="dashboard")
+        page.wait_for_text("OrderCompleted", ".event-graph")
+        page.wait_for("nothing waits", lambda: "waiting" not in page.text(".lineage"))
+        page.wait_for_text("completed", ".request-head")
 
     def test_lines_link_to_their_span_and_spans_to_their_lines(self) -> None:
         page = self.open("logs", service="order", text=f'"saga cancelled" id={self.order_id}')
@@ -242,7 +268,7 @@ class Explore(on_events.WithShop):
         views = {"logs": ("logs?hide=points", ".log-line"), "traces": ("traces", ".traces"),
                  "trace": (f"trace/{self.trace}", ".request-head"),
                  "trace-logs": (f"trace/{self.trace}/logs", ".log-line"),
-                 "api": ("api?operation=POST+/api/orders", ".trial")}
+                 "api": ("api?service=order&operation=POST+/shop.OrderService/CreateOrder", ".schemas")}
         for name, (place, ready) in views.items():
             page = self.open(place)
             page.wait_for(ready, lambda page=page, ready=ready: page.count(ready))
@@ -252,9 +278,7 @@ class Explore(on_events.WithShop):
                     self.assertTrue(page.evaluate("document.documentElement.scrollWidth <= innerWidth"))
                     where, contrast = page.evaluate(LOWEST_CONTRAST)
                     self.assertGreaterEqual(contrast, 4.5, where)
-                    if folder := os.environ.get("SKERRY_SCREENSHOTS"):
-                        page.save_screenshot(f"{folder}/{name}-{'phone' if phone else 'desktop'}-"
-                                             f"{'dark' if dark else 'light'}.png")
+                    self.screenshot(page, f"{name}-{'phone' if phone else 'desktop'}-{'dark' if dark else 'light'}")
             if name == "traces":
                 self.assertTrue(page.evaluate("""[...document.querySelectorAll(".traces :is(.code, .ending, .length)")]
                     .every(cell => cell.offsetParent && cell.getBoundingClientRect().right <= innerWidth)"""))

@@ -186,7 +186,8 @@ export function operationsOf(document: unknown): Operation[] {
           key: `${method} ${path}`,
           method,
           path,
-          description: [textOf(fields["summary"]), textOf(fields["description"])].join("\n").trim(),
+          // As in Markdown, a single line break does not end a paragraph.
+          description: [textOf(fields["summary"]), textOf(fields["description"]).replace(/(?<!\n)\n(?!\n|\s*[-*] )/g, " ")].join("\n").trim(),
           parameters: parametersOf(document, [...listOf(item["parameters"]), ...listOf(fields["parameters"])]),
           body: contentOf(resolve(document, fields["requestBody"])),
           responses,

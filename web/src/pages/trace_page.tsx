@@ -18,6 +18,13 @@ import { WaterfallView } from "../parts/waterfall_view";
 
 type Source = JaegerTrace & { request: RequestSummary | null };
 
+const kUnderwayRefreshMs = 5000;
+
+/** A saga that has accepted a request adds to its trace until it ends, however long it has to wait. */
+function isUnderway(request: RequestSummary | null | undefined): boolean {
+  return request?.saga_id !== undefined && request.outcome === "accepted";
+}
+
 /** When to read the trace again: `openedAt` and now in milliseconds since the epoch; null for not again. */
 export function refreshDelay(state: Polled<JaegerTrace, ApiError>, openedAt: number, now: number): number | null {
   const ended = (state.data?.spans ?? []).reduce((last, span) => Math.max(last, span.startTime + span.duration), 0) / 1000;
@@ -30,7 +37,7 @@ export function TracePage({ id, view }: { id: string; view: TraceView }) {
   const loaded = usePolled(
     `${id} ${openedAt}`,
     (signal) => fetchWithSummary(id, signal),
-    (state) => refreshDelay(state, openedAt, Date.now()),
+    (state) => refreshDelay(state, openedAt, Date.now()) ?? (isUnderway(state.data?.request) ? kUnderwayRefreshMs : null),
   );
   const visits = useLinkVisits();
   const source = useKeptSource(loaded.data);

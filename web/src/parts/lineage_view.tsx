@@ -100,6 +100,20 @@ function NoEvents() {
   );
 }
 
+/** Said above the graph, because the card in question is usually beyond its right edge. */
+function Waiting({ nodes }: { nodes: EventNode[] }) {
+  const [first, ...others] = nodes.filter(({ awaited }) => awaited.startsWith("waiting"));
+  if (first === undefined) return null;
+  return (
+    <div class="remarks">
+      <p>
+        {first.name} is {first.awaited}
+        {others.length > 0 && `, and ${plural(others.length, "other event")} too`}.
+      </p>
+    </div>
+  );
+}
+
 function Drawn({ graph, opened }: { graph: LineageGraph; opened: string }) {
   const [colorBy, setColorBy] = useState<ColorBy>("service");
   const [open, setOpen] = useState(opened);
@@ -132,6 +146,7 @@ function Drawn({ graph, opened }: { graph: LineageGraph; opened: string }) {
           <p>This view is incomplete: the number of events, attempts or linked traces exceeds the query limit.</p>
         </div>
       )}
+      <Waiting nodes={graph.nodes} />
       <div class="toolbar legend">
         <label>
           Colour by{" "}

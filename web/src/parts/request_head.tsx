@@ -2,22 +2,27 @@
 //
 // How a request ended, and what it took: the cause of a failure, retries, compensations, and work in other traces.
 import type { ComponentChildren } from "preact";
-import { useApi } from "../hooks";
+import { getAs } from "../api";
+import { usePolled } from "../hooks";
 import { hashOf } from "../model/address";
 import { formatDuration } from "../model/format";
 import { traceHash } from "../model/route";
 import { kResultTones, outcomeText, requestName, statusWord, type NotableSpan, type RequestPage, type RequestSummary } from "../model/summary";
 import { CopyButton, Status, Time } from "./small";
 
-/** Work in the background may follow a request at any time, but is most likely soon after it. */
-const kRelatedRefreshMs = 5000;
+const kRelatedRefreshMs = 2000;
 const kRelatedWatchMs = 600_000;
 
+/** Related work is most likely soon after a request, and looking for it reads many files, so look less and less often. */
+function relatedDelay(ageMs: number): number | null {
+  return ageMs < kRelatedWatchMs ? Math.max(kRelatedRefreshMs, ageMs / 2) : null;
+}
+
 export function RequestHead({ request }: { request: RequestSummary }) {
-  const isRecent = Date.now() - Date.parse(request.started_at) < kRelatedWatchMs;
-  const related = useApi<RequestPage & { truncated: boolean }>(
-    `/api/requests/${request.trace_id}/related`,
-    isRecent ? kRelatedRefreshMs : null,
+  const related = usePolled(
+    `${request.trace_id} ${request.order_id} ${request.saga_id}`,
+    (signal) => getAs<RequestPage & { truncated: boolean }>(`/api/requests/${request.trace_id}/related`, signal),
+    () => relatedDelay(Date.now() - Date.parse(request.started_at)),
   );
   const others = [...(related.data?.requests ?? [])].reverse();
   const { trace_id: id, cause, retries, compensations } = request;
@@ -29,7 +34,7 @@ export function RequestHead({ request }: { request: RequestSummary }) {
     ));
   return (
     <section class={`request-head result-${request.result}`} aria-label="Outcome">
-      <p class="verdict">
+      <p class="request-ending">
         <Status tone={kResultTones[request.result]}>{outcomeText(request)}</Status>
         {statusWord(request) !== "" && (
           <span class="muted">
