@@ -126,7 +126,7 @@ class Explore(on_events.WithShop):
         cancel = self.shop.request("POST", made.headers["location"] + "/cancel").headers["x-trace-id"]
         wait_until("the cancellation's trace", lambda: self.api(f"/requests/{cancel}").get("service") == "gateway")
         page = self.open(f"trace/{made.headers['x-trace-id']}")
-        page.click(f'.request-links a[href="#/trace/{cancel}"]')
+        self.follow_link(page, f'.request-links a[href="#/trace/{cancel}"]')
         page.wait_for_text("POST /api/orders/{id}/cancel", "h1")
         page.wait_for_text("cancelled on request", ".request-links")
 
@@ -161,13 +161,14 @@ class Explore(on_events.WithShop):
         page = self.open("logs", service="order", text=f'"saga cancelled" id={self.order_id}')
         self.wait_for_messages(page, ["saga cancelled"])
         self.follow_link(page, ".log-trace")
-        page.click(".span-detail .span-logs")
+        # By keyboard, because the waterfall scrolls to the span a moment after it appears.
+        self.follow_link(page, ".span-detail .span-logs")
         page.wait_for_text("saga cancelled", ".log-lines")
         self.assertRegex(page.evaluate("location.hash"), rf"^#/trace/{self.trace}/logs\?span=\w{{16}}$")
         self.print_lines({"msg": "of another span", "trace_id": self.trace, "span_id": "ab" * 8})
         self.wait_for_stored("of another span")
         self.assertNotIn("of another span", page.text(".log-lines"))
-        page.click(".other-filters .filter")
+        self.follow_link(page, ".other-filters .filter")
         page.wait_for_text("of another span", ".log-lines")
 
     def test_logs_follow_pause_and_filter(self) -> None:
