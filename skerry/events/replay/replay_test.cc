@@ -101,6 +101,26 @@ TEST_F(SubscriberReplayTest, without_a_database_it_survives_a_crash_and_can_be_c
   });
 }
 
+TEST_F(SubscriberReplayTest, repeats_an_event_whose_copy_is_still_in_the_retry_queue) {
+  run([](Bench& bench) -> Task<> {
+    const auto outbox = co_await Outbox::create(bench.database, {.source = "payment"});
+    bench.options.on_replay = OnReplay::kHandleAgain;
+    bench.options.retry_queue = true;
+    subscribe(bench, *outbox);
+    bench.publish("1", "a");
+    co_await catch_up(bench);
+    // As after a crash between the handler's commit and the removal from the queue.
+    const std::int32_t partition = bench.kafka.log({"orders", 0}).empty() ? 1 : 0;
+    internal::Delivery left{.record = bench.kafka.log({"orders", partition}).front()};
+    co_await bench.store.retries.postpone(left, 1h);
+    bench.replay("0a");
+    co_await catch_up(bench);
+    co_await bench.database.execute("update skerry_retries set due_at = 0");
+    co_await bench.with_member([&] { return eventually([&] { return bench.count("replayed") == 1; }); });
+    co_await expect(bench, *outbox, {"1", "again 1"}, 1);
+  });
+}
+
 TEST_F(SubscriberReplayTest, neither_a_header_nor_baggage_can_fake_a_replay) {
   run([](Bench& bench) -> Task<> {
     const auto outbox = co_await Outbox::create(bench.database, {.source = "payment"});

@@ -9,6 +9,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/events/bus/wall_clock.h"
 #include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/replay/replay_format.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 
@@ -21,8 +22,9 @@ struct RetryRow {
   std::uint32_t waits = 0;
   std::optional<std::int64_t> unavailable_since;
   bool gap_given_up = false;
+  sql::Blob record;
 };
-BOOST_DESCRIBE_STRUCT(RetryRow, (), (due_at, attempts, waits, unavailable_since, gap_given_up))
+BOOST_DESCRIBE_STRUCT(RetryRow, (), (due_at, attempts, waits, unavailable_since, gap_given_up, record))
 
 // FNV-1a, because a key may be too long for an index. Part of the stored format.
 std::int64_t retry_lane(const kafka::Record& record) {
@@ -113,14 +115,29 @@ Task<bool> RetryQueue::join(Delivery& delivery) const {
     const std::optional<std::int64_t> first = co_await first_offset(tx, delivery.record);
     if (!first || *first > delivery.record.offset) co_return false;
     co_await insert(tx, delivery);
+    co_await pass_on_mark(tx, delivery.record);
     co_return true;
   });
+}
+
+// The queue may already hold a replayed event, even one that was handled just before a crash. That copy now stands in
+// for the replayed one. It may equally be unhandled, so it takes no mark that presumes otherwise.
+Task<> RetryQueue::pass_on_mark(sql::Transaction& tx, kafka::Record& record) const {
+  const std::optional<ReplayMark> mark = mark_of(record);
+  if (!mark || mark->past == ReplayMark::Past::kHandled) co_return;
+  const sql::StatementResult found =
+      co_await run_statement(tx, for_row("select record from skerry_retries", {}, record));
+  const sql::Blob stored = co_await found.rows.front().as<sql::Blob>();
+  kafka::Record queued = co_await load_record(stored.bytes);
+  set_mark(queued, mark);
+  std::vector<sql::Value> marked = sql::values(sql::Blob{store_record(queued)});
+  (void)co_await run_statement(tx, for_row("update skerry_retries set record = ?", std::move(marked), record));
 }
 
 Task<bool> RetryQueue::resume(Delivery& delivery) const {
   return database_.transaction(lane_lock(delivery.record), [this, &delivery](sql::Transaction& tx) -> Task<bool> {
     const sql::StatementResult found = co_await run_statement(
-        tx, for_row("select due_at, attempts, waits, unavailable_since, gap_given_up = 1 as gap_given_up "
+        tx, for_row("select due_at, attempts, waits, unavailable_since, gap_given_up = 1 as gap_given_up, record "
                     "from skerry_retries",
                     {}, delivery.record));
     if (found.rows.empty()) co_return false;
@@ -133,6 +150,7 @@ Task<bool> RetryQueue::resume(Delivery& delivery) const {
       (void)co_await run_statement(tx, for_row("update skerry_retries set due_at = null", {}, delivery.record));
       co_return false;
     }
+    delivery.record = co_await load_record(row.record.bytes);
     delivery.attempts = row.attempts;
     delivery.waits = row.waits;
     delivery.gap_given_up = row.gap_given_up;

@@ -34,7 +34,7 @@ class RetryQueue {
   Task<> postpone(Delivery& delivery, std::chrono::nanoseconds delay) const;
   /// Stores the event if its lane has events up to its offset, and returns whether it did or the event was there.
   Task<bool> join(Delivery& delivery) const;
-  /// Returns true and restores the attempts if the event is stored, due and the first of its lane.
+  /// Returns true and restores the record and its attempts if the event is stored, due and the first of its lane.
   Task<bool> resume(Delivery& delivery) const;
   /// Removes the event, and returns the next one of its lane.
   Task<std::optional<kafka::Record>> remove(kafka::Record& record) const;
@@ -47,6 +47,7 @@ class RetryQueue {
  private:
   Task<std::optional<std::int64_t>> first_offset(sql::Executor& executor, kafka::Record& record) const;
   Task<> insert(sql::Transaction& tx, Delivery& delivery) const;
+  Task<> pass_on_mark(sql::Transaction& tx, kafka::Record& record) const;
   sql::TransactionOptions lane_lock(const kafka::Record& record) const;
   /// A statement for the record's row: `sql` with a condition appended, and `arguments` followed by the condition's.
   sql::Statement for_row(std::string_view sql, std::vector<sql::Value> arguments, const kafka::Record& record) const;

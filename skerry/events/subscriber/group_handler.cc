@@ -114,7 +114,7 @@ Task<std::optional<Fate>> GroupHandler::screen_replay(Delivery& delivery, CloudE
   if (!delivery.repeated && parts_.store != nullptr) {
     delivery.repeated = co_await Inbox::was_handled(parts_.store->database, parts_.group, event.source, event.id);
   }
-  const bool has_handler = topic.handlers.contains(event.type);
+  const bool has_handler = topic.records.handle || topic.handlers.contains(event.type);
   if (delivery.repeated) {
     const bool again = has_handler && topic.options.on_replay != OnReplay::kSkipHandled;
     // A redrive must go on to release its key; the inbox keeps it from the handler.
@@ -135,7 +135,13 @@ Task<std::optional<Fate>> GroupHandler::screen_replay(Delivery& delivery, CloudE
 Task<GroupHandler::Step> GroupHandler::process_record(Delivery& delivery, std::optional<Redrive> redrive) {
   Result<std::optional<CloudEvent>> event = parts_.topics.at(delivery.record.topic).records.describe(delivery.record);
   if (event && !*event) co_return done(delivery, Fate::kPassedOver);
+  const std::optional<ReplayMark> mark = mark_of(delivery.record);
+  if (event && mark && !delivery.condemned) {
+    const std::optional<Fate> skipped = co_await screen_replay(delivery, **event, *mark, redrive.has_value());
+    if (skipped) co_return done(delivery, *skipped);
+  }
   if (event) co_return co_await process_event(delivery, **std::move(event), std::move(redrive));
+  if (mark && mark->past != ReplayMark::Past::kUnknown && !delivery.via) co_return done(delivery, Fate::kPassedOver);
   delivery.condemned = Condemned{.reason = DeadReason::kNotAnEvent, .error = event.error().message()};
   co_await write_dead_letter(delivery, nullptr);
   co_return done(delivery, Fate::kDead);
