@@ -24,6 +24,8 @@ constexpr std::chrono::seconds kMaxSchemaAge{2};
 constexpr std::chrono::seconds kSchemaOutageDelay{5};
 constexpr std::chrono::seconds kSchemaRefusalDelay{300};
 
+Task<> accept_at_once() { co_return; }
+
 bool same_type_and_topic(const SchemaEntry& a, const SchemaEntry& b) {
   return a.topic == b.topic && a.schema.type == b.schema.type;
 }
@@ -102,11 +104,10 @@ Result<std::unique_ptr<SchemaCheck>> SchemaCheck::create(kafka::Producer& produc
 }
 
 Task<> SchemaCheck::check(const OutgoingEvent& event) {
-  const auto pass = []() -> Task<> { co_return; };
-  if (!enabled_ || event.schema == nullptr) return pass();
+  if (!enabled_ || event.schema == nullptr) return accept_at_once();
   Version version(event.schema, event.topic);
   std::lock_guard lock(mutex_);
-  if (accepted_.contains(version)) return pass();
+  if (accepted_.contains(version)) return accept_at_once();
   return check_version(std::move(version), event.allow_breaking_change || allowed_types_.contains(event.schema->type));
 }
 
@@ -129,7 +130,10 @@ Task<> SchemaCheck::check_version(Version version, bool allowed) {
   Result<> verdict;
   {
     std::lock_guard lock(mutex_);
-    if (!entries_) co_return;
+    if (!entries_) {
+      unchecked_.emplace(std::move(version), allowed);
+      co_return;
+    }
     verdict = judge_schema(*entries_, published);
     if ((verdict || allowed) && accepted_.insert(std::move(version)).second && !has_entry(*entries_, published)) {
       warn_of_mismatches(*entries_, published);
@@ -196,6 +200,7 @@ Task<> SchemaCheck::run(std::vector<SchemaEntry> subscribed) {
     if (recorded) break;
     co_await sleep(note_failure(recorded.error()));
   }
+  co_await check_late();
   for (;;) {
     const Result<> recorded = co_await record_accepted().result();
     if (recorded) {
@@ -227,6 +232,20 @@ Task<> SchemaCheck::record_subscriptions(std::vector<SchemaEntry> subscribed) {
     if (ours && last_version(subscribed, entry) == nullptr) {
       co_await with_timeout(kSchemaTimeout, schemas_.remove(entry));
     }
+  }
+}
+
+// Otherwise a version that is not published again would never be recorded, and the next one would count as the first.
+Task<> SchemaCheck::check_late() {
+  std::map<Version, bool> versions;
+  {
+    std::lock_guard lock(mutex_);
+    versions = std::exchange(unchecked_, {});
+  }
+  for (const auto& [version, allowed] : versions) {
+    const Result<> checked = co_await check_version(version, allowed).result();
+    if (checked) continue;
+    log::error("events were published before their schema could be checked", {{"error", checked.error().to_string()}});
   }
 }
 

@@ -53,6 +53,7 @@ class SchemaCheck {
   Task<> read(Clock::time_point asked_at);
   Task<std::vector<SchemaEntry>> fetch();
   Task<> record_subscriptions(std::vector<SchemaEntry> subscribed);
+  Task<> check_late();
   Task<> record_accepted();
   /// Logs the first failure, and returns the time until the next attempt.
   std::chrono::seconds note_failure(const Error& error);
@@ -70,6 +71,8 @@ class SchemaCheck {
   Clock::time_point read_at_ = {};
   // At most one for each event type and topic of the program.
   std::set<Version> accepted_;
+  // What was published before the record could be read, and whether it may break subscribers.
+  std::map<Version, bool> unchecked_;
   std::vector<SchemaEntry> unrecorded_;
   bool running_ = false;
   // After a failure: publishers do not wait for Kafka before this time.
