@@ -11,6 +11,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/events/bus/missing_topics.h"
 #include "skerry/kafka/testing/cluster.h"
 #include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
@@ -296,6 +297,17 @@ TEST_F(BusTest, accepts_events_while_the_broker_is_down_and_sends_them_when_it_i
       cluster_.bring_up();
       co_await eventually([&] { return handled == 5; });
     });
+  });
+}
+
+TEST_F(BusTest, goes_on_after_an_error_in_listing_topics) {
+  run([this]() -> Task<> {
+    const auto admin = co_await kafka::Admin::create({.connection = cluster_.connection()});
+    co_await admin->close();
+    const auto listed = co_await admin->topics().result();
+    EXPECT_EQ(listed.error().code(), Code::kFailedPrecondition);
+    const Texts topics{"orders"};
+    co_await internal::create_missing_topics(*admin, topics, {});
   });
 }
 

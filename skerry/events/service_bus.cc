@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include "skerry/async/blocking.h"
 #include "skerry/async/panic.h"
 #include "skerry/base/check.h"
 #include "skerry/events/bus/memory_bus.h"
 #include "skerry/events/bus/missing_topics.h"
+#include "skerry/events/bus/state.h"
 #include "skerry/events/bus/subscriptions.h"
 #include "skerry/events/bus/transport.h"
 #include "skerry/events/schedule/schedule.h"
@@ -41,8 +41,6 @@ Task<> ServiceBus::open(sql::Database* database, std::string brokers, kafka::Pro
   options_.brokers = std::move(brokers);
   options_.properties = std::move(properties);
   if (!options_.brokers.empty()) {
-    // The bus reads the environment itself, but the client that creates the topics needs it too.
-    options_.properties.merge(co_await blocking([] { return kafka::load_properties(); }));
     bus_ = co_await Bus::create(options_);
     co_return;
   }
@@ -101,9 +99,8 @@ Task<> ServiceBus::run() {
   } else if (bus_) {
     for (const Subscription& one : subscriptions_) bus_->add(one.topic, one.group, one.handler, one.options);
     if (!topics_.empty()) {
-      co_await internal::create_missing_topics(
-          {.brokers = options_.brokers, .client_id = options_.source, .properties = options_.properties}, topics_,
-          {.name = {}, .partitions = kDefaultTopicPartitions});
+      co_await internal::create_missing_topics(bus_->state_->admin(), topics_,
+                                               {.name = {}, .partitions = kDefaultTopicPartitions});
     }
     co_await bus_->run();
   } else if (!subscriptions_.empty()) {

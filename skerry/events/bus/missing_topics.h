@@ -12,10 +12,9 @@
 
 namespace skerry::events::internal {
 
-/// Creates the missing topics like `spec`, overridden by the connection's `skerry.topic.*` properties. Waits for a
+/// Creates the missing topics like `spec`, overridden by the client's `skerry.topic.*` properties. Waits for a
 /// broker until cancelled. If the broker denies the listing or the creation, logs a warning and relies on
 /// auto-creation.
-Task<> create_missing_topics(kafka::ConnectionOptions connection, std::vector<std::string> topics,
-                             kafka::TopicSpec spec);
+Task<> create_missing_topics(kafka::Admin& admin, std::vector<std::string> topics, kafka::TopicSpec spec);
 
 }  // namespace skerry::events::internal

@@ -34,6 +34,7 @@ class BusState {
   Task<> run();
 
   const BusOptions& options() const { return options_; }
+  kafka::Admin& admin() { return *admin_; }
   Subscriptions& subscriptions() { return subscriptions_; }
   Outbox* outbox() { return outbox_.get(); }
   DeadLetters& dead_letters() { return *dead_letters_; }

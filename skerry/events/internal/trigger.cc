@@ -83,7 +83,7 @@ Task<> run_triggers(TriggerOptions options) {
     bus.subscriptions().add_records(trigger.topic, trigger.group, record_handler_of(&sender), subscription_of(trigger));
   }
   const kafka::TopicSpec spec{.name = {}, .partitions = kDefaultTopicPartitions};
-  co_await create_missing_topics(options.kafka, std::move(topics), spec);
+  co_await create_missing_topics(bus.admin(), std::move(topics), spec);
   co_await bus.run();
 }
 
