@@ -8,6 +8,7 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
+#include "skerry/events/dead_letter.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::cmd {
@@ -43,16 +44,18 @@ Task<> LagWatcher::keep_polling() {
 Task<> LagWatcher::list_partitions() {
   std::map<kafka::TopicPartition, Partition> listed;
   has_all_topics_ = true;
+  const std::vector<kafka::TopicDescription> topics = co_await admin_->topics();
   for (const std::string& name : entry_.topics) {
-    Result<kafka::TopicDescription> topic = co_await admin_->topic(name).result();
-    if (!topic && topic.error().code() != Code::kNotFound) co_await std::move(topic).error();
-    if (!topic) {
-      has_all_topics_ = false;
-      continue;
-    }
-    for (const kafka::PartitionDescription& partition : topic->partitions) {
-      const kafka::TopicPartition key{name, partition.partition};
-      listed[key] = partitions_[key];
+    has_all_topics_ =
+        has_all_topics_ && std::ranges::find(topics, name, &kafka::TopicDescription::name) != topics.end();
+    // Redrives and replay requests wake the service too.
+    const std::string retries = events::retry_topic(name, entry_.group);
+    for (const kafka::TopicDescription& topic : topics) {
+      if (topic.name != name && topic.name != retries) continue;
+      for (const kafka::PartitionDescription& partition : topic.partitions) {
+        const kafka::TopicPartition key{topic.name, partition.partition};
+        listed[key] = partitions_[key];
+      }
     }
   }
   partitions_ = std::move(listed);
@@ -69,8 +72,9 @@ Task<> LagWatcher::poll(bool refresh) {
   std::map<kafka::TopicPartition, std::int64_t> committed;
   const std::vector<kafka::PartitionOffset> offsets = co_await admin_->committed(entry_.group);
   for (const kafka::PartitionOffset& offset : offsets) committed[offset.partition] = offset.offset;
-  ConsumerLag lag{.partitions = std::ssize(partitions_)};
+  ConsumerLag lag;
   for (const auto& entry : partitions_) {
+    if (std::ranges::find(entry_.topics, entry.first.topic) != entry_.topics.end()) ++lag.partitions;
     lag.records += co_await lag_of(entry.first, committed[entry.first], !has_grown || !has_polled_);
   }
   lag_ = lag;
