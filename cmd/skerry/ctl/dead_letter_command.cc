@@ -6,13 +6,12 @@
 #include <boost/json/value.hpp>
 #include <fmt/core.h>
 
+#include "cmd/skerry/ctl/broker_command.h"
 #include "cmd/skerry/ctl/dead_letter_text.h"
 #include "cmd/skerry/ctl/text_table.h"
 #include "cmd/skerry/operations/dead_letter_admin.h"
 
-#include "skerry/async/blocking.h"
 #include "skerry/base/json.h"
-#include "skerry/kafka/properties.h"
 
 namespace skerry::cmd {
 namespace {
@@ -87,26 +86,15 @@ class DeadLetterCommand {
   std::string& output_;
 };
 
-Task<> run_at(DeadLetterArguments arguments, std::string broker, std::string& output) {
-  kafka::ConnectionOptions connection{.brokers = std::move(broker), .client_id = "skerry-ctl"};
-  connection.properties = co_await blocking([&arguments] {
-    return kafka::load_properties({.file = arguments.kafka_config, .assignments = arguments.kafka_properties});
-  });
-  const std::shared_ptr<DeadLetterAdmin> letters = co_await DeadLetterAdmin::connect(std::move(connection));
-  DeadLetterCommand command(std::move(arguments), *letters, output);
-  co_await command.run();
-}
-
 }  // namespace
 
 Task<> run_dead_letter_command(DeadLetterArguments arguments, std::string& output) {
-  const std::string broker = co_await broker_of(arguments);
-  Result<> ended = co_await run_at(std::move(arguments), broker, output).result();
-  if (ended) co_return;
-  const Code code = ended.error().code();
-  const bool unreachable = code == Code::kUnavailable || code == Code::kDeadlineExceeded;
-  if (unreachable) ended = fail(std::move(ended).error().annotate("broker " + broker));
-  co_await std::move(ended);
+  const CtlOptions& options = arguments;
+  co_await run_on_broker(options, [&](kafka::ConnectionOptions connection) -> Task<> {
+    const std::shared_ptr<DeadLetterAdmin> letters = co_await DeadLetterAdmin::connect(std::move(connection));
+    DeadLetterCommand command(arguments, *letters, output);
+    co_await command.run();
+  });
 }
 
 }  // namespace skerry::cmd
