@@ -9,6 +9,8 @@
 #include "skerry/base/check.h"
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/dead_letter.h"
+#include "skerry/events/replay/replay_format.h"
+#include "skerry/events/retry/retry_topic.h"
 
 namespace skerry::events::cloud_event_fuzzer {
 
@@ -53,7 +55,14 @@ void check_dead_letter(const kafka::Record& record) {
 }
 
 void check_control_headers(const kafka::Record& record) {
-  (void)redrive_of(record);
+  (void)internal::restore_original(record, "orders", "payment");
+  (void)internal::request_in(record, "orders", "payment");
+  if (const auto state = internal::state_in(record.value.value_or(""))) {
+    SKERRY_CHECK(internal::state_in(internal::metadata_of(*state)).has_value(), "a replay's state is read again");
+  }
+  kafka::Record marked;
+  internal::set_mark(marked, internal::mark_of(record));
+  SKERRY_CHECK(internal::mark_of(marked).has_value() == internal::mark_of(record).has_value(), "a mark is read again");
   const auto resolved = resolved_offset(record);
   SKERRY_CHECK(!resolved || *resolved >= 0, "an offset is not negative");
 }

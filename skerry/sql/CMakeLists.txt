@@ -9,7 +9,8 @@ skerry_library(sql
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
-  TEST_DEPS skerry::disk)
+    sqlite/wal_reset_watch_test.cc
+  TEST_DEPS skerry::disk skerry::telemetry SQLite::SQLite3)
 # Only its headers: libpq is loaded at run time, so the installed package does not depend on it.
 target_include_directories(skerry_sql SYSTEM PRIVATE ${libpq_INCLUDE_DIRS})
 if(SKERRY_STATIC_LIBRARIES)

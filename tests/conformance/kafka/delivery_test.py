@@ -33,9 +33,10 @@ def properties(setup: Setup, **more: str) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def ledger(setup: Setup, *flags: str, topic: str = "", **more: str) -> Iterator[Service]:
+def ledger(setup: Setup, *flags: str, topic: str = "", member: str = "", **more: str) -> Iterator[Service]:
     with service_test.service(setup, "--topic", topic or setup.topic, *flags, address=address(setup),
-                              program="e2e-ledger", SKERRY_KAFKA_PROPERTIES=as_text(properties(setup, **more))) as one:
+                              program="e2e-ledger", LEDGER_STATIC_MEMBER=member,
+                              SKERRY_KAFKA_PROPERTIES=as_text(properties(setup, **more))) as one:
         yield one
 
 
@@ -61,16 +62,19 @@ def values(setup: Setup, topic: str) -> list[str]:
 
 
 def scheduled_events_survive_a_kill(setup: Setup) -> None:
-    with ledger(setup) as first:
+    """Without static membership, the second instance would wait ten minutes for the first one's session to end."""
+    with ledger(setup, member="ledger-0") as first:
+        post(first, "key", "now")
+        first.wait_for_events(["now"])
         post(first, "key", "never?delay=86400000", "cancelled?delay=86400000", "late?delay=1500")
         assert first.request("DELETE", "/api/entries/cancelled") == "cancelled"
         first.process.kill()
         first.process.wait()
-    with ledger(setup) as second:
-        second.wait_for_events(["late"])
+    with ledger(setup, member="ledger-0") as second:
+        second.wait_for_events(["now", "late"])
         assert second.request("DELETE", "/api/entries/late") == "too late"
         wait_until("one event waits", lambda: second.metric("skerry_events_scheduled") == 1)
-    assert values(setup, setup.topic) == ["late"]
+    assert set(values(setup, setup.topic)) == {"now", "late"}
 
 
 def a_failing_key_does_not_hold_back_its_partition(setup: Setup) -> None:
@@ -143,7 +147,9 @@ def a_breaking_schema_change_is_refused(setup: Setup) -> None:
         wait_until("publisher and subscriber are recorded", lambda: recorded() == 2, TIMEOUT_SECONDS)
     assert ctl(setup, "schemas", "pin", setup.topic, "billing") == {"pinned": 1}
     with ledger(setup) as new:
-        assert "Entry.text is sent as int32 but read as string" in new.request("POST", "/api/numbers")
+        # Events pass unchecked if the broker is too slow for the service's first read of the schemas.
+        problem = "Entry.text is sent as int32 but read as string"
+        wait_until("the change is refused", lambda: problem in new.request("POST", "/api/numbers"))
         assert ctl(setup, "schemas", "forget", setup.topic, setup.topic) == {"forgotten": 1}
         wait_until("only billing objects", lambda: "billing" in new.request("POST", "/api/numbers"))
     with ledger(setup, **{"skerry.schema.allow": "Other, Entry"}) as allowed:

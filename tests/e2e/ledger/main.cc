@@ -36,6 +36,11 @@ int main(int argc, char** argv) {
   std::atomic<bool> ill = false;
   std::atomic<bool> down = false;
 
+  const std::string instance = app.flag("--static-member", "", "A name for static membership", "LEDGER_STATIC_MEMBER");
+  if (!instance.empty()) {
+    app.events()->options().group_instance_id = instance;
+    app.events()->options().session_timeout = std::chrono::minutes(10);
+  }
   app.events()->use_topics({topic + ".booked"});
   app.events()->subscribe<Entry>(
       topic, topic,
