@@ -98,7 +98,7 @@ Task<> retire(kafka::Producer& producer, kafka::Admin& admin) {
 }
 
 void compare_schemas() {
-  std::vector<std::string> problems = events::incompatibilities(events::schema_of<Paid>(), events::schema_of<Ship>());
+  auto problems = events::incompatibilities(events::schema_of<Paid>(), events::schema_of<Ship>());
 }
 
 Task<> deduplicate(sql::Database& db, Inbox& inbox, CloudEvent event) {
@@ -125,6 +125,17 @@ Task<> http_binding(http::Request request, kafka::Producer& producer) {
   for (events::Envelope& event : co_await events::decode_http(request.headers, std::move(body))) {
     co_await producer.send(events::envelope_record(std::move(event), "orders"));
   }
+}
+
+struct PaymentOverdue {
+  std::string order_id;
+};
+BOOST_DESCRIBE_STRUCT(PaymentOverdue, (), (order_id))
+
+Task<> schedule(Outbox& outbox, sql::Transaction& tx, std::string id) {
+  using namespace std::chrono_literals;
+  co_await outbox.publish(tx, PaymentOverdue{id}, id, {.delay = 15min, .schedule_name = "overdue/" + id});
+  const bool in_time = co_await outbox.cancel(tx, "overdue/" + id);
 }
 
 struct Payments {

@@ -4,7 +4,7 @@
 // to refuse a change that breaks a subscriber, and skerry_event_contract to fail the build; see docs/events.md. Does no
 // I/O.
 //
-//   std::vector<std::string> problems = events::incompatibilities(events::schema_of<Paid>(), events::schema_of<Ship>());
+//   auto problems = events::incompatibilities(events::schema_of<Paid>(), events::schema_of<Ship>());
 #pragma once
 
 #include <boost/describe/class.hpp>
