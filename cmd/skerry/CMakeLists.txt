@@ -13,7 +13,8 @@ skerry_library(cmd
        project/sidecar_entry.cc project/triggers.cc servers/gateway_events.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
-       skerry::process skerry::cmd_mtls skerry::cmd_operations skerry::cmd_scaling skerry::events skerry::events_triggers skerry::kafka
+       skerry::process skerry::cmd_mtls skerry::cmd_operations skerry::cmd_scaling skerry::events
+       skerry::events_triggers skerry::kafka
   TESTS dev/dev_finder_test.cc dev/endpoints_file_test.cc dev/process_test.cc dev/supervised_instance_test.cc
         dev/terminal_test.cc project/project_file_test.cc dev/source_files_test.cc
         dev/output_queue_test.cc dev/printed_log_test.cc supervisor/service_problems_test.cc)
