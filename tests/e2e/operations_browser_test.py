@@ -81,6 +81,8 @@ class Pages(operating.Operating):
         self.inspect("topic", "CloudEvents attributes")
         self.assertIn(f"key {MARKUP}", self.page.text("main"))
         self.activate(f'a[href="#/events/groups/{GROUP}"]')
+        self.ctl("replay", "start", TOPIC, GROUP, "--since", "1h")
+        self.page.wait_for_text("2 of 2", '[aria-label="Replays"]')
         self.inspect("group", "0 events waiting")
         self.activate('header a[href="#/events"]')
         self.inspect("topics", TOPIC)

@@ -183,7 +183,7 @@ class Routes(operating.Operating):
 
 
 class Groups(operating.Operating):
-    def test_a_stopped_service_leaves_its_group_without_members(self) -> None:
+    def test_a_group_shows_its_replay_and_is_reported_once_its_members_are_gone(self) -> None:
         self.be("well")
         self.send("events", "before")
         self.wait_until_handled("before")
@@ -194,6 +194,9 @@ class Groups(operating.Operating):
         wait_until("the group has caught up", lambda: group()["lag"] == 0)
         self.assertEqual({one["member"] for one in group()["positions"]}, {group()["members"][0]["id"]})
         self.assertEqual(group()["replays"], [])
+        self.ctl("replay", "start", TOPIC, GROUP, "--since", "1h")
+        wait_until("the replay is done", lambda: [
+            (one["status"], one["done"], one["total"]) for one in group()["replays"]] == [("done", 1, 1)])
         self.post("project/services/clinic/stop", {})
         wait_until("the member has left", lambda: not group()["members"])
         subprocess.run(["kcat", "-P", "-b", self.shop.endpoints["kafka"], "-t", TOPIC], input=b"a\nb\n", check=True,
