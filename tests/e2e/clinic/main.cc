@@ -10,7 +10,7 @@
 //   POST /api/tasks/{text}     pushes a task, which is handled like an event; ?delay=SECONDS
 //
 // The variables CLINIC_TOPIC, CLINIC_GROUP and CLINIC_HOLD_KEYS change its subscription. CLINIC_QUEUE names its work
-// queue; without it, there is none. CLINIC_CLASSIC makes that a classic queue on RabbitMQ.
+// queue; without it, there is none.
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <google/protobuf/wrappers.pb.h>
@@ -159,7 +159,7 @@ int main(int argc, char** argv) {
   app.post("/api/sagas/{id}", [&clinic](http::Request request) { return clinic.start(std::move(request)); });
   const Live<ClinicSettings> settings = app.config<ClinicSettings>();
   if (const auto name = process_variable("CLINIC_QUEUE")) {
-    const auto tasks = app.queue<Treatment>(*name, {.quorum = !process_variable("CLINIC_CLASSIC")});
+    const auto tasks = app.queue<Treatment>(*name);
     app.work(tasks, [&clinic](Treatment task) { return clinic.treat(std::move(task)); });
     app.post("/api/tasks/{text}", [tasks](http::Request request) { return push_task(tasks, std::move(request)); });
   }
