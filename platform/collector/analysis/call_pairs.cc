@@ -24,6 +24,14 @@ std::string first_attribute(const OtlpSpan& span, std::initializer_list<std::str
   return {};
 }
 
+std::string peer_named_by(const OtlpSpan& span) {
+  std::string peer = first_attribute(span, {"peer.service", "server.address", "net.peer.name"});
+  if (!peer.empty()) return peer;
+  // The service of "shop.v1.UserService/GetUser".
+  const std::string method = first_attribute(span, {"rpc.method"});
+  return method.contains('/') ? method.substr(0, method.find('/')) : std::string();
+}
+
 }  // namespace
 
 void CallPairs::add(const std::string& service, const OtlpSpan& span, const MeasuredSpan& measured, Timestamp now) {
@@ -47,7 +55,7 @@ void CallPairs::add_client(const std::string& service, const OtlpSpan& span, con
   Waiting& waiting = waiting_[key];
   waiting.client = {service, measured};
   waiting.is_message = span.kind() == OtlpSpan::SPAN_KIND_PRODUCER;
-  if (!waiting.is_message) waiting.peer = first_attribute(span, {"peer.service", "server.address", "net.peer.name"});
+  if (!waiting.is_message) waiting.peer = peer_named_by(span);
   pair_up(key, waiting, now);
 }
 

@@ -151,6 +151,12 @@ TEST_F(SpanMetricsTest, limits_the_peers_of_a_service) {
   EXPECT_EQ(query("traces_service_graph_request_total > 1"), Rows{"hooks virtual_node other 7"});
 }
 
+TEST_F(SpanMetricsTest, an_unanswered_rpc_leads_to_its_grpc_service) {
+  add("order", {{.span = 1, .kind = kClient, .attributes = {{"rpc.method", "shop.Points/Grant"}}}});
+  collect();
+  EXPECT_EQ(edges(), Rows{"order virtual_node shop.Points 1"});
+}
+
 TEST_F(SpanMetricsTest, a_service_named_user_is_told_from_the_virtual_node) {
   add("user", {{.span = 1, .kind = kClient, .attributes = {{"server.address", "points"}}}});
   add("points", {{.trace = 2, .span = 2}});

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <set>
 #include <utility>
 
 #include "platform/dashboard/overview/metric_query.h"
@@ -14,8 +13,6 @@
 
 namespace skerry::platform::dashboard {
 namespace {
-
-using namespace std::chrono_literals;
 
 struct JaegerTag {
   std::string key;
@@ -34,6 +31,7 @@ struct JaegerSpan {
   std::string processID;
   std::vector<JaegerReference> references;
   std::vector<JaegerTag> tags;
+  std::int64_t startTime = 0;
 
   std::string parent() const { return references.empty() ? std::string() : references.front().spanID; }
   std::string tag(std::string_view key) const {
@@ -43,7 +41,7 @@ struct JaegerSpan {
   }
   bool failed() const { return tag("error") == "true"; }
 };
-BOOST_DESCRIBE_STRUCT(JaegerSpan, (), (spanID, operationName, processID, references, tags))
+BOOST_DESCRIBE_STRUCT(JaegerSpan, (), (spanID, operationName, processID, references, tags, startTime))
 
 struct JaegerProcess {
   std::string serviceName;
@@ -84,7 +82,8 @@ Problem problem_of(const FailingOperation& failing) {
       fmt::format("{}{} fails for {} of requests", failing.operation,
                   failing.service == "gateway" ? "" : " of " + failing.service, percent_text(failing.share));
   if (const std::optional<FailureOrigin>& origin = failing.origin) {
-    problem.cause = fmt::format("{} in {}: {}", origin->operation, origin->service, origin->message);
+    problem.cause = fmt::format("{} {} {}: {}", origin->operation, origin->is_call ? "called by" : "in",
+                                origin->service, origin->message);
     problem.link = fmt::format("#/trace/{}?span={}", http::percent_encode(origin->trace_id),
                                http::percent_encode(origin->span_id));
     problem.link_text = "Show a trace";
@@ -107,18 +106,12 @@ Task<std::vector<FailingOperation>> read_failing_operations(QueryProxy* query) {
       co_await query_now(query, fmt::format("{} / {} >= {}", failures, rate(""), kMinFailingShare));
   std::vector<FailingOperation> operations;
   if (shares.empty()) co_return operations;
-  const MetricRange range = MetricRange::last(1h, 15s);
-  const std::vector<MetricSeries> histories = co_await query_range(query, failures + " > 0", range);
+  const std::vector<MetricSeries> rates = co_await query_now(query, failures + " > 0");
+  SeriesOnsets onsets = co_await query_onsets(query, failures + " > 0");
   for (const MetricSeries& share : shares) {
-    FailingOperation failing{share.label("service"), share.label("span_name"), share.last()};
-    const auto history = std::ranges::find(histories, share.labels, &MetricSeries::labels);
-    if (history != histories.end()) {
-      auto began = range.to;
-      while (history->values.contains(began - range.step)) began -= range.step;
-      failing.since = format_time(began);
-      failing.rate = history->last();
-    }
-    operations.push_back(std::move(failing));
+    const auto found = std::ranges::find(rates, share.labels, &MetricSeries::labels);
+    operations.push_back({share.label("service"), share.label("span_name"), share.last(),
+                          found == rates.end() ? 0 : found->last(), onsets[share.labels]});
   }
   std::ranges::sort(operations, std::ranges::greater(), &FailingOperation::rate);
   co_return operations;
@@ -130,6 +123,7 @@ std::optional<FailureOrigin> origin_in(std::string_view traces, const FailingOpe
   Result<JaegerTraces> parsed = parse_json<JaegerTraces>(traces, {.bytes_max = kMaxQueryResponseBytes});
   if (!parsed || parsed->data.empty()) return std::nullopt;
   JaegerTrace& trace = parsed->data.front();
+  std::ranges::sort(trace.spans, {}, &JaegerSpan::startTime);
   const JaegerSpan* request = nullptr;
   // Of several attempts, the last one decided the outcome.
   std::map<std::string, const JaegerSpan*> failed_children;
@@ -138,7 +132,7 @@ std::optional<FailureOrigin> origin_in(std::string_view traces, const FailingOpe
     failed_children[span.parent()] = &span;
     const bool is_request = span.operationName == failing.operation && span.tag("span.kind") == "server" &&
                             trace.processes[span.processID].serviceName == failing.service;
-    if (is_request) request = &span;
+    if (is_request && request == nullptr) request = &span;
   }
   if (request == nullptr) return std::nullopt;
   const JaegerSpan* origin = request;
@@ -147,9 +141,13 @@ std::optional<FailureOrigin> origin_in(std::string_view traces, const FailingOpe
     origin = child.mapped();
     if (std::string own = origin->tag("otel.status_description"); !own.empty()) message = std::move(own);
   }
+  const bool is_call = origin->tag("span.kind") == "client";
+  const std::string peer = is_call ? origin->tag("server.address") : std::string();
+  const std::string operation = peer.empty() ? origin->operationName : origin->operationName + " at " + peer;
   if (message.empty()) message = "failed without a message";
-  return FailureOrigin{trace.traceID,         origin->spanID, trace.processes[origin->processID].serviceName,
-                       origin->operationName, message,        depth_in(trace, *request)};
+  return FailureOrigin{trace.traceID, origin->spanID, trace.processes[origin->processID].serviceName,
+                       operation,     message,        depth_in(trace, *request),
+                       is_call};
 }
 
 std::vector<Problem> problems_of(const std::vector<FailingOperation>& operations) {

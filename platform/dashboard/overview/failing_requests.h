@@ -32,6 +32,8 @@ struct FailureOrigin {
   std::string message;
   /// The number of spans above the request's own.
   std::size_t request_depth = 0;
+  /// The span is an outgoing call, so the fault probably lies with its peer.
+  bool is_call = false;
 };
 
 struct FailingOperation {

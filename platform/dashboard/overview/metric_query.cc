@@ -7,6 +7,7 @@
 #include <cmath>
 #include <utility>
 
+#include "platform/dashboard/api_group.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/json_writer.h"
 
@@ -72,6 +73,22 @@ Task<std::vector<MetricSeries>> query_range(QueryProxy* query, std::string expre
 
 Task<std::vector<MetricSeries>> query_now(QueryProxy* query, std::string expression) {
   return query_range(query, std::move(expression), MetricRange::last({}, std::chrono::seconds(1)));
+}
+
+Task<SeriesOnsets> query_onsets(QueryProxy* query, std::string expression) {
+  constexpr std::chrono::seconds kStep{15};
+  // On fixed times, so that the result does not move from one call to the next.
+  auto to = std::chrono::floor<std::chrono::seconds>(system_now());
+  to -= to.time_since_epoch() % kStep;
+  const MetricRange range{to - std::chrono::hours(1), to, kStep};
+  const std::vector<MetricSeries> found = co_await query_range(query, std::move(expression), range);
+  SeriesOnsets onsets;
+  for (const MetricSeries& series : found) {
+    auto last_without = to;
+    while (series.values.contains(last_without)) last_without -= kStep;
+    if (last_without < to) onsets[series.labels] = format_time(last_without);
+  }
+  co_return onsets;
 }
 
 std::string promql_literal(std::string_view text) {

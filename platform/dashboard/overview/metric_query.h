@@ -22,6 +22,11 @@ struct MetricSeries {
   double last() const { return values.rbegin()->second; }
 };
 
+/// Since when each series of `expression` has had values without a gap, as a result of format_time, by its labels.
+/// Looks back an hour, in steps of 15 s; series that began within the last step are missing.
+using SeriesOnsets = std::map<std::map<std::string, std::string>, std::string>;
+Task<SeriesOnsets> query_onsets(QueryProxy* query, std::string expression);
+
 struct MetricRange {
   std::chrono::sys_seconds from;
   std::chrono::sys_seconds to;

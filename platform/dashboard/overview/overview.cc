@@ -12,6 +12,9 @@
 namespace skerry::platform::dashboard {
 namespace {
 
+/// The alert that the collector generates for each service.
+constexpr std::string_view kServiceDown = "ServiceDown";
+
 /// The state of each service, by name.
 using ServiceStates = std::map<std::string, std::string>;
 
@@ -44,7 +47,19 @@ void add_registered(const ServiceView& service, ServiceStates& states, std::vect
                                      fmt::format("{}: {}", first.id, first.health_detail.value_or("/ready fails"))));
 }
 
+std::string entry_of(const std::map<std::string, std::string>& entries, const std::string& key,
+                     const std::string& otherwise = {}) {
+  const auto found = entries.find(key);
+  return found == entries.end() ? otherwise : found->second;
+}
+
 ServiceStates add_services(OverviewFacts& facts) {
+  // A silence is how an operator says that a service is meant to be gone.
+  for (const FiringAlert& alert : facts.alerts) {
+    if (alert.suppressed && entry_of(alert.labels, "alertname") == kServiceDown) {
+      facts.vanished.erase(entry_of(alert.labels, "service"));
+    }
+  }
   ServiceStates expected;
   for (const ExpectedService& service : facts.expected) expected[service.name] = service.state;
   ServiceStates states = expected;
@@ -62,18 +77,12 @@ ServiceStates add_services(OverviewFacts& facts) {
   return states;
 }
 
-std::string entry_of(const std::map<std::string, std::string>& entries, const std::string& key,
-                     const std::string& otherwise = {}) {
-  const auto found = entries.find(key);
-  return found == entries.end() ? otherwise : found->second;
-}
-
 void add_alerts(OverviewFacts& facts, const ServiceStates& states) {
   for (const FiringAlert& alert : facts.alerts) {
     const std::string name = entry_of(alert.labels, "alertname", "An alert");
     const std::string service = entry_of(alert.labels, "service");
     // The state of a known service is more recent than this alert, and says whether it is meant to be down.
-    if (alert.suppressed || (name == "ServiceDown" && states.contains(service))) continue;
+    if (alert.suppressed || (name == kServiceDown && states.contains(service))) continue;
     const bool is_critical = entry_of(alert.labels, "severity") == "critical";
     facts.problems.push_back({.id = "alert/" + alert.id,
                               .severity = is_critical ? Severity::kError : Severity::kWarning,

@@ -41,17 +41,11 @@ Task<> add_firing_alerts(QueryProxy* query, OverviewFacts* facts) {
 
 // The scraper keeps `up` at 0, without an instance, for a service that has lost all instances.
 Task<> add_vanished_services(QueryProxy* query, OverviewFacts* facts) {
-  const std::vector<MetricSeries> gone = co_await query_now(query, R"(up{instance="", service!=""} == 0)");
+  const std::string expression = R"(up{instance="", service!=""} == 0)";
+  const std::vector<MetricSeries> gone = co_await query_now(query, expression);
   if (gone.empty()) co_return;
-  for (const MetricSeries& series : gone) facts->vanished.emplace(series.label("service"), "");
-  const MetricRange range = MetricRange::last(std::chrono::hours(1), std::chrono::seconds(15));
-  const std::vector<MetricSeries> histories = co_await query_range(query, R"(up{instance=""})", range);
-  for (const MetricSeries& history : histories) {
-    auto began = range.to;
-    while (history.values.contains(began - range.step)) began -= range.step;
-    const auto found = facts->vanished.find(history.label("service"));
-    if (found != facts->vanished.end() && began < range.to) found->second = format_time(began);
-  }
+  SeriesOnsets onsets = co_await query_onsets(query, expression);
+  for (const MetricSeries& series : gone) facts->vanished[series.label("service")] = onsets[series.labels];
 }
 
 Task<> add_problems(Task<std::vector<Problem>> source, OverviewFacts* facts) {

@@ -68,7 +68,8 @@ TEST(Overview, reports_the_services_that_nobody_supervises) {
   facts.registry.services = {probed("frozen", {"unreachable"}), probed("half", {"ready", "not_ready"}),
                              probed("supervised", {"unreachable"}), probed("back", {"ready"})};
   facts.expected = {{"supervised", "starting"}, {"risk", "idle"}};
-  facts.vanished = {{"gone", "11:00"}, {"risk", ""}, {"back", ""}};
+  facts.vanished = {{"gone", "11:00"}, {"risk", ""}, {"back", ""}, {"retired", ""}};
+  facts.alerts = {{"1", {{"alertname", "ServiceDown"}, {"service", "retired"}}, {}, "", true}};
   EXPECT_EQ(titles_of(overview_at(facts)),
             (Titles{"gone has disappeared", "frozen does not respond", "half has 1 of 2 instances ready"}));
 }

@@ -22,11 +22,12 @@ MapNode caller_of(const MetricSeries& edge) {
   return is_from_outside(edge) ? MapNode{"clients", "Clients", NodeKind::kClients} : service_node(edge.label("client"));
 }
 
-MapNode callee_of(const MetricSeries& edge, const std::set<std::string>& services) {
+MapNode callee_of(const MetricSeries& edge, const KnownServices& known) {
   const std::string name = edge.label("server");
   const std::string type = edge.label("connection_type");
   if (type == "database") return {"database/" + name, name, NodeKind::kDatabase};
-  if (type != "virtual_node" || is_from_outside(edge) || services.contains(name)) return service_node(name);
+  if (type != "virtual_node" || is_from_outside(edge)) return service_node(name);
+  if (const auto found = known.find(name); found != known.end()) return service_node(found->second);
   return {"external/" + name, name, NodeKind::kExternal};
 }
 
@@ -55,12 +56,12 @@ void mark_cycles(std::vector<MapEdge>& edges) {
 }  // namespace
 
 ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<MetricSeries>& failures,
-                  const std::vector<std::string>& services) {
-  std::set<std::string> known(services.begin(), services.end());
+                  KnownServices known) {
+  const auto add_known = [&known](const std::string& name) { known[name] = name; };
   for (const MetricSeries& edge : calls) {
-    if (!is_from_outside(edge)) known.insert(edge.label("client"));
+    if (!is_from_outside(edge)) add_known(edge.label("client"));
     const std::string type = edge.label("connection_type");
-    if (type.empty() || type == "messaging_system" || is_from_outside(edge)) known.insert(edge.label("server"));
+    if (type.empty() || type == "messaging_system" || is_from_outside(edge)) add_known(edge.label("server"));
   }
   std::map<std::map<std::string, std::string>, double> failed;
   for (const MetricSeries& edge : failures) failed[edge.labels] = edge.last();

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -49,9 +50,13 @@ struct ServiceMap {
 };
 BOOST_DESCRIBE_STRUCT(ServiceMap, (), (nodes, edges))
 
-/// The series have the labels of traces_service_graph_request_total. `services` are those known to exist: calls to one
-/// that is down have no server span, and would otherwise lead to an external peer.
+/// The services known to exist, by the names under which callers know them: their own, and those of their gRPC
+/// services.
+using KnownServices = std::map<std::string, std::string>;
+
+/// The series have the labels of traces_service_graph_request_total. Calls to a service that is down have no server
+/// span, and lead to an external peer unless it is `known`.
 ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<MetricSeries>& failures,
-                  const std::vector<std::string>& services);
+                  KnownServices known);
 
 }  // namespace skerry::platform::dashboard

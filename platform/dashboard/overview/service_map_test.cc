@@ -41,7 +41,9 @@ TEST(ServiceMap, adds_unanswered_calls_to_the_edge_of_a_known_service) {
   EXPECT_EQ(map.edges[0].rate, 8);
   EXPECT_EQ(map.edges[0].error_rate, 3);
   EXPECT_EQ(map.nodes.at(1).error_rate, 3);
-  EXPECT_EQ(edge_texts(map_of({unanswered}, {}, {"points"})), EdgeTexts{"service/order service/points"});
+  const ServiceMap by_rpc =
+      map_of({graph_edge("order", "shop.Points", 1, "virtual_node")}, {}, {{"shop.Points", "points"}});
+  EXPECT_EQ(edge_texts(by_rpc), EdgeTexts{"service/order service/points"});
 }
 
 TEST(ServiceMap, marks_exactly_the_calls_that_form_cycles) {

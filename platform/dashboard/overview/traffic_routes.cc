@@ -111,6 +111,19 @@ Task<TrafficHistory> read_traffic(QueryProxy* query, TrafficFilter filter) {
   co_return history;
 }
 
+Task<KnownServices> read_known_services(QueryProxy* query) {
+  const std::vector<MetricSeries> found = co_await query_now(
+      query, R"(group by (service) (up) or group by (service, span_name) (last_over_time()"
+             R"(traces_spanmetrics_calls_total{span_kind="SPAN_KIND_SERVER", span_name=~"[^ /]+/.+"}[1h])))");
+  KnownServices known;
+  for (const MetricSeries& series : found) {
+    const std::string service = series.label("service");
+    const std::string method = series.label("span_name");
+    known[method.empty() ? service : method.substr(0, method.find('/'))] = service;
+  }
+  co_return known;
+}
+
 Task<ServiceMap> read_map(QueryProxy* query, MapFilter filter) {
   co_await check_minutes(filter.minutes);
   const auto edges = [&](std::string_view metric) {
@@ -119,10 +132,8 @@ Task<ServiceMap> read_map(QueryProxy* query, MapFilter filter) {
   };
   const std::vector<MetricSeries> calls = co_await edges("traces_service_graph_request_total");
   const std::vector<MetricSeries> failures = co_await edges("traces_service_graph_request_failed_total");
-  const std::vector<MetricSeries> scraped = co_await query_now(query, "group by (service) (up)");
-  std::vector<std::string> services;
-  for (const MetricSeries& series : scraped) services.push_back(series.label("service"));
-  co_return map_of(calls, failures, services);
+  KnownServices known = co_await read_known_services(query);
+  co_return map_of(calls, failures, std::move(known));
 }
 
 }  // namespace

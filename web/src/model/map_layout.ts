@@ -6,9 +6,10 @@ import type { MapEdge, MapNode, ServiceMap } from "./overview";
 
 export const kNodeWidth = 132;
 export const kNodeHeight = 34;
-const kColumnGap = 96;
+const kColumnGap = 116;
 const kRowGap = 22;
 const kLaneHeight = 4;
+const kLabelInset = 10;
 const kMargin = 8;
 /** Room above a box for the loop of a service that calls itself. */
 const kLoopHeight = 18;
@@ -102,7 +103,7 @@ function stack(slots: Slot[]): number {
 function loopAt(edge: MapEdge, slot: Slot): PlacedEdge {
   const [x, y] = [leftOf(slot) + kNodeWidth / 4, slot.y - kNodeHeight / 2];
   const path = `M${x} ${y}C${x} ${y - kLoopHeight} ${x + 24} ${y - kLoopHeight} ${x + 24} ${y}`;
-  return { edge, path, labelX: x + 62, labelY: y - 5 };
+  return { edge, path, labelX: x + 96, labelY: y - 5 };
 }
 
 /** `way` runs from left to right. */
@@ -117,7 +118,7 @@ function arrowAlong(edge: MapEdge, way: Slot[], backwards: boolean, offset: numb
     if (lastX === undefined) return `M${x} ${y}`;
     return `C${(lastX + x) / 2} ${lastY} ${(lastX + x) / 2} ${y} ${x} ${y}`;
   });
-  return { edge, path: path.join(""), labelX: labelX - kColumnGap / 2 + 12, labelY: labelY + (offset > 0 ? 14 : -6) };
+  return { edge, path: path.join(""), labelX: labelX - kLabelInset, labelY: labelY + (offset > 0 ? 14 : -6) };
 }
 
 export function layOut(map: ServiceMap): MapLayout {
