@@ -105,6 +105,26 @@ CLI::App* add_deploy_command(CLI::App& app, DeployOptions& options) {
   return command;
 }
 
+CLI::App* add_dev_command(CLI::App& app, DevOptions& options) {
+  CLI::App* command = app.add_subcommand("dev", "Run the platform and the services of a project file");
+  command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
+  command->add_option("--data", options.data, "Data directory; default: .skerry next to FILE");
+  command->add_flag("--watch", options.watch, "Rebuild and restart a service when its sources change");
+  command->add_option("--ports")
+      ->description("auto: pick free ports for all servers")
+      ->type_name("TEXT")
+      ->check(CLI::IsMember({"auto"}));
+  command->add_option("--etcd", options.etcd, "URL of an external registry")->envname("SKERRY_ETCD");
+  command->add_option("--kafka", options.kafka, "host:port of an external event broker")->envname("SKERRY_KAFKA");
+  add_registry_option(*command, options.registry);
+  add_etcd_tls_options(*command, options.etcd_ca, options.etcd_cert, options.etcd_key);
+  add_kafka_property_options(*command, options);
+  command->add_option("--dashboard-listen", options.dashboard_listen,
+                      "Address of the dashboard; beyond loopback it asks for a token");
+  add_allowed_host_option(*command, options.allowed_hosts);
+  return command;
+}
+
 CLI::App* add_etcd_command(CLI::App& app, EtcdCommand& options, std::string& snapshot) {
   CLI::App* command = app.add_subcommand("etcd", "Run a standalone registry (etcd v3 API)");
   add_server_options(*command, options, "127.0.0.1:2379", ".skerry/etcd");
@@ -267,19 +287,7 @@ int main(int argc, char** argv) {
   CLI::App* new_command = add_new_command(app, project);
 
   DevOptions dev;
-  std::string ports;
-  std::string etcd_url;
-  std::string kafka_nodes;
-  CLI::App* dev_command = app.add_subcommand("dev", "Run the platform and the services of a project file");
-  dev_command->add_option("FILE", dev.project_file, "The project file, skerry.yaml")->required();
-  dev_command->add_option("--data", dev.data, "Data directory; default: .skerry next to FILE");
-  dev_command->add_flag("--watch", dev.watch, "Rebuild and restart a service when its sources change");
-  dev_command->add_option("--ports", ports, "auto: pick free ports for all servers")->check(CLI::IsMember({"auto"}));
-  dev_command->add_option("--etcd", etcd_url, "URL of an external registry")->envname("SKERRY_ETCD");
-  dev_command->add_option("--kafka", kafka_nodes, "host:port of an external event broker")->envname("SKERRY_KAFKA");
-  add_registry_option(*dev_command, dev.registry);
-  add_etcd_tls_options(*dev_command, dev.etcd_ca, dev.etcd_cert, dev.etcd_key);
-  add_kafka_property_options(*dev_command, dev);
+  CLI::App* dev_command = add_dev_command(app, dev);
 
   DeployOptions deploy;
   CLI::App* deploy_command = add_deploy_command(app, deploy);
@@ -322,9 +330,9 @@ int main(int argc, char** argv) {
   if (new_command->parsed()) return run_new(project);
   if (deploy_command->parsed()) return run_deploy(deploy);
   if (dev_command->parsed()) {
-    dev.free_ports = ports == "auto";
-    if (!etcd_url.empty()) dev.etcd = etcd_url;
-    if (!kafka_nodes.empty()) dev.kafka = kafka_nodes;
+    dev.free_ports = dev_command->count("--ports") > 0;
+    if (dev.etcd == "") dev.etcd.reset();
+    if (dev.kafka == "") dev.kafka.reset();
     return run_dev(dev);
   }
   if (etcd_command->got_subcommand(kRestore)) return restore_etcd(etcd, snapshot);

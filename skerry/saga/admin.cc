@@ -105,6 +105,14 @@ Task<http::Response> compensate(Runner& runner, http::Request request) {
   co_return changed(id, state);
 }
 
+// Any page that an operator visits can post to this port. Browsers add Origin to every POST.
+Task<http::Response> refuse_web_pages(http::Request request, http::Next next) {
+  if (request.headers.contains("origin")) {
+    co_return Error::permission_denied("web pages cannot change sagas; use the dashboard or skerry ctl saga");
+  }
+  co_return co_await next(std::move(request));
+}
+
 }  // namespace
 
 Task<std::vector<SagaSummary>> list_sagas(Runner& runner, ListOptions options) {
@@ -152,11 +160,13 @@ Result<> add_admin_routes(http::Routes& routes, Runner& runner) {
   added = routes.add("GET", "/debug/sagas/{id}",
                      [&runner](http::Request request) { return show(runner, request.param("id")); });
   if (!added) return added;
-  added = routes.add("POST", "/debug/sagas/{id}/retry",
-                     [&runner](http::Request request) { return retry(runner, request.param("id")); });
+  added =
+      routes.add("POST", "/debug/sagas/{id}/retry",
+                 [&runner](http::Request request) { return retry(runner, request.param("id")); }, {refuse_web_pages});
   if (!added) return added;
   return routes.add("POST", "/debug/sagas/{id}/compensate",
-                    [&runner](http::Request request) { return compensate(runner, std::move(request)); });
+                    [&runner](http::Request request) { return compensate(runner, std::move(request)); },
+                    {refuse_web_pages});
 }
 
 }  // namespace skerry::saga

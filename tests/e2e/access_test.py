@@ -6,7 +6,7 @@ import subprocess
 
 from console import ctl
 from log_collector import start_collector
-from running import LIMIT_SECONDS, main, request
+from running import LIMIT_SECONDS, EndToEnd, Running, main, request
 from standalone import Program, Standalone, binary, environment
 
 TOKEN = "a-token-for-this-test"
@@ -43,12 +43,24 @@ class Access(Standalone):
         self.assertEqual(ctl("status", "--check", SKERRY_DASHBOARD=second.url, SKERRY_DASHBOARD_TOKEN=token),
                          "No services are running\n")
 
+    def test_ctl_finds_the_token_that_dev_generated(self) -> None:
+        project = self.folder / "skerry.yaml"
+        project.write_text("{}")
+        options = "--dashboard-listen", "127.0.0.2:0", "--allowed-host", "ops.test"
+        with Running(project, EndToEnd.binaries, options) as dev:
+            self.assertRegex(dev.endpoints["dashboard"], r"^http://127\.0\.0\.2:")
+            self.assertIn(f"token in {dev.data}/dashboard/token", dev.output())
+            self.assertEqual(dev.request("GET", "/api/overview", to="dashboard").status, 401)
+            answer = dev.request("GET", "/api/services", headers={"host": "ops.test"}, to="trace_query")
+            self.assertEqual(answer.status, 200)
+            self.assertEqual(ctl("changes", "--data", str(dev.data)), "nothing has been changed\n")
+
     def test_the_clients_of_the_query_port_send_its_token(self) -> None:
         query = start_collector(self, "--allowed-host", "collector", SKERRY_QUERY_TOKEN=TOKEN).query
         self.assertEqual(request(query, "GET", "/api/services").status, 401)
         for host, status in ("collector:16686", 200), ("other.test", 403):
-            self.assertEqual(request(query, "GET", "/api/v1/query?query=1", headers={"host": host} | bearer(TOKEN)).status,
-                             status)
+            answer = request(query, "GET", "/api/v1/query?query=1", headers={"host": host} | bearer(TOKEN))
+            self.assertEqual(answer.status, status)
         for command in ["query", "1"], ["logs"], ["alerts"], ["analyze", "graph"]:
             self.assertIn("needs a token", ctl(*command, "--collector", query, code=1))
             ctl(*command, "--collector", query, SKERRY_QUERY_TOKEN=TOKEN)
@@ -57,7 +69,8 @@ class Access(Standalone):
         self.assertIn("SKERRY_QUERY_TOKEN", without.get("/api/services").error["message"])
         self.assertEqual([problem["title"] for problem in without.get("/api/overview").json["problems"]],
                          ["Cannot check the collector"])
-        self.assertEqual(self.dashboard("--collector", query, SKERRY_QUERY_TOKEN=TOKEN).get("/api/services").status, 200)
+        with_token = self.dashboard("--collector", query, SKERRY_QUERY_TOKEN=TOKEN)
+        self.assertEqual(with_token.get("/api/services").status, 200)
 
     def test_a_gateway_with_a_token_asks_for_it_only_for_changes(self) -> None:
         project = self.folder / "skerry.yaml"
@@ -67,6 +80,7 @@ class Access(Standalone):
         self.assertTrue(gateway.ready())
         switch = "gateway", "disable", "rate_limit", "--all", "--admin", gateway.admin
         self.assertIn("needs a token", ctl(*switch, code=1))
+        self.assertIn("off", ctl(*switch, SKERRY_ADMIN_TOKEN=TOKEN))
 
     def test_unfit_settings_are_explained(self) -> None:
         free = [word for flag in ("--listen", "--listen-http", "--listen-query") for word in (flag, "127.0.0.1:0")]

@@ -33,6 +33,10 @@ struct DevOptions {
   bool watch = false;
   /// The URL of a registry of instances; overrides the project file. May be empty.
   std::string registry = {};
+  /// The dashboard's "host:port". Empty: its usual port on loopback.
+  std::string dashboard_listen = {};
+  /// Host names by which the dashboard, the query port and the admin listener are reached.
+  std::vector<std::string> allowed_hosts = {};
 };
 
 /// Runs until stopped. Returns the exit code: 0 after a graceful shutdown.

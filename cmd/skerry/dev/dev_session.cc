@@ -78,6 +78,8 @@ PlatformOptions DevSession::platform_options() {
   platform.triggers = settings_.project.triggers;
   platform.kafka_properties = settings_.project.platform.kafka_properties;
   platform.groups_scaled_to_zero = groups_scaled_to_zero(settings_.project);
+  platform.dashboard_listen = settings_.dashboard_listen;
+  platform.allowed_hosts = settings_.allowed_hosts;
   platform.page = platform::dashboard::find_page(this_program());
   platform.gateway_settings.set(supervisor_.gateway_settings());
   platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));

@@ -141,6 +141,8 @@ Result<DevSettings> read_dev_settings(const DevOptions& options, const Environme
                        .key = absolute_if_file(options.etcd_key)};
   settings.inherited = inherited;
   settings.watch = options.watch;
+  settings.dashboard_listen = options.dashboard_listen;
+  settings.allowed_hosts = options.allowed_hosts;
   if (Result<> read = read_start_timeout(settings); !read) return fail(std::move(read));
 
   PlatformEntry& platform = settings.project.platform;

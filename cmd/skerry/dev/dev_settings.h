@@ -32,6 +32,8 @@ struct DevSettings {
   std::chrono::seconds start_timeout{60};
   Environment inherited;
   bool watch = false;
+  std::string dashboard_listen = {};
+  std::vector<std::string> allowed_hosts = {};
 };
 
 /// Reads the project file and the Kafka properties. INVALID_ARGUMENT names an `env` entry that cannot take effect.

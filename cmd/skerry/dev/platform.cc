@@ -3,7 +3,9 @@
 
 #include "cmd/skerry/operations/operation_groups.h"
 #include "cmd/skerry/servers/gateway_events.h"
+#include "cmd/skerry/servers/port_access.h"
 #include "cmd/skerry/servers/registry_access.h"
+#include "cmd/skerry/servers/server_process.h"
 #include "cmd/skerry/supervisor/supervisor_context.h"
 
 #include "platform/dashboard/etcd_registry.h"
@@ -147,13 +149,16 @@ Task<> Platform::open_collector() {
   const telemetry::AttachTelemetry attached(*collector_telemetry_);
   // An external collector on this machine probably has the standard ports.
   const PlatformPorts ports = options_.otlp.empty() ? options_.ports : PlatformPorts::free();
-  collector_ = co_await collector::Collector::open({.data = options_.data / "traces",
-                                                    .otlp_grpc = loopback(ports.otlp_grpc),
-                                                    .otlp_http = loopback(ports.otlp_http),
-                                                    .query = loopback(ports.trace_query),
-                                                    .settings = options_.telemetry,
-                                                    .registry = registry_,
-                                                    .directory = directory_});
+  collector::CollectorOptions options{.data = options_.data / "traces",
+                                      .otlp_grpc = loopback(ports.otlp_grpc),
+                                      .otlp_http = loopback(ports.otlp_http),
+                                      .query = loopback(ports.trace_query),
+                                      .settings = options_.telemetry,
+                                      .registry = registry_,
+                                      .directory = directory_};
+  options.query_token = co_await token_in_variable(kQueryTokenVariable);
+  options.allowed_hosts = co_await allowed_hosts_of(options_.allowed_hosts, "");
+  collector_ = co_await collector::Collector::open(std::move(options));
   const collector::CollectorEndpoints listening = co_await collector_->listen();
   endpoints_.otlp_grpc = listening.otlp_grpc.to_string();
   endpoints_.otlp_http = url_of(listening.otlp_http);
@@ -196,9 +201,20 @@ Task<> Platform::open_dashboard() {
   options.gateway = endpoints_.gateway;
   options.gateway_admin = endpoints_.admin;
   options.data = options_.data / "dashboard";
+  options.query_token = co_await token_in_variable(kQueryTokenVariable);
+  options.allowed_hosts = co_await allowed_hosts_of(options_.allowed_hosts, options_.dashboard_listen);
+  net::Address address = loopback(options_.ports.dashboard);
+  if (!options_.dashboard_listen.empty()) address = co_await address_of(options_.dashboard_listen);
+  const bool is_exposed = !address.is_loopback() || !options_.allowed_hosts.empty();
+  const PortToken access = co_await port_token(kDashboardTokenVariable, is_exposed, options.data);
+  options.token = access.token;
   add_operation_groups(options, options_.groups_scaled_to_zero);
   dashboard_ = co_await dashboard::Dashboard::make(std::move(options));
-  endpoints_.dashboard = url_of(co_await dashboard_->listen(loopback(options_.ports.dashboard)));
+  address = co_await dashboard_->listen(address);
+  if (address.ip() == "0.0.0.0") address = loopback(address.port());
+  if (address.ip() == "::") address = *net::Address::from_ip("::1", address.port());
+  endpoints_.dashboard = url_of(address);
+  if (!access.token.empty()) options_.terminal->say("the dashboard asks for the token in " + access.source);
 }
 
 Task<> Platform::open_admin() {
@@ -207,7 +223,8 @@ Task<> Platform::open_admin() {
   add_health_routes(admin_routes_, *gateway_telemetry_, readiness_);
   add_debug_routes(admin_routes_);
   gateway::add_admin_routes(admin_routes_, gateway::AdministeredGateway(gateway_));
-  admin_server_ = std::make_unique<http::Server>(auth::internal::PortGuard().around(admin_routes_.handler()));
+  admin_server_ = std::make_unique<http::Server>(
+      auth::internal::PortGuard("", options_.allowed_hosts).around(admin_routes_.handler()));
   const net::Address address = co_await admin_server_->listen(loopback(0));
   gateway_instance_.admin_address = address.to_string();
   endpoints_.admin = url_of(address);

@@ -78,6 +78,10 @@ struct PlatformOptions {
   std::shared_ptr<net::TlsClient> service_tls = nullptr;
   /// What the platform does not know itself, such as further API groups. It fills in the addresses and directories.
   platform::dashboard::DashboardOptions dashboard = {};
+  /// "host:port", instead of `ports.dashboard` on loopback. May be empty.
+  std::string dashboard_listen = {};
+  /// Host names by which the dashboard, the query port and the admin listener are reached.
+  std::vector<std::string> allowed_hosts = {};
   /// Gateway settings that do not come from the file.
   platform::gateway::Sections gateway_settings = {};
   std::vector<events::internal::Trigger> triggers = {};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "skerry/http/json_client.h"
+#include "skerry/process/options.h"
 
 namespace skerry::cmd {
 namespace {
@@ -15,6 +16,14 @@ Task<T> from_gateway(Task<T> call) {
   Result<T> result = co_await std::move(call).result();
   if (!result) co_return std::move(result).error().annotate("the gateway's admin listener");
   co_return *std::move(result);
+}
+
+http::ClientOptions gateway_admin_client() {
+  http::ClientOptions options{.total_timeout = kGatewayAdminTimeout};
+  const std::string token = process_variable("SKERRY_ADMIN_TOKEN").value_or("");
+  // With an unfit token, the gateway says that it needs one.
+  if (!token.empty()) (void)options.headers.set("authorization", "Bearer " + token);
+  return options;
 }
 
 template <class T>
@@ -31,7 +40,7 @@ Task<platform::gateway::MechanismStates> switch_then_read(http::Client& client, 
 
 }  // namespace
 
-GatewayAdmin::GatewayAdmin(std::string url) : url_(std::move(url)), client_({.total_timeout = kGatewayAdminTimeout}) {
+GatewayAdmin::GatewayAdmin(std::string url) : url_(std::move(url)), client_(gateway_admin_client()) {
   if (!url_.contains("://")) url_.insert(0, "http://");
   if (url_.ends_with('/')) url_.pop_back();
 }
