@@ -79,7 +79,7 @@ foreach(test analysis_test.py dashboards_test.py)
 endforeach()
 
 # The dashboard's pages, and who may use them.
-foreach(test access_test.py overview_test.py explore_test.py explore_scale_test.py)
+foreach(test access_test.py dashboard_test.py overview_test.py explore_test.py explore_scale_test.py)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

@@ -88,7 +88,8 @@ class Overview(Standalone):
         lazy = self.start(binary("e2e-lazy"), SKERRY_ETCD=self.dev.endpoints["etcd"])
         wait_until("it is scraped", lambda: self.api("/api/v1/query?query=up%7Bjob=%22lazy%22%7D")["data"]["result"])
         lazy.process.send_signal(signal.SIGSTOP)
-        self.assertEqual(wait_until("frozen", lambda: self.problems("lazy does not respond"))[0]["severity"], "critical")
+        (frozen,) = wait_until("frozen", lambda: self.problems("lazy does not respond"))
+        self.assertEqual(frozen["severity"], "critical")
         lazy.process.send_signal(signal.SIGCONT)
         lazy.stop()
         (gone,) = wait_until("gone", lambda: self.problems("lazy has disappeared"))
@@ -111,7 +112,8 @@ class Overview(Standalone):
                 "admin", "/debug/tasks"):
             for headers, status in (({}, 200), ({"host": "localhost"}, 200), ({"host": "other.test"}, 403),
                                     ({"origin": "http://other.test"}, 403)):
-                self.assertEqual(self.dev.request("GET", path, headers=headers, to=port).status, status, (port, headers))
+                answer = self.dev.request("GET", path, headers=headers, to=port)
+                self.assertEqual(answer.status, status, (port, headers))
 
 
 if __name__ == "__main__":
