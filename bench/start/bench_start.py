@@ -51,11 +51,13 @@ def main():
         alone = os.path.join(folder, "skerry.yaml")
         with open(alone, "w", encoding="utf-8") as file:
             file.write(NO_SERVICES)
-        for name, project, second_target, megabyte_target in (("platform alone", alone, 1, 100),
+        for name, project, second_target, megabyte_target in (("platform alone", alone, 1, 40),
                                                               ("platform and shop", SHOP, 3, 250)):
             samples = [measure_start(project) for _ in range(options.starts)]
             figures.append(figure(f"{name}: start to ready", "s", [seconds for seconds, _ in samples], second_target))
             figures.append(figure(f"{name}: resident memory", "MB", [size for _, size in samples], megabyte_target))
+        idle = measure_idle(alone, options.idle)
+        figures.append(figure("platform alone: idle processor use", "% of one processor", [idle], 0.5))
     idle = measure_idle(SHOP, options.idle)
     figures.append(figure("platform and shop: idle processor use", "% of one processor", [idle], 2))
     write_figures("start", figures)
