@@ -107,8 +107,9 @@ class Commands(Supervised):
 
 
 class Faults(Supervised):
-    SERVICES = [app("fine", health_check=QUICK_CHECK), app("broken"), app("hanging"), app("late", depends_on="broken")]
-    FILES = ["broken.crash", "hanging.hang"]
+    SERVICES = [app("fine", health_check=QUICK_CHECK), app("broken"), app("hanging"), app("late", depends_on="broken"),
+                app("gone", working_directory="home")]
+    FILES = ["broken.crash", "hanging.hang", "home/data"]
     ENVIRONMENT = {"SKERRY_DEV_START_TIMEOUT": "3"}
     UNTIL = "running without"
 
@@ -133,6 +134,15 @@ class Faults(Supervised):
         self.assertIn("did not pass its health check within 3 s", self.wait_for("hanging", state="stuck")["reason"])
         self.wait_for_problem("hanging", "hanging hangs at its start")
         self.assertIn("connecting</b> to the database", self.ctl("ps", "hanging"))
+
+    def test_a_service_whose_files_are_gone_is_a_problem(self) -> None:
+        pid = self.wait_for("gone", state="ready")["instances"][0]["pid"]
+        (self.folder / "home").rename(self.folder / "away")
+        os.kill(pid, signal.SIGKILL)
+        self.assertIn("cannot enter the working", self.wait_for_problem("gone", "gone is in a crash loop")["cause"])
+        (self.folder / "away").rename(self.folder / "home")
+        self.post("gone", "restart")
+        self.wait_for("gone", state="ready")
 
     def test_a_frozen_service_is_a_problem_and_is_left_alone(self) -> None:
         pid = self.wait_for("fine", state="ready")["instances"][0]["pid"]

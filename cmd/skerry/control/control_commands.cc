@@ -104,7 +104,7 @@ Task<> ControlCommands::change(std::string* output) const {
     json = co_await call_dashboard(target, "GET", path);
     service = co_await parse_project_response<ProjectService>(json);
   }
-  const bool has_failed = !no_wait_ && (service.changing || cannot_start(service));
+  const bool has_failed = !no_wait_ && (service.changing || cannot_start(service) || service.ready < service.desired);
   const std::vector<ProjectService> row(1, service);
   *output = arguments_.json ? json + "\n" : has_failed ? project_service_text(service) : project_table(row);
   if (has_failed) co_await Error::unavailable("{} has not reached the requested state: {}", service_, service.reason);

@@ -63,10 +63,12 @@ Task<> LagWatcher::list_partitions() {
 
 Task<> LagWatcher::poll(bool refresh) {
   if (refresh || !has_all_topics_) co_await list_partitions();
+  std::vector<kafka::TopicPartition> names;
+  for (const auto& entry : partitions_) names.push_back(entry.first);
+  const std::vector<kafka::Watermarks> ranges = co_await admin_->all_watermarks(names);
   bool has_grown = false;
-  for (auto& [name, partition] : partitions_) {
-    const kafka::Watermarks range = co_await admin_->watermarks(name);
-    has_grown = std::exchange(partition.range, range).end != range.end || has_grown;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (std::exchange(partitions_.at(names[i]).range, ranges[i]).end != ranges[i].end) has_grown = true;
   }
   if (!refresh && !has_grown && lag_.records == 0) co_return;
   std::map<kafka::TopicPartition, std::int64_t> committed;

@@ -34,6 +34,7 @@ constexpr std::chrono::milliseconds kMinStartProbeInterval{1};
 constexpr std::chrono::milliseconds kMaxStartProbeInterval{250};
 constexpr std::uint32_t kReadyProbeIntervalMs = 2'000;
 constexpr std::size_t kMaxQuotedErrorBytes = 160;
+constexpr std::chrono::seconds kMetricsReadTimeout{2};
 constexpr int kCrashLoopExits = 3;
 // After a crash loop, a process must last this long to count as recovered.
 constexpr std::chrono::seconds kRecoveryTime{10};
@@ -292,7 +293,8 @@ bool MonitoredInstance::has_failed_to_start() const {
 
 Task<ServedRequests> MonitoredInstance::take_served_requests() {
   if (!is_serving() || admin_address_.empty()) co_return ServedRequests();
-  const Result<std::string> metrics = co_await context_.prober.read(admin_address_, "/metrics").result();
+  const Result<std::string> metrics =
+      co_await context_.prober.read(admin_address_, "/metrics", kMetricsReadTimeout).result();
   if (!metrics) co_return ServedRequests();
   const ServedRequests before = std::exchange(served_, read_served_requests(*metrics));
   co_return ServedRequests{std::max(served_.count - before.count, 0.0),

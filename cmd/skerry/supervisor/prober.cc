@@ -11,7 +11,6 @@
 namespace skerry::cmd {
 namespace {
 
-constexpr std::chrono::seconds kAdminReadTimeout{5};
 constexpr std::size_t kMaxAdminBodyBytes = std::size_t{32} << 20;
 
 std::string probed_address(const discovery::HealthCheck& check, const std::string& address) {
@@ -62,9 +61,9 @@ Task<> Prober::ask(discovery::HealthCheck check, std::string address) {
   }
 }
 
-Task<std::string> Prober::read(std::string address, std::string path) {
+Task<std::string> Prober::read(std::string address, std::string path, std::chrono::seconds timeout) {
   const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
-  co_return co_await with_timeout(kAdminReadTimeout, read_admin_body(&http1_, "http://" + address + path));
+  co_return co_await with_timeout(timeout, read_admin_body(&http1_, "http://" + address + path));
 }
 
 }  // namespace skerry::cmd

@@ -3,6 +3,7 @@
 // Prober makes the supervisor's requests to its instances: health probes, and reads from their admin listeners.
 #pragma once
 
+#include <chrono>
 #include <string>
 
 #include "skerry/discovery/instance.h"
@@ -17,7 +18,7 @@ class Prober {
   /// healthy, and DEADLINE_EXCEEDED after the check's timeout.
   Task<> probe(discovery::HealthCheck check, std::string address);
   /// The body of a 2xx response to GET `path`.
-  Task<std::string> read(std::string address, std::string path);
+  Task<std::string> read(std::string address, std::string path, std::chrono::seconds timeout);
 
   /// "HTTP GET 127.0.0.1:40001/ready"
   static std::string describe(const discovery::HealthCheck& check, const std::string& address);

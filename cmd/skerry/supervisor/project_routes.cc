@@ -13,6 +13,8 @@ namespace skerry::cmd {
 namespace {
 
 constexpr std::chrono::seconds kSlowStartTime{10};
+// The first listing loads the program's symbols.
+constexpr std::chrono::seconds kTaskListTimeout{60};
 constexpr std::size_t kMaxScaleRequestBytes = 1024;
 
 Task<> call_as_task(const std::function<void()>* work) {
@@ -112,7 +114,7 @@ Task<http::Response> ProjectRoutes::tasks(http::Request request) {
                               wanted ? "such " : "");
   }
   const std::string address = instance->registration->admin_address;
-  Result<std::string> listed = co_await supervisor_.prober().read(address, "/debug/tasks").result();
+  Result<std::string> listed = co_await supervisor_.prober().read(address, "/debug/tasks", kTaskListTimeout).result();
   if (!listed) co_await std::move(listed).error().annotate("cannot list the tasks of " + instance->name);
   co_return http::json(*std::move(listed));
 }
