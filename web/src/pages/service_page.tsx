@@ -3,6 +3,7 @@
 // One service: its state and the reason, its instances and their output, its traffic, and its live tasks.
 import { useApi } from "../hooks";
 import { hashOf } from "../model/address";
+import type { Follower } from "../model/config";
 import { plural } from "../model/format";
 import { servicePath, toneOf, type Exit, type ProjectInstance, type ProjectService } from "../model/project";
 import { DataTable, type Column } from "../parts/data_table";
@@ -14,6 +15,7 @@ import { TrafficCharts } from "../parts/traffic_charts";
 import { RegistryView } from "./registry_view";
 
 const kRefreshMs = 1000;
+const kDocumentsRefreshMs = 10_000;
 
 export function ServicePage({ name }: { name: string }) {
   const loaded = useApi<ProjectService>(servicePath(name), kRefreshMs);
@@ -59,7 +61,7 @@ function Summary({ service }: { service: ProjectService }) {
   const { name, scaling } = service;
   const isFailing = toneOf(service.state) === "bad";
   return (
-    <Card title="Status" actions={<a href={hashOf(["config"], { service: name })}>Configuration</a>} class="why">
+    <Card title="Status" class="why">
       {service.reason !== "" && service.reason !== service.desired_reason && (
         <p class={isFailing ? "failure" : undefined}>{service.reason}</p>
       )}
@@ -92,8 +94,30 @@ function Summary({ service }: { service: ProjectService }) {
             ))}
           </dd>
         )}
+        <dt>Configuration</dt>
+        <dd class="actions">
+          <Documents service={name} />
+        </dd>
       </dl>
     </Card>
+  );
+}
+
+/** Links to the documents that the service's instances follow. */
+function Documents({ service }: { service: string }) {
+  const reach = useApi<{ instances: Record<string, Follower[]> }>("/api/config/reach", kDocumentsRefreshMs);
+  const followed = Object.entries(reach.data?.instances ?? {})
+    .filter(([, followers]) => followers.some((one) => one.service === service))
+    .map(([name]) => name);
+  if (followed.length === 0) return <a href={hashOf(["config"])}>All documents</a>;
+  return (
+    <>
+      {followed.map((name) => (
+        <a key={name} href={hashOf(["config", ...name.split("/")])}>
+          {name}
+        </a>
+      ))}
+    </>
   );
 }
 
