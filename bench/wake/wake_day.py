@@ -24,7 +24,8 @@ VISITS = [hour * 3600 + half * 1800 for hour in range(8, 20) for half in (0, 1)]
 VISIT_SECONDS = 600
 REQUESTS_PER_VISIT = 10
 IDLE_TIMEOUT_SECONDS = 60
-IDLE_SAMPLE_SECONDS = 10
+# One scrape interval.
+IDLE_SAMPLE_SECONDS = 15
 SAMPLE_SECONDS = 0.05
 SHOP = ["user", "inventory", "payment", "points", "logistics"]
 
@@ -66,9 +67,19 @@ def processor_seconds(project: Project, name: str) -> float:
 
 
 def idle_rate(project: Project, name: str) -> float:
-    before = processor_seconds(project, name)
-    time.sleep(IDLE_SAMPLE_SECONDS)
-    return (processor_seconds(project, name) - before) / IDLE_SAMPLE_SECONDS
+    """Clock ticks are too coarse for this, so it reads the scheduler's nanoseconds for each thread."""
+
+    def run_times() -> dict[Path, int]:
+        times = {}
+        for pid in (project.session.process.pid, *processes_of(project, name)):
+            for file in Path(f"/proc/{pid}/task").glob("*/schedstat"):
+                with contextlib.suppress(OSError):
+                    times[file] = int(file.read_text().split()[0])
+        return times
+
+    before = run_times()
+    time.sleep(IDLE_SAMPLE_SECONDS)  # tidy: allow(sleep) the measured period
+    return sum(now - before.get(file, 0) for file, now in run_times().items()) / 1e9 / IDLE_SAMPLE_SECONDS
 
 
 def live_a_day(project: Project, name: str, seconds: float) -> tuple[float, float]:
@@ -77,7 +88,7 @@ def live_a_day(project: Project, name: str, seconds: float) -> tuple[float, floa
            for visit in VISITS for i in range(REQUESTS_PER_VISIT)]
     sizes, before, begun = [], processor_seconds(project, name), time.monotonic()
     for sample in range(round(seconds / SAMPLE_SECONDS)):
-        time.sleep(max(0.0, begun + sample * SAMPLE_SECONDS - time.monotonic()))
+        time.sleep(max(0.0, begun + sample * SAMPLE_SECONDS - time.monotonic()))  # tidy: allow(sleep) paces the day
         while due and due[0] <= sample * SAMPLE_SECONDS:
             due.pop(0)
             if name == "hello":

@@ -38,7 +38,7 @@ class Project:
         while (status := self.service(name))["state"] != "sleeping" or status["instances"]:
             if time.monotonic() > deadline:
                 sys.exit(f"{name} does not go to sleep: {status}")
-            time.sleep(0.02)
+            time.sleep(0.02)  # tidy: allow(sleep) the pause between polls
 
 
 @contextlib.contextmanager
