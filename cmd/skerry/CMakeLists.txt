@@ -10,7 +10,7 @@ skerry_library(cmd
        supervisor/launch_plan.cc supervisor/listing.cc supervisor/monitored_instance.cc supervisor/prober.cc
        supervisor/project_routes.cc supervisor/service_problems.cc supervisor/supervised_service.cc
        supervisor/supervisor.cc servers/port_access.cc
-       project/sidecar_entry.cc project/triggers.cc servers/gateway_events.cc
+       project/sidecar_entry.cc project/triggers.cc servers/gateway_events.cc dev/command_port.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
        skerry::process skerry::cmd_mtls skerry::cmd_operations skerry::cmd_scaling skerry::events

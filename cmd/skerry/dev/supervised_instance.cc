@@ -2,10 +2,10 @@
 #include "cmd/skerry/dev/supervised_instance.h"
 
 #include <algorithm>
-#include <atomic>
 #include <csignal>
 #include <utility>
 
+#include "cmd/skerry/dev/command_port.h"
 #include "cmd/skerry/project/project_file.h"
 
 #include "skerry/async/race.h"
@@ -15,7 +15,6 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
-#include "skerry/net/listener.h"
 
 namespace skerry::cmd {
 namespace {
@@ -26,26 +25,6 @@ constexpr std::chrono::seconds kKilledGroupTimeout{5};
 constexpr std::size_t kMaxOutputBatchLines = 128;
 constexpr std::chrono::milliseconds kOutputBatchDelay{1};
 constexpr std::size_t kIdSuffixBytes = 6;
-// Below the ports that the kernel hands out, one of which any process could take before the program has bound it.
-constexpr std::uint32_t kFirstCommandPort = 17'000;
-constexpr std::uint32_t kCommandPorts = 3'000;
-
-Result<> check_port_is_free(std::uint16_t port) {
-  const Result<net::ListenAddress> bound = net::bind_listen_address(*net::Address::from_ip("127.0.0.1", port));
-  if (!bound) return fail(bound.error());
-  return {};
-}
-
-// Takes the ports in turn, so that programs that start together get different ones.
-Result<std::uint16_t> next_free_port() {
-  static std::atomic<std::size_t> next = random_below(kCommandPorts);
-  for (std::uint32_t tried = 0; tried < kCommandPorts; ++tried) {
-    const auto port = static_cast<std::uint16_t>(kFirstCommandPort + next++ % kCommandPorts);
-    if (check_port_is_free(port)) return port;
-  }
-  return fail(Error::resource_exhausted("no port from {} to {} is free", kFirstCommandPort,
-                                        kFirstCommandPort + kCommandPorts - 1));
-}
 
 }  // namespace
 
@@ -85,10 +64,8 @@ Result<ProcessOptions> SupervisedInstance::options_for(const std::string& id) {
   if (options_.gets_instance_flag) program.arguments.insert(program.arguments.end(), {"--instance", id});
   program.environment["SKERRY_INSTANCE"] = id;
   if (!options_.gets_port) return program;
-  const Result<std::uint16_t> chosen = options_.port != 0 ? options_.port : next_free_port();
+  const Result<std::uint16_t> chosen = choose_command_port(options_.port);
   if (!chosen) return fail(chosen.error());
-  // The health check would mistake another program on a fixed port for this one.
-  if (Result<> free = check_port_is_free(*chosen); !free) return fail(std::move(free));
   port_ = *chosen;
   program.environment["PORT"] = std::to_string(port_);
   insert_port(program.arguments, port_);

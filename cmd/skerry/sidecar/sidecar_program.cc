@@ -5,6 +5,7 @@
 #include <csignal>
 #include <utility>
 
+#include "cmd/skerry/dev/command_port.h"
 #include "cmd/skerry/project/project_file.h"
 #include "cmd/skerry/supervisor/supervisor_context.h"
 
@@ -18,7 +19,6 @@
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/http/limit.h"
-#include "skerry/net/listener.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -54,11 +54,9 @@ SidecarProgram::SidecarProgram(const SidecarSettings& settings, telemetry::Telem
       slots_(settings.max_concurrent_requests) {}
 
 Task<> SidecarProgram::start(Environment environment) {
-  // Otherwise whatever listens on a given port would pass for the program.
-  auto reserved = net::bind_listen_address(co_await net::Address::from_ip(kProgramHost, settings_.port));
-  if (!reserved) co_await std::move(reserved).error().annotate("--port");
-  address_ = {.host = kProgramHost, .port = reserved->address.port()};
-  reserved->holder.reset();
+  Result<std::uint16_t> port = choose_command_port(settings_.port);
+  if (!port) co_await std::move(port).error().annotate("--port");
+  address_ = {.host = kProgramHost, .port = *port};
   environment["PORT"] = std::to_string(address_.port);
   environment["HOST"] = address_.host;
   const std::vector<std::string>& command = settings_.command;
