@@ -174,6 +174,7 @@ class InAProject(unittest.TestCase):
         project = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory())) / "skerry.yaml"
         subscription = {"topic": "notes", "path": "/event", "filter": {"type": "note.*"}}
         project.write_text(json.dumps({
+            "platform": {"mtls": True},
             "gateway": {"routes": [{"path_prefix": "/", "service": "caller"}]},
             "services": [
                 {"name": "caller", "command": APP, "config": {"limit": 3, "mode": "a"},
