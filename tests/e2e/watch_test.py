@@ -36,7 +36,7 @@ class WatchTest(unittest.TestCase):
         self.save("hello/main.cc", "hello", "first")
         self.save("greeter/main.cc", "greeter", "first")
         self.save("out/todo", "todo", "first")
-        self.dev = Running(self.root / "skerry.yaml", self.binaries, ["--watch"])
+        self.dev: Running = Running(self.root / "skerry.yaml", self.binaries, ["--watch"])
 
     def save(self, path: str, program: str, version: str) -> None:
         """Replaces the file with a script that prints the version and runs an example."""
