@@ -28,7 +28,7 @@ class WatchTest(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.root = Path(folder.name)
         assert EndToEnd.binaries is not None
-        self.binaries = EndToEnd.binaries.resolve()
+        self.binaries: Path = EndToEnd.binaries.resolve()
         for name in ("out", "hello", "greeter"):
             (self.root / name).mkdir()
         (self.root / "skerry.yaml").write_text(PROJECT)
