@@ -181,10 +181,21 @@ bool parse_count(std::string_view text, Number& count) {
 
 constexpr std::chrono::milliseconds kLeaderRetryDelay{100};
 
+// How long a topic counts as new, rather than missing, although a broker does not list it.
+constexpr std::chrono::seconds kNewTopicDelay{1};
+
+Task<bool> is_listed(std::shared_ptr<AdminCore> core, std::string topic) {
+  const std::vector<TopicDescription> all = co_await AdminCore::run_blocking(core, describe_topics);
+  co_return std::ranges::find(all, topic, &TopicDescription::name) != all.end();
+}
+
 // librdkafka does not retry an offset query while the partition's leader is moving or its topic is being created.
+// With `topic`, the query is also repeated while that topic is unknown to its leader.
 template <class Query>
-auto ask_leader(std::shared_ptr<AdminCore> core, Query query) -> decltype(AdminCore::run_blocking(core, query)) {
-  const auto deadline = steady_now() + core->timeout();
+auto ask_leader(std::shared_ptr<AdminCore> core, Query query, std::string topic = {})
+    -> decltype(AdminCore::run_blocking(core, query)) {
+  const auto started = steady_now();
+  const auto deadline = started + core->timeout();
   for (;;) {
     const auto left =
         std::max(std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_now()), kLeaderRetryDelay);
@@ -192,9 +203,14 @@ auto ask_leader(std::shared_ptr<AdminCore> core, Query query) -> decltype(AdminC
       return query(client, static_cast<int>(left.count()));
     };
     auto answer = co_await AdminCore::run_blocking(core, attempt).result();
-    if (answer || answer.error().code() != Code::kUnavailable || steady_now() + kLeaderRetryDelay >= deadline) {
-      co_return co_await std::move(answer);
+    if (answer || steady_now() + kLeaderRetryDelay >= deadline) co_return co_await std::move(answer);
+    bool may_pass = answer.error().code() == Code::kUnavailable;
+    if (answer.error().code() == Code::kNotFound && !topic.empty()) {
+      // The brokers of a cluster learn of a new topic one by one, and its leader may be the last.
+      const bool is_known = co_await is_listed(core, topic);
+      may_pass = is_known || steady_now() < started + kNewTopicDelay;
     }
+    if (!may_pass) co_return co_await std::move(answer);
     co_await sleep(kLeaderRetryDelay);
   }
 }
@@ -282,16 +298,16 @@ Task<TopicDescription> Admin::topic(std::string name) {
 }
 
 Task<Watermarks> Admin::watermarks(TopicPartition partition) {
-  return ask_leader(core_,
-                    [partition = std::move(partition)](rd_kafka_t* client, int timeout_ms) -> Result<Watermarks> {
-                      Watermarks marks;
-                      const auto code = rd_kafka_query_watermark_offsets(
-                          client, partition.topic.c_str(), partition.partition, &marks.first, &marks.end, timeout_ms);
-                      if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-                        return fail(to_error(code, fmt::format("read the watermarks of {}", to_string(partition))));
-                      }
-                      return marks;
-                    });
+  auto query = [partition](rd_kafka_t* client, int timeout_ms) -> Result<Watermarks> {
+    Watermarks marks;
+    const auto code = rd_kafka_query_watermark_offsets(client, partition.topic.c_str(), partition.partition,
+                                                       &marks.first, &marks.end, timeout_ms);
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      return fail(to_error(code, fmt::format("read the watermarks of {}", to_string(partition))));
+    }
+    return marks;
+  };
+  return ask_leader(core_, std::move(query), std::move(partition.topic));
 }
 
 Task<std::vector<Watermarks>> Admin::all_watermarks(std::vector<TopicPartition> partitions) {
@@ -303,15 +319,15 @@ Task<std::vector<Watermarks>> Admin::all_watermarks(std::vector<TopicPartition> 
 }
 
 Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {
-  const std::int64_t found =
-      co_await ask_leader(core_, [partition, when](rd_kafka_t* client, int timeout_ms) -> Result<std::int64_t> {
-        const internal::ListPtr list =
-            internal::to_list(std::vector<PartitionOffset>{{partition, when.time_since_epoch().count()}});
-        auto code = rd_kafka_offsets_for_times(client, list.get(), timeout_ms);
-        if (code == RD_KAFKA_RESP_ERR_NO_ERROR) code = list->elems[0].err;
-        if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return list->elems[0].offset;
-        return fail(to_error(code, fmt::format("look up an offset by timestamp in {}", to_string(partition))));
-      });
+  auto query = [partition, when](rd_kafka_t* client, int timeout_ms) -> Result<std::int64_t> {
+    const internal::ListPtr list =
+        internal::to_list(std::vector<PartitionOffset>{{partition, when.time_since_epoch().count()}});
+    auto code = rd_kafka_offsets_for_times(client, list.get(), timeout_ms);
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) code = list->elems[0].err;
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return list->elems[0].offset;
+    return fail(to_error(code, fmt::format("look up an offset by timestamp in {}", to_string(partition))));
+  };
+  const std::int64_t found = co_await ask_leader(core_, std::move(query), partition.topic);
   if (found >= 0) co_return found;
   const Watermarks marks = co_await watermarks(std::move(partition));
   co_return marks.end;

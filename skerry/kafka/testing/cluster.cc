@@ -22,7 +22,8 @@ namespace {
 constexpr int kBrokers = 1;
 constexpr int kAllBrokers = -1;
 constexpr int kDefaultReplication = -1;
-constexpr int kMakeTopicAttempts = 10;
+constexpr int kMakeTopicRetryDelayMs = 200;
+constexpr std::chrono::minutes kMakeTopicTimeout{2};
 constexpr int kMakeTopicLimitMs = 30'000;
 
 std::string brokers_from_environment() {
@@ -83,9 +84,13 @@ bool request_topic(rd_kafka_t* client, const std::string& name, int partitions) 
 
 void make_topic(const std::string& brokers, const std::string& name, int partitions) {
   rd_kafka_t* client = new_client(brokers, load_properties().value());
-  for (int attempt = 1; !request_topic(client, name, partitions); ++attempt)
-    SKERRY_CHECK(attempt < kMakeTopicAttempts, "the brokers of SKERRY_KAFKA_BROKERS did not make a topic");
-  const auto limit = steady_now() + std::chrono::milliseconds(kMakeTopicLimitMs);
+  const auto limit = steady_now() + kMakeTopicTimeout;
+  while (!request_topic(client, name, partitions)) {
+    SKERRY_CHECK(steady_now() < limit, "the brokers of SKERRY_KAFKA_BROKERS did not make a topic");
+    rd_kafka_poll(client, kMakeTopicRetryDelayMs);
+    // Refreshes the client's idea of which brokers are there.
+    is_usable(client, name, partitions);
+  }
   while (!is_usable(client, name, partitions))
     SKERRY_CHECK(steady_now() < limit, "the brokers of SKERRY_KAFKA_BROKERS do not serve a new topic");
   rd_kafka_destroy(client);
