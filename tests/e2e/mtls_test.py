@@ -92,7 +92,8 @@ class Policies(unittest.TestCase):
     def test_a_policy_limits_callers_and_paths(self) -> None:
         self.assertEqual(self.project.call("echo", "lazy", "/name").body, b"echo")
         self.assertEqual(self.project.call("echo", "lazy", "/config").status, 403)
-        self.assertEqual(self.project.call("files", "lazy", "/skerry.yaml").status, 403)
+        for path in ("/skerry.yaml", "/metrics", "/grpc.health.v1.Health/../skerry.yaml", "/grpc.health.v1.Health/x"):
+            self.assertEqual(self.project.call("files", "lazy", path).status, 403, path)
         refused = self.project.request("GET", "/name")
         self.assertEqual(refused.status, 403)
         self.assertIn("no policy allows spiffe://skerry.local/service/gateway to call GET /name",

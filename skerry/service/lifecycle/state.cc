@@ -57,6 +57,13 @@ Task<net::Address> naming(std::string_view option, Task<net::Address> listening)
   co_return *address;
 }
 
+// Exact paths only: a sidecar passes every other path on to its program.
+bool is_health_check(const http::Request& request) {
+  const std::string_view path = request.path();
+  if (is_grpc_call(request)) return path == "/grpc.health.v1.Health/Check" || path == "/grpc.health.v1.Health/Watch";
+  return path == "/health" || path == "/ready";
+}
+
 Task<http::Response> http_refusal(Error error) { co_return error; }
 
 }  // namespace
@@ -319,7 +326,7 @@ const std::optional<std::string>& ServiceState::use_file_config() {
 }
 
 Task<http::Response> ServiceState::handle(http::Request request) {
-  if (callers_ && !is_probe_path(request.path())) {
+  if (callers_ && !is_health_check(request)) {
     const net::TlsInfo* tls = request.connection ? request.connection->tls.get() : nullptr;
     if (const Result<> allowed = check_caller(*callers_, tls, request.method, request.path()); !allowed) {
       return is_grpc_call(request) ? grpc_refusal(allowed.error()) : http_refusal(allowed.error());
