@@ -28,6 +28,7 @@ TRIGGERS: dict[str, dict[str, Any]] = {
     "slow": {"retry": {"attempts": 1}, "timeout": "100ms"},
     "asking": {"reply": "answers"},
     "answers": {},
+    "empty": {},
     "loop": {"reply": "loop"},
     "plain": {},
     "protobuf": {"descriptors": "note.protoset"},
@@ -124,6 +125,14 @@ class Triggers(unittest.TestCase):
         self.assertEqual({name: document[name] for name in sent}, sent)
         self.dev.trace(trace, lambda spans: {("gateway", "publish modes"), ("gateway", "process modes")} <= {
             (span["service"], span["operationName"]) for span in spans})
+
+    def test_an_event_without_data_is_not_taken_for_a_tombstone(self) -> None:
+        record = ["kcat", "-P", "-Z", "-K:", "-b", self.dev.endpoints["kafka"], "-t", "empty"]
+        attributes = [word for name, value in event("e1").items() for word in ("-H", f"ce_{name}={value}")]
+        for options in ([], attributes):
+            subprocess.run(record + options, input=b"key:\n", check=True, timeout=running.LIMIT_SECONDS)
+        self.assertEqual(ids(self.endpoint.wait_for(1, "/empty")), ["e1"])
+        self.assertFalse(json.loads(self.dlq("list", "empty", "trigger-empty").stdout or "{}").get("letters"))
 
     def test_a_filter_needs_every_attribute(self) -> None:
         cases = [("a.x", "blue"), ("a.x", "red"), ("bb", "blue"), ("b", None), ("b", "blue")]

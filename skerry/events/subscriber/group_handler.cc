@@ -82,8 +82,10 @@ Task<GroupHandler::Step> GroupHandler::process(Delivery& delivery) {
     if (seen_before && !delivery.via) co_return done(delivery, Fate::kPassedOver);
     co_return co_await process_discard(delivery, **std::move(redrive));
   }
-  if (redrive && !*redrive && is_tombstone(delivery.record)) co_return done(delivery, Fate::kPassedOver);
   const TopicSubscription& topic = parts_.topics.at(delivery.record.topic);
+  // A trigger also delivers events that have no data.
+  const bool needs_data = !topic.records.handle || is_plain(delivery.record);
+  if (redrive && !*redrive && needs_data && is_tombstone(delivery.record)) co_return done(delivery, Fate::kPassedOver);
   if (redrive && topic.records.handle) co_return co_await process_record(delivery, *std::move(redrive));
   const bool plain = redrive && topic.options.accept_plain_records.value_or(false) && is_plain(delivery.record);
   auto event = plain ? event_of_plain_record(delivery.record, topic, *redrive)
@@ -308,7 +310,8 @@ Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delive
 
 Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {
   const SubscribeOptions& options = options_for(delivery);
-  const bool hold_key = handling != nullptr && parts_.store != nullptr && delivery.record.key &&
+  // An event that fails only when it is replayed must not stop the new events of its key.
+  const bool hold_key = !delivery.repeated && handling != nullptr && parts_.store != nullptr && delivery.record.key &&
                         options.after_dead_letter == AfterDeadLetter::kHoldKey;
   const DeathCertificate death{.reason = delivery.condemned->reason,
                                .error = delivery.condemned->error,
