@@ -28,7 +28,7 @@ std::optional<SecretReference> find_reference(std::string_view text, std::size_t
     const std::string_view name = inner.substr(0, inner.find_first_not_of(kVariableCharacters));
     const std::string_view rest = inner.substr(name.size());
     if (!name.empty() && (rest.empty() || rest.starts_with(":-") || rest.starts_with(":?"))) {
-      return SecretReference{begin, close + 1, std::string(name), {}};
+      return SecretReference{begin, close + 1, std::string(name), {}, std::string(rest)};
     }
   }
   return std::nullopt;
@@ -36,7 +36,8 @@ std::optional<SecretReference> find_reference(std::string_view text, std::size_t
 
 std::string secret_key(Plan& plan, const SecretReference& reference) {
   if (reference.file.empty()) {
-    plan.secret_keys[reference.variable] = fmt::format("--from-literal={0}=\"${0}\"", reference.variable);
+    plan.secret_keys[reference.variable] =
+        fmt::format("--from-literal={0}=\"${{{0}{1}}}\"", reference.variable, reference.fallback);
     return reference.variable;
   }
   std::string key = "file_" + reference.file;

@@ -19,6 +19,8 @@ struct SecretReference {
   /// One of the two is set.
   std::string variable = {};
   std::string file = {};
+  /// ":-default" or ":?message", which a shell reads in the same way.
+  std::string fallback = {};
 };
 
 /// The first ${NAME}, ${NAME:-default}, ${NAME:?message} or ${file:PATH} at or after `from`.

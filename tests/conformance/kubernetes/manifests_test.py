@@ -66,6 +66,7 @@ class Manifests(standalone.Standalone):
                          ["<file_secrets_token>", "$(5) ${literal}", "no", "", '{"limit":7}'])
         self.assertEqual(found["SKERRY_KAFKA"], "b-1:9096,b-2:9096")
         self.assertIn("sasl.password=<KAFKA_PASSWORD>\n", found["SKERRY_KAFKA_PROPERTIES"])
+        self.assertIn('KAFKA_PASSWORD="${KAFKA_PASSWORD:-none}"', deployed.done.stderr)
         self.assertIn("ssl.ca.location=/etc/kafka/ssl.ca.location", found["SKERRY_KAFKA_PROPERTIES"])
         self.assertEqual(deployed.find("Deployment", "lazy")["spec"]["replicas"], 3)
         self.assertIsNone(deployed.find("StatefulSet", "skerry-kafka"))

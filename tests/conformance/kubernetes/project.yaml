@@ -7,7 +7,7 @@ platform:
       security.protocol: SASL_SSL
       sasl.mechanism: SCRAM-SHA-512
       sasl.username: shop
-      sasl.password: ${KAFKA_PASSWORD}
+      sasl.password: ${KAFKA_PASSWORD:-none}
       ssl.ca.location: secrets/ca.pem
   mtls: ${MTLS}
 policies:
