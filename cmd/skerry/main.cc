@@ -264,6 +264,13 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
   return command;
 }
 
+int run_dev_command(const CLI::App& command, DevOptions options) {
+  options.free_ports = command.count("--ports") > 0;
+  if (options.etcd == "") options.etcd.reset();
+  if (options.kafka == "") options.kafka.reset();
+  return run_dev(options);
+}
+
 int run_gateway_command(const CLI::App& command, const GatewayCommand& options) {
   if (command.got_subcommand(kCheck)) return check_gateway(options);
   if (command.got_subcommand(kReference)) return print_gateway_reference();
@@ -329,12 +336,7 @@ int main(int argc, char** argv) {
   }
   if (new_command->parsed()) return run_new(project);
   if (deploy_command->parsed()) return run_deploy(deploy);
-  if (dev_command->parsed()) {
-    dev.free_ports = dev_command->count("--ports") > 0;
-    if (dev.etcd == "") dev.etcd.reset();
-    if (dev.kafka == "") dev.kafka.reset();
-    return run_dev(dev);
-  }
+  if (dev_command->parsed()) return run_dev_command(*dev_command, dev);
   if (etcd_command->got_subcommand(kRestore)) return restore_etcd(etcd, snapshot);
   if (etcd_command->parsed()) return run_etcd(etcd);
   if (kafka_command->parsed()) return run_kafka(kafka);

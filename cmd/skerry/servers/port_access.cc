@@ -11,6 +11,21 @@
 #include "skerry/process/options.h"
 
 namespace skerry::cmd {
+namespace {
+
+Task<http::Response> admit_admin_request(std::string token, bool is_exposed, http::Request request, http::Next next) {
+  if (request.method != "GET" && request.method != "HEAD") {
+    if (is_exposed && token.empty()) {
+      co_return Error::permission_denied(
+          "this admin listener accepts changes only if the server and its client have the same token in {}",
+          kAdminTokenVariable);
+    }
+    co_await auth::internal::PortGuard(token).check_token(request);
+  }
+  co_return co_await next(std::move(request));
+}
+
+}  // namespace
 
 Result<std::string> token_in_variable(const char* variable) {
   const std::string text = process_variable(variable).value_or("");
@@ -29,18 +44,9 @@ Task<PortToken> port_token(const char* variable, bool is_exposed, std::filesyste
 Result<http::Handler> guard_admin_changes(http::Handler handler, const net::Address& address) {
   Result<std::string> token = token_in_variable(kAdminTokenVariable);
   if (!token) return fail(std::move(token));
-  const auto check = [guard = auth::internal::PortGuard(*std::move(token)), is_exposed = !address.is_loopback()](
-                         http::Request request, http::Next next) -> Task<http::Response> {
-    if (request.method != "GET" && request.method != "HEAD") {
-      if (is_exposed && guard.token().empty()) {
-        co_return Error::permission_denied(
-            "this admin listener accepts changes only if the server and its client have "
-            "the same token in {}",
-            kAdminTokenVariable);
-      }
-      co_await guard.check_token(request);
-    }
-    co_return co_await next(std::move(request));
+  const auto check = [secret = *std::move(token), is_exposed = !address.is_loopback()](http::Request request,
+                                                                                       http::Next next) {
+    return admit_admin_request(secret, is_exposed, std::move(request), next);
   };
   return http::wrap(check, std::move(handler));
 }
