@@ -102,10 +102,10 @@ class Comparison {
 
   template <class T>
   void each_pair(const std::map<std::string, const T*>& before, const std::map<std::string, const T*>& now,
-                 std::string_view kind, void (Comparison::*compare)(const std::string&, const T&, const T&)) {
+                 std::string_view kind, void (Comparison::*compare_pair)(const std::string&, const T&, const T&)) {
     for (const auto& [name, old] : before) {
       if (const auto found = now.find(name); found != now.end()) {
-        (this->*compare)(name, *old, *found->second);
+        (this->*compare_pair)(name, *old, *found->second);
       } else {
         add("{} {} was removed", kind, name);
       }

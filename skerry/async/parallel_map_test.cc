@@ -132,7 +132,8 @@ TEST(ParallelMap, moves_from_containers_but_not_from_views) {
     auto read = [](std::unique_ptr<int> item) -> Task<int> { co_return *item; };
     EXPECT_EQ(co_await parallel_map(std::move(owned), 1, read), (std::vector<int>{6}));
     auto pass = [](std::string item) -> Task<std::string> { co_return item + "!"; };
-    EXPECT_EQ(co_await parallel_map(std::views::all(kept), 2, pass), (std::vector<std::string>{"a!", "b!"}));
+    const std::vector<std::string> passed = co_await parallel_map(std::views::all(kept), 2, pass);
+    EXPECT_EQ(passed, (std::vector<std::string>{"a!", "b!"}));
   });
   EXPECT_TRUE(result);
   EXPECT_EQ(kept, (std::vector<std::string>{"a", "b"}));

@@ -152,9 +152,13 @@ TEST(Select, two_selects_that_both_send_and_receive_match_each_other) {
         for (int i = 0; i < 1000; ++i) {
           std::optional<int> got;
           std::size_t first = co_await select(same.on_send(mine), same.on_receive(got));
-          if (first == 1 && same.capacity() == 0) EXPECT_EQ(got, theirs);
+          if (first == 1 && same.capacity() == 0) {
+            EXPECT_EQ(got, theirs);
+          }
           std::size_t second = co_await select(same.on_receive(got), same.on_send(mine));
-          if (second == 0 && same.capacity() == 0) EXPECT_EQ(got, theirs);
+          if (second == 0 && same.capacity() == 0) {
+            EXPECT_EQ(got, theirs);
+          }
         }
       };
       co_await with_scope([&](Scope& scope) -> Task<> {

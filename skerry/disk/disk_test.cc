@@ -45,7 +45,9 @@ void behaves_like_a_disk(Disk& disk, const std::string& root) {
   EXPECT_EQ((*reader)->read(7, word).error().code(), Code::kOutOfRange);
   EXPECT_EQ((*reader)->read(50, word).error().code(), Code::kOutOfRange);
   EXPECT_FALSE((*reader)->read_cached(7, word));
-  if (std::string again(5, ' '); (*reader)->read_cached(0, again)) EXPECT_EQ(again, "hello");
+  if (std::string again(5, ' '); (*reader)->read_cached(0, again)) {
+    EXPECT_EQ(again, "hello");
+  }
   EXPECT_EQ(disk.open_reader(directory + "/none").error().code(), Code::kNotFound);
   ASSERT_TRUE((*file)->reserve(3));
   EXPECT_EQ(disk.read(path, 0, 100).value(), std::string("hello world\0\0\0", 14));

@@ -87,12 +87,16 @@ TEST(HappyEyeballs, returns_the_last_error_when_all_attempts_fail) {
     const Result<std::unique_ptr<Stream>> refused =
         co_await connect_any({hosts.broken.address(81), hosts.healthy.address(82)}).result();
     EXPECT_FALSE(refused);
-    if (!refused) EXPECT_EQ(refused.error().code(), Code::kUnavailable);
+    if (!refused) {
+      EXPECT_EQ(refused.error().code(), Code::kUnavailable);
+    }
     hosts.simulation.network().isolate(hosts.broken);
     const auto late =
         co_await with_timeout(1s, connect_any({hosts.broken.address(80), hosts.broken.address(81)})).result();
     EXPECT_FALSE(late);
-    if (!late) EXPECT_EQ(late.error().code(), Code::kDeadlineExceeded);
+    if (!late) {
+      EXPECT_EQ(late.error().code(), Code::kDeadlineExceeded);
+    }
     const Result<std::unique_ptr<Stream>> nowhere = co_await connect_any({}).result();
     EXPECT_FALSE(nowhere);
   });

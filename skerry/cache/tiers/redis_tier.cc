@@ -87,7 +87,9 @@ Task<> RedisTier::clear() {
 }
 
 Task<> RedisTier::forward_invalidations(MemoryTier& memory) {
-  redis::Subscription subscription = co_await client_.subscribe({.channels = {channel_}, .report_gaps = true});
+  // GCC 14 crashes on this initializer list inside a co_await expression.
+  Task<redis::Subscription> subscribing = client_.subscribe({.channels = {channel_}, .report_gaps = true});
+  redis::Subscription subscription = co_await std::move(subscribing);
   memory.clear(/*coherent=*/true);
   for (;;) {
     const redis::Message message = co_await subscription.next();
