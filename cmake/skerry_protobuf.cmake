@@ -49,8 +49,16 @@ function(skerry_proto_library name)
     list(APPEND paths --proto_path=${directory})
   endforeach()
   set(options ${paths} --cpp_out=${out})
+  set(plugin $<TARGET_FILE:skerry::protoc-gen-skerry>)
+  if(CMAKE_CROSSCOMPILING AND CMAKE_CROSSCOMPILING_EMULATOR)
+    # protoc starts a plugin by its path, so a script adds the emulator.
+    list(JOIN CMAKE_CROSSCOMPILING_EMULATOR " " emulator)
+    file(GENERATE OUTPUT ${out}.sh CONTENT "#!/bin/sh\nexec ${emulator} '${plugin}'\n"
+      FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
+    set(plugin ${out}.sh)
+  endif()
   if(arg_GRPC)
-    list(APPEND options --plugin=protoc-gen-skerry=$<TARGET_FILE:skerry::protoc-gen-skerry> --skerry_out=${out})
+    list(APPEND options --plugin=protoc-gen-skerry=${plugin} --skerry_out=${out})
   endif()
 
   set(sources "")
@@ -89,7 +97,7 @@ function(skerry_proto_library name)
     endif()
     add_custom_command(
       OUTPUT ${out}/contract.kept
-      COMMAND protobuf::protoc ${paths} --plugin=protoc-gen-skerry=$<TARGET_FILE:skerry::protoc-gen-skerry>
+      COMMAND protobuf::protoc ${paths} --plugin=protoc-gen-skerry=${plugin}
               --skerry_opt=contract=${contract},target=${name}_contract --skerry_out=${out} ${protos}
       COMMAND ${CMAKE_COMMAND} -E touch ${out}/contract.kept
       DEPENDS ${arg_PROTOS} ${written} skerry::protoc-gen-skerry

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Builds on Debian 13 with clang 19 and GCC 14. Debian 12 with clang 19 is what all other tests use.
+"""Builds on Debian 13 with clang 19, with GCC 14, and for arm64. Debian 12 with clang 19 is what all other tests use.
 
-The builds are in build/roots/builder/build and continue where the last run ended.
+The builds are in build/roots/NAME/build and continue where the last run ended. They use CMake's default flags, which do
+not optimise.
 """
 
 import os
@@ -9,39 +10,55 @@ import unittest
 
 import roots
 from programs import platform, request
-from roots import ROOT
+from roots import ROOT, Root
 
 CORE = ("base", "disk", "async", "telemetry", "resilience", "net")
 JOBS = f"-j{len(os.sched_getaffinity(0))}"
 TEST_PACKAGES = ("libgmock-dev", "libgtest-dev", "libnghttp2-dev")
+CROSS_PACKAGES = ("g++-aarch64-linux-gnu", "libstdc++-14-dev:arm64", "pkgconf:arm64", "qemu-user")
+# Libraries that serve every architecture.
+PORTABLE_PACKAGES = ("libclang-rt-19-dev", "libcli11-dev")
+
+
+def builder(name: str) -> tuple[Root, list[str]]:
+    """A root with the sources, and the packages that a build needs."""
+    root = roots.cached(name, "trixie")
+    root.shared[ROOT] = "/source"
+    return root, [*root.run("/source/dev", "packages", "build").split(), *TEST_PACKAGES, "g++", "python3"]
+
+
+def build_and_test(root: Root, name: str, targets: list[str], *options: str) -> None:
+    root.run("cmake", "-S", "/source", "-B", f"/build/{name}", "-GNinja", "-DSKERRY_UNITY_BUILD=ON", *options)
+    root.run("ninja", "-C", f"/build/{name}", JOBS, "-k0", *targets, *(f"{module}_test" for module in CORE))
+    for module in CORE:
+        output = root.run("ctest", "--test-dir", f"/build/{name}/skerry/{module}", JOBS, "--output-on-failure",
+                          "--no-tests=error", "--tests-regex", rf"^{module}_test\.")
+        print(name, module, next(line for line in output.splitlines() if "tests passed" in line), flush=True)
 
 
 class Compilers(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.root = roots.cached("builder", "trixie")
-        cls.root.shared[ROOT] = "/source"
-        cls.root.install(*cls.root.run("/source/dev", "packages", "build").split(), *TEST_PACKAGES, "g++", "python3")
-
-    def build(self, name: str, targets: list[str], *options: str) -> None:
-        self.root.run("cmake", "-S", "/source", "-B", f"/build/{name}", "-GNinja", "-DSKERRY_UNITY_BUILD=ON",
-                      *options)
-        self.root.run("ninja", "-C", f"/build/{name}", JOBS, "-k0", *targets, *(f"{module}_test" for module in CORE))
-        for module in CORE:
-            self.root.run("ctest", "--test-dir", f"/build/{name}/skerry/{module}", JOBS, "--output-on-failure",
-                          "--no-tests=error", "--exclude-regex", r"^fuzz\.|\.cc$")
-
-    def take_an_order(self, name: str) -> None:
-        self.root.run("rm", "-rf", "/tmp/data")
-        with platform(self.root, f"/build/{name}/bin/skerry", "/source/examples/shop/skerry.yaml") as endpoints:
+    def check(self, name: str, *options: str) -> None:
+        root, packages = builder("builder")
+        root.install(*packages)
+        build_and_test(root, name, ["skerry", "shop"], *options)
+        root.run("rm", "-rf", "/tmp/data")
+        with platform(root, f"/build/{name}/bin/skerry", "/source/examples/shop/skerry.yaml") as endpoints:
             order = {"user_id": "u1", "items": [{"sku": "SKU-0001", "quantity": 1}]}
             answer = request(endpoints["gateway"], "POST", "/api/orders", order)
             self.assertEqual(answer.status, 201, answer.body)
 
     def test_clang_19(self) -> None:
-        self.build("clang", ["programs"], "-DCMAKE_CXX_COMPILER=clang++-19")
-        self.take_an_order("clang")
+        self.check("clang", "-DCMAKE_CXX_COMPILER=clang++-19")
 
     def test_gcc_14(self) -> None:
-        self.build("gcc", ["programs"], "-DCMAKE_CXX_COMPILER=g++-14", "-DCMAKE_CXX_FLAGS=-O2")
-        self.take_an_order("gcc")
+        self.check("gcc", "-DCMAKE_CXX_COMPILER=g++-14")
+
+    def test_arm64(self) -> None:
+        root, packages = builder("cross")
+        root.run("dpkg", "--add-architecture", "arm64")
+        root.install(*CROSS_PACKAGES, *(f"{name}:arm64" if name.endswith("-dev") and name not in PORTABLE_PACKAGES
+                                        else name for name in packages))
+        build_and_test(root, "arm64", ["skerry", "hello"], "--toolchain", "/source/cmake/arm64.cmake")
+        self.assertIn("--listen", root.run("qemu-aarch64", "/build/arm64/bin/hello", "--help"))
+        self.assertIn("valid", root.run("qemu-aarch64", "/build/arm64/bin/skerry", "gateway", "check",
+                                        "/source/examples/shop/skerry.yaml"))
