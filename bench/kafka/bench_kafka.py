@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Records per second through our broker and through Apache Kafka, produced and consumed by librdkafka's own performance
 program, at 100 B and 1 KB, on the same disk: with both flushing before they acknowledge, and with both at Kafka's
-defaults, acknowledged from the page cache.
+defaults, acknowledged from the page cache. Also the latency from a producer to a consumer at a low rate.
 
     bench_kafka [--repetitions N] [--scale FACTOR]
 
@@ -11,6 +11,7 @@ processor are records for each second of processor time that the broker used, wh
 """
 
 import argparse
+import concurrent.futures
 import dataclasses
 import json
 import os
@@ -24,6 +25,7 @@ import tempfile
 sys.path.insert(0, os.path.join("tests", "conformance", "kafka"))
 import apache_kafka  # noqa: E402
 from broker import Broker, end_with_parent  # noqa: E402
+from wire_client import WireClient  # noqa: E402
 
 PROGRAM_FOLDER = os.path.dirname(os.path.abspath(__file__))
 SKERRY = os.path.join(PROGRAM_FOLDER, "skerry")
@@ -36,6 +38,9 @@ LOAD_LIMIT_SECONDS = 300
 LINGER = "linger.ms=5"
 # Records of each size that one repetition sends and reads.
 RECORDS = {100: 1_000_000, 1024: 200_000}
+LATENCY_UNIT = "microseconds"
+LATENCY_RATE = 250
+LATENCY_RECORDS = 1000
 RATE = re.compile(r"messages .* in (\d+)ms: (\d+) msgs/s")
 FLUSHING = "both flush before they acknowledge"
 PAGE_CACHE = "neither flushes (Kafka's default)"
@@ -81,6 +86,19 @@ def measure(broker, size, count, topic):
             "consume": load(broker, ["-C", "-t", topic, "-o", "beginning"], count)}
 
 
+def measure_latency(broker):
+    """Microseconds from producing a record of 100 B to consuming it, by percentile. The first second is not counted."""
+    WireClient(broker.address).create_topic("latency")
+    count = LATENCY_RATE + LATENCY_RECORDS
+    common = ["-t", "latency", "-l"]
+    with tempfile.NamedTemporaryFile("r") as samples, concurrent.futures.ThreadPoolExecutor(1) as pool:
+        consumed = pool.submit(load, broker, ["-C", *common, "-o", "beginning", "-A", samples.name], count)
+        load(broker, ["-P", *common, "-s", "100", "-a", "-1", "-r", str(LATENCY_RATE), "-X", "linger.ms=0"], count)
+        consumed.result()
+        percentiles = statistics.quantiles([int(line) for line in samples][LATENCY_RATE:], n=100)
+    return {"p50": percentiles[49], "p99": percentiles[98]}
+
+
 @dataclasses.dataclass
 class Figure:
     ours: list = dataclasses.field(default_factory=list)
@@ -100,6 +118,10 @@ def measure_all(brokers, repetitions, scale):
                         if repetition >= 0:
                             for unit, value in (("records/s", rate), ("records/s per processor", per_processor)):
                                 getattr(figures.setdefault((name, unit), Figure()), side).append(value)
+    for setting, pair in brokers.items():
+        ours, theirs = (measure_latency(broker) for broker in pair)
+        for percentile in ours:
+            figures[f"latency {percentile}, {setting}", LATENCY_UNIT] = Figure([ours[percentile]], [theirs[percentile]])
     return figures
 
 
@@ -107,11 +129,12 @@ def report(figures):
     results = []
     for (name, unit), figure in figures.items():
         ours, theirs = statistics.median(figure.ours), statistics.median(figure.theirs)
+        ratio = theirs / ours if unit == LATENCY_UNIT else ours / theirs
         results.append({"name": name, "unit": unit, "ours": round(ours), "peer": round(theirs),
-                        "peer_name": "Apache Kafka", "ratio": round(ours / theirs, 3)})
+                        "peer_name": "Apache Kafka", "ratio": round(ratio, 3)})
         print(f"{name:<55} {unit:<24} ours {ours:>10.0f} ({min(figure.ours):.0f} to {max(figure.ours):.0f})   "
               f"Kafka {theirs:>10.0f} ({min(figure.theirs):.0f} to {max(figure.theirs):.0f})   "
-              f"ratio {ours / theirs:.2f}", flush=True)
+              f"ratio {ratio:.2f}", flush=True)
     os.makedirs(os.path.dirname(RESULT), exist_ok=True)
     with open(RESULT, "w", encoding="utf-8") as file:
         json.dump(results, file, indent=2)
