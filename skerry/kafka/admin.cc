@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <optional>
 #include <utility>
 
 #include "skerry/async/sleep.h"
@@ -184,15 +185,18 @@ constexpr std::chrono::milliseconds kLeaderRetryDelay{100};
 // How long a topic counts as new, rather than missing, although a broker does not list it.
 constexpr std::chrono::seconds kNewTopicDelay{1};
 
-Task<bool> is_listed(std::shared_ptr<AdminCore> core, std::string topic) {
+// The brokers of a cluster learn of a new topic one by one, and until then call the topic or its partitions unknown.
+Task<bool> may_be_new(std::shared_ptr<AdminCore> core, TopicPartition partition, bool is_early) {
   const std::vector<TopicDescription> all = co_await AdminCore::run_blocking(core, describe_topics);
-  co_return std::ranges::find(all, topic, &TopicDescription::name) != all.end();
+  const auto found = std::ranges::find(all, partition.topic, &TopicDescription::name);
+  if (found == all.end()) co_return is_early;
+  co_return partition.partition >= 0 && std::cmp_less(partition.partition, found->partitions.size());
 }
 
 // librdkafka does not retry an offset query while the partition's leader is moving or its topic is being created.
-// With `topic`, the query is also repeated while that topic is unknown to its leader.
+// With `partition`, the query is also repeated while that partition may be too new to be known.
 template <class Query>
-auto ask_leader(std::shared_ptr<AdminCore> core, Query query, std::string topic = {})
+auto ask_leader(std::shared_ptr<AdminCore> core, Query query, std::optional<TopicPartition> partition = std::nullopt)
     -> decltype(AdminCore::run_blocking(core, query)) {
   const auto started = steady_now();
   const auto deadline = started + core->timeout();
@@ -204,12 +208,10 @@ auto ask_leader(std::shared_ptr<AdminCore> core, Query query, std::string topic 
     };
     auto answer = co_await AdminCore::run_blocking(core, attempt).result();
     if (answer || steady_now() + kLeaderRetryDelay >= deadline) co_return co_await std::move(answer);
-    bool may_pass = answer.error().code() == Code::kUnavailable;
-    if (answer.error().code() == Code::kNotFound && !topic.empty()) {
-      // The brokers of a cluster learn of a new topic one by one, and its leader may be the last.
-      const bool is_known = co_await is_listed(core, topic);
-      may_pass = is_known || steady_now() < started + kNewTopicDelay;
-    }
+    const Code code = answer.error().code();
+    bool may_pass = code == Code::kUnavailable;
+    if (partition && (code == Code::kNotFound || code == Code::kInvalidArgument))
+      may_pass = co_await may_be_new(core, *partition, steady_now() < started + kNewTopicDelay);
     if (!may_pass) co_return co_await std::move(answer);
     co_await sleep(kLeaderRetryDelay);
   }
@@ -307,7 +309,7 @@ Task<Watermarks> Admin::watermarks(TopicPartition partition) {
     }
     return marks;
   };
-  return ask_leader(core_, std::move(query), std::move(partition.topic));
+  return ask_leader(core_, std::move(query), std::move(partition));
 }
 
 Task<std::vector<Watermarks>> Admin::all_watermarks(std::vector<TopicPartition> partitions) {
@@ -327,7 +329,7 @@ Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return list->elems[0].offset;
     return fail(to_error(code, fmt::format("look up an offset by timestamp in {}", to_string(partition))));
   };
-  const std::int64_t found = co_await ask_leader(core_, std::move(query), partition.topic);
+  const std::int64_t found = co_await ask_leader(core_, std::move(query), partition);
   if (found >= 0) co_return found;
   const Watermarks marks = co_await watermarks(std::move(partition));
   co_return marks.end;
