@@ -65,6 +65,12 @@ TEST(Formats, errors_name_the_line) {
   }
 }
 
+TEST(Formats, toml_does_not_take_a_letter_outside_ascii_for_white_space) {
+  EXPECT_TRUE(served(Format::kToml, "a = 1\ncaf\u00e9 = 2").starts_with("line 2, column 4"));
+  EXPECT_TRUE(served(Format::kToml, "a = 1\n\u0416 = 2").starts_with("line 2, column 1"));
+  EXPECT_EQ(served(Format::kToml, "a = \"\"\"\\\n  \u00e9t\u00e9\"\"\""), "{\"a\":\"\u00e9t\u00e9\"}");
+}
+
 TEST(Formats, limits_hold) {
   std::string dotted = "a";
   for (int i = 0; i < 100'000; ++i) dotted += ".a";
