@@ -6,8 +6,8 @@
 //
 //   json_fuzzer CORPUS [--runs N] [--seconds S] [--seed SEED] [--only RUN]
 //
-// CORPUS is a directory, or one file. For a long hunt guided by coverage, build with libFuzzer: ./dev fuzz NAME
-// SECONDS.
+// CORPUS is a directory, or one file. The seed defaults to SKERRY_FUZZ_SEED, or else to a random one. For a long hunt
+// guided by coverage, build with libFuzzer: ./dev fuzz NAME SECONDS.
 #include <unistd.h>
 
 #include <algorithm>
@@ -134,6 +134,11 @@ std::optional<std::uint64_t> parse_number(std::string_view text) {
 std::optional<Options> parse_options(int argc, char** argv) {
   Options options;
   options.seed = (std::uint64_t{std::random_device{}()} << 32) | std::random_device{}();
+  if (const char* given = std::getenv("SKERRY_FUZZ_SEED")) {
+    const auto seed = parse_number(given);
+    if (!seed) return std::nullopt;
+    options.seed = *seed;
+  }
   if (argc < 2 || argc % 2 != 0) return std::nullopt;
   options.corpus = argv[1];
   for (int i = 2; i + 1 < argc; i += 2) {
