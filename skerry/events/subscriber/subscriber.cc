@@ -94,8 +94,7 @@ Task<std::vector<kafka::PartitionOffset>> Subscriber::read_commits(std::vector<k
     if (committed) co_return *std::move(committed);
     log::warning("the committed offsets could not be read",
                  {{"group", handler_.parts().group}, {"error", committed.error().to_string()}});
-    const Code code = committed.error().code();
-    if (stopping_ || (code != Code::kUnavailable && code != Code::kDeadlineExceeded && code != Code::kAborted)) break;
+    if (stopping_) break;
     co_await sleep(kCommitRetryPause);
   }
   std::vector<kafka::PartitionOffset> none;
