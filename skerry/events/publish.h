@@ -89,7 +89,7 @@ struct PublishOptions {
   /// Publishes the event after this delay, or at this time; set at most one. It waits in the service's database.
   std::optional<std::chrono::milliseconds> delay = {};
   std::optional<Time> deliver_at = {};
-  /// Names a scheduled event for Outbox::cancel. It replaces a waiting event with the same name. Defaults to the id.
+  /// Names a scheduled event for Outbox::cancel. Replaces a waiting one of that name and topic. Defaults to the id.
   std::string schedule_name = {};
   /// Publishes the event even if the change of its schema breaks a subscriber.
   bool allow_breaking_change = false;

@@ -47,8 +47,8 @@ Task<> Schedule::create_tables() {
   co_await database_.fill_once("skerry_scheduled_1", [](sql::Transaction& tx) {
     return sql::internal::portable_script(
         tx,
-        "create table skerry_scheduled (position {serial}, name text not null unique, due_at {int64} not null, "
-        "record {blob} not null) {strict};"
+        "create table skerry_scheduled (position {serial}, name text not null, topic text not null, "
+        "due_at {int64} not null, record {blob} not null, unique (name, topic)) {strict};"
         "create index skerry_scheduled_by_time on skerry_scheduled (due_at, position);");
   });
 }
@@ -56,11 +56,12 @@ Task<> Schedule::create_tables() {
 Task<> Schedule::add(sql::Transaction& tx, OutgoingEvent event) {
   const std::int64_t due = std::chrono::ceil<std::chrono::milliseconds>(event.deliver_at->time_since_epoch()).count();
   std::string name = event.schedule_name.empty() ? event.event.id : event.schedule_name;
+  std::string topic = event.topic;
   sql::Blob record{store_record(to_record(std::move(event)))};
   co_await tx.execute(
-      "insert into skerry_scheduled (name, due_at, record) values (?, ?, ?) "
-      "on conflict (name) do update set due_at = excluded.due_at, record = excluded.record",
-      std::move(name), due, std::move(record));
+      "insert into skerry_scheduled (name, topic, due_at, record) values (?, ?, ?, ?) "
+      "on conflict (name, topic) do update set due_at = excluded.due_at, record = excluded.record",
+      std::move(name), std::move(topic), due, std::move(record));
   tx.on_commit([this, due] {
     if (due < next_look_ms_.load()) wake_.try_send(true);
   });
@@ -68,7 +69,7 @@ Task<> Schedule::add(sql::Transaction& tx, OutgoingEvent event) {
 
 Task<bool> Schedule::cancel(sql::Transaction& tx, std::string name) {
   const std::int64_t deleted = co_await tx.execute("delete from skerry_scheduled where name = ?", std::move(name));
-  co_return deleted == 1;
+  co_return deleted > 0;
 }
 
 Task<> Schedule::run(Release release) {

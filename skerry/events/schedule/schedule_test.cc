@@ -68,6 +68,20 @@ TEST_F(OutboxScheduleTest, another_process_publishes_what_was_committed_and_not_
   });
 }
 
+TEST_F(OutboxScheduleTest, events_of_one_name_for_two_topics_both_wait_and_are_cancelled_together) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    co_await user.publish("here", "k", {.topic = "orders", .delay = 24h, .schedule_name = "same"});
+    co_await user.publish("there", "k", {.topic = "audit", .delay = 24h, .schedule_name = "same"});
+    const auto waiting = co_await user.database->one<int>("select count(*) from skerry_scheduled");
+    EXPECT_EQ(waiting, 2);
+    const bool cancelled = co_await cancel(user, "same");
+    EXPECT_TRUE(cancelled);
+    const auto left = co_await user.database->one<int>("select count(*) from skerry_scheduled");
+    EXPECT_EQ(left, 0);
+  });
+}
+
 TEST_F(OutboxScheduleTest, two_timers_release_more_than_a_batch_once) {
   run([this]() -> Task<> {
     OutboxUser one = co_await join();

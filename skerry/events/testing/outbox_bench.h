@@ -77,7 +77,7 @@ struct OutboxUser {
   std::unique_ptr<Outbox> outbox;
 
   Task<> publish(std::string text, std::string key, PublishOptions options = {}) {
-    options.topic = "orders";
+    if (options.topic.empty()) options.topic = "orders";
     co_await database->transaction([&](sql::Transaction& tx) -> Task<> {
       StringValue message;
       message.set_value(text);
