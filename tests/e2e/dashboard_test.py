@@ -128,7 +128,9 @@ class ManyFaults(InChromium):
                              ("The disk is full", MARKUP),
                              ("sleeper", "<b>connecting</b> to the database"),
                              ("lazy has disappeared", "lazy")]:
-            page.click(self.link_of_problem(page, title))
+            # The rows move as problems come and go, so the link is found and clicked in one step.
+            click = f"(link => (link?.click(), !!link))(document.querySelector('{self.link_of_problem(page, title)}'))"
+            page.wait_for(f"the link of {title}", lambda click=click: page.evaluate(click))
             page.wait_for("another page", lambda: not page.count(".problems"))
             page.wait_for_text(cause, "main")
             page.click(".brand")

@@ -196,7 +196,7 @@ class Explore(on_events.WithShop):
         other.wait_for_text("No lines match")
 
     def test_a_flood_neither_fills_the_page_nor_leaves_gaps(self) -> None:
-        page = self.open("logs", level="warning")
+        page = self.open("logs", level="warning", text="flood")
         page.wait_for_text("Following")
         self.print_lines(*(f"WARNING flood {number}" for number in range(FLOOD_LINES)))
 

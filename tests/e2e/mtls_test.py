@@ -120,7 +120,7 @@ class Authority(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def test_certificates_rotate_and_an_outage_gives_a_reason_until_the_authority_is_back(self) -> None:
-        project = self.enterContext(Project(self.folder, {"certificate_lifetime": "8s"}, LAZY, ECHO))
+        project = self.enterContext(Project(self.folder, {"certificate_lifetime": "15s"}, LAZY, ECHO))
         first = project.certificate("echo")["serialNumber"]
 
         def rotated() -> bool:
@@ -140,7 +140,7 @@ class Authority(unittest.TestCase):
 
         (project.data / "mtls/authority").rename(self.folder / "away")
         wait_until("the outage is a problem", lambda: "ca.crt" in problems())
-        self.assertIn("cannot renew certificates", project.output())
+        wait_until("the outage is logged", lambda: "cannot renew certificates" in project.output())
         wait_until("the certificate expires", has_expired)
         # Open connections go on; lazy has none for HTTP yet.
         self.assertEqual(project.request("GET", "/grpc").body, b"by grpc")

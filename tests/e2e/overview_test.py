@@ -21,7 +21,9 @@ class Overview(Standalone):
                                        "services": [{"name": "hello", "program": "hello"}],
                                        "telemetry": QUICK_TELEMETRY}))
         cls.dev = cls.enterClassContext(Running(project, EndToEnd.binaries))
-        cls.first_summary = cls.dev.request("GET", "/api/overview", to="dashboard").json["summary"]
+        # The other tests cause problems that last, so the healthy state is seen here.
+        wait_until("one sentence for a healthy system", lambda: "All 2 services are healthy"
+                   == cls.dev.request("GET", "/api/overview", to="dashboard").json["summary"])
 
     def api(self, path: str) -> Json:
         answer = self.dev.request("GET", path, to="dashboard")
@@ -37,19 +39,19 @@ class Overview(Standalone):
     def edges(self) -> dict[tuple[str, str], Json]:
         return {(edge["from"], edge["to"]): edge for edge in self.api("/api/map")["edges"]}
 
-    def test_a_healthy_system_takes_one_sentence(self) -> None:
-        self.assertEqual(self.first_summary, "All 2 services are healthy")
-
     def test_requests_appear_on_the_map_and_in_the_charts(self) -> None:
         for _ in range(5):
             self.assertEqual(self.dev.request("GET", "/hello/you").status, 200)
         wait_until("the calls", lambda: {("clients", "service/gateway"), ("service/gateway", "service/hello")}
                    <= set(self.edges()))
+
+        def busy_samples(service: str) -> list[Json]:
+            self.assertEqual(self.dev.request("GET", "/hello/you").status, 200)
+            samples = self.api(f"/api/traffic?minutes=1&service={service}")["samples"]
+            return [sample for sample in samples if "p99_seconds" in sample and sample.get("rate", 0) > 0]
+
         for service in ("", "hello"):
-            path = f"/api/traffic?minutes=1&service={service}"
-            last = wait_until("a latency", lambda path=path: [sample for sample in self.api(path)["samples"][-1:]
-                                                              if "p99_seconds" in sample])[0]
-            self.assertGreater(last["rate"], 0)
+            last = wait_until("a rate and a latency", lambda service=service: busy_samples(service))[-1]
             self.assertEqual(last["error_rate"], 0)
             self.assertLessEqual(last["p50_seconds"], last["p99_seconds"])
         self.assertEqual(self.dev.request("GET", "/api/traffic?minutes=0", to="dashboard").status, 400)

@@ -29,7 +29,7 @@ class Risk(on_events.WithShop):
         stopped = self.end_of(large.headers["location"], "cancelled")
         self.assertEqual(stopped["reason"], "RISK_AMOUNT_TOO_HIGH")
         kept = self.end_of(small, "completed")
-        self.assertEqual(books.problems(self.shop.data), [])
+        books.wait_until_they_add_up(self.shop.data)
         self.assertEqual(self.stock(SKU), stock - 1)
         self.assertEqual(self.shop.request("GET", f"/api/payments/{stopped['order_id']}").json["status"], "refunded")
 

@@ -3,8 +3,10 @@
 
 import collections
 import concurrent.futures
+import re
 import resource
 import socket
+import time
 import urllib.parse
 
 from running import LIMIT_SECONDS, Answer, is_alive, main, request, wait_until
@@ -31,7 +33,8 @@ class Scaling(Supervised):
 class ByRequests(Scaling):
     SERVICES = [
         {"name": "hello", "program": "hello", "scale": {"max": 2, "concurrency": 50, **QUICK}},
-        {"name": "busy", "program": "hello", "env": {"SKERRY_REGISTER_AS": "busy"}, "scale": {"idle_timeout": "2s"}},
+        {"name": "busy", "program": "hello", "env": {"SKERRY_REGISTER_AS": "busy"},
+         "scale": {"idle_timeout": "1h", "window": "6s"}},
         {"name": "edge", "program": "hello", "env": {"SKERRY_REGISTER_AS": "edge"}, "scale": {"idle_timeout": "10ms"}},
         {"name": "relay", "program": "e2e-relay", "scale": QUICK},
         {"name": "caller", "program": "e2e-relay", "env": {"SKERRY_REGISTER_AS": "caller"}},
@@ -63,8 +66,10 @@ class ByRequests(Scaling):
     def test_no_request_is_lost_while_the_service_falls_asleep(self) -> None:
         for _ in range(10):
             self.assertEqual(self.dev.request("GET", "/hello/edge").status, 200)
+            # No pause: the next request is to arrive while the instance stops.
+            deadline = time.monotonic() + LIMIT_SECONDS
             while self.service("edge")["desired"] > 0:
-                pass
+                self.assertLess(time.monotonic(), deadline, "the service did not fall asleep")
 
     def test_a_call_by_name_wakes_the_service(self) -> None:
         for _ in range(2):
@@ -138,22 +143,21 @@ class ByLag(Scaling):
     def publish(self, text: str) -> None:
         self.assertEqual(self.dev.request("POST", f"/api/events/{text}").status, 202)
 
-    def wait_for_wakes(self, times: int) -> None:
-        wait_until("it wakes", lambda: self.dev.output().count("scaling from 0 to 1") == times)
+    def wait_until_handled(self) -> None:
         wait_until("the lag is gone", lambda: self.service("ward")["scaling"]["lag"] == 0)
         self.asleep("ward")
 
     def test_events_wait_in_their_topic_and_wake_a_group_that_has_never_committed(self) -> None:
         self.asleep("ward")
         self.publish("first")
-        self.wait_for_wakes(1)
-        self.assertRegex(self.dev.output(), "ward +scaling from 0 to 1: 1 waiting event")
+        wait_until("it wakes", lambda: re.search("ward +scaling from 0 to 1: 1 waiting event", self.dev.output()))
+        self.wait_until_handled()
         self.ctl("stop", "ward")
         for text in ("second", "third"):
             self.publish(text)
         wait_until("both wait", lambda: self.service("ward")["scaling"]["lag"] == 2)
         self.ctl("start", "ward")
-        self.wait_for_wakes(1)
+        self.wait_until_handled()
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import json
 import pathlib
 import subprocess
 import sys
+import socket
 import tempfile
 import threading
 import unittest
@@ -50,7 +51,10 @@ class Triggers(unittest.TestCase):
     repaired = threading.Event()
     unblocked = threading.Event()
     finished = threading.Event()
-    late_port = running.free_ports(1)[0]
+    # Bound but not listening: it refuses connections, and no other test can take its port.
+    reserved = socket.socket()
+    reserved.bind(("127.0.0.1", running.free_ports(1)[0]))
+    late_port = reserved.getsockname()[1]
 
     @classmethod
     def respond(cls, delivery: Delivery) -> Answer | None:
@@ -173,6 +177,7 @@ class Triggers(unittest.TestCase):
     def test_events_wait_for_an_endpoint_that_is_down(self) -> None:
         self.publish("away", event("a1"))
         wait_until("two refused connections", lambda: self.dev.output().count("trigger-away") >= 2)
+        self.reserved.close()
         with Endpoint(port=self.late_port) as late:
             self.assertEqual(ids(late.wait_for(1)), ["a1"])
 
