@@ -15,8 +15,8 @@ struct ServedRequests {
   double seconds = 0;
 };
 
-/// Sums http_server_request_duration_seconds in Prometheus's text format, without probes and scrapes. Ignores other
-/// lines and invalid values, so both totals are finite and not negative.
+/// Sums the HTTP requests and gRPC calls in Prometheus's text format, without probes and scrapes. Ignores other lines
+/// and invalid values, so both totals are finite and not negative.
 ServedRequests read_served_requests(std::string_view metrics);
 
 }  // namespace skerry::cmd

@@ -19,5 +19,24 @@ http_server_request_duration_seconds_count{http_route="/b"} 4)");
   EXPECT_EQ(served.seconds, 1.5);
 }
 
+TEST(ServedRequests, counts_grpc_calls_except_health_checks) {
+  const ServedRequests served = read_served_requests(R"(
+http_server_request_duration_seconds_count{http_route="/a"} 1
+grpc_server_handling_seconds_count{grpc_service="shop.Inventory",grpc_method="Reserve"} 5
+grpc_server_handling_seconds_sum{grpc_service="shop.Inventory",grpc_method="Reserve"} 2.5
+grpc_server_handling_seconds_count{grpc_service="grpc.health.v1.Health",grpc_method="Check"} 100
+grpc_client_handling_seconds_count{grpc_service="shop.User",grpc_method="Get"} 9)");
+  EXPECT_EQ(served.count, 6);
+  EXPECT_EQ(served.seconds, 2.5);
+}
+
+TEST(ServedRequests, counts_each_incoming_request_of_a_sidecar_once) {
+  const ServedRequests served = read_served_requests(R"(
+http_server_request_duration_seconds_count{http_route="/a"} 2
+skerry_sidecar_request_duration_seconds_count{direction="in",peer="reports",status="200"} 3
+skerry_sidecar_request_duration_seconds_count{direction="out",peer="order",status="200"} 9)");
+  EXPECT_EQ(served.count, 3);
+}
+
 }  // namespace
 }  // namespace skerry::cmd
