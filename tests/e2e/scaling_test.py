@@ -3,8 +3,10 @@
 
 import collections
 import concurrent.futures
+import os
 import re
 import resource
+import signal
 import socket
 import time
 import urllib.parse
@@ -41,6 +43,7 @@ class ByRequests(Scaling):
         app("wide", scale={"max": 3, "concurrency": 2, "idle_timeout": "1h", "window": "300ms"}),
         app("flaky", scale=QUICK),
         app("narrow", scale={"max_waiting": 2, **QUICK}),
+        app("slow", scale={"start_timeout": "3s", "idle_timeout": "1h", "window": "1s"}),
         app("stuck", scale={"start_timeout": "500ms", **QUICK}),
     ]
     ROUTES = [{"path_prefix": "/api", "service": "caller"}, {"path_prefix": "/hello/edge", "service": "edge"}]
@@ -120,6 +123,16 @@ class ByRequests(Scaling):
         for answer in self.ask("/stuck/a", 4):
             self.assert_refused(answer.result(), "START_TIMEOUT")
         self.assertIn("did not pass its health check", self.wait_for("stuck", state="failed", instances=[])["reason"])
+
+    def test_a_process_that_hangs_is_replaced_while_requests_keep_coming(self) -> None:
+        hang = self.flag("slow.hang")
+        self.assert_refused(self.dev.request("GET", "/slow/a"), "START_TIMEOUT")
+        (instance,) = self.service("slow")["instances"]
+        os.kill(instance["pid"], signal.SIGSTOP)
+        self.addCleanup(lambda: is_alive(instance["pid"]) and os.kill(instance["pid"], signal.SIGCONT))
+        hang.unlink()
+        wait_until("an answer", lambda: self.dev.request("GET", "/slow/a").status == 200)
+        self.assertIn("still not ready; replacing it", self.dev.output())
 
     def test_requests_beyond_max_waiting_are_refused_at_once(self) -> None:
         hang = self.flag("narrow.hang")

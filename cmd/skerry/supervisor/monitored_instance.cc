@@ -291,6 +291,11 @@ bool MonitoredInstance::has_failed_to_start() const {
   return !process_.was_ready() && (has_timed_out_ || process_.failure());
 }
 
+bool MonitoredInstance::hangs_at_start() const {
+  return !process_.was_ready() && step_ != Step::kNotRunning &&
+         steady_now() - launched_at_ >= 2 * options_.start_timeout;
+}
+
 Task<ServedRequests> MonitoredInstance::take_served_requests() {
   if (!is_serving() || admin_address_.empty()) co_return ServedRequests();
   const Result<std::string> metrics =

@@ -47,6 +47,8 @@ class MonitoredInstance {
   bool is_serving() const;
   /// Whether it has never been ready, and has either exited repeatedly or exceeded the start timeout.
   bool has_failed_to_start() const;
+  /// Whether it has never been ready, and its current process has taken twice the start timeout.
+  bool hangs_at_start() const;
   /// Whether it has never been ready, and has not failed yet either.
   bool is_starting() const { return !process_.was_ready() && !has_failed_to_start(); }
 

@@ -130,6 +130,16 @@ void SupervisedService::replace_outdated() {
   changed_.set();
 }
 
+// Refused requests keep the service from falling asleep, so nothing else would end such a process.
+void SupervisedService::replace_hanging() {
+  for (const auto& instance : active()) {
+    if (!instance->hangs_at_start()) continue;
+    context_.terminal->note(instance->process().options().label, "still not ready; replacing it", Tone::kError);
+    retire(*instance);
+    changed_.set();
+  }
+}
+
 void SupervisedService::direct_requests() {
   const Instances running = active();
   const auto serving = std::ranges::find_if(running, &MonitoredInstance::is_serving);
@@ -159,6 +169,7 @@ Task<> SupervisedService::keep_scaling() {
     }
     const auto now = steady_now();
     const ServiceLoad load = co_await measure_load(now - std::exchange(measured_at, now));
+    if (load.is_active || load.lag.records > 0) replace_hanging();
     const auto ready = static_cast<std::uint32_t>(std::ranges::count_if(instances_, &MonitoredInstance::is_serving));
     const ScaleDecision& decision = autoscaler_->decide(now, load, ready);
     if (decision.instances == before || pinned_ || is_stopped_) continue;

@@ -69,6 +69,7 @@ class SupervisedService {
   void retire(MonitoredInstance& instance);
   void add_instance(Scope& scope);
   void replace_outdated();
+  void replace_hanging();
   void direct_requests();
   Task<> keep_scaling();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);
