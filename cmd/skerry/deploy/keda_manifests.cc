@@ -81,6 +81,8 @@ bool add_keda_scaling(Plan& plan, const ServiceEntry& service, std::uint32_t max
                                        has_metrics ? "give it a sidecar" : "pass --prometheus"));
       return false;
     }
+  } else if (scale.min == 0) {
+    plan.warnings.insert(service.name + " is woken only by its lag; if it also serves requests, set scale.min to 1");
   }
   const json::value triggers = scale.lag ? json::value(lag_triggers(plan, service, pod))
                                          : from_pattern("[$0]", concurrency_trigger(plan, service));

@@ -140,7 +140,10 @@ void add_knative_service(Plan& plan, const ServiceEntry& service, Pod& pod) {
     pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
     pod.add(from_pattern("{readinessProbe: {httpGet: {path: /ready}}}"));
   }
-  if (service.scale->lag && service.command.empty()) pod.set("SKERRY_EVENTS", "http");
+  if (service.scale->lag && service.command.empty()) {
+    pod.set("SKERRY_EVENTS", "http");
+    plan.warnings.insert(service.name + " receives only the topics in scale.lag; list all that it subscribes to");
+  }
   json::value spec = pod.spec();
   spec.get_object()["containerConcurrency"] = policy.concurrency;
   const json::value annotations = from_pattern(

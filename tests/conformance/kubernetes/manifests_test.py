@@ -81,12 +81,14 @@ class Manifests(standalone.Standalone):
         echo = deployed.find("ScaledObject", "echo")["spec"]
         self.assertEqual((echo["minReplicaCount"], echo["triggers"][0]["metadata"]["threshold"]), (1, "35"))
         self.assertIn("echo keeps one pod", deployed.done.stderr)
+        self.assertIn("risk is woken only by its lag", deployed.done.stderr)
 
     def test_knative_gets_the_services_that_scale_and_their_events(self) -> None:
         deployed = Deployed(PROJECT, "--knative", "--namespace", "shop", MTLS="false")
         self.assertEqual(deployed.find("Service", "echo")["spec"]["template"]["spec"]["containerConcurrency"], 50)
         self.assertIsNotNone(deployed.find("Deployment", "lazy"))
         self.assertEqual(deployed.environment("Service", "risk")["SKERRY_EVENTS"], "http")
+        self.assertIn("risk receives only the topics in scale.lag", deployed.done.stderr)
         for name in ("echo", "risk", "files"):
             # Knative's webhook refuses these, which its schema does not say.
             self.assertNotIn("PORT", deployed.environment("Service", name))
