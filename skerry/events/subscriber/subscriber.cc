@@ -26,6 +26,11 @@ bool handlers_hold_sqlite_writer(const GroupParts& parts) {
   });
 }
 
+bool ends_subscription(const Error& error) {
+  return error.code() == Code::kPermissionDenied || error.code() == Code::kUnauthenticated ||
+         error.detail("reason") == kDifferentDatabase;
+}
+
 }  // namespace
 
 Subscriber::Subscriber(std::unique_ptr<RecordSource> source, GroupHandler& handler, SubscriberOptions options)
@@ -65,18 +70,22 @@ Task<> Subscriber::feed() {
   for (;;) {
     Result<std::optional<kafka::Incoming>> next = co_await source_->receive().result();
     if (next && !*next) break;
+    std::vector<kafka::PartitionOffset> committed;
+    if (const auto* assigned = next ? std::get_if<kafka::Assigned>(&**next) : nullptr) {
+      auto read = co_await read_commits(assigned->partitions).result();
+      if (read) {
+        committed = *std::move(read);
+      } else {
+        next = fail(std::move(read));
+      }
+    }
     if (next) {
       Received received{.incoming = **std::move(next)};
-      if (const auto* assigned = std::get_if<kafka::Assigned>(&received.incoming)) {
-        received.committed = co_await read_commits(assigned->partitions);
-      }
+      received.committed = std::move(committed);
       co_await incoming_.send(std::move(received));
       continue;
     }
-    const bool fatal = next.error().code() == Code::kPermissionDenied ||
-                       next.error().code() == Code::kUnauthenticated ||
-                       next.error().detail("reason") == kDifferentDatabase;
-    if (fatal) {
+    if (ends_subscription(next.error())) {
       co_await incoming_.send(fail(std::move(next)));
       break;
     }
@@ -92,6 +101,7 @@ Task<std::vector<kafka::PartitionOffset>> Subscriber::read_commits(std::vector<k
   for (;;) {
     auto committed = co_await source_->committed(partitions).result();
     if (committed) co_return *std::move(committed);
+    if (ends_subscription(committed.error())) co_await committed.error();
     log::warning("the committed offsets could not be read",
                  {{"group", handler_.parts().group}, {"error", committed.error().to_string()}});
     if (stopping_) break;
