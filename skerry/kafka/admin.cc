@@ -35,6 +35,14 @@ struct GroupListDelete {
 
 using NewTopicPtr = std::unique_ptr<rd_kafka_NewTopic_t, NewTopicDelete>;
 
+// A broker that is shutting down gets no replicas, so a cluster can be too small for a moment of a rolling restart.
+constexpr std::chrono::seconds kReplicaWait{10};
+constexpr std::chrono::milliseconds kReplicaPause{250};
+
+bool lacks_brokers(const Error& error) {
+  return error.detail("kafka_error") == rd_kafka_err2name(RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR);
+}
+
 Result<NewTopicPtr> to_new_topic(const TopicSpec& spec) {
   if (spec.partitions < 1 && spec.partitions != kBrokerDefault) {
     return fail(Error::invalid_argument("topic {} needs at least one partition", spec.name));
@@ -258,7 +266,12 @@ Task<> Admin::create_topic(TopicSpec spec) {
 }
 
 Task<> Admin::ensure_topic(TopicSpec spec) {
-  Result<> created = co_await create_topic(std::move(spec)).result();
+  const auto deadline = steady_now() + kReplicaWait;
+  Result<> created = co_await create_topic(spec).result();
+  while (!created && lacks_brokers(created.error()) && steady_now() < deadline) {
+    co_await sleep(kReplicaPause);
+    created = co_await create_topic(spec).result();
+  }
   if (!created && created.error().code() != Code::kAlreadyExists) co_await std::move(created);
 }
 

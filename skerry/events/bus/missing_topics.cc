@@ -14,6 +14,8 @@ namespace {
 constexpr std::chrono::milliseconds kTopicRetryDelay{500};
 // Shutdown has to wait for the listing, which cannot be cancelled.
 constexpr std::chrono::milliseconds kTopicRequestTimeout{1'000};
+// Longer than Admin::ensure_topic waits for enough brokers, so that its reason is reported.
+constexpr std::chrono::seconds kTopicCreationTimeout{15};
 
 bool is_broker_away(const Error& error) {
   return error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
@@ -25,7 +27,7 @@ Task<> try_to_create(kafka::Admin& admin, std::vector<std::string> topics, kafka
   for (const std::string& topic : topics) {
     if (!known.insert(topic).second) continue;
     spec.name = topic;
-    const Result<> made = co_await with_timeout(kTopicRequestTimeout, admin.ensure_topic(spec)).result();
+    const Result<> made = co_await with_timeout(kTopicCreationTimeout, admin.ensure_topic(spec)).result();
     if (made) continue;
     if (is_broker_away(made.error())) co_await made.error();
     log::warning("failed to create topic", {{"topic", topic}, {"error", made.error().to_string()}});
