@@ -16,7 +16,7 @@ skerry_library(cmd
        skerry::process skerry::cmd_mtls skerry::cmd_operations skerry::cmd_scaling skerry::events
        skerry::events_triggers skerry::kafka
   TESTS dev/dev_finder_test.cc dev/endpoints_file_test.cc dev/process_test.cc dev/supervised_instance_test.cc
-        dev/terminal_test.cc project/project_file_test.cc dev/source_files_test.cc
+        dev/terminal_test.cc project/project_file_test.cc dev/source_files_test.cc servers/port_access_test.cc
         dev/output_queue_test.cc dev/printed_log_test.cc supervisor/service_problems_test.cc)
 skerry_fuzzer(printed_log SRC dev/printed_log_fuzzer.cc DEPS skerry::cmd
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/printed_log)

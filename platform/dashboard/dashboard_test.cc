@@ -236,6 +236,15 @@ TEST_F(DashboardTest, creation_fails_with_invalid_url) {
   EXPECT_EQ(made.error().code(), Code::kInvalidArgument);
 }
 
+TEST_F(DashboardTest, does_not_listen_beyond_loopback_without_a_token) {
+  const auto made =
+      Dashboard::make({.page_directory = {}, .read_registry = one_user, .trace_query = "http://127.0.0.1:1"});
+  Runtime runtime({.workers = 1});
+  const auto listening = runtime.run([&] { return (*made)->listen(*net::Address::from_ip("192.0.2.1", 0)); });
+  ASSERT_FALSE(listening.has_value());
+  EXPECT_TRUE(listening.error().message().contains("needs a token")) << listening.error().message();
+}
+
 TEST_F(DashboardTest, creation_fails_without_registry) {
   const auto made = Dashboard::make({.page_directory = {}, .read_registry = {}, .trace_query = "http://127.0.0.1:1"});
   ASSERT_FALSE(made.has_value());

@@ -78,6 +78,8 @@ class Access(Standalone):
             {"name": "r", "path_prefix": "/", "respond": {"body": "x"}, "rate_limit": {"requests": 5, "per": "1s"}}]}}))
         gateway = self.server("gateway", str(project), SKERRY_ADMIN_TOKEN=TOKEN)
         self.assertTrue(gateway.ready())
+        for path, status in ("/gateway/state", 403), ("/debug/tasks", 403), ("/metrics", 200):
+            self.assertEqual(request(gateway.admin, "GET", path, headers={"host": "other.test"}).status, status, path)
         switch = "gateway", "disable", "rate_limit", "--all", "--admin", gateway.admin
         self.assertIn("needs a token", ctl(*switch, code=1))
         self.assertIn("off", ctl(*switch, SKERRY_ADMIN_TOKEN=TOKEN))

@@ -14,6 +14,9 @@ namespace skerry::cmd {
 namespace {
 
 Task<http::Response> admit_admin_request(std::string token, bool is_exposed, http::Request request, http::Next next) {
+  // Monitoring may reach a loopback listener through a proxy, under any name.
+  const bool is_monitoring = request.path() == "/metrics" || request.path() == "/health" || request.path() == "/ready";
+  if (!is_exposed && !is_monitoring) co_await auth::internal::PortGuard().check_site(request);
   if (request.method != "GET" && request.method != "HEAD") {
     if (is_exposed && token.empty()) {
       co_return Error::permission_denied(
@@ -28,7 +31,7 @@ Task<http::Response> admit_admin_request(std::string token, bool is_exposed, htt
 }  // namespace
 
 Result<std::string> token_in_variable(const char* variable) {
-  const std::string text = process_variable(variable).value_or("");
+  std::string text = process_variable(variable).value_or("");
   if (text.empty()) return text;
   return auth::internal::parse_port_token(text, variable);
 }

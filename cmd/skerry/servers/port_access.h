@@ -34,7 +34,8 @@ struct PortToken {
 Task<PortToken> port_token(const char* variable, bool is_exposed, std::filesystem::path directory);
 
 /// Wraps an admin listener. Probes and scrapers need no token, so only requests that change something are checked: on
-/// an address other than loopback they need SKERRY_ADMIN_TOKEN, and are refused if it is not set.
+/// an address other than loopback they need SKERRY_ADMIN_TOKEN, and are refused if it is not set. On loopback,
+/// foreign hosts and origins are refused, except for probes and scrapes.
 Result<http::Handler> guard_admin_changes(http::Handler handler, const net::Address& address);
 
 /// Validates the values of --allowed-host, and adds the host name in `listen` ("host:port") if it has one.
