@@ -175,7 +175,13 @@ Task<http::Response> EventRoutes::letters(http::Request request) {
   boost::json::array list;
   for (const events::DeadLetter& letter : page.letters) {
     const std::shared_ptr<const grpc::RemoteType> type = co_await session->types().of(&letter.record);
-    list.push_back(letter_json(letter, type.get()));
+    boost::json::value shown = letter_json(letter, type.get());
+    // The page polls the list, so that has only `data`, which is cut to a limit.
+    if (is_list) {
+      shown.get_object().erase("value");
+      shown.get_object().erase("value_base64");
+    }
+    list.push_back(std::move(shown));
   }
   co_return json_reply(letters_json(std::move(list), is_list ? std::optional(page.more) : std::nullopt));
 }

@@ -189,6 +189,7 @@ void Supervisor::add_registrations(ProjectService& status) const {
       ++status.ready;
     }
     instance->registration = registration_status(entry);
+    if (entry.admin_address == context_.admin_address) instance->registration->admin_address.clear();
     if (instance->state != RunState::kReady || (entry.status.healthy && !entry.status.lost)) continue;
     instance->state = RunState::kUnready;
     instance->reason = entry.status.lost ? "its registration has expired" : entry.status.health_reason;

@@ -24,8 +24,9 @@ BOOST_DESCRIBE_STRUCT(FoundRequest, (), (trace_id, operation, method, route, sta
 
 struct FoundRequests {
   std::vector<FoundRequest> requests;
+  std::optional<std::string> next_cursor;
 };
-BOOST_DESCRIBE_STRUCT(FoundRequests, (), (requests))
+BOOST_DESCRIBE_STRUCT(FoundRequests, (), (requests, next_cursor))
 
 SearchHit hit_for(const FoundRequest& request, const std::string& text) {
   std::string detail = request.outcome.empty() ? request.result : request.outcome;
@@ -62,6 +63,9 @@ Task<std::vector<SearchHit>> RequestRoutes::search(std::string text) {
   }
   const FoundRequests found =
       co_await query_.get<FoundRequests>("/api/requests?internal=true&limit=20&id=" + http::percent_encode(text));
+  if (found.requests.empty() && found.next_cursor) {
+    co_return Error::deadline_exceeded("only the newer traces were searched; the Traces page can search further back");
+  }
   for (const FoundRequest& request : found.requests) hits.push_back(hit_for(request, text));
   co_return hits;
 }
