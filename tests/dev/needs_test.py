@@ -33,7 +33,7 @@ class NeedsTest(unittest.TestCase):
         self.assertNotIn("skerry/http/", plan)
 
     def test_accepts_alternatives_and_parameterized_names(self) -> None:
-        self.assertEqual(self.needs(r"\.Task\.|\.Wal"), ["async_test", "disk_test"])
+        self.assertEqual(self.needs(r"\.Task\.|\.Wal\."), ["async_test", "disk_test"])
         self.assertEqual(self.needs("http_test.Seeds/HpackTableModel..*/3"), ["http_test"])
 
     def test_a_script_needs_the_programs_that_it_is_given_or_declares(self) -> None:
