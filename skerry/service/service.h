@@ -139,7 +139,7 @@ class Service {
     } else if constexpr (std::is_convertible_v<T, std::chrono::milliseconds>) {
       return flags().duration(declared, usual);
     } else {
-      return flags().text(declared, std::string(usual));
+      return flags().text(declared, std::string(std::move(usual)));
     }
   }
 

@@ -134,6 +134,7 @@ std::optional<std::uint64_t> parse_number(std::string_view text) {
 std::optional<Options> parse_options(int argc, char** argv) {
   Options options;
   options.seed = (std::uint64_t{std::random_device{}()} << 32) | std::random_device{}();
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread has started
   if (const char* given = std::getenv("SKERRY_FUZZ_SEED")) {
     const auto seed = parse_number(given);
     if (!seed) return std::nullopt;

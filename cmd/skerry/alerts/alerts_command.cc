@@ -66,7 +66,7 @@ Task<std::string> call_alert_api(AlertArguments arguments, std::string method, s
   http::Client client({.headers = collector_headers(), .total_timeout = kAlertApiTimeout});
   Result<http::Response> response = co_await client.send(std::move(request)).result();
   if (!response) co_return std::move(response).error().annotate("the collector's query port");
-  if (response->status == 401 || response->status == 403) co_await http::error_for_status(*std::move(response));
+  if (response->status == 401 || response->status == 403) co_await http::error_for_status(std::move(*response));
   std::string text = co_await response->body.read_all(kMaxAlertApiBytes);
   if (response->status == 200) co_return std::move(text);
   co_return Error(code_from_http_status(response->status), parse_json<std::string>(text).value_or(one_line(text)));

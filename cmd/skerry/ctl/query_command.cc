@@ -105,7 +105,7 @@ Task<PromqlResponse> post_promql(std::string url, http::Query form, std::string&
   Result<http::Response> answer =
       co_await client.post(url, form.to_string(), "application/x-www-form-urlencoded").result();
   if (!answer) co_await Error(answer.error()).annotate("the collector's query port");
-  if (answer->status == 401 || answer->status == 403) co_await http::error_for_status(*std::move(answer));
+  if (answer->status == 401 || answer->status == 403) co_await http::error_for_status(std::move(*answer));
   body = co_await answer->body.read_all(kMaxPromqlResponseBytes);
   Result<PromqlResponse> response = parse_json<PromqlResponse>(body, {.bytes_max = kMaxPromqlResponseBytes});
   if (!response || response->status.empty()) {

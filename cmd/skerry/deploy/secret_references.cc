@@ -75,7 +75,8 @@ std::map<std::string, std::string> kafka_properties(const Plan& plan) {
   std::map<std::string, std::string> properties = pairs_of(plan.at("/platform/kafka/properties"));
   for (auto& [name, value] : properties) {
     const bool is_path = name.ends_with(".location") && value != "probe" && !value.starts_with(kFileReference);
-    value = as_reference(is_path && !value.contains("${") ? std::string(kFileReference) + value : value);
+    if (is_path && !value.contains("${")) value.insert(0, kFileReference);
+    value = as_reference(value);
   }
   return properties;
 }

@@ -36,8 +36,8 @@ std::string clock_of(std::string_view time, std::chrono::minutes utc_offset) {
   const std::string_view clock = time.substr(kDateBytes, kClockBytes);
   int hour = 0;
   int minute = 0;
-  std::from_chars(clock.data(), clock.data() + 2, hour);
-  std::from_chars(clock.data() + 3, clock.data() + 5, minute);
+  std::from_chars(clock.begin(), clock.begin() + 2, hour);
+  std::from_chars(clock.begin() + 3, clock.begin() + 5, minute);
   const auto local = (hour * 60 + minute + utc_offset.count() + kMinutesPerDay) % kMinutesPerDay;
   return fmt::format("{:02}:{:02}{}", local / 60, local % 60, clock.substr(5));
 }

@@ -25,10 +25,10 @@ using skerry::testing::EchoRequest;
 using skerry::testing::EchoResponse;
 using skerry::testing::EchoService;
 
-EchoRequest echo_request(std::string text, Code failure = {}) {
+EchoRequest echo_request(std::string text, std::optional<Code> failure = {}) {
   EchoRequest request;
   request.set_text(std::move(text));
-  request.set_fail_code(static_cast<int>(failure));
+  if (failure) request.set_fail_code(static_cast<int>(*failure));
   return request;
 }
 

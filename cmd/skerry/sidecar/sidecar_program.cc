@@ -55,7 +55,7 @@ SidecarProgram::SidecarProgram(const SidecarSettings& settings, telemetry::Telem
 
 Task<> SidecarProgram::start(Environment environment) {
   Result<std::uint16_t> port = choose_command_port(settings_.port);
-  if (!port) co_await std::move(port).error().annotate("--port");
+  if (!port) co_await Error(port.error()).annotate("--port");
   address_ = {.host = kProgramHost, .port = *port};
   environment["PORT"] = std::to_string(address_.port);
   environment["HOST"] = address_.host;

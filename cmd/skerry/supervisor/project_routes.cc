@@ -115,7 +115,7 @@ Task<http::Response> ProjectRoutes::tasks(http::Request request) {
   }
   const std::string address = instance->registration->admin_address;
   Result<std::string> listed = co_await supervisor_.prober().read(address, "/debug/tasks", kTaskListTimeout).result();
-  if (!listed) co_await std::move(listed).error().annotate("cannot list the tasks of " + instance->name);
+  if (!listed) co_return std::move(listed).error().annotate("cannot list the tasks of " + instance->name);
   co_return http::json(*std::move(listed));
 }
 

@@ -65,7 +65,7 @@ class RequestApiTest : public ::testing::Test {
   Numbers all_pages(const std::string& query) {
     Numbers all;
     for (std::string cursor;;) {
-      const boost::json::value page = get(query + "&cursor=" + cursor);
+      const boost::json::value page = get(fmt::format("{}&cursor={}", query, cursor));
       for (const std::uint64_t number : numbers_in(page)) all.push_back(number);
       if (!page.as_object().contains("next_cursor")) break;
       cursor = page.at("next_cursor").as_string();

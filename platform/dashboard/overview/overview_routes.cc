@@ -32,7 +32,7 @@ Task<> add_firing_alerts(QueryProxy* query, OverviewFacts* facts) {
   Result<std::vector<AlertmanagerAlert>> alerts =
       co_await query->get<std::vector<AlertmanagerAlert>>("/api/v2/alerts").result();
   if (!alerts && alerts.error().code() == Code::kNotFound) co_return;
-  if (!alerts) co_await std::move(alerts).error();
+  if (!alerts) co_await alerts.error();
   for (AlertmanagerAlert& alert : *alerts) {
     facts->alerts.push_back({std::move(alert.fingerprint), std::move(alert.labels), std::move(alert.annotations),
                              std::move(alert.startsAt), alert.status.state == "suppressed"});

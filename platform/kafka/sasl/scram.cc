@@ -37,6 +37,7 @@ std::string hmac(Scram mechanism, std::string_view key, std::string_view bytes) 
 
 std::string salt_password(Scram mechanism, std::string_view password, std::string_view salt, std::int32_t iterations) {
   std::string out(digest_bytes(mechanism), '\0');
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the length is passed too
   const int done = PKCS5_PBKDF2_HMAC(password.data(), length(password), input(salt), length(salt), iterations,
                                      algorithm_of(mechanism), length(out), output(out));
   SKERRY_CHECK(done == 1, "OpenSSL cannot compute PBKDF2");

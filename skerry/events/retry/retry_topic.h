@@ -19,7 +19,7 @@ namespace skerry::events::internal {
 class RetryTopic {
  public:
   /// The clients must outlive this object.
-  RetryTopic(kafka::Producer& producer, kafka::Admin& admin, std::string topic, std::string group)
+  RetryTopic(kafka::Producer& producer, kafka::Admin& admin, std::string topic, const std::string& group)
       : producer_(producer), admin_(admin), topic_(std::move(topic)), name_(retry_topic(topic_, group)) {}
 
   /// Creates or grows the topic if necessary, and returns its number of partitions.

@@ -17,7 +17,7 @@ using Texts = std::vector<std::string>;
 
 class OutboxScheduleTest : public testing::OutboxBench {
  protected:
-  static Task<bool> cancel(OutboxUser& user, std::string name) {
+  static Task<bool> cancel(OutboxUser& user, const std::string& name) {
     return user.database->transaction([&user, name](sql::Transaction& tx) { return user.outbox->cancel(tx, name); });
   }
   static Task<> until_sent(RecordingKafka& kafka, std::size_t count) {
