@@ -7,6 +7,7 @@
 
 #include "cmd/skerry/ctl/text_table.h"
 #include "cmd/skerry/operations/message_browser.h"
+#include "cmd/skerry/operations/message_view.h"
 #include "cmd/skerry/operations/selection.h"
 #include "cmd/skerry/operations/survey_view.h"
 
@@ -176,8 +177,8 @@ Task<http::Response> EventRoutes::letters(http::Request request) {
   for (const events::DeadLetter& letter : page.letters) {
     const std::shared_ptr<const grpc::RemoteType> type = co_await session->types().of(&letter.record);
     boost::json::value shown = letter_json(letter, type.get());
-    // The page polls the list, so that has only `data`, which is cut to a limit.
-    if (is_list) {
+    // The page polls the list, so a large letter has only `data` there, which is cut.
+    if (is_list && letter.record.value && letter.record.value->size() > kMaxShownBytes) {
       shown.get_object().erase("value");
       shown.get_object().erase("value_base64");
     }
