@@ -3,7 +3,17 @@
 
 #include <algorithm>
 
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+
 namespace skerry::events::internal {
+namespace {
+
+// A cluster's brokers learn of a new topic one by one, and the producer believes the last one that it asked.
+constexpr std::chrono::seconds kNewRetryTopicWait{5};
+constexpr std::chrono::milliseconds kNewRetryTopicPause{200};
+
+}  // namespace
 
 Task<std::int32_t> RetryTopic::open() {
   if (partitions_ > 0) co_return partitions_;
@@ -35,7 +45,12 @@ Task<> RetryTopic::send(kafka::Record record) {
   // The original topic may have been re-created with fewer partitions.
   if (record.partition) *record.partition %= partitions;
   co_await producer_.prepare(name_);
-  (void)co_await producer_.send(std::move(record));
+  for (const auto deadline = steady_now() + kNewRetryTopicWait;;) {
+    const Result<kafka::Delivery> sent = co_await producer_.send(record).result();
+    if (sent) co_return;
+    if (sent.error().code() != Code::kNotFound || steady_now() >= deadline) co_await sent.error();
+    co_await sleep(kNewRetryTopicPause);
+  }
 }
 
 Result<kafka::TopicSpec> permanent_topic(const kafka::Properties& properties) {
