@@ -52,6 +52,14 @@ foreach(broker skerry apache)
   set_tests_properties(${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
 endforeach()
 
+# Redrives, replays, scheduled events and schema checks in a running service.
+foreach(broker skerry apache)
+  set(name conformance.kafka.${broker}.delivery)
+  add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/delivery_test.py
+    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${broker})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 SKERRY_NEEDS e2e_programs)
+endforeach()
+
 add_test(NAME conformance.kafka.connect.debezium
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/connect_test.py $<TARGET_FILE:skerry>)
 set_tests_properties(conformance.kafka.connect.debezium PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77

@@ -6,10 +6,3 @@ skerry_use_pch(e2e-ledger)
 add_dependencies(e2e_programs e2e-ledger)
 
 skerry_event_contract(ledger_events CONTRACT events.json HEADERS entry.h TYPES ledger::Entry)
-
-foreach(broker skerry apache)
-  set(name conformance.kafka.${broker}.delivery)
-  add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/conformance/kafka/delivery_test.py
-    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${broker})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 SKERRY_NEEDS e2e_programs)
-endforeach()
