@@ -5,7 +5,7 @@ skerry_library(kafka_properties
 
 skerry_library(kafka
   SRCS admin.cc consumer.cc producer.cc record.cc admin/core.cc admin/read_range.cc consumer/assigned_partitions.cc
-       consumer/commit_queue.cc consumer/core.cc consumer/wire.cc librdkafka/doorbell.cc
+       consumer/commit_queue.cc consumer/core.cc consumer/unassigned_topics.cc consumer/wire.cc librdkafka/doorbell.cc
        librdkafka/errors.cc librdkafka/instance.cc librdkafka/library.cc librdkafka/settings.cc producer/core.cc
        producer/wire.cc
   DEPS skerry::async skerry::kafka_properties skerry::resilience skerry::telemetry

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/kafka/consumer/core.h"
 
+#include <fmt/ranges.h>
 #include <librdkafka/rdkafka.h>
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/kafka/consumer/unassigned_topics.h"
 #include "skerry/kafka/consumer/wire.h"
 #include "skerry/kafka/librdkafka/errors.h"
 #include "skerry/telemetry/log.h"
@@ -21,6 +23,8 @@ namespace {
 
 constexpr std::chrono::hours kCloseShield{1};
 constexpr std::chrono::seconds kCommittedLimit{10};
+// Short, because commits and rebalances wait for the check.
+constexpr std::chrono::seconds kAssignmentCheckTimeout{1};
 
 // Errors that receive() reports. All others are connection problems and are retried.
 bool concerns_receiver(Code code) { return code == Code::kDataLoss || code == Code::kPermissionDenied; }
@@ -34,7 +38,7 @@ constexpr std::chrono::seconds kHastyCloseLimit{5};
 
 // Responds to librdkafka even if the task is cancelled, because librdkafka would otherwise wait forever.
 template <class F>
-Task<> answer(F call) {
+auto answer(F call) {
   return shielded(kEndLimit, blocking(std::move(call)));
 }
 
@@ -243,9 +247,7 @@ Task<> ConsumerCore::start(std::shared_ptr<ConsumerCore> self) {
     auto made = Instance::make(Instance::Kind::kConsumer, settings_of(self->options_), consumer_events(),
                                self->doorbell_, self->watch_);
     if (!made) return made;
-    std::vector<std::string> topics = self->options_.topics;
-    topics.insert(topics.end(), self->options_.optional_topics.begin(), self->options_.optional_topics.end());
-    Result<> subscribed = subscribe((*made)->get(), topics);
+    Result<> subscribed = subscribe((*made)->get(), self->subscription());
     if (!subscribed) return fail(std::move(subscribed));
     return made;
   });
@@ -254,6 +256,12 @@ Task<> ConsumerCore::start(std::shared_ptr<ConsumerCore> self) {
     self->instance_ = std::move(instance);
   }
   go_named("kafka consumer", serve, self);
+}
+
+std::vector<std::string> ConsumerCore::subscription() const {
+  std::vector<std::string> topics = options_.topics;
+  topics.insert(topics.end(), options_.optional_topics.begin(), options_.optional_topics.end());
+  return topics;
 }
 
 Task<> ConsumerCore::serve(std::shared_ptr<ConsumerCore> self) {
@@ -309,6 +317,8 @@ Task<> ConsumerCore::serve_until_closed(std::shared_ptr<ConsumerCore> self) {
       co_await finish_revocation(self);
     } else if (!self->advance_close()) {
       co_return;
+    } else if (steady_now() >= self->assignment_check_) {
+      co_await check_assignment(self);
     } else {
       // The doorbell may have signalled new records, which the receivers fetch themselves.
       self->wake_receivers();
@@ -352,6 +362,13 @@ Task<> ConsumerCore::take_assignment(std::shared_ptr<ConsumerCore> self, std::ve
     self->partitions_.add(*instance, partitions);
     ++self->stats_.assignments;
   }
+  self->topics_of_others_ = self->subscription();
+  for (const TopicPartition& partition : partitions) std::erase(self->topics_of_others_, partition.topic);
+  if (self->topics_of_others_.empty()) {
+    self->assignment_check_delay_ = kFirstAssignmentCheck;
+  } else {
+    self->assignment_check_ = steady_now() + self->assignment_check_delay_;
+  }
   if (self->options_.detect_recreated_topics && !partitions.empty()) {
     const auto stored = co_await shielded(kEndLimit, fetch_committed(self, partitions, kCommitCheckTimeout)).result();
     std::lock_guard lock(self->mutex_);
@@ -361,7 +378,32 @@ Task<> ConsumerCore::take_assignment(std::shared_ptr<ConsumerCore> self, std::ve
   if (!assigned) log::error("Kafka partitions could not be assigned", {{"error", assigned.error().to_string()}});
 }
 
+Task<> ConsumerCore::check_assignment(std::shared_ptr<ConsumerCore> self) {
+  self->assignment_check_ = Clock::time_point::max();
+  std::shared_ptr<Instance> instance;
+  {
+    std::lock_guard lock(self->mutex_);
+    if (self->closing_) co_return;
+    instance = self->instance_;
+  }
+  const auto found = co_await answer([self, instance] {
+                       return unassigned_topics(instance->get(), self->options_.group, self->topics_of_others_,
+                                                kAssignmentCheckTimeout);
+                     }).result();
+  if (found && found->empty()) {
+    self->assignment_check_delay_ = kFirstAssignmentCheck;
+    co_return;
+  }
+  self->assignment_check_delay_ = std::min(2 * self->assignment_check_delay_, kLatestAssignmentCheck);
+  self->assignment_check_ = steady_now() + self->assignment_check_delay_;
+  if (!found) co_return;
+  log::warning("no member of the consumer group has these topics; rebalancing",
+               {{"group", self->options_.group}, {"topics", fmt::format("{}", fmt::join(*found, ", "))}});
+  (void)co_await answer([self, instance] { return subscribe(instance->get(), self->subscription()); }).result();
+}
+
 Task<> ConsumerCore::take_revocation(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions) {
+  self->assignment_check_ = Clock::time_point::max();
   std::lock_guard lock(self->mutex_);
   const bool lost = rd_kafka_assignment_lost(self->instance_->get()) != 0;
   self->partitions_.stop(partitions);
@@ -409,6 +451,7 @@ bool ConsumerCore::advance_close() {
 std::chrono::nanoseconds ConsumerCore::time_to_next_look() const {
   std::lock_guard lock(mutex_);
   Clock::time_point next = steady_now() + options_.stall_limit / kLooksPerStallLimit;
+  next = std::min(next, assignment_check_);
   if (revocation_) next = std::min(next, revocation_->deadline);
   if (closing_) next = std::min(next, close_deadline_);
   return next - steady_now();

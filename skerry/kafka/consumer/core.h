@@ -53,6 +53,9 @@ class ConsumerCore {
   using Clock = std::chrono::steady_clock;
   /// For the requests of detect_recreated_topics, which cannot be cancelled and so may delay a stop.
   static constexpr std::chrono::seconds kCommitCheckTimeout{3};
+  /// From an assignment that lacks a topic to the check of the other members. It doubles while topics stay unassigned.
+  static constexpr std::chrono::seconds kFirstAssignmentCheck{5};
+  static constexpr std::chrono::seconds kLatestAssignmentCheck{300};
   struct Revocation {
     std::uint64_t id;
     Clock::time_point deadline;
@@ -67,6 +70,9 @@ class ConsumerCore {
   static Task<> take_event(std::shared_ptr<ConsumerCore> self, EventPtr event);
   static Task<> take_assignment(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions);
   static Task<> take_revocation(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions);
+  /// Starts a rebalance if a subscribed topic is assigned to no member.
+  static Task<> check_assignment(std::shared_ptr<ConsumerCore> self);
+  std::vector<std::string> subscription() const;
   static Task<> finish_revocation(std::shared_ptr<ConsumerCore> self);
   static Task<std::vector<PartitionOffset>> fetch_committed(std::shared_ptr<ConsumerCore> self,
                                                             std::vector<TopicPartition> partitions,
@@ -99,6 +105,11 @@ class ConsumerCore {
   const ConsumerOptions options_;
   const std::shared_ptr<Doorbell> doorbell_ = std::make_shared<Doorbell>();
   const std::shared_ptr<ConnectionWatch> watch_ = std::make_shared<ConnectionWatch>();
+
+  // Only the serving task uses these three.
+  std::vector<std::string> topics_of_others_;
+  Clock::time_point assignment_check_ = Clock::time_point::max();
+  std::chrono::seconds assignment_check_delay_ = kFirstAssignmentCheck;
 
   mutable std::mutex mutex_;
   // Null before start and after shutdown.

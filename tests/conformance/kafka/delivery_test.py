@@ -16,6 +16,7 @@ from typing import Any
 
 import service_test
 from broker import wait_until
+from forgetful_leader import ForgetfulLeader
 from service_test import TIMEOUT_SECONDS, Service, Setup, as_flags, as_text
 from wire_client import ALLOW, CREATE, CREATE_ACLS, GROUP, READ, TOPIC, WRITE, array, string
 
@@ -87,6 +88,18 @@ def a_failing_key_does_not_hold_back_its_partition(setup: Setup) -> None:
     with ledger(setup) as second:
         second.wait_for_events(["free", "one", "two", "three"])
         assert second.handled() == ["free", "one", "two", "three"]
+
+
+def a_topic_that_the_leader_forgot_is_assigned_in_another_rebalance(setup: Setup) -> None:
+    leader = ForgetfulLeader(setup.kafka, setup.topic)
+    with ledger(setup) as service:
+        leader.wait_for_rebalance()
+        assert leader.lead()
+        post(service, "key", "found")
+        service.wait_for_log("no member of the consumer group has these topics")
+        leader.wait_for_rebalance()
+        leader.leave()
+        service.wait_for_events(["found"])
 
 
 def a_redrive_leaves_the_topic_alone(setup: Setup) -> None:
@@ -190,7 +203,8 @@ def a_service_runs_without_the_optional_permissions(setup: Setup) -> None:
 
 ANY_BROKER = [a_breaking_schema_change_is_refused, a_replay_runs_in_a_live_service, a_redrive_leaves_the_topic_alone,
               a_replay_waits_for_the_service_and_skips_handled_events, scheduled_events_survive_a_kill,
-              a_failing_key_does_not_hold_back_its_partition]
+              a_failing_key_does_not_hold_back_its_partition,
+              a_topic_that_the_leader_forgot_is_assigned_in_another_rebalance]
 ONLY_APACHE = [lag_ends_behind_transaction_markers, a_service_runs_without_the_optional_permissions]
 
 if __name__ == "__main__":
