@@ -366,11 +366,15 @@ TEST_F(OutboxOnPostgres, instances_relay_different_shards_at_the_same_time) {
         co_await second.publish("y", "k");
         for (const std::string& key : numbers(40)) co_await second.publish("x", key);
         co_await eventually([&] { return of_second.records.size() >= 10; });
+        EXPECT_EQ(of_second.texts("k"), Texts());
         of_first.silent = false;
         co_await until_empty(first);
       });
     });
-    EXPECT_EQ(of_first.texts("k"), (Texts{"x", "y"}));
+    // Once "x" is acknowledged, the first relay may give back the shard before the second has asked for it.
+    Texts of_key = of_first.texts("k");
+    for (const std::string& text : of_second.texts("k")) of_key.push_back(text);
+    EXPECT_EQ(of_key, (Texts{"x", "y"}));
     EXPECT_EQ(of_first.records.size() + of_second.records.size(), 42U);
   });
 }
