@@ -399,7 +399,7 @@ Task<> ConsumerCore::check_assignment(std::shared_ptr<ConsumerCore> self) {
   if (!found) co_return;
   log::warning("no member of the consumer group has these topics; rebalancing",
                {{"group", self->options_.group}, {"topics", fmt::format("{}", fmt::join(*found, ", "))}});
-  (void)co_await answer([self, instance] { return subscribe(instance->get(), self->subscription()); }).result();
+  (void)co_await answer([self, instance] { return rejoin(instance->get(), self->subscription()); }).result();
 }
 
 Task<> ConsumerCore::take_revocation(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions) {

@@ -69,6 +69,11 @@ Result<> subscribe(rd_kafka_s* client, const std::vector<std::string>& topics) {
   return to_result(rd_kafka_subscribe(client, list.get()), "subscribe");
 }
 
+Result<> rejoin(rd_kafka_s* client, const std::vector<std::string>& topics) {
+  const Result<> left = to_result(rd_kafka_unsubscribe(client), "unsubscribe");
+  return left ? subscribe(client, topics) : left;
+}
+
 Result<> assign(rd_kafka_s* client, const std::vector<TopicPartition>& partitions) {
   return to_result(rd_kafka_assign(client, to_list(partitions).get()), "assign partitions");
 }

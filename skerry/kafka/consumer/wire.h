@@ -21,6 +21,8 @@ int consumer_events();
 
 /// The functions below block until librdkafka's thread responds; committed() blocks for up to its timeout.
 Result<> subscribe(rd_kafka_s* client, const std::vector<std::string>& topics);
+/// Leaves the group and joins it again. Joining alone starts a rebalance only if this member is the leader.
+Result<> rejoin(rd_kafka_s* client, const std::vector<std::string>& topics);
 /// Starts consuming exactly these partitions.
 Result<> assign(rd_kafka_s* client, const std::vector<TopicPartition>& partitions);
 /// Stops consuming all partitions.
