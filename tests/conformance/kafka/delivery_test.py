@@ -18,9 +18,7 @@ import service_test
 from broker import wait_until
 from forgetful_leader import ForgetfulLeader
 from service_test import TIMEOUT_SECONDS, Service, Setup, as_flags, as_text
-from wire_client import ALLOW, CREATE, CREATE_ACLS, GROUP, READ, TOPIC, WRITE, array, string
-
-LITERAL = 3
+from wire_client import CREATE, GROUP, READ, TOPIC, WRITE
 
 
 def address(setup: Setup) -> str:
@@ -179,9 +177,7 @@ def lag_ends_behind_transaction_markers(setup: Setup) -> None:
 
 def a_service_runs_without_the_optional_permissions(setup: Setup) -> None:
     def allow(resource: int, name: str, *operations: int) -> None:
-        for operation in operations:
-            acl = bytes([resource]) + string(name) + bytes([LITERAL]) + string("User:reader") + string("*")
-            assert setup.kafka.call(CREATE_ACLS, 1, array(acl + bytes([operation, ALLOW])))[8:10] == b"\0\0"
+        setup.kafka.allow("reader", resource, name, *operations, exactly=True)
 
     retries = f"{setup.topic}.{setup.topic}.retry"
     allow(GROUP, setup.topic, READ)

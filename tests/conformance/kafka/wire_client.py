@@ -12,7 +12,7 @@ import uuid
 from broker import COMMAND_LIMIT_SECONDS, wait_until
 
 PRODUCE, OFFSET_FETCH, CREATE_TOPICS, DELETE_TOPICS, DELETE_RECORDS = 0, 9, 19, 20, 21
-SASL_HANDSHAKE, CREATE_ACLS, DESCRIBE_CONFIGS, SASL_AUTHENTICATE = 17, 30, 32, 36
+SASL_HANDSHAKE, DESCRIBE_ACLS, CREATE_ACLS, DESCRIBE_CONFIGS, SASL_AUTHENTICATE = 17, 29, 30, 32, 36
 UNKNOWN_TOPIC, NOT_LEADER, TOPIC_EXISTS = 3, 6, 36
 # The settings of a topic that is compacted at every opportunity.
 EAGER_COMPACTION = {"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"}
@@ -126,10 +126,12 @@ class WireClient:
         rest = response.partition(string(name))[2]
         return rest[2:2 + int.from_bytes(rest[:2], "big")].decode() if rest else None
 
-    def allow(self, user: str, resource: int, prefix: str, *operations: int) -> None:
-        """The prefix "*" stands for every name."""
-        pattern = LITERAL if prefix == "*" else PREFIXED
+    def allow(self, user: str, resource: int, name: str, *operations: int, exactly: bool = False) -> None:
+        """`name` is a prefix, unless it is meant `exactly`; "*" stands for every name. Waits until the rules apply."""
+        pattern = LITERAL if exactly or name == "*" else PREFIXED
         for operation in operations:
-            acl = bytes([resource]) + string(prefix) + bytes([pattern]) + string(f"User:{user}") + string("*")
-            response = self.call(CREATE_ACLS, 1, array(acl + bytes([operation, ALLOW])))
+            acl = bytes([resource]) + string(name) + bytes([pattern]) + string(f"User:{user}") + string("*")
+            acl += bytes([operation, ALLOW])
+            response = self.call(CREATE_ACLS, 1, array(acl))
             assert response[8:10] == b"\0\0", response
+            wait_until("the broker knows the ACL", lambda acl=acl: string(name) in self.call(DESCRIBE_ACLS, 1, acl))
