@@ -128,7 +128,7 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
   auto letters = co_await selected(topic, group, selection);
-  internal::RetryTopic retries(producer_, admin_, std::move(topic), std::move(group));
+  internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
   for (DeadLetter& letter : letters) {
     kafka::Record resolved = resolution(letter, "redriven");
     if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
@@ -141,7 +141,7 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
 
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {
   const auto letters = co_await selected(topic, group, selection);
-  internal::RetryTopic retries(producer_, admin_, std::move(topic), std::move(group));
+  internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
   for (const DeadLetter& letter : letters) {
     if (letter.death.key_held) co_await retries.send(discarded(letter));
     co_await producer_.send(resolution(letter, "discarded"));

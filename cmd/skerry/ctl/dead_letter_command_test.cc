@@ -12,6 +12,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/base/json.h"
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/events/dead_letter.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/producer.h"
 
