@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { useAddress } from "./hooks";
 import { timeZoneName } from "./model/format";
 import { kPages } from "./pages/pages";
@@ -14,7 +14,7 @@ export function App() {
   const first = useRef(true);
   // Further segments and the parameters select something within a page, which keeps its focus and scroll position.
   const place = `${address.page}/${address.path[0] ?? ""}`;
-  useEffect(() => {
+  useLayoutEffect(() => {
     // A new page is read from its beginning, also by a screen reader; the first one is where the browser put it.
     if (!first.current) {
       main.current?.focus({ preventScroll: true });

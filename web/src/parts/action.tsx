@@ -5,7 +5,7 @@
 //   <ActionButton path={`/api/project/services/${encodeURIComponent(name)}/stop`} label="Stop" subject={name} danger
 //                 confirm={`Requests to ${name} fail until it is started again.`} onDone={services.reload} />
 import type { ComponentChildren } from "preact";
-import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { postJson } from "../api";
 
 interface ActionProps<T> {
@@ -84,7 +84,7 @@ interface DialogProps {
 export function Dialog({ title, onClose, onSubmit, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const heading = useId();
-  useEffect(() => {
+  useLayoutEffect(() => {
     const opener = document.activeElement;
     dialog.current?.showModal();
     // The dialog is still in the document during the cleanup, and keeps everything else inert.
