@@ -185,17 +185,32 @@ class Page:
         self.wait_for(f"'{text}' on the page", lambda: text in self.text(selector))
 
     def click(self, selector):
-        """A press and a release of the mouse's button in the middle of the first element that matches."""
+        """A press and a release of the mouse's button in the middle of the first element that matches. If the page
+        moves meanwhile, the click does not reach what is there instead, and is aimed again."""
         query = f"document.querySelector({json.dumps(selector)})"
-        middle = f"""(e => {{
+        aim = f"""(e => {{
             if (!e) return null;
             e.scrollIntoView({{block: "nearest"}});
             const r = e.getBoundingClientRect();
-            return [r.x + r.width / 2, r.y + r.height / 2];
+            const point = [r.x + r.width / 2, r.y + r.height / 2];
+            const aimed = document.elementFromPoint(...point);
+            const guard = window.clickGuard = new AbortController();
+            addEventListener("click", event => {{
+                guard.abort();
+                guard.missed = event.target !== aimed && !e.contains(event.target);
+                if (guard.missed) {{ event.preventDefault(); event.stopImmediatePropagation(); }}
+            }}, {{capture: true, signal: guard.signal}});
+            return point;
         }})({query})"""
-        x, y = self.wait_for(f"an element {selector}", lambda: self.evaluate(middle))
-        for kind in ("mousePressed", "mouseReleased"):
-            self._send("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+
+        def hits() -> bool:
+            if not (point := self.evaluate(aim)):
+                return False
+            for kind in ("mousePressed", "mouseReleased"):
+                self._send("Input.dispatchMouseEvent", type=kind, x=point[0], y=point[1], button="left", clickCount=1)
+            return not self.evaluate("window.clickGuard?.abort(), window.clickGuard?.missed")
+
+        self.wait_for(f"a click on {selector}", hits)
 
     def insert(self, text):
         """Writes into what has the focus, as a paste does."""
