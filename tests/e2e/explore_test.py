@@ -146,6 +146,7 @@ class Explore(on_events.WithShop):
         stopped = self.shop.request("POST", "/api/project/services/logistics/stop", {}, to="dashboard")
         self.assertEqual(stopped.status, 200, stopped.body)
         try:
+            wait_until("it has stopped", lambda: self.api("/project/services/logistics")["state"] == "stopped")
             page = self.open(f"trace/{self.order('u3').headers['x-trace-id']}/events")
             waiting = re.compile(r"waiting \d+ s for logistics \(down\)")
             page.wait_for("the wait", lambda: waiting.search(page.text(".lineage .remarks")))
