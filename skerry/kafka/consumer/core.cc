@@ -23,7 +23,7 @@ namespace {
 
 constexpr std::chrono::hours kCloseShield{1};
 constexpr std::chrono::seconds kCommittedLimit{10};
-// Short, because commits and rebalances wait for the check.
+// Short, because the requests cannot be cancelled and so may delay a stop.
 constexpr std::chrono::seconds kAssignmentCheckTimeout{1};
 
 // Errors that receive() reports. All others are connection problems and are retried.
@@ -38,7 +38,7 @@ constexpr std::chrono::seconds kHastyCloseLimit{5};
 
 // Responds to librdkafka even if the task is cancelled, because librdkafka would otherwise wait forever.
 template <class F>
-auto answer(F call) {
+Task<> answer(F call) {
   return shielded(kEndLimit, blocking(std::move(call)));
 }
 
@@ -317,8 +317,8 @@ Task<> ConsumerCore::serve_until_closed(std::shared_ptr<ConsumerCore> self) {
       co_await finish_revocation(self);
     } else if (!self->advance_close()) {
       co_return;
-    } else if (steady_now() >= self->assignment_check_) {
-      co_await check_assignment(self);
+    } else if (self->take_rejoin_request()) {
+      co_await rejoin_group(self);
     } else {
       // The doorbell may have signalled new records, which the receivers fetch themselves.
       self->wake_receivers();
@@ -353,6 +353,9 @@ Task<> ConsumerCore::take_event(std::shared_ptr<ConsumerCore> self, EventPtr eve
 }
 
 Task<> ConsumerCore::take_assignment(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions) {
+  std::vector<std::string> others = self->subscription();
+  for (const TopicPartition& partition : partitions) std::erase(others, partition.topic);
+  std::uint64_t assignment = 0;
   std::shared_ptr<Instance> instance;
   {
     std::lock_guard lock(self->mutex_);
@@ -360,15 +363,10 @@ Task<> ConsumerCore::take_assignment(std::shared_ptr<ConsumerCore> self, std::ve
     // Must happen before librdkafka starts fetching, or the first records would go to the consumer's main queue.
     if (!partitions.empty()) self->add_event(Assigned{partitions});
     self->partitions_.add(*instance, partitions);
-    ++self->stats_.assignments;
+    assignment = ++self->stats_.assignments;
+    if (others.empty()) self->assignment_check_delay_ = kAssignmentCheckDelay;
   }
-  self->topics_of_others_ = self->subscription();
-  for (const TopicPartition& partition : partitions) std::erase(self->topics_of_others_, partition.topic);
-  if (self->topics_of_others_.empty()) {
-    self->assignment_check_delay_ = kFirstAssignmentCheck;
-  } else {
-    self->assignment_check_ = steady_now() + self->assignment_check_delay_;
-  }
+  if (!others.empty()) go_named("kafka assignment check", check_assignment, self, std::move(others), assignment);
   if (self->options_.detect_recreated_topics && !partitions.empty()) {
     const auto stored = co_await shielded(kEndLimit, fetch_committed(self, partitions, kCommitCheckTimeout)).result();
     std::lock_guard lock(self->mutex_);
@@ -378,32 +376,52 @@ Task<> ConsumerCore::take_assignment(std::shared_ptr<ConsumerCore> self, std::ve
   if (!assigned) log::error("Kafka partitions could not be assigned", {{"error", assigned.error().to_string()}});
 }
 
-Task<> ConsumerCore::check_assignment(std::shared_ptr<ConsumerCore> self) {
-  self->assignment_check_ = Clock::time_point::max();
-  std::shared_ptr<Instance> instance;
-  {
+Task<> ConsumerCore::check_assignment(std::shared_ptr<ConsumerCore> self, std::vector<std::string> topics,
+                                      std::uint64_t assignment) {
+  const auto is_current = [&] { return !self->closing_ && self->stats_.assignments == assignment; };
+  for (;;) {
+    std::chrono::seconds delay{};
+    {
+      std::lock_guard lock(self->mutex_);
+      delay = self->assignment_check_delay_;
+    }
+    (void)co_await with_timeout(delay, self->closed_.wait()).result();
+    std::shared_ptr<Instance> instance;
+    {
+      std::lock_guard lock(self->mutex_);
+      if (!is_current()) co_return;
+      instance = self->instance_;
+    }
+    auto ask = [instance = std::move(instance), group = self->options_.group, topics]() mutable {
+      // Release it here and not on the worker: this may be the last reference.
+      const std::shared_ptr<Instance> used = std::move(instance);
+      return unassigned_topics(used->get(), group, topics, kAssignmentCheckTimeout);
+    };
+    const auto found = co_await blocking(std::move(ask)).result();
     std::lock_guard lock(self->mutex_);
-    if (self->closing_) co_return;
-    instance = self->instance_;
+    if (!is_current()) co_return;
+    const bool is_complete = found && found->empty();
+    self->assignment_check_delay_ = is_complete ? kAssignmentCheckDelay : std::min(2 * delay, kMaxAssignmentCheckDelay);
+    if (is_complete) co_return;
+    if (!found) continue;
+    log::warning("no member of the consumer group has these topics; rebalancing",
+                 {{"group", self->options_.group}, {"topics", fmt::format("{}", fmt::join(*found, ", "))}});
+    self->rejoin_requested_ = true;
+    self->doorbell_->ring();
   }
-  const auto found = co_await answer([self, instance] {
-                       return unassigned_topics(instance->get(), self->options_.group, self->topics_of_others_,
-                                                kAssignmentCheckTimeout);
-                     }).result();
-  if (found && found->empty()) {
-    self->assignment_check_delay_ = kFirstAssignmentCheck;
-    co_return;
-  }
-  self->assignment_check_delay_ = std::min(2 * self->assignment_check_delay_, kLatestAssignmentCheck);
-  self->assignment_check_ = steady_now() + self->assignment_check_delay_;
-  if (!found) co_return;
-  log::warning("no member of the consumer group has these topics; rebalancing",
-               {{"group", self->options_.group}, {"topics", fmt::format("{}", fmt::join(*found, ", "))}});
-  (void)co_await answer([self, instance] { return rejoin(instance->get(), self->subscription()); }).result();
+}
+
+bool ConsumerCore::take_rejoin_request() {
+  std::lock_guard lock(mutex_);
+  return std::exchange(rejoin_requested_, false) && !closing_;
+}
+
+Task<> ConsumerCore::rejoin_group(std::shared_ptr<ConsumerCore> self) {
+  Result<> joined = co_await answer([self] { return rejoin(self->instance_->get(), self->subscription()); }).result();
+  if (!joined) log::error("the consumer group could not be joined again", {{"error", joined.error().to_string()}});
 }
 
 Task<> ConsumerCore::take_revocation(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions) {
-  self->assignment_check_ = Clock::time_point::max();
   std::lock_guard lock(self->mutex_);
   const bool lost = rd_kafka_assignment_lost(self->instance_->get()) != 0;
   self->partitions_.stop(partitions);
@@ -451,7 +469,6 @@ bool ConsumerCore::advance_close() {
 std::chrono::nanoseconds ConsumerCore::time_to_next_look() const {
   std::lock_guard lock(mutex_);
   Clock::time_point next = steady_now() + options_.stall_limit / kLooksPerStallLimit;
-  next = std::min(next, assignment_check_);
   if (revocation_) next = std::min(next, revocation_->deadline);
   if (closing_) next = std::min(next, close_deadline_);
   return next - steady_now();

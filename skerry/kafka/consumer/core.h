@@ -54,8 +54,8 @@ class ConsumerCore {
   /// For the requests of detect_recreated_topics, which cannot be cancelled and so may delay a stop.
   static constexpr std::chrono::seconds kCommitCheckTimeout{3};
   /// From an assignment that lacks a topic to the check of the other members. It doubles while topics stay unassigned.
-  static constexpr std::chrono::seconds kFirstAssignmentCheck{5};
-  static constexpr std::chrono::seconds kLatestAssignmentCheck{300};
+  static constexpr std::chrono::seconds kAssignmentCheckDelay{5};
+  static constexpr std::chrono::seconds kMaxAssignmentCheckDelay{300};
   struct Revocation {
     std::uint64_t id;
     Clock::time_point deadline;
@@ -70,8 +70,12 @@ class ConsumerCore {
   static Task<> take_event(std::shared_ptr<ConsumerCore> self, EventPtr event);
   static Task<> take_assignment(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions);
   static Task<> take_revocation(std::shared_ptr<ConsumerCore> self, std::vector<TopicPartition> partitions);
-  /// Starts a rebalance if a subscribed topic is assigned to no member.
-  static Task<> check_assignment(std::shared_ptr<ConsumerCore> self);
+  /// Requests a rebalance if one of `topics` is assigned to no member. Ends when the assignment is replaced. It is a
+  /// task of its own, because its requests can wait behind fetches.
+  static Task<> check_assignment(std::shared_ptr<ConsumerCore> self, std::vector<std::string> topics,
+                                 std::uint64_t assignment);
+  bool take_rejoin_request();
+  static Task<> rejoin_group(std::shared_ptr<ConsumerCore> self);
   std::vector<std::string> subscription() const;
   static Task<> finish_revocation(std::shared_ptr<ConsumerCore> self);
   static Task<std::vector<PartitionOffset>> fetch_committed(std::shared_ptr<ConsumerCore> self,
@@ -106,11 +110,6 @@ class ConsumerCore {
   const std::shared_ptr<Doorbell> doorbell_ = std::make_shared<Doorbell>();
   const std::shared_ptr<ConnectionWatch> watch_ = std::make_shared<ConnectionWatch>();
 
-  // Only the serving task uses these three.
-  std::vector<std::string> topics_of_others_;
-  Clock::time_point assignment_check_ = Clock::time_point::max();
-  std::chrono::seconds assignment_check_delay_ = kFirstAssignmentCheck;
-
   mutable std::mutex mutex_;
   // Null before start and after shutdown.
   std::shared_ptr<Instance> instance_;
@@ -121,6 +120,8 @@ class ConsumerCore {
   std::uint64_t last_revocation_ = 0;
   CommitQueue commits_;
   ConsumerStats stats_;
+  std::chrono::seconds assignment_check_delay_ = kAssignmentCheckDelay;
+  bool rejoin_requested_ = false;
   bool closing_ = false;
   bool unconfirmed_ = false;
   bool goodbye_said_ = false;

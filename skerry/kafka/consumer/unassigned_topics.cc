@@ -55,7 +55,9 @@ Result<std::vector<std::string>> unassigned_topics(rd_kafka_s* client, const std
   if (const rd_kafka_error_t* error = rd_kafka_ConsumerGroupDescription_error(groups[0])) {
     return fail(to_error(rd_kafka_error_code(error), what));
   }
-  if (rd_kafka_ConsumerGroupDescription_state(groups[0]) != RD_KAFKA_CONSUMER_GROUP_STATE_STABLE) left.clear();
+  if (rd_kafka_ConsumerGroupDescription_state(groups[0]) != RD_KAFKA_CONSUMER_GROUP_STATE_STABLE) {
+    return fail(Error::unavailable("group {} is rebalancing", group));
+  }
   for (std::size_t i = 0; i < rd_kafka_ConsumerGroupDescription_member_count(groups[0]); ++i) {
     const auto* assignment =
         rd_kafka_MemberDescription_assignment(rd_kafka_ConsumerGroupDescription_member(groups[0], i));

@@ -13,7 +13,7 @@
 
 namespace skerry::kafka::internal {
 
-/// Returns those of `topics` that exist, but of which no member of the group has a partition. Returns none while the
+/// Returns those of `topics` that exist, but of which no member of the group has a partition. UNAVAILABLE while the
 /// group rebalances. Blocks for up to `limit` per request.
 Result<std::vector<std::string>> unassigned_topics(rd_kafka_s* client, const std::string& group,
                                                    const std::vector<std::string>& topics,
