@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "skerry/async/context.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/kafka/admin/core.h"
@@ -266,7 +267,9 @@ Task<> Admin::create_topic(TopicSpec spec) {
 }
 
 Task<> Admin::ensure_topic(TopicSpec spec) {
-  const auto deadline = steady_now() + kReplicaWait;
+  // It stops before the caller's deadline, which would hide the broker's reason.
+  const auto deadline = steady_now() + std::min<std::chrono::nanoseconds>(
+                                           kReplicaWait, time_left().value_or(kReplicaWait) - 2 * kReplicaPause);
   Result<> created = co_await create_topic(spec).result();
   while (!created && lacks_brokers(created.error()) && steady_now() < deadline) {
     co_await sleep(kReplicaPause);

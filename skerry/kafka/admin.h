@@ -119,7 +119,7 @@ class Admin {
   /// Creates a topic and waits until the responding broker knows it. Errors: ALREADY_EXISTS, INVALID_ARGUMENT.
   Task<> create_topic(TopicSpec spec);
   /// Creates the topic unless it exists. Does not check the partitions or settings of an existing topic. If there are
-  /// too few brokers for its replicas, as in a rolling restart, it keeps trying for 10 s.
+  /// too few brokers for its replicas, as in a rolling restart, it keeps trying for up to 10 s.
   Task<> ensure_topic(TopicSpec spec);
   /// Deletes a topic. Errors: NOT_FOUND.
   Task<> delete_topic(std::string name);
