@@ -210,8 +210,9 @@ void Subscriber::start_sweep(Scope& scope) {
   const Moment now = steady_now();
   if (now < next_tick_) return;
   next_tick_ = now + options_.tick;
-  pass_markers();
-  set_gauges();
+  const std::vector<kafka::PartitionLag> lags = source_->lag();
+  pass_markers(lags);
+  set_gauges(lags);
   if (sweeping_ || handler_.parts().store == nullptr) return;
   std::vector<kafka::TopicPartition> partitions = dispatcher_.partitions();
   std::erase_if(partitions, [&](const kafka::TopicPartition& partition) {
@@ -449,8 +450,8 @@ std::vector<kafka::PartitionOffset> Subscriber::take_commits() {
 }
 
 // Transaction markers take offsets too. They count as done once the dispatcher has every record before them.
-void Subscriber::pass_markers() {
-  for (const kafka::PartitionLag& lag : source_->lag()) {
+void Subscriber::pass_markers(const std::vector<kafka::PartitionLag>& lags) {
+  for (const kafka::PartitionLag& lag : lags) {
     if (lag.skipped_to <= 0 || !dispatcher_.assigned(lag.partition)) continue;
     const std::int64_t end = dispatcher_.offsets(lag.partition).end();
     if (end < lag.position || end >= lag.skipped_to) continue;
@@ -458,9 +459,9 @@ void Subscriber::pass_markers() {
   }
 }
 
-void Subscriber::set_gauges() {
+void Subscriber::set_gauges(const std::vector<kafka::PartitionLag>& lags) {
   const GroupParts& parts = handler_.parts();
-  for (const kafka::PartitionLag& lag : source_->lag()) {
+  for (const kafka::PartitionLag& lag : lags) {
     parts.metrics->lag.with({parts.group, lag.partition.topic, std::to_string(lag.partition.partition)})
         .set(static_cast<double>(lag.lag));
   }

@@ -101,8 +101,8 @@ class Subscriber {
   Task<> commit_now(std::chrono::milliseconds limit);
   void gather_commits();
   std::vector<kafka::PartitionOffset> take_commits();
-  void pass_markers();
-  void set_gauges();
+  void pass_markers(const std::vector<kafka::PartitionLag>& lags);
+  void set_gauges(const std::vector<kafka::PartitionLag>& lags);
   Moment next_wake() const;
 
   const std::unique_ptr<RecordSource> source_;
