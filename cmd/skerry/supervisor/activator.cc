@@ -12,6 +12,7 @@
 namespace skerry::cmd {
 namespace {
 
+constexpr std::chrono::milliseconds kReconnectInterval{200};
 constexpr std::size_t kRelayBufferBytes = 16 * 1024;
 
 }  // namespace
@@ -63,7 +64,9 @@ Task<> Activator::relay(net::Stream* caller) {
 
 Task<std::unique_ptr<net::Stream>> Activator::connect_to_instance() {
   Live<Target>::Watcher watcher = target_.watch();
-  for (Live<Target>::Snapshot target = target_.get();; target = co_await watcher.changed()) {
+  // The timeout repeats a connection that failed although the instance stayed the same.
+  for (;; (void)co_await with_timeout(kReconnectInterval, watcher.changed()).result()) {
+    const Live<Target>::Snapshot target = target_.get();
     if (target->has_failed) co_await Error::unavailable("the service cannot start");
     if (target->address.empty()) {
       // The instance that was there when the connection arrived may have gone to sleep.
