@@ -8,6 +8,7 @@
 #include <cstdio>
 
 #include "cmd/skerry/alerts/rules_command.h"
+#include "cmd/skerry/ctl/conventions.h"
 
 #include "skerry/async/runtime.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -36,11 +37,9 @@ void AlertingCommands::add_rules(CLI::App& app) {
 void AlertingCommands::add_alerts_and_silences(CLI::App& ctl) {
   const auto add = [this](CLI::App& parent, const char* name, const char* what) {
     CLI::App* command = parent.add_subcommand(name, what);
-    command->add_option("--data", arguments_.data, "Data directory of `skerry dev`, which holds endpoints.json")
-        ->capture_default_str();
+    add_common_options(*command, arguments_);
     command->add_option("--collector", arguments_.collector,
                         "URL of the collector's query port; default: endpoints.json");
-    command->add_flag("--json", arguments_.json, "Print JSON");
     return command;
   };
   const auto add_matchers = [this](CLI::App& command) {

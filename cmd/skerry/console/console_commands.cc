@@ -3,12 +3,12 @@
 
 #include <CLI/CLI.hpp>
 
-#include <cerrno>
 #include <csignal>
 #include <cstdio>
 
 #include "cmd/skerry/console/mcp_server.h"
 #include "cmd/skerry/console/status_text.h"
+#include "cmd/skerry/ctl/conventions.h"
 
 #include "platform/dashboard/overview_report.h"
 #include "skerry/async/runtime.h"
@@ -64,8 +64,7 @@ ConsoleCommands::ConsoleCommands(CLI::App& app) {
 
 CLI::App* ConsoleCommands::add(CLI::App& parent, const char* name, const char* what) {
   CLI::App* command = parent.add_subcommand(name, what);
-  command->add_option("--data", arguments_.data, "Data directory of `skerry dev`, which holds endpoints.json")
-      ->capture_default_str();
+  add_data_option(*command, arguments_);
   command->add_option("--dashboard", arguments_.dashboard,
                       "URL of the dashboard; default: SKERRY_DASHBOARD, then endpoints.json");
   if (parent.get_name() == "ctl") command->add_flag("--json", arguments_.json, "Print JSON");
@@ -100,12 +99,8 @@ std::optional<int> ConsoleCommands::run() const {
   Runtime runtime({.workers = 1});
   const Result<std::string> json = runtime.run([this] { return read_response(); });
   const Result<std::string> text = json ? text_of(*json) : json;
-  if (!text) {
-    print_to(stderr, "skerry ctl {}: {}\n", command_, text.error().message());
-    return text.error().code() == Code::kInvalidArgument ? 2 : 1;
-  }
-  if (!print_to(stdout, "{}", *text) && errno != EPIPE) return 1;
-  if (!check_) return 0;
+  if (!text) return finish_ctl(command_, fail(text.error()), "");
+  if (const int code = finish_ctl(command_, {}, *text); code != 0 || !check_) return code;
   const Result<platform::dashboard::Overview> overview = parse_json<platform::dashboard::Overview>(*json);
   return overview && overview->problems.empty() ? 0 : kHasProblems;
 }

@@ -3,16 +3,14 @@
 
 #include <CLI/CLI.hpp>
 
-#include <cerrno>
 #include <csignal>
-#include <cstdio>
 
 #include "cmd/skerry/control/project_text.h"
+#include "cmd/skerry/ctl/conventions.h"
 
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/standard_streams.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::cmd {
@@ -59,11 +57,9 @@ ControlCommands::ControlCommands(CLI::App& app) {
 
 CLI::App* ControlCommands::add(CLI::App& ctl, const char* name, const char* what) {
   CLI::App* command = ctl.add_subcommand(name, what);
-  command->add_option("--data", arguments_.data, "Data directory of `skerry dev`, which holds endpoints.json")
-      ->capture_default_str();
+  add_common_options(*command, arguments_);
   command->add_option("--dashboard", arguments_.dashboard,
                       "URL of the dashboard; default: SKERRY_DASHBOARD, then endpoints.json");
-  command->add_flag("--json", arguments_.json, "Print JSON");
   command->preparse_callback([this, name](std::size_t) { command_ = name; });
   return command;
 }
@@ -112,15 +108,11 @@ Task<> ControlCommands::change(std::string* output) const {
 
 std::optional<int> ControlCommands::run() const {
   if (command_.empty()) return std::nullopt;
-  // A reader that has seen enough, such as `head`, is not a failure.
   std::signal(SIGPIPE, SIG_IGN);
   Runtime runtime({.workers = 1});
   std::string output;
   const Result<> outcome = runtime.run([&] { return command_ == "ps" ? show(&output) : change(&output); });
-  const bool printed = print_to(stdout, "{}", output) || errno == EPIPE;
-  if (outcome) return printed ? 0 : 1;
-  print_to(stderr, "skerry ctl {}: {}\n", command_, outcome.error().message());
-  return outcome.error().code() == Code::kInvalidArgument ? 2 : 1;
+  return finish_ctl(command_, outcome, output);
 }
 
 }  // namespace skerry::cmd

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "cmd/skerry/ctl/analyze_text.h"
+#include "cmd/skerry/ctl/conventions.h"
 
 #include "skerry/base/clock.h"
 #include "skerry/base/json.h"
@@ -32,9 +33,7 @@ CLI::App* add_analyze_command(CLI::App& ctl, AnalyzeArguments& arguments) {
   analyze->require_subcommand(1);
   const auto add = [&](const char* name, const char* what) {
     CLI::App* command = analyze->add_subcommand(name, what);
-    command->add_option("--data", arguments.data, "Data directory of `skerry dev`, which holds endpoints.json")
-        ->capture_default_str();
-    command->add_flag("--json", arguments.json, "Print JSON");
+    add_common_options(*command, arguments);
     command->add_option("--collector", arguments.collector,
                         "URL of the collector's query port; default: endpoints.json");
     command->preparse_callback([&arguments, name](std::size_t) { arguments.analysis = name; });

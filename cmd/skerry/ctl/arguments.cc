@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "cmd/skerry/ctl/conventions.h"
 #include "cmd/skerry/ctl/discovery_arguments.h"
 #include "cmd/skerry/operations/dead_letter_admin.h"
 
@@ -14,12 +15,6 @@
 
 namespace skerry::cmd {
 namespace {
-
-void add_common_options(CLI::App& command, CtlOptions& options) {
-  command.add_option("--data", options.data, "Data directory of `skerry dev`, which holds endpoints.json")
-      ->capture_default_str();
-  command.add_flag("--json", options.json, "Print JSON");
-}
 
 void add_limit(CLI::App& command, std::size_t& limit) {
   command.add_option("--limit", limit, "Maximum number of entries to show")

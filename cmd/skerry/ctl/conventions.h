@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The options and the exit codes that all commands of `skerry ctl` have in common.
+#pragma once
+
+#include <CLI/App.hpp>
+
+#include <string>
+#include <string_view>
+
+#include "cmd/skerry/ctl/targets.h"
+
+namespace skerry::cmd {
+
+void add_data_option(CLI::App& command, CtlOptions& options);
+/// Adds --data and --json.
+void add_common_options(CLI::App& command, CtlOptions& options);
+
+/// Prints the output and the error, if any. Returns the exit code: 0, 1 for a failure, or 2 for invalid arguments.
+int finish_ctl(std::string_view command, const Result<>& outcome, const std::string& output);
+
+}  // namespace skerry::cmd
