@@ -39,7 +39,7 @@ void PublishSettings::declare(Fields& fields) {
 
 Result<StagePtr> make_publish_stage(Setup& setup, const PublishSettings& settings) {
   const std::string& topic = settings.topic;
-  if (topic.empty() || topic.size() > kMaxTopicNameBytes ||
+  if (topic.empty() || topic == "." || topic == ".." || topic.size() > kMaxTopicNameBytes ||
       topic.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-") != topic.npos) {
     return fail(invalid_field("publish.topic", "expected 1 to 249 of the characters a-z A-Z 0-9 . _ -"));
   }
