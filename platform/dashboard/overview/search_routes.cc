@@ -79,7 +79,8 @@ Task<SearchResults> SearchRoutes::search_everywhere(std::string text) const {
   std::set<std::string> links;
   for (const bool exact : {true, false}) {
     for (const Result<std::vector<SearchHit>>& hits : found) {
-      for (const SearchHit& hit : hits.value_or(std::vector<SearchHit>())) {
+      if (!hits) continue;
+      for (const SearchHit& hit : *hits) {
         if (hit.exact != exact || results.hits.size() == kMaxSearchHits) continue;
         if (links.insert(hit.link).second) results.hits.push_back(hit);
       }
