@@ -136,7 +136,7 @@ class Triggers(unittest.TestCase):
         for options in ([], attributes):
             subprocess.run(record + options, input=b"key:\n", check=True, timeout=running.LIMIT_SECONDS)
         self.assertEqual(ids(self.endpoint.wait_for(1, "/empty")), ["e1"])
-        self.assertFalse(json.loads(self.dlq("list", "empty", "trigger-empty").stdout or "{}").get("letters"))
+        self.assertEqual(json.loads(self.dlq("list", "empty").stdout)["queues"], [])
 
     def test_a_filter_needs_every_attribute(self) -> None:
         cases = [("a.x", "blue"), ("a.x", "red"), ("bb", "blue"), ("b", None), ("b", "blue")]
