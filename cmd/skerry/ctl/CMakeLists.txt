@@ -2,7 +2,8 @@ skerry_library(cmd_text_table SRCS text_table.cc DEPS skerry::base)
 
 # `skerry ctl`.
 skerry_library(cmd_ctl
-  SRCS arguments.cc conventions.cc ctl_command.cc dead_letter_command.cc dead_letter_text.cc saga_command.cc saga_text.cc
+  SRCS arguments.cc conventions.cc ctl_command.cc dead_letter_command.cc dead_letter_text.cc saga_command.cc
+       saga_text.cc
        gateway_command.cc keys_command.cc targets.cc
        query_command.cc
        config_arguments.cc config_command.cc config_text.cc
