@@ -5,19 +5,7 @@
 
 namespace shop {
 
-using skerry::Task;
-using skerry::sql::Database;
 using skerry::sql::Migration;
-
-StoreDatabase::StoreDatabase(Database& of_service) : database_(&of_service, [](Database*) {}) {}
-StoreDatabase::StoreDatabase(const std::filesystem::path& file)
-    : database_(Database::create({.path = file.string()})) {}
-
-Task<std::shared_ptr<Database>> StoreDatabase::open(std::vector<Migration> steps) const {
-  co_await database_->connect();
-  co_await database_->migrate(std::move(steps));
-  co_return database_;
-}
 
 Migration migration(int version, std::string name, std::string sqlite_script) {
   // Applied migrations must not change, so neither may this list. The collation sorts keys by bytes, as SQLite does.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Opens a service's database and seeds it from the data files on first start.
+// The shop's migrations, which serve SQLite and PostgreSQL, and the seeding of a table from a data file.
 //
-//   database_ = co_await database.open({migration(1, "accounts and payments", kSchema)});
-//   co_await fill_table<AccountRow>(*database_, "accounts", data_folder() / "accounts.jsonl");
+//   Database& database = app.database({migration(1, "accounts and payments", kSchema)});
+//   co_await fill_table<AccountRow>(database, "accounts", data_folder() / "accounts.jsonl");
 #pragma once
 
 #include <boost/describe/members.hpp>
@@ -11,7 +11,6 @@
 #include <boost/mp11/algorithm.hpp>
 
 #include <filesystem>
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,19 +20,6 @@
 #include "skerry/sql/database.h"
 
 namespace shop {
-
-/// Where a store keeps its data: in `app.database()`, which must outlive the store, or in an SQLite file of its own.
-class StoreDatabase {
- public:
-  StoreDatabase(skerry::sql::Database& of_service);
-  StoreDatabase(const std::filesystem::path& file);
-
-  /// Connects if necessary and creates missing tables.
-  skerry::Task<std::shared_ptr<skerry::sql::Database>> open(std::vector<skerry::sql::Migration> steps) const;
-
- private:
-  std::shared_ptr<skerry::sql::Database> database_;
-};
 
 /// Makes a migration for both engines from a script that needs only other type names and table options on PostgreSQL.
 skerry::sql::Migration migration(int version, std::string name, std::string sqlite_script);

@@ -20,8 +20,8 @@ class InventoryCommands : public ParticipantTest {
     std::shared_ptr<Participant> participant;
   };
   Task<Instance> open_instance() {
-    Instance instance{.store = std::make_shared<InventoryStore>(), .participant = nullptr};
-    co_await instance.store->open(folder() / "inventory.db", data("products.jsonl"));
+    Instance instance;
+    instance.store = co_await open_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
     instance.participant = co_await make_participant(instance.store->database());
     handle_inventory_commands(*instance.participant, skerry::Live(ServiceConfig()));
     co_await instance.participant->open(instance.store->database());

@@ -43,13 +43,15 @@ constexpr const char* kSchema = R"(
 
 }  // namespace
 
-Task<> InventoryStore::open(StoreDatabase database, std::filesystem::path seed) {
-  database_ = co_await database.open(
-      {migration(1, "products and reservations", kSchema),
-       migration(2, "versions", "alter table products add column version integer not null default 1")});
-  co_await database_->fill_once("products", [seed](Transaction& transaction) -> Task<> {
+std::vector<skerry::sql::Migration> InventoryStore::migrations() {
+  return {migration(1, "products and reservations", kSchema),
+          migration(2, "versions", "alter table products add column version integer not null default 1")};
+}
+
+Task<> InventoryStore::seed(std::filesystem::path file) {
+  co_await database_.fill_once("products", [file](Transaction& transaction) -> Task<> {
     std::vector<std::vector<Value>> rows;
-    for (ProductRow& product : co_await read_json_lines<ProductRow>(seed)) {
+    for (ProductRow& product : co_await read_json_lines<ProductRow>(file)) {
       rows.push_back(values(std::move(product.sku), std::move(product.name), product.price_cents, product.stock));
     }
     co_await transaction.execute_each("insert into products (sku, name, price_cents, stock) values (?, ?, ?, ?)",
@@ -58,29 +60,29 @@ Task<> InventoryStore::open(StoreDatabase database, std::filesystem::path seed) 
 }
 
 Task<std::optional<ProductRow>> InventoryStore::product(std::string sku) {
-  co_return co_await find_product(*database_, std::move(sku));
+  co_return co_await find_product(database_, std::move(sku));
 }
 
 Task<std::vector<ProductRow>> InventoryStore::products_after(std::string sku, std::size_t count) {
-  co_return co_await database_->query<ProductRow>(
+  co_return co_await database_.query<ProductRow>(
       "select sku, name, price_cents, stock from products where sku > ? order by sku limit ?", sku,
       static_cast<std::int64_t>(count));
 }
 
 Task<Hold> InventoryStore::reserve(std::string order_id, std::vector<WantedItem> items, WallTime now) {
-  return database_->transaction(
+  return database_.transaction(
       [order_id = std::move(order_id), items = std::move(items), now](Transaction& transaction) {
         return reserve_stock(transaction, order_id, items, now);
       });
 }
 
 Task<Hold> InventoryStore::confirm(std::string order_id) {
-  return database_->transaction(
+  return database_.transaction(
       [order_id = std::move(order_id)](Transaction& transaction) { return confirm_stock(transaction, order_id); });
 }
 
 Task<Hold> InventoryStore::release(std::string order_id, WallTime now) {
-  return database_->transaction([order_id = std::move(order_id), now](Transaction& transaction) {
+  return database_.transaction([order_id = std::move(order_id), now](Transaction& transaction) {
     return release_stock(transaction, order_id, now);
   });
 }
@@ -88,12 +90,12 @@ Task<Hold> InventoryStore::release(std::string order_id, WallTime now) {
 Task<std::size_t> InventoryStore::sweep(WallTime now) {
   const std::int64_t now_ms = milliseconds_of(now);
   const std::int64_t forget_ms = milliseconds_of(now - kReleasedKept);
-  const std::optional<bool> anything = co_await database_->one<bool>(
+  const std::optional<bool> anything = co_await database_.one<bool>(
       "select exists (select 1 from reservations where state = 'held' and expires_at_ms <= ?) "
       "or exists (select 1 from reservations where state = 'released' and changed_at_ms <= ?)",
       now_ms, forget_ms);
   if (!anything.value_or(false)) co_return 0;
-  co_return co_await database_->transaction([&](Transaction& transaction) -> Task<std::size_t> {
+  co_return co_await database_.transaction([&](Transaction& transaction) -> Task<std::size_t> {
     const std::vector<std::string> expired = co_await transaction.query<std::string>(
         "select order_id from reservations where state = 'held' and expires_at_ms <= ? limit ?", now_ms,
         static_cast<std::int64_t>(kMaxExpiredPerSweep));

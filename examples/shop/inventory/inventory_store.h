@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,14 +20,17 @@ namespace shop {
 /// Maximum reservations released per sweep; the next sweep continues with the rest.
 inline constexpr std::size_t kMaxExpiredPerSweep = 500;
 
-/// Thread-safe once open.
+/// Thread-safe.
 class InventoryStore {
  public:
-  /// Opens the database, creates its tables, and seeds them from the file in one exclusive transaction unless an
-  /// instance has already done so.
-  skerry::Task<> open(StoreDatabase database, std::filesystem::path seed);
+  static std::vector<skerry::sql::Migration> migrations();
+  /// The database must have those migrations, and outlive the store.
+  explicit InventoryStore(skerry::sql::Database& database) : database_(database) {}
 
-  skerry::sql::Database& database() { return *database_; }
+  /// Fills the products from the file in one exclusive transaction, unless an instance has already done so.
+  skerry::Task<> seed(std::filesystem::path file);
+
+  skerry::sql::Database& database() { return database_; }
 
   skerry::Task<std::optional<ProductRow>> product(std::string sku);
   /// The first `count` products whose SKU comes after `sku`.
@@ -44,7 +46,7 @@ class InventoryStore {
   skerry::Task<std::size_t> sweep(WallTime now);
 
  private:
-  std::shared_ptr<skerry::sql::Database> database_;
+  skerry::sql::Database& database_;
 };
 
 }  // namespace shop

@@ -33,8 +33,7 @@ class InventoryStoreTest : public ShopTest {
   std::filesystem::path database() const { return folder() / "inventory.db"; }
 
   Task<std::shared_ptr<InventoryStore>> open_store() {
-    auto store = std::make_shared<InventoryStore>();
-    co_await store->open(database(), seed());
+    auto store = co_await open_store<InventoryStore>(database(), seed());
     co_return store;
   }
   static Task<std::int64_t> stock_of(std::shared_ptr<InventoryStore> store, std::string sku) {
@@ -212,9 +211,8 @@ TEST_F(InventoryStoreTest, concurrent_instances_seed_database_once) {
     if (child == 0) {
       skerry::Runtime runtime({.workers = 1});
       const Result<> opened = runtime.run([this]() -> Task<> {
-        InventoryStore store;
-        co_await store.open(database(), seed());
-        co_await store.reserve(fmt::format("o{}", ::getpid()), {{"apple", 1}}, kStart);
+        const auto store = co_await open_store<InventoryStore>(database(), seed());
+        co_await store->reserve(fmt::format("o{}", ::getpid()), {{"apple", 1}}, kStart);
       });
       ::_exit(opened ? 0 : 1);
     }

@@ -16,9 +16,8 @@ int main(int argc, char** argv) {
 
   skerry::Service app("inventory", argc, argv);
   auto config = app.config<shop::ServiceConfig>({.group = "shop"});
-  skerry::sql::Database& database = app.database();
-  auto store = std::make_shared<shop::InventoryStore>();
-  app.on_start([&database, store] { return store->open(database, shop::data_folder() / "products.jsonl"); });
+  auto store = std::make_shared<shop::InventoryStore>(app.database(shop::InventoryStore::migrations()));
+  app.on_start([store] { return store->seed(shop::data_folder() / "products.jsonl"); });
   const shop::Topics topics;
   auto participant = shop::take_part(app, {.commands = topics.inventory_commands, .answers = topics.inventory});
   shop::handle_inventory_commands(*participant, config);

@@ -28,10 +28,9 @@ class ProductChangesTest : public ShopTest {
   Task<OpenProducts> open_products(std::string brokers = "", std::string topic = Topics().products) {
     std::ofstream(folder() / "products.jsonl") << R"({"sku":"pear","name":"Pear","price_cents":30,"stock":7})" << "\n"
                                                << R"({"sku":"plum","name":"Plum","price_cents":40,"stock":8})" << "\n";
-    OpenProducts products{.store = std::make_shared<InventoryStore>(),
-                          .events = std::make_shared<skerry::events::ServiceBus>("inventory")};
+    const auto store = co_await open_store<InventoryStore>(folder() / "inventory.db", folder() / "products.jsonl");
+    OpenProducts products{.store = store, .events = std::make_shared<skerry::events::ServiceBus>("inventory")};
     products.changes = std::make_shared<ProductChanges>(products.store, products.events, std::move(topic));
-    co_await products.store->open(folder() / "inventory.db", folder() / "products.jsonl");
     co_await products.events->open(&products.store->database(), std::move(brokers));
     co_await products.changes->publish_all();
     co_return products;

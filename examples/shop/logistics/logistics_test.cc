@@ -27,8 +27,7 @@ struct OpenLogistics {
 class LogisticsTest : public ShopTest {
  protected:
   Task<OpenLogistics> open_logistics() {
-    auto store = std::make_shared<ShipmentStore>();
-    co_await store->open(folder() / "logistics.db", data("addresses.jsonl"));
+    auto store = co_await open_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
     OpenLogistics open;
     open.logistics = std::make_shared<Logistics>(store, open.config);
     open.client = skerry::grpc::local_client<LogisticsService>(open.logistics);

@@ -15,9 +15,8 @@ int main(int argc, char** argv) {
 
   skerry::Service app("logistics", argc, argv);
   auto config = app.config<shop::LogisticsConfig>({.group = "shop"});
-  skerry::sql::Database& database = app.database();
-  auto store = std::make_shared<shop::ShipmentStore>();
-  app.on_start([&database, store] { return store->open(database, shop::data_folder() / "addresses.jsonl"); });
+  auto store = std::make_shared<shop::ShipmentStore>(app.database(shop::ShipmentStore::migrations()));
+  app.on_start([store] { return store->seed(shop::data_folder() / "addresses.jsonl"); });
   const shop::Topics topics;
   auto participant = shop::take_part(app, {.commands = topics.logistics_commands, .answers = topics.logistics});
   shop::handle_logistics_commands(*participant, config);

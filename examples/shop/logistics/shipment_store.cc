@@ -105,14 +105,16 @@ Task<ShipmentRow> cancel_shipment(Transaction& transaction, std::string order_id
   co_return *std::move(shipment);
 }
 
-Task<> ShipmentStore::open(StoreDatabase database, std::filesystem::path seed) {
-  database_ = co_await database.open(
-      {migration(1, "addresses and shipments", kSchema), migration(2, "accepted requests", kAcceptedRequestsSchema)});
-  co_await fill_table<AddressRow>(*database_, "addresses", seed);
+std::vector<skerry::sql::Migration> ShipmentStore::migrations() {
+  return {migration(1, "addresses and shipments", kSchema), migration(2, "accepted requests", kAcceptedRequestsSchema)};
+}
+
+Task<> ShipmentStore::seed(std::filesystem::path file) {
+  co_await fill_table<AddressRow>(database_, "addresses", file);
 }
 
 Task<std::optional<ShipmentRow>> ShipmentStore::find(std::string order_id) {
-  co_return co_await find_shipment(*database_, std::move(order_id));
+  co_return co_await find_shipment(database_, std::move(order_id));
 }
 
 }  // namespace shop

@@ -11,7 +11,6 @@
 #pragma once
 
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -65,17 +64,21 @@ skerry::Task<std::optional<ShipmentRow>> repeated_shipment(skerry::sql::Transact
 /// LogisticsService.CancelShipment.
 skerry::Task<ShipmentRow> cancel_shipment(skerry::sql::Transaction& transaction, std::string order_id);
 
-/// Thread-safe once open.
+/// Thread-safe.
 class ShipmentStore {
  public:
-  /// Opens the database, creates its tables, and seeds the addresses from the file unless already seeded.
-  skerry::Task<> open(StoreDatabase database, std::filesystem::path seed);
+  static std::vector<skerry::sql::Migration> migrations();
+  /// The database must have those migrations, and outlive the store.
+  explicit ShipmentStore(skerry::sql::Database& database) : database_(database) {}
 
-  skerry::sql::Database& database() { return *database_; }
+  /// Fills the addresses from the file, unless that has been done.
+  skerry::Task<> seed(std::filesystem::path file);
+
+  skerry::sql::Database& database() { return database_; }
   skerry::Task<std::optional<ShipmentRow>> find(std::string order_id);
 
  private:
-  std::shared_ptr<skerry::sql::Database> database_;
+  skerry::sql::Database& database_;
 };
 
 }  // namespace shop

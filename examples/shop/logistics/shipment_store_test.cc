@@ -25,8 +25,7 @@ class ShipmentStoreTest : public ShopTest {
         << R"({"user_id":"cid","street":"Lake Road 3","postal_code":"97201","city":"Portland","country":"US"})" << "\n";
   }
   Task<std::shared_ptr<ShipmentStore>> open_store() {
-    auto store = std::make_shared<ShipmentStore>();
-    co_await store->open(folder() / "logistics.db", folder() / "addresses.jsonl");
+    auto store = co_await open_store<ShipmentStore>(folder() / "logistics.db", folder() / "addresses.jsonl");
     co_return store;
   }
   static Task<ShipmentRow> ship_in(std::shared_ptr<ShipmentStore> store, WantedShipment wanted,

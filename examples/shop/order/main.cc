@@ -16,11 +16,9 @@ int main(int argc, char** argv) {
 
   skerry::Service app("order", argc, argv);
   auto config = app.config<shop::OrderConfig>({.group = "shop"});
-  skerry::sql::Database& database = app.database();
-  auto store = std::make_shared<shop::OrderStore>();
+  auto store = std::make_shared<shop::OrderStore>(app.database(shop::OrderStore::migrations()));
   auto events_flow = std::make_shared<shop::EventsFlow>(store, app.events());
-  app.on_start([&app, &database, store, events_flow]() -> Task<> {
-    co_await store->open(database);
+  app.on_start([&app, events_flow]() -> Task<> {
     co_await events_flow->open();
     co_await skerry::saga::add_admin_routes(app.admin_routes(), events_flow->sagas());
   });
@@ -44,7 +42,7 @@ int main(int argc, char** argv) {
   app.background("sagas", [events_flow] { return events_flow->run(); });
   app.background("recovery of unfinished orders", [orders] { return orders->recover(); });
 
-  auto mails = std::make_shared<shop::OrderMails>(database);
+  auto mails = std::make_shared<shop::OrderMails>(app.database());
   app.get("/api/orders/{id}/mails",
           [orders, mails](http::Request request) -> Task<http::Response> {
             const shop::StoredOrder order = co_await orders->get(request.param("id"));

@@ -15,7 +15,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,13 +26,13 @@
 
 namespace shop {
 
-/// Thread-safe once open. Each call is one transaction.
+/// Thread-safe. Each call is one transaction.
 class OrderStore {
  public:
-  /// Opens the database and creates its tables.
-  skerry::Task<> open(StoreDatabase database);
-  /// Precondition: open.
-  skerry::sql::Database& database() { return *database_; }
+  static std::vector<skerry::sql::Migration> migrations();
+  /// The database must have those migrations, and outlive the store.
+  explicit OrderStore(skerry::sql::Database& database) : database_(database) {}
+  skerry::sql::Database& database() { return database_; }
 
   skerry::Task<std::optional<StoredOrder>> find(std::string order_id);
   skerry::Task<std::optional<KeyRow>> find_key(std::string idempotency_key);
@@ -61,7 +60,7 @@ class OrderStore {
   skerry::Task<std::vector<std::string>> unsettled(std::string order_id, std::size_t count);
 
  private:
-  std::shared_ptr<skerry::sql::Database> database_;
+  skerry::sql::Database& database_;
 };
 
 }  // namespace shop

@@ -28,8 +28,7 @@ StoredOrder test_order(std::string order_id) {
 class OrderStoreTest : public ShopTest {
  protected:
   Task<std::shared_ptr<OrderStore>> open_orders() {
-    auto store = std::make_shared<OrderStore>();
-    co_await store->open(folder() / "order.db");
+    auto store = co_await open_store<OrderStore>(folder() / "order.db");
     co_return store;
   }
 };

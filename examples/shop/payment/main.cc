@@ -14,9 +14,8 @@ int main(int argc, char** argv) {
 
   skerry::Service app("payment", argc, argv);
   auto config = app.config<shop::ServiceConfig>({.group = "shop"});
-  skerry::sql::Database& database = app.database();
-  auto store = std::make_shared<shop::PaymentStore>();
-  app.on_start([&database, store] { return store->open(database, shop::data_folder() / "accounts.jsonl"); });
+  auto store = std::make_shared<shop::PaymentStore>(app.database(shop::PaymentStore::migrations()));
+  app.on_start([store] { return store->seed(shop::data_folder() / "accounts.jsonl"); });
   const shop::Topics topics;
   auto participant = shop::take_part(app, {.commands = topics.payment_commands, .answers = topics.payment});
   shop::handle_payment_commands(*participant, config);

@@ -87,17 +87,18 @@ Task<PaymentRow> refund(Transaction& transaction, std::string order_id) {
   co_return *std::move(payment);
 }
 
-Task<> PaymentStore::open(StoreDatabase database, std::filesystem::path seed) {
-  database_ = co_await database.open({migration(1, "accounts and payments", kSchema)});
-  co_await fill_table<AccountRow>(*database_, "accounts", seed);
+std::vector<skerry::sql::Migration> PaymentStore::migrations() {
+  return {migration(1, "accounts and payments", kSchema)};
 }
 
+Task<> PaymentStore::seed(std::filesystem::path file) { co_await fill_table<AccountRow>(database_, "accounts", file); }
+
 Task<std::optional<PaymentRow>> PaymentStore::find(std::string order_id) {
-  co_return co_await find_payment(*database_, std::move(order_id));
+  co_return co_await find_payment(database_, std::move(order_id));
 }
 
 Task<std::optional<AccountRow>> PaymentStore::account(std::string user_id) {
-  co_return co_await find_account(*database_, std::move(user_id));
+  co_return co_await find_account(database_, std::move(user_id));
 }
 
 }  // namespace shop

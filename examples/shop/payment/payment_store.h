@@ -14,9 +14,9 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "examples/shop/service_database.h"
 
@@ -54,18 +54,22 @@ skerry::Task<PaymentRow> charge(skerry::sql::Transaction& transaction, WantedPay
 /// PaymentService.Refund.
 skerry::Task<PaymentRow> refund(skerry::sql::Transaction& transaction, std::string order_id);
 
-/// Thread-safe once open.
+/// Thread-safe.
 class PaymentStore {
  public:
-  /// Opens the database, creates its tables, and seeds the accounts from the file unless already seeded.
-  skerry::Task<> open(StoreDatabase database, std::filesystem::path seed);
+  static std::vector<skerry::sql::Migration> migrations();
+  /// The database must have those migrations, and outlive the store.
+  explicit PaymentStore(skerry::sql::Database& database) : database_(database) {}
 
-  skerry::sql::Database& database() { return *database_; }
+  /// Fills the accounts from the file, unless that has been done.
+  skerry::Task<> seed(std::filesystem::path file);
+
+  skerry::sql::Database& database() { return database_; }
   skerry::Task<std::optional<PaymentRow>> find(std::string order_id);
   skerry::Task<std::optional<AccountRow>> account(std::string user_id);
 
  private:
-  std::shared_ptr<skerry::sql::Database> database_;
+  skerry::sql::Database& database_;
 };
 
 }  // namespace shop

@@ -27,8 +27,7 @@ class PaymentStoreTest : public ShopTest {
                                                << R"({"user_id":"bob","balance_cents":300})" << "\n";
   }
   Task<std::shared_ptr<PaymentStore>> open_store() {
-    auto store = std::make_shared<PaymentStore>();
-    co_await store->open(folder() / "payment.db", folder() / "accounts.jsonl");
+    auto store = co_await open_store<PaymentStore>(folder() / "payment.db", folder() / "accounts.jsonl");
     co_return store;
   }
   static Task<PaymentRow> charge_in(std::shared_ptr<PaymentStore> store, WantedPayment wanted) {

@@ -14,9 +14,7 @@ int main(int argc, char** argv) {
 
   skerry::Service app("points", argc, argv);
   auto config = app.config<shop::PointsConfig>({.group = "shop"});
-  skerry::sql::Database& database = app.database();
-  auto store = std::make_shared<shop::PointsStore>();
-  app.on_start([&database, store] { return store->open(database); });
+  auto store = std::make_shared<shop::PointsStore>(app.database(shop::PointsStore::migrations()));
   const shop::Topics topics;
   auto participant = shop::take_part(app, {.commands = topics.points_commands, .answers = topics.points});
   shop::handle_points_commands(*participant, config);

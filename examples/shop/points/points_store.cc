@@ -78,18 +78,17 @@ Task<GrantRow> revoke(Transaction& transaction, std::string order_id) {
   co_return *std::move(existing);
 }
 
-Task<> PointsStore::open(StoreDatabase database) {
-  database_ = co_await database.open(
-      {migration(1, "balances and grants", kSchema), migration(2, "accepted requests", kAcceptedRequestsSchema)});
+std::vector<skerry::sql::Migration> PointsStore::migrations() {
+  return {migration(1, "balances and grants", kSchema), migration(2, "accepted requests", kAcceptedRequestsSchema)};
 }
 
 Task<std::optional<GrantRow>> PointsStore::find(std::string order_id) {
-  co_return co_await find_grant(*database_, std::move(order_id));
+  co_return co_await find_grant(database_, std::move(order_id));
 }
 
 Task<std::int64_t> PointsStore::balance(std::string user_id) {
   const std::optional<std::int64_t> points =
-      co_await database_->one<std::int64_t>("select points from balances where user_id = ?", user_id);
+      co_await database_.one<std::int64_t>("select points from balances where user_id = ?", user_id);
   co_return points.value_or(0);
 }
 

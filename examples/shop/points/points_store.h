@@ -14,9 +14,9 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "examples/shop/service_database.h"
 
@@ -54,19 +54,20 @@ skerry::Task<std::optional<GrantRow>> repeated_grant(skerry::sql::Transaction& t
 /// PointsService.Revoke.
 skerry::Task<GrantRow> revoke(skerry::sql::Transaction& transaction, std::string order_id);
 
-/// Thread-safe once open.
+/// Thread-safe.
 class PointsStore {
  public:
-  /// Opens the database and creates its tables.
-  skerry::Task<> open(StoreDatabase database);
+  static std::vector<skerry::sql::Migration> migrations();
+  /// The database must have those migrations, and outlive the store.
+  explicit PointsStore(skerry::sql::Database& database) : database_(database) {}
 
-  skerry::sql::Database& database() { return *database_; }
+  skerry::sql::Database& database() { return database_; }
   skerry::Task<std::optional<GrantRow>> find(std::string order_id);
   /// 0 for a user that was never granted any.
   skerry::Task<std::int64_t> balance(std::string user_id);
 
  private:
-  std::shared_ptr<skerry::sql::Database> database_;
+  skerry::sql::Database& database_;
 };
 
 }  // namespace shop

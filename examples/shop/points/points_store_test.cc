@@ -21,8 +21,7 @@ using skerry::sql::Transaction;
 class PointsStoreTest : public ShopTest {
  protected:
   Task<std::shared_ptr<PointsStore>> open_store() {
-    auto store = std::make_shared<PointsStore>();
-    co_await store->open(folder() / "points.db");
+    auto store = co_await open_store<PointsStore>(folder() / "points.db");
     co_return store;
   }
   static Task<GrantRow> grant_in(std::shared_ptr<PointsStore> store, WantedGrant wanted) {

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <memory>
 #include <source_location>
 #include <string>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/message.h"
+#include "skerry/sql/database.h"
 
 namespace shop {
 
@@ -32,6 +34,19 @@ class ShopTest : public ::testing::Test {
  private:
   skerry::disk::TemporaryDirectory folder_;
 };
+
+/// Returns a store that owns its SQLite database, migrated and, if a data file is given, seeded.
+template <class Store, class... DataFile>
+skerry::Task<std::shared_ptr<Store>> open_store(std::filesystem::path file, DataFile... seed) {
+  struct Opened {
+    std::unique_ptr<skerry::sql::Database> database;
+    Store store{*database};
+  };
+  const auto opened = std::make_shared<Opened>(co_await skerry::sql::Database::open({.path = file.string()}));
+  co_await opened->database->migrate(Store::migrations());
+  if constexpr (sizeof...(seed) > 0) co_await opened->store.seed(seed...);
+  co_return std::shared_ptr<Store>(opened, &opened->store);
+}
 
 /// A request as the router hands it over.
 inline skerry::http::Request http_request(std::string method, std::string target, std::string body = "",

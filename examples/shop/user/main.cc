@@ -16,11 +16,10 @@ int main(int argc, char** argv) {
 
   skerry::Service app("user", argc, argv);
   auto config = app.config<shop::ServiceConfig>({.group = "shop"});
-  skerry::sql::Database& database = app.database();
-  auto store = std::make_shared<shop::UserStore>();
+  auto store = std::make_shared<shop::UserStore>(app.database(shop::UserStore::migrations()));
   auto changes = std::make_shared<shop::UserChanges>(store, app.events());
-  app.on_start([&database, store, changes]() -> Task<> {
-    co_await store->open(database, shop::data_folder() / "users.jsonl");
+  app.on_start([store, changes]() -> Task<> {
+    co_await store->seed(shop::data_folder() / "users.jsonl");
     co_await changes->publish_all();
   });
 

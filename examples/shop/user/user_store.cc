@@ -13,18 +13,20 @@ using skerry::sql::Transaction;
 using skerry::sql::Value;
 using skerry::sql::values;
 
-Task<> UserStore::open(StoreDatabase database, std::filesystem::path seed) {
-  database_ = co_await database.open(
-      {migration(1, "users", R"(
+std::vector<skerry::sql::Migration> UserStore::migrations() {
+  return {migration(1, "users", R"(
       create table users (
         user_id text primary key,
         name    text not null,
         age     integer not null check (age >= 0)
       ) strict, without rowid)"),
-       migration(2, "versions", "alter table users add column version integer not null default 1")});
-  co_await database_->fill_once("users", [seed](Transaction& transaction) -> Task<> {
+          migration(2, "versions", "alter table users add column version integer not null default 1")};
+}
+
+Task<> UserStore::seed(std::filesystem::path file) {
+  co_await database_.fill_once("users", [file](Transaction& transaction) -> Task<> {
     std::vector<std::vector<Value>> rows;
-    for (User& user : co_await read_json_lines<User>(seed)) {
+    for (User& user : co_await read_json_lines<User>(file)) {
       rows.push_back(values(std::move(user.user_id), std::move(user.name), user.age));
     }
     co_await transaction.execute_each("insert into users (user_id, name, age) values (?, ?, ?)", std::move(rows));
@@ -32,7 +34,7 @@ Task<> UserStore::open(StoreDatabase database, std::filesystem::path seed) {
 }
 
 Task<std::optional<User>> UserStore::find(std::string user_id) {
-  co_return co_await database_->one<User>("select user_id, name, age from users where user_id = ?", user_id);
+  co_return co_await database_.one<User>("select user_id, name, age from users where user_id = ?", user_id);
 }
 
 }  // namespace shop

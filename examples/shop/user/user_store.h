@@ -5,9 +5,9 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "examples/shop/service_database.h"
 
@@ -25,20 +25,23 @@ struct User {
 };
 BOOST_DESCRIBE_STRUCT(User, (), (user_id, name, age))
 
-/// Thread-safe once open.
+/// Thread-safe.
 class UserStore {
  public:
-  /// Opens the database, creates its tables, and seeds them from the file unless already seeded.
-  skerry::Task<> open(StoreDatabase database, std::filesystem::path seed);
+  static std::vector<skerry::sql::Migration> migrations();
+  /// The database must have those migrations, and outlive the store.
+  explicit UserStore(skerry::sql::Database& database) : database_(database) {}
 
-  /// Precondition: open.
-  skerry::sql::Database& database() { return *database_; }
+  /// Fills the users from the file, unless that has been done.
+  skerry::Task<> seed(std::filesystem::path file);
 
-  /// The user with this id. Precondition: open.
+  skerry::sql::Database& database() { return database_; }
+
+  /// The user with this id.
   skerry::Task<std::optional<User>> find(std::string user_id);
 
  private:
-  std::shared_ptr<skerry::sql::Database> database_;
+  skerry::sql::Database& database_;
 };
 
 }  // namespace shop
