@@ -15,6 +15,7 @@ namespace skerry::internal {
 namespace {
 
 constexpr int kBitsPerLevel = 6;
+constexpr int kMaxNodesSearched = 8;
 
 constexpr std::uint64_t slot_bit(int slot) { return std::uint64_t{1} << slot; }
 
@@ -73,7 +74,18 @@ TimerWheel::NextSlot TimerWheel::next_slot() const {
   return {-1, 0, kNever};
 }
 
-std::uint64_t TimerWheel::next_tick() const { return next_slot().start; }
+// Searching a small slot for its earliest timer saves an idle worker the wake-ups that would only cascade timers.
+std::uint64_t TimerWheel::next_tick() const {
+  const NextSlot next = next_slot();
+  if (next.level <= 0) return next.start;
+  const TimerNode* node = levels_[static_cast<std::size_t>(next.level)].slots[static_cast<std::size_t>(next.slot)];
+  std::uint64_t earliest = kNever;
+  for (int searched = 0; node != nullptr; node = node->next) {
+    if (++searched > kMaxNodesSearched) return next.start;
+    earliest = std::min(earliest, node->tick);
+  }
+  return earliest;
+}
 
 void TimerWheel::advance(std::uint64_t now_tick) {
   for (;;) {

@@ -67,6 +67,18 @@ TEST(TimerWheel, a_cancelled_timer_never_expires_and_may_be_scheduled_again) {
   EXPECT_EQ(timer.count, 1);
 }
 
+TEST(TimerWheel, a_few_distant_timers_need_no_stop_before_they_are_due) {
+  TimerWheel wheel;
+  NotingTimer first(wheel);
+  NotingTimer second(wheel);
+  wheel.schedule(first, 5'100);
+  wheel.schedule(second, 5'300);
+  EXPECT_EQ(wheel.next_tick(), 5'100U);
+  wheel.advance(wheel.next_tick());
+  EXPECT_EQ(first.count, 1);
+  EXPECT_EQ(wheel.next_tick(), 5'300U);
+}
+
 TEST(TimerWheel, reaches_the_maximum_tick) {
   TimerWheel wheel;
   NotingTimer last(wheel);
