@@ -156,7 +156,8 @@ bool is_null(const JsonPlace& place) { return element_of(place.value).is_null();
 
 Result<> visit_elements(const JsonPlace& array, JsonVisitor visit) {
   std::size_t index = 0;
-  for (const dom::element element : element_of(array.value).get_array().value_unsafe()) {
+  const dom::array elements = element_of(array.value).get_array().value_unsafe();
+  for (const dom::element element : elements) {
     if (Result<> visited = visit(array.element(index++, node_of(element))); !visited) return visited;
   }
   return {};
@@ -198,7 +199,8 @@ Error missing_field(const JsonPlace& place, std::string_view key) {
 
 Result<> handle_unknown_fields(const JsonPlace& place, std::span<const std::string_view> known) {
   if (place.options.unknown_fields == UnknownFields::kIgnore) return {};
-  for (const dom::key_value_pair member : element_of(place.value).get_object().value_unsafe()) {
+  const dom::object members = element_of(place.value).get_object().value_unsafe();
+  for (const dom::key_value_pair member : members) {
     if (std::ranges::find(known, member.key) != known.end()) continue;
     std::string path = path_of(place.member(member.key, node_of(member.value)));
     if (place.options.unknown_fields == UnknownFields::kReject) return fail(field_error(path, "unknown field"));

@@ -39,7 +39,8 @@ Result<AuthUserGetResponse> user_get(const AuthStore& auth, const Caller& caller
 Result<AuthUserListResponse> user_list(const AuthStore& auth, const Caller& caller) {
   if (auto allowed = auth.check_root(caller); !allowed) return fail(std::move(allowed));
   AuthUserListResponse response;
-  for (const auto& user : auth.state().users()) response.add_users(user.name());
+  const storage::AuthState state = auth.state();
+  for (const auto& user : state.users()) response.add_users(user.name());
   return response;
 }
 
@@ -59,7 +60,8 @@ Result<AuthRoleGetResponse> role_get(const AuthStore& auth, const Caller& caller
 Result<AuthRoleListResponse> role_list(const AuthStore& auth, const Caller& caller) {
   if (auto allowed = auth.check_root(caller); !allowed) return fail(std::move(allowed));
   AuthRoleListResponse response;
-  for (const auto& role : auth.state().roles()) response.add_roles(role.name());
+  const storage::AuthState state = auth.state();
+  for (const auto& role : state.roles()) response.add_roles(role.name());
   return response;
 }
 

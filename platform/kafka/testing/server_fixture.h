@@ -125,8 +125,8 @@ inline std::vector<std::string> values_of(const protocol::FetchResponse::Partiti
   while (!rest.empty()) {
     const Result<protocol::RecordBatch> batch = protocol::RecordBatch::parse(rest);
     if (!batch) break;
-    for (const protocol::NewRecord& record : *protocol::read_records(*batch))
-      values.push_back(record.value.value_or("(null)"));
+    const auto records = protocol::read_records(*batch);
+    for (const protocol::NewRecord& record : *records) values.push_back(record.value.value_or("(null)"));
     rest.remove_prefix(batch->size());
   }
   return values;

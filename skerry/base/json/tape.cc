@@ -79,12 +79,14 @@ boost::json::value document_of(const dom::element& element) {
   switch (element.type()) {
     case dom::element_type::ARRAY: {
       boost::json::array array;
-      for (const auto& each : element.get_array().value_unsafe()) array.push_back(document_of(each));
+      const dom::array elements = element.get_array().value_unsafe();
+      for (const auto& each : elements) array.push_back(document_of(each));
       return array;
     }
     case dom::element_type::OBJECT: {
       boost::json::object object;
-      for (const auto& each : element.get_object().value_unsafe()) object.emplace(each.key, document_of(each.value));
+      const dom::object members = element.get_object().value_unsafe();
+      for (const auto& each : members) object.emplace(each.key, document_of(each.value));
       return object;
     }
     case dom::element_type::INT64:
