@@ -123,7 +123,7 @@ class PromiseOutcome : public PromiseBase {
       if (promise.outcome_.error() != nullptr) [[unlikely]]
         return promise.end_with_outcome();
       PromiseBase* parent = promise.continuation->parent;
-      return parent != nullptr ? parent->handle() : std::noop_coroutine();
+      return parent != nullptr ? transfer_to(parent->handle()) : std::noop_coroutine();
     }
     void await_resume() const noexcept {}
   };
@@ -261,7 +261,7 @@ class OwnedTask : public Continuation {
   std::coroutine_handle<> await_suspend(std::coroutine_handle<P> frame) noexcept {
     parent = &frame.promise();
     child_.promise().continuation = this;
-    return child_;
+    return transfer_to(child_);
   }
 
  protected:

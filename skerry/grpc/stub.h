@@ -146,7 +146,7 @@ class [[nodiscard]] UnaryCall final : skerry::internal::Continuation {
       end_.task.frame = call_channel<Request, Response>(channel_, method_, request_).release();
     }
     end_.task.frame.promise().continuation = this;
-    return end_.task.frame;
+    return skerry::internal::transfer_to(end_.task.frame);
   }
   skerry::internal::TaskEnd<Response>& await_resume() {
     if (end_.error || end_.task.frame.promise().has_panic()) [[unlikely]] {

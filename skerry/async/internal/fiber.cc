@@ -116,7 +116,7 @@ void Fiber::resume() {
     wait_ = nullptr;
     next = step == NextStep::kEndCancelled ? end_cancelled(frame) : frame->handle();
   }
-  if (next) next.resume();
+  for (; next; next = std::exchange(deferred_transfer, nullptr)) next.resume();
   after_step();
 }
 

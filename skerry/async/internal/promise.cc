@@ -15,7 +15,7 @@ std::coroutine_handle<> end_with_error(PromiseBase* promise, Error error, bool b
     const bool looks = delivery != Delivery::kPropagate && !(delivery == Delivery::kResult && by_cancellation);
     if (looks) {
       continuation->deliver(std::move(error), by_cancellation);
-      return parent != nullptr ? parent->handle() : std::noop_coroutine();
+      return parent != nullptr ? transfer_to(parent->handle()) : std::noop_coroutine();
     }
     promise = parent;
   }

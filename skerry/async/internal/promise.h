@@ -61,6 +61,20 @@ class PromiseBase {
   static void operator delete(void* frame, std::size_t size) noexcept { free_frame(frame, size); }
 };
 
+/// The coroutine that the running fiber resumes once the current one has suspended; see transfer_to().
+inline constinit thread_local std::coroutine_handle<> deferred_transfer;
+
+/// Returns what await_suspend() must return to continue with `next` without growing the stack. Clang always makes a
+/// tail call. GCC does so only at -O2 and without sanitizers, so there the fiber's loop resumes `next`.
+[[gnu::always_inline]] inline std::coroutine_handle<> transfer_to(std::coroutine_handle<> next) noexcept {
+#if defined(__clang__)
+  return next;
+#else
+  deferred_transfer = next;
+  return std::noop_coroutine();
+#endif
+}
+
 /// Ends the frame of `promise` with `error`: iteratively destroys it and every propagating awaiter, innermost first,
 /// then delivers the error to the first frame that handles it. Returns the coroutine to resume. The frame must be
 /// suspended and must not be accessed afterwards.
