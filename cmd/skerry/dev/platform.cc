@@ -115,12 +115,12 @@ Task<> Platform::open_registry() {
     endpoints_.etcd = etcd_->url();
   }
   const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(options_.etcd_tls);
-  registry_ = co_await etcd::connect(
-      {.endpoints = {endpoints_.etcd}, .tls = tls, .user = process_variable("SKERRY_ETCD_USER").value_or("")});
+  const std::string user = process_variable("SKERRY_ETCD_USER").value_or("");
+  etcd::ConnectOptions connection{.endpoints = {endpoints_.etcd}, .tls = tls, .user = user};
+  registry_ = co_await etcd::connect(std::move(connection));
   endpoints_.registry = options_.registry;
   const std::shared_ptr<discovery::Registry> instances = co_await open_instance_registry(
-      options_.registry.value_or(""),
-      {.etcd = registry_, .etcd_tls = tls, .etcd_user = process_variable("SKERRY_ETCD_USER").value_or("")});
+      options_.registry.value_or(""), {.etcd = registry_, .etcd_tls = tls, .etcd_user = user});
   discovery::DirectoryOptions following{.keep_lost = discovery::kKeepLost};
   if (options_.registry) following.on_connection = log_registry_outages(*options_.registry);
   directory_ = std::make_shared<discovery::Directory>(instances, std::move(following));

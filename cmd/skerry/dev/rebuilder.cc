@@ -125,10 +125,9 @@ Task<bool> Rebuilder::needs_restart(Watched& watched, bool was_built) {
 }
 
 Task<ProcessExit> Rebuilder::run_build(Watched& watched) {
-  build_ = co_await Process::start(
-      {.program = "/bin/sh",
-       .arguments = {"-c", R"(cd "$1" && eval "$2")", "sh", directory_.string(), watched.service.build},
-       .environment = {}});
+  const std::vector<std::string> arguments{"-c", R"(cd "$1" && eval "$2")", "sh", directory_.string(),
+                                           watched.service.build};
+  build_ = co_await Process::start({.program = "/bin/sh", .arguments = arguments, .environment = {}});
   // A compiler's daemon may hold the pipe open after the command has exited.
   (void)co_await with_scope([this, &watched](Scope& scope) -> Task<> {
     scope.go([this, &watched] { return show_output(watched.service.name); });

@@ -50,7 +50,8 @@ Task<> SignIn::open(std::string admin_password) {
     co_await Error::invalid_argument("SHOP_ADMIN_PASSWORD needs at least {} characters", kMinPasswordBytes);
   admin_hash_ = co_await hasher_.hash(std::move(admin_password));
   skerry::sql::Database& database = store_->database();
-  co_await database.migrate({{kSignInSchemaVersion, "sign-in", kSignInSchema}});
+  const std::vector<skerry::sql::Migration> migrations{{kSignInSchemaVersion, "sign-in", kSignInSchema}};
+  co_await database.migrate(migrations);
   const auth::Key candidate = co_await auth::Key::generate();
   const std::string pem = co_await candidate.private_pem();
   co_await database.execute("insert into signing_keys (id, pem) values (1, ?) on conflict do nothing", pem);

@@ -167,7 +167,7 @@ Result<std::string> json_of(std::string_view bytes, const MethodDescriptor& meth
   return json;
 }
 
-std::string quoted(std::string_view text) {
+std::string json_string(std::string_view text) {
   google::protobuf::StringValue value;
   value.set_value(std::string(text));
   std::string json;
@@ -181,7 +181,7 @@ int status_of(const Error& error) {
 }
 
 http::Response error_answer(const Error& error) {
-  const std::string message = quoted(error.message());
+  const std::string message = json_string(error.message());
   return http::json(fmt::format(R"({{"error":{0},"code":{1},"message":{0}}})", message, static_cast<int>(error.code())),
                     status_of(error));
 }
@@ -225,7 +225,7 @@ Task<> stream_lines(http::BodyWriter out, const MethodDescriptor* method, http::
   const int status = status_of(error);
   if (http::ResponseHead* head = out.head()) head->status = status;
   co_await out.write(fmt::format("{{\"error\":{{\"grpc_code\":{},\"http_code\":{},\"message\":{}}}}}\n",
-                                 static_cast<int>(error.code()), status, quoted(error.message())));
+                                 static_cast<int>(error.code()), status, json_string(error.message())));
 }
 
 http::Response stream_answer(const MethodDescriptor* method, http::BodyProducer producer) {

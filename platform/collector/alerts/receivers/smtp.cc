@@ -48,7 +48,8 @@ class SmtpSession {
   }
 
   Task<> send(std::string message) {
-    co_await expect("MAIL FROM:<" + mail_addresses({settings_.from})->front() + ">", "the sender", 250);
+    const std::string sender = mail_addresses({settings_.from})->front();
+    co_await expect("MAIL FROM:<" + sender + ">", "the sender", 250);
     const std::vector<std::string> recipients = mail_addresses(settings_.to).value();
     std::size_t refused = 0;
     for (const std::string& recipient : recipients) {
