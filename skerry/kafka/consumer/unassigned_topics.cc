@@ -3,19 +3,27 @@
 
 #include <librdkafka/rdkafka.h>
 
+#include <algorithm>
+#include <span>
+
 #include "skerry/kafka/librdkafka/errors.h"
 
 namespace skerry::kafka::internal {
 namespace {
 
-Result<bool> has_readable_partitions(rd_kafka_s* client, const std::string& topic, int limit_ms) {
-  rd_kafka_topic_t* handle = rd_kafka_topic_new(client, topic.c_str(), nullptr);
-  if (handle == nullptr) return false;
+// Asking for a single topic needs a topic handle, after which librdkafka looks a missing topic up every second for as
+// long as the client lives.
+Result<std::vector<std::string>> with_partitions(rd_kafka_s* client, const std::vector<std::string>& topics,
+                                                 int limit_ms) {
   const struct rd_kafka_metadata* metadata = nullptr;
-  const auto code = rd_kafka_metadata(client, 0, handle, &metadata, limit_ms);
-  rd_kafka_topic_destroy(handle);
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "look up topic " + topic));
-  const bool found = metadata->topic_cnt == 1 && metadata->topics[0].partition_cnt > 0;
+  const auto code = rd_kafka_metadata(client, /*all_topics=*/1, nullptr, &metadata, limit_ms);
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "list topics"));
+  std::vector<std::string> found;
+  for (const auto& topic : std::span(metadata->topics, static_cast<std::size_t>(metadata->topic_cnt))) {
+    if (topic.partition_cnt > 0 && std::ranges::find(topics, topic.topic) != topics.end()) {
+      found.emplace_back(topic.topic);
+    }
+  }
   rd_kafka_metadata_destroy(metadata);
   return found;
 }
@@ -36,12 +44,9 @@ Result<std::vector<std::string>> unassigned_topics(rd_kafka_s* client, const std
                                                    const std::vector<std::string>& topics,
                                                    std::chrono::milliseconds limit) {
   const int limit_ms = static_cast<int>(limit.count());
-  std::vector<std::string> left;
-  for (const std::string& topic : topics) {
-    Result<bool> exists = has_readable_partitions(client, topic, limit_ms);
-    if (!exists) return fail(std::move(exists));
-    if (*exists) left.push_back(topic);
-  }
+  Result<std::vector<std::string>> existing = with_partitions(client, topics, limit_ms);
+  if (!existing) return existing;
+  std::vector<std::string> left = *std::move(existing);
   if (left.empty()) return left;
 
   const std::string what = "describe group " + group;
