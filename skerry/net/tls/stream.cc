@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <utility>
 
@@ -171,6 +172,12 @@ IoResult TlsStream::outcome(int code) {
   if (below_ended_.state == IoResult::State::kFailed) {
     ERR_clear_error();
     return below_ended_;
+  }
+  // Closing with unread bytes resets the connection, and the peer would miss the alert. From 3.2 on, OpenSSL does not
+  // read ahead during the handshake.
+  if (SSL_in_init(connection_.get()) == 1) {
+    std::array<char, SSL3_RT_MAX_PLAIN_LENGTH> unread;
+    below_->try_read(unread);
   }
   // EOF without close_notify may be a truncation attack.
   if (!failure_) failure_ = take_tls_error(Code::kUnavailable, "TLS");
