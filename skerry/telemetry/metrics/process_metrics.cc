@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// proc(5) describes /proc/self/stat, /proc/self/fd and /proc/stat. The metric names are the ones that Prometheus
+// proc(5) describes the files under /proc. The metric names are the ones that Prometheus
 // requires of client libraries (https://prometheus.io/docs/instrumenting/writing_clientlibs/#process-metrics).
 #include "skerry/telemetry/metrics/process_metrics.h"
 
@@ -21,8 +21,6 @@ constexpr std::size_t kUserTicks = 11;
 constexpr std::size_t kSystemTicks = 12;
 constexpr std::size_t kThreads = 17;
 constexpr std::size_t kStartTicks = 19;
-constexpr std::size_t kVirtualBytes = 20;
-constexpr std::size_t kResidentPages = 21;
 
 // Returns the fields after the process name, which may itself contain spaces and parentheses.
 std::vector<double> stat_fields() {
@@ -72,17 +70,23 @@ void append(std::vector<MetricSnapshot>& snapshots, MetricType type, const char*
 
 void append_process_metrics(std::vector<MetricSnapshot>& snapshots) {
   const std::vector<double> stat = stat_fields();
-  if (stat.size() > kResidentPages) {
+  if (stat.size() > kStartTicks) {
     const auto ticks = static_cast<double>(::sysconf(_SC_CLK_TCK));
     append(snapshots, MetricType::kCounter, "process_cpu_seconds_total", "Total user and system CPU time, in seconds",
            (stat[kUserTicks] + stat[kSystemTicks]) / ticks);
     append(snapshots, MetricType::kGauge, "process_threads", "Number of threads in the process", stat[kThreads]);
     append(snapshots, MetricType::kGauge, "process_start_time_seconds",
            "Process start time, in seconds since the Unix epoch", boot_time_seconds() + stat[kStartTicks] / ticks);
+  }
+  // Not from /proc/self/stat, where qemu reports no memory.
+  double virtual_pages = 0;
+  double resident_pages = 0;
+  if (std::ifstream("/proc/self/statm") >> virtual_pages >> resident_pages) {
+    const auto page = static_cast<double>(::sysconf(_SC_PAGESIZE));
     append(snapshots, MetricType::kGauge, "process_virtual_memory_bytes", "Virtual memory, in bytes",
-           stat[kVirtualBytes]);
+           virtual_pages * page);
     append(snapshots, MetricType::kGauge, "process_resident_memory_bytes", "Resident memory, in bytes",
-           stat[kResidentPages] * static_cast<double>(::sysconf(_SC_PAGESIZE)));
+           resident_pages * page);
   }
   append(snapshots, MetricType::kGauge, "process_open_fds", "Open file descriptors", count_open_descriptors());
   rlimit limit{};
