@@ -14,8 +14,9 @@ using std::chrono::system_clock;
 TEST(Clock, returns_system_time) {
   const auto steady = steady_clock::now();
   const auto system = system_clock::now();
-  EXPECT_GE(steady_now(), steady);
-  EXPECT_LE(steady_now(), steady_clock::now());
+  const auto now = steady_now();
+  EXPECT_GE(now, steady);
+  EXPECT_LE(now, steady_clock::now());
   EXPECT_GE(system_now() - system, -std::chrono::hours(1));
 }
 

@@ -164,13 +164,13 @@ TEST_F(SpanTest, an_unsampled_span_that_fails_is_exported) {
 }
 
 TEST_F(SpanTest, late_recorded_span_keeps_full_duration) {
-  const WallTime before = std::chrono::system_clock::now();
   WallTime in_the_middle;
   {
     Span span = Span::start("slow", {.parent = remote_parent(false)});
+    const WallTime started = std::chrono::system_clock::now();
     do {
       in_the_middle = std::chrono::system_clock::now();
-    } while (in_the_middle - before < std::chrono::milliseconds(3));
+    } while (in_the_middle - started < std::chrono::milliseconds(3));
     span.fail("late", "too late");
   }
   const auto spans = finished();
