@@ -53,6 +53,16 @@ class ConfigureTest(unittest.TestCase):
             done = subprocess.run(["cmake", *compiler, "-P", script], capture_output=True, text=True, check=True)
             self.assertEqual("apt-get install clang-19" in done.stderr, is_refused, done.stderr)
 
+    def test_an_old_cmake_is_refused_with_what_to_install(self) -> None:
+        shutil.copytree(ROOT / "cmake", self.folder / "package")
+        package = shutil.copy(Path(BUILD, "package/skerryConfig.cmake"), self.folder / "package")
+        script = self.folder / "old.cmake"
+        for file in (ROOT / "CMakeLists.txt", ROOT / "cmd/skerry/new/templates/common/CMakeLists.txt.in", package):
+            script.write_text(f"set(CMAKE_VERSION 3.22.1)\ninclude({file})\n"
+                              'message("${skerry_NOT_FOUND_MESSAGE}")')
+            done = subprocess.run(["cmake", "-P", script], capture_output=True, text=True, check=False)
+            self.assertIn("this is 3.22.1; pip install cmake", done.stderr, file)
+
     def test_an_optional_find_package_survives_a_missing_dependency(self) -> None:
         shutil.copytree(ROOT / "cmake", self.folder / "package")
         shutil.copy(Path(BUILD, "package/skerryConfig.cmake"), self.folder / "package")
