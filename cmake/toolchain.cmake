@@ -21,8 +21,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wthread-safety -Wimplicit-fallthrough -Wno-missing-designated-field-initializers)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # GCC reports a protected destructor if the class has a friend, and the frame of any coroutine that holds a lambda.
-  add_compile_options(-fcoroutines -Wno-non-virtual-dtor -Wno-subobject-linkage)
+  # GCC reports a protected destructor if the class has a friend, the frame of any coroutine that holds a lambda, and
+  # the error of a Result that an awaiter moves.
+  add_compile_options(-fcoroutines -Wno-non-virtual-dtor -Wno-subobject-linkage -Wno-maybe-uninitialized)
 endif()
 
 add_compile_definitions($<$<CONFIG:Debug>:SKERRY_DEBUG=1>)

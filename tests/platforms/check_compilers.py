@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Builds on Debian 13 with clang 19, with GCC 14, and for arm64. Debian 12 with clang 19 is what all other tests use.
 
-The builds are in build/roots/NAME/build and continue where the last run ended. They use CMake's default flags, which do
-not optimise.
+The builds are in build/roots/NAME/build and continue where the last run ended. The core modules are optimised and
+tested. The programs are built with CMake's default flags, which do not optimise, to save time.
 """
 
 import os
@@ -27,9 +27,14 @@ def builder(name: str) -> tuple[Root, list[str]]:
     return root, [*root.run("/source/dev", "packages", "build").split(), *TEST_PACKAGES, "g++", "python3"]
 
 
-def build_and_test(root: Root, name: str, targets: list[str], *options: str) -> None:
+def build(root: Root, name: str, targets: list[str], *options: str) -> None:
     root.run("cmake", "-S", "/source", "-B", f"/build/{name}", "-GNinja", "-DSKERRY_UNITY_BUILD=ON", *options)
-    root.run("ninja", "-C", f"/build/{name}", JOBS, "-k0", *targets, *(f"{module}_test" for module in CORE))
+    root.run("ninja", "-C", f"/build/{name}", JOBS, "-k0", *targets)
+
+
+def check_core(root: Root, toolchain: str, *options: str) -> None:
+    name = f"{toolchain}-core"
+    build(root, name, [f"{module}_test" for module in CORE], "-DCMAKE_CXX_FLAGS=-O2 -g1", *options)
     for module in CORE:
         output = root.run("ctest", "--test-dir", f"/build/{name}/skerry/{module}", JOBS, "--output-on-failure",
                           "--no-tests=error", "--tests-regex", rf"^{module}_test\.")
@@ -40,7 +45,8 @@ class Compilers(unittest.TestCase):
     def check(self, name: str, *options: str) -> None:
         root, packages = builder("builder")
         root.install(*packages)
-        build_and_test(root, name, ["skerry", "shop"], *options)
+        check_core(root, name, *options)
+        build(root, name, ["skerry", "shop"], *options)
         root.run("rm", "-rf", "/tmp/data")
         with platform(root, f"/build/{name}/bin/skerry", "/source/examples/shop/skerry.yaml") as endpoints:
             order = {"user_id": "u1", "items": [{"sku": "SKU-0001", "quantity": 1}]}
@@ -51,14 +57,15 @@ class Compilers(unittest.TestCase):
         self.check("clang", "-DCMAKE_CXX_COMPILER=clang++-19")
 
     def test_gcc_14(self) -> None:
-        self.check("gcc", "-DCMAKE_CXX_COMPILER=g++-14")
+        self.check("gcc", "-DCMAKE_CXX_COMPILER=g++-14", "-DSKERRY_WARNINGS_AS_ERRORS=ON")
 
     def test_arm64(self) -> None:
         root, packages = builder("cross")
         root.run("dpkg", "--add-architecture", "arm64")
         root.install(*CROSS_PACKAGES, *(f"{name}:arm64" if name.endswith("-dev") and name not in PORTABLE_PACKAGES
                                         else name for name in packages))
-        build_and_test(root, "arm64", ["skerry", "hello"], "--toolchain", "/source/cmake/arm64.cmake")
+        check_core(root, "arm64", "--toolchain=/source/cmake/arm64.cmake")
+        build(root, "arm64", ["skerry", "hello"], "--toolchain=/source/cmake/arm64.cmake")
         self.assertIn("--listen", root.run("qemu-aarch64", "/build/arm64/bin/hello", "--help"))
         self.assertIn("valid", root.run("qemu-aarch64", "/build/arm64/bin/skerry", "gateway", "check",
                                         "/source/examples/shop/skerry.yaml"))
