@@ -83,10 +83,12 @@ class Sources:
             run("/usr/lib/apt/apt-helper", "download-file", self.repositories[0][0] + RDKAFKA_SOURCE,
                 folder / "source.tar.gz", f"SHA256:{RDKAFKA_SHA256}")
             run("tar", "xf", "source.tar.gz", cwd=folder)
-        elif f"Version: {version}\n" in run("apt-cache", *self.apt[1:], "showsrc", "--only-source", name):
-            run(*self.apt, "source", "--only-source", f"{name}={version}", cwd=folder)
         else:
-            raise SystemExit(f"Debian no longer has the source of {name} {version}; run apt-get update and upgrade")
+            try:
+                run(*self.apt, "source", "--only-source", f"{name}={version}", cwd=folder)
+            except SystemExit as failure:
+                raise SystemExit(f"{failure}\nThe mirror has no source for the installed {name} {version}. Run apt-get "
+                                 "update and upgrade, or install a version whose source the mirror has.") from None
         return next(path for path in folder.iterdir() if path.is_dir())
 
 
