@@ -37,7 +37,7 @@ def unpack_package(folder: Path) -> Path:
 def clone(folder: Path) -> list[Figure]:
     begun = time.monotonic()
     subprocess.run(["git", "clone", "--quiet", ".", folder / "clone"], check=True)
-    with Session(None, folder / "data", [folder / "clone/dev", "run"]) as session:
+    with Session(None, folder / "data", [folder / "clone/dev", "run", "--quick"]) as session:
         session.seconds_to_ready(BUILD_LIMIT_SECONDS)
         return [figure("clean clone to ready", "min", [(time.monotonic() - begun) / 60], 8)]
 
