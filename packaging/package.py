@@ -60,6 +60,7 @@ def stage_libraries(prefix: Path, build: Path) -> None:
     run("objcopy", "--strip-debug", prefix / "bin/protoc-gen-skerry")
     (prefix / "share/doc/libskerry-dev").mkdir(parents=True)
     shutil.copy(ROOT / "LICENSE", prefix / "share/doc/libskerry-dev/copyright")
+    (prefix / "share/doc/libskerry-dev/packages.txt").write_text("\n".join(service_packages()) + "\n", encoding="utf-8")
 
 
 def main(programs: Path, libraries: Path, output: Path) -> None:

@@ -57,6 +57,7 @@ class Packages(unittest.TestCase):
             shutil.copy(package("*.tar.gz"), root.path / "tmp/skerry.tar.gz")
             root.run("sh", "-ec", "mkdir /tmp/own; tar xf /tmp/skerry.tar.gz -C /tmp/own --strip-components=1",
                      user="1000:1000")
+            self.assertIn("clang-19", root.run("cat", "/tmp/own/share/doc/libskerry-dev/packages.txt").split())
             with platform(root, "/tmp/own/bin/skerry", empty_project(root), user="1000:1000") as endpoints:
                 self.assertIn(b"/assets/", request(endpoints["dashboard"], "GET", "/").body)
 
