@@ -21,7 +21,7 @@ class InventoryCommands : public ParticipantTest {
   };
   Task<Instance> open_instance() {
     Instance instance;
-    instance.store = co_await open_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
+    instance.store = co_await open_sqlite_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
     instance.participant = co_await make_participant(instance.store->database());
     handle_inventory_commands(*instance.participant, skerry::Live(ServiceConfig()));
     co_await instance.participant->open(instance.store->database());

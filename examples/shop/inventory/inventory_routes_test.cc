@@ -14,7 +14,7 @@ namespace http = skerry::http;
 class InventoryRoutesTest : public ShopTest {
  protected:
   Task<std::shared_ptr<Inventory>> open_for_routes() {
-    auto store = co_await open_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
+    auto store = co_await open_sqlite_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
     co_return std::make_shared<Inventory>(store);
   }
 };

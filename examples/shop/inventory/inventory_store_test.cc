@@ -32,10 +32,7 @@ class InventoryStoreTest : public ShopTest {
   std::filesystem::path seed() const { return folder() / "products.jsonl"; }
   std::filesystem::path database() const { return folder() / "inventory.db"; }
 
-  Task<std::shared_ptr<InventoryStore>> open_store() {
-    auto store = co_await open_store<InventoryStore>(database(), seed());
-    co_return store;
-  }
+  Task<std::shared_ptr<InventoryStore>> open_store() { return open_sqlite_store<InventoryStore>(database(), seed()); }
   static Task<std::int64_t> stock_of(std::shared_ptr<InventoryStore> store, std::string sku) {
     const std::optional<ProductRow> product = co_await store->product(std::move(sku));
     co_return product ? product->stock : -1;
@@ -211,7 +208,7 @@ TEST_F(InventoryStoreTest, concurrent_instances_seed_database_once) {
     if (child == 0) {
       skerry::Runtime runtime({.workers = 1});
       const Result<> opened = runtime.run([this]() -> Task<> {
-        const auto store = co_await open_store<InventoryStore>(database(), seed());
+        const auto store = co_await open_sqlite_store<InventoryStore>(database(), seed());
         co_await store->reserve(fmt::format("o{}", ::getpid()), {{"apple", 1}}, kStart);
       });
       ::_exit(opened ? 0 : 1);

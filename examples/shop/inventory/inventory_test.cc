@@ -26,7 +26,7 @@ struct OpenInventory {
 class InventoryTest : public ShopTest {
  protected:
   Task<OpenInventory> open_inventory(Inventory::Clock clock = std::chrono::system_clock::now) {
-    auto store = co_await open_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
+    auto store = co_await open_sqlite_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
     auto inventory = std::make_shared<Inventory>(store, std::move(clock));
     co_return OpenInventory{inventory, skerry::grpc::local_client<InventoryService>(inventory)};
   }
@@ -95,7 +95,7 @@ TEST_F(InventoryTest, invalid_request_error_names_the_field) {
 TEST_F(InventoryTest, the_processing_time_is_spent_before_stock_is_taken) {
   run([this]() -> Task<> {
     const skerry::Live<ServiceConfig> config(ServiceConfig{.processing_time_ms = kMaxProcessingTimeMs});
-    auto store = co_await open_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
+    auto store = co_await open_sqlite_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
     auto inventory = std::make_shared<Inventory>(store, std::chrono::system_clock::now, config);
     auto client = skerry::grpc::local_client<InventoryService>(inventory);
     const Product before = co_await client->GetProduct(product_request("SKU-0001"));

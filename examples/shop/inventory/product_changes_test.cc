@@ -28,7 +28,8 @@ class ProductChangesTest : public ShopTest {
   Task<OpenProducts> open_products(std::string brokers = "", std::string topic = Topics().products) {
     std::ofstream(folder() / "products.jsonl") << R"({"sku":"pear","name":"Pear","price_cents":30,"stock":7})" << "\n"
                                                << R"({"sku":"plum","name":"Plum","price_cents":40,"stock":8})" << "\n";
-    const auto store = co_await open_store<InventoryStore>(folder() / "inventory.db", folder() / "products.jsonl");
+    const auto store =
+        co_await open_sqlite_store<InventoryStore>(folder() / "inventory.db", folder() / "products.jsonl");
     OpenProducts products{.store = store, .events = std::make_shared<skerry::events::ServiceBus>("inventory")};
     products.changes = std::make_shared<ProductChanges>(products.store, products.events, std::move(topic));
     co_await products.events->open(&products.store->database(), std::move(brokers));

@@ -15,7 +15,7 @@ using Texts = std::vector<std::string>;
 class LogisticsCommands : public ParticipantTest {
  protected:
   Task<> with_logistics(std::function<Task<>(Asker&)> body) {
-    store_ = co_await open_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
+    store_ = co_await open_sqlite_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
     auto participant = co_await make_participant(store_->database());
     handle_logistics_commands(*participant, config_);
     co_await participant->open(store_->database());

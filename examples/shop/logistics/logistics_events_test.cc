@@ -18,7 +18,7 @@ constexpr const char* kAccepted = R"({"order_id":"o1","user_id":"u1","status":"a
 class LogisticsByEvents : public ParticipantTest {
  protected:
   Task<> open_logistics() {
-    store_ = co_await open_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
+    store_ = co_await open_sqlite_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
     participant_ = co_await make_participant(store_->database());
     handle_logistics_commands(*participant_, config_);
     co_await participant_->open(store_->database());

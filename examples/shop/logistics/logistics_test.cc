@@ -27,7 +27,7 @@ struct OpenLogistics {
 class LogisticsTest : public ShopTest {
  protected:
   Task<OpenLogistics> open_logistics() {
-    auto store = co_await open_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
+    auto store = co_await open_sqlite_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
     OpenLogistics open;
     open.logistics = std::make_shared<Logistics>(store, open.config);
     open.client = skerry::grpc::local_client<LogisticsService>(open.logistics);

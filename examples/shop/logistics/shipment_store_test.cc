@@ -25,8 +25,7 @@ class ShipmentStoreTest : public ShopTest {
         << R"({"user_id":"cid","street":"Lake Road 3","postal_code":"97201","city":"Portland","country":"US"})" << "\n";
   }
   Task<std::shared_ptr<ShipmentStore>> open_store() {
-    auto store = co_await open_store<ShipmentStore>(folder() / "logistics.db", folder() / "addresses.jsonl");
-    co_return store;
+    return open_sqlite_store<ShipmentStore>(folder() / "logistics.db", folder() / "addresses.jsonl");
   }
   static Task<ShipmentRow> ship_in(std::shared_ptr<ShipmentStore> store, WantedShipment wanted,
                                    std::vector<std::string> served = kServed) {

@@ -30,7 +30,7 @@ class CatalogueTest : public ShopTest {
  protected:
   /// Contains one user and three products.
   Task<std::shared_ptr<OrderStore>> open_catalogue() {
-    auto store = co_await open_store<OrderStore>(folder() / "order.db");
+    auto store = co_await open_sqlite_store<OrderStore>(folder() / "order.db");
     co_await store->database().transaction([](Transaction& tx) -> Task<> {
       co_await save_user(tx, known_user("u1"));
       co_await save_product(tx, known_product("pear", "Pear", 30));

@@ -27,10 +27,7 @@ StoredOrder test_order(std::string order_id) {
 
 class OrderStoreTest : public ShopTest {
  protected:
-  Task<std::shared_ptr<OrderStore>> open_orders() {
-    auto store = co_await open_store<OrderStore>(folder() / "order.db");
-    co_return store;
-  }
+  Task<std::shared_ptr<OrderStore>> open_orders() { return open_sqlite_store<OrderStore>(folder() / "order.db"); }
 };
 
 TEST_F(OrderStoreTest, order_round_trips) {

@@ -15,7 +15,7 @@ using Texts = std::vector<std::string>;
 class PaymentCommands : public ParticipantTest {
  protected:
   Task<> with_payment(std::function<Task<>(Asker&)> body) {
-    store_ = co_await open_store<PaymentStore>(folder() / "payment.db", data("accounts.jsonl"));
+    store_ = co_await open_sqlite_store<PaymentStore>(folder() / "payment.db", data("accounts.jsonl"));
     auto participant = co_await make_participant(store_->database());
     handle_payment_commands(*participant, skerry::Live(ServiceConfig()));
     co_await participant->open(store_->database());

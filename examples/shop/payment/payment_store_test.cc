@@ -27,8 +27,7 @@ class PaymentStoreTest : public ShopTest {
                                                << R"({"user_id":"bob","balance_cents":300})" << "\n";
   }
   Task<std::shared_ptr<PaymentStore>> open_store() {
-    auto store = co_await open_store<PaymentStore>(folder() / "payment.db", folder() / "accounts.jsonl");
-    co_return store;
+    return open_sqlite_store<PaymentStore>(folder() / "payment.db", folder() / "accounts.jsonl");
   }
   static Task<PaymentRow> charge_in(std::shared_ptr<PaymentStore> store, WantedPayment wanted) {
     co_return co_await store->database().transaction(

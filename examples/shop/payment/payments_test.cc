@@ -26,7 +26,7 @@ struct OpenPayments {
 class PaymentsTest : public ShopTest {
  protected:
   Task<OpenPayments> open_payments() {
-    auto store = co_await open_store<PaymentStore>(folder() / "payment.db", data("accounts.jsonl"));
+    auto store = co_await open_sqlite_store<PaymentStore>(folder() / "payment.db", data("accounts.jsonl"));
     OpenPayments open;
     open.payments = std::make_shared<Payments>(store, open.config);
     open.client = skerry::grpc::local_client<PaymentService>(open.payments);

@@ -15,7 +15,7 @@ using Texts = std::vector<std::string>;
 class PointsCommands : public ParticipantTest {
  protected:
   Task<> with_points(std::function<Task<>(Asker&)> body) {
-    store_ = co_await open_store<PointsStore>(folder() / "points.db");
+    store_ = co_await open_sqlite_store<PointsStore>(folder() / "points.db");
     auto participant = co_await make_participant(store_->database());
     handle_points_commands(*participant, skerry::Live(PointsConfig()));
     co_await participant->open(store_->database());

@@ -20,7 +20,7 @@ constexpr const char* kGranted = R"({"order_id":"o1","user_id":"u1","points":13,
 class PointsByEvents : public ParticipantTest {
  protected:
   Task<> open_points() {
-    store_ = co_await open_store<PointsStore>(folder() / "points.db");
+    store_ = co_await open_sqlite_store<PointsStore>(folder() / "points.db");
     participant_ = co_await make_participant(store_->database());
     handle_points_commands(*participant_, config_);
     co_await participant_->open(store_->database());
@@ -123,7 +123,7 @@ TEST_F(PointsByEvents, invalid_request_and_unknown_order_fail_immediately) {
 
 TEST_F(PointsByEvents, fails_with_config_hint_without_broker) {
   run([this]() -> Task<> {
-    auto store = co_await open_store<PointsStore>(folder() / "points.db");
+    auto store = co_await open_sqlite_store<PointsStore>(folder() / "points.db");
     Points alone(store, config_);
     const std::string refused =
         co_await failure_of(alone.post(http_request("POST", "/api/points", std::string(kRequest))));

@@ -20,10 +20,7 @@ using skerry::sql::Transaction;
 
 class PointsStoreTest : public ShopTest {
  protected:
-  Task<std::shared_ptr<PointsStore>> open_store() {
-    auto store = co_await open_store<PointsStore>(folder() / "points.db");
-    co_return store;
-  }
+  Task<std::shared_ptr<PointsStore>> open_store() { return open_sqlite_store<PointsStore>(folder() / "points.db"); }
   static Task<GrantRow> grant_in(std::shared_ptr<PointsStore> store, WantedGrant wanted) {
     co_return co_await store->database().transaction(
         [&wanted](Transaction& transaction) { return grant(transaction, wanted); });

@@ -26,7 +26,7 @@ struct OpenPoints {
 class PointsTest : public ShopTest {
  protected:
   Task<OpenPoints> open_points() {
-    auto store = co_await open_store<PointsStore>(folder() / "points.db");
+    auto store = co_await open_sqlite_store<PointsStore>(folder() / "points.db");
     OpenPoints open;
     open.points = std::make_shared<Points>(store, open.config);
     open.client = skerry::grpc::local_client<PointsService>(open.points);

@@ -124,7 +124,7 @@ class EventsFlowFixture : public ShopTest {
   /// Opens the service on the test's database; a second call simulates another instance or a restart.
   skerry::Task<EventsShop> open_orders(std::string brokers, Topics topics = {}) {
     EventsShop shop;
-    shop.store = co_await open_store<OrderStore>(folder() / "order.db");
+    shop.store = co_await open_sqlite_store<OrderStore>(folder() / "order.db");
     shop.events = std::make_shared<skerry::events::ServiceBus>("order");
     co_await shop.events->open(&shop.store->database(), std::move(brokers));
     shop.flow = std::make_shared<EventsFlow>(

@@ -87,9 +87,9 @@ class OrdersFixture : public ShopTest {
   /// Opens the shop on the test's databases, without a broker; a second call simulates a restart.
   skerry::Task<TestShop> open_shop() {
     TestShop shop;
-    auto users = co_await open_store<UserStore>(folder() / "user.db", data("users.jsonl"));
+    auto users = co_await open_sqlite_store<UserStore>(folder() / "user.db", data("users.jsonl"));
     co_await open_services(shop);
-    shop.store = co_await open_store<OrderStore>(folder() / "order.db");
+    shop.store = co_await open_sqlite_store<OrderStore>(folder() / "order.db");
     const Services services{.user = local<UserService>(std::make_shared<Users>(users)),
                             .inventory = local<InventoryService>(shop.inventory),
                             .payment = local<PaymentService>(shop.payment),
@@ -126,13 +126,14 @@ class OrdersFixture : public ShopTest {
 
  private:
   skerry::Task<> open_services(TestShop& shop) {
-    shop.inventory_store = co_await open_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
+    shop.inventory_store =
+        co_await open_sqlite_store<InventoryStore>(folder() / "inventory.db", data("products.jsonl"));
     shop.inventory = std::make_shared<FaultyInventory>(std::make_shared<Inventory>(shop.inventory_store));
-    shop.payment_store = co_await open_store<PaymentStore>(folder() / "payment.db", data("accounts.jsonl"));
+    shop.payment_store = co_await open_sqlite_store<PaymentStore>(folder() / "payment.db", data("accounts.jsonl"));
     shop.payment = std::make_shared<FaultyPayment>(std::make_shared<Payments>(shop.payment_store));
-    shop.points_store = co_await open_store<PointsStore>(folder() / "points.db");
+    shop.points_store = co_await open_sqlite_store<PointsStore>(folder() / "points.db");
     shop.points = std::make_shared<FaultyPoints>(std::make_shared<Points>(shop.points_store));
-    shop.shipment_store = co_await open_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
+    shop.shipment_store = co_await open_sqlite_store<ShipmentStore>(folder() / "logistics.db", data("addresses.jsonl"));
     shop.logistics = std::make_shared<FaultyLogistics>(std::make_shared<Logistics>(shop.shipment_store));
   }
 

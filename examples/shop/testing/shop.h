@@ -37,7 +37,7 @@ class ShopTest : public ::testing::Test {
 
 /// Returns a store that owns its SQLite database, migrated and, if a data file is given, seeded.
 template <class Store, class... DataFile>
-skerry::Task<std::shared_ptr<Store>> open_store(std::filesystem::path file, DataFile... seed) {
+skerry::Task<std::shared_ptr<Store>> open_sqlite_store(std::filesystem::path file, DataFile... seed) {
   struct Opened {
     std::unique_ptr<skerry::sql::Database> database;
     Store store{*database};

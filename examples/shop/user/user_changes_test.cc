@@ -25,7 +25,7 @@ class UserChangesTest : public ShopTest {
   Task<OpenUsers> open_users(std::string brokers = "", std::string topic = Topics().users) {
     std::ofstream(folder() / "users.jsonl") << R"({"user_id":"x1","name":"Xenia","age":30})" << "\n"
                                             << R"({"user_id":"x2","name":"Xaver","age":31})" << "\n";
-    OpenUsers users{.store = co_await open_store<UserStore>(folder() / "user.db", folder() / "users.jsonl"),
+    OpenUsers users{.store = co_await open_sqlite_store<UserStore>(folder() / "user.db", folder() / "users.jsonl"),
                     .events = std::make_shared<skerry::events::ServiceBus>("user")};
     users.changes = std::make_shared<UserChanges>(users.store, users.events, std::move(topic));
     co_await users.events->open(&users.store->database(), std::move(brokers));

@@ -18,7 +18,7 @@ namespace http = skerry::http;
 class UsersTest : public ShopTest {
  protected:
   Task<std::shared_ptr<Users>> open_users() {
-    auto store = co_await open_store<UserStore>(folder() / "user.db", data("users.jsonl"));
+    auto store = co_await open_sqlite_store<UserStore>(folder() / "user.db", data("users.jsonl"));
     co_return std::make_shared<Users>(store);
   }
   static UserRequest user_request(std::string user_id) {
@@ -75,7 +75,7 @@ TEST_F(UsersTest, data_file_changes_do_not_affect_seeded_database) {
     co_await open_users();
     const auto other = folder() / "other.jsonl";
     std::ofstream(other) << R"({"user_id":"x1","name":"Xenia","age":30})" << "\n";
-    const auto store = co_await open_store<UserStore>(folder() / "user.db", other);
+    const auto store = co_await open_sqlite_store<UserStore>(folder() / "user.db", other);
     const std::optional<User> late = co_await store->find("x1");
     EXPECT_FALSE(late);
     const std::optional<User> early = co_await store->find("u1");
@@ -87,7 +87,7 @@ TEST_F(UsersTest, invalid_data_line_is_reported_and_nothing_is_seeded) {
   run([this]() -> Task<> {
     const auto wrong = folder() / "wrong.jsonl";
     std::ofstream(wrong) << R"({"user_id":"x1","name":"Xenia","age":30})" << "\n" << R"({"user_id":"x2"})" << "\n";
-    const std::string failure = co_await failure_of(open_store<UserStore>(folder() / "user.db", wrong));
+    const std::string failure = co_await failure_of(open_sqlite_store<UserStore>(folder() / "user.db", wrong));
     EXPECT_NE(failure.find("wrong.jsonl:2: name"), std::string::npos) << failure;
     auto users = co_await open_users();
     const UserResponse user = co_await users->GetUser(user_request("u1"));
