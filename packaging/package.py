@@ -23,13 +23,14 @@ from image import write_image
 MAINTAINER = os.environ.get("DEBEMAIL", "Skerry maintainers <maintainers@skerry.invalid>")
 ARCHITECTURE = run("dpkg", "--print-architecture").strip()
 # Of the packages that building Skerry needs, a service does not need these.
-NOT_FOR_SERVICES = {"ca-certificates", "ccache", "clang-tools-19", "git", "libclang-rt-19-dev", "libjemalloc-dev",
-                    "libpq-dev", "libprotoc-dev", "libre2-dev", "libtomlplusplus-dev", "lld-19", "llvm-19"}
+NOT_FOR_SERVICES = {"ca-certificates", "ccache", "clang-tools-19", "curl", "git", "libclang-rt-19-dev",
+                    "libjemalloc-dev", "libpq-dev", "libprotoc-dev", "libre2-dev", "libtomlplusplus-dev", "lld-19",
+                    "llvm-19"}
 
 
 def service_packages() -> list[str]:
     """The packages with the compiler and the headers, as this Debian release names them."""
-    return sorted(set(run(ROOT / "dev", "packages", "build").split()) - NOT_FOR_SERVICES) + ["libgmock-dev"]
+    return sorted(set(run(ROOT / "dev", "packages", "build").split()) - NOT_FOR_SERVICES)
 
 
 def write_deb(root: Path, name: str, version: str, fields: dict[str, str], output: Path) -> None:

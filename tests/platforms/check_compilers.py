@@ -14,7 +14,6 @@ from roots import ROOT, Root
 
 CORE = ("base", "disk", "async", "telemetry", "resilience", "net")
 JOBS = f"-j{len(os.sched_getaffinity(0))}"
-TEST_PACKAGES = ("libgmock-dev", "libgtest-dev", "libnghttp2-dev")
 CROSS_PACKAGES = ("g++-aarch64-linux-gnu", "libstdc++-14-dev:arm64", "pkgconf:arm64", "qemu-user")
 # Libraries that serve every architecture.
 PORTABLE_PACKAGES = ("libclang-rt-19-dev", "libcli11-dev")
@@ -24,7 +23,7 @@ def builder(name: str) -> tuple[Root, list[str]]:
     """A root with the sources, and the packages that a build needs."""
     root = roots.cached(name, "trixie")
     root.shared[ROOT] = "/source"
-    return root, [*root.run("/source/dev", "packages", "build").split(), *TEST_PACKAGES, "g++", "python3"]
+    return root, [*root.run("/source/dev", "packages", "build").split(), "libnghttp2-dev", "g++", "python3"]
 
 
 def build(root: Root, name: str, targets: list[str], *options: str) -> None:
