@@ -186,7 +186,8 @@ TEST(GrpcConformanceClient, deadline_and_cancellation_reach_the_server) {
     Result<EchoResponse> outcome = co_await with_timeout(50ms, client->Echo(endless)).result();
     EXPECT_FALSE(outcome);
     if (!outcome) EXPECT_EQ(outcome.error().code(), Code::kDeadlineExceeded);
-    const bool first_ended = co_await peer_reaches([&] { return server.echo().cancelled() == 1; });
+    const bool first_ended =
+        co_await peer_reaches([&] { return server.echo().cancelled() == 1 && server.echo().running() == 0; });
     EXPECT_TRUE(first_ended);
     (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> { co_await client->Echo(endless); });
