@@ -188,20 +188,21 @@ TEST(Stop, cancels_tasks_spawned_during_shutdown) {
 
 TEST(Stop, lets_a_shielded_scope_finish_with_its_children) {
   std::atomic<int> done = 0;
+  Event began;
+  const auto child = [&]() -> Task<> {
+    began.set();
+    co_await sleep(10ms);
+    ++done;
+  };
   Result<> result = run_on(2, [&]() -> Task<> {
-    go(
-        [](std::atomic<int>* count) -> Task<> {
-          co_await shielded(1h, with_scope([count](Scope& scope) -> Task<> {
-                              scope.go_on(Runtime::current().worker(1), [count]() -> Task<> {
-                                co_await sleep(10ms);
-                                ++*count;
-                              });
-                              co_return;
-                            }));
-          ++*count;
-        },
-        &done);
-    co_await until_waiting("sleep", 1);
+    go([&]() -> Task<> {
+      co_await shielded(1h, with_scope([&](Scope& scope) -> Task<> {
+                          scope.go_on(Runtime::current().worker(1), child);
+                          co_return;
+                        }));
+      ++done;
+    });
+    co_await began.wait();
   });
   EXPECT_TRUE(result);
   EXPECT_EQ(done, 2);
