@@ -189,15 +189,14 @@ TEST(Stop, cancels_tasks_spawned_during_shutdown) {
 TEST(Stop, lets_a_shielded_scope_finish_with_its_children) {
   std::atomic<int> done = 0;
   Event began;
-  const auto child = [&]() -> Task<> {
-    began.set();
-    co_await sleep(10ms);
-    ++done;
-  };
   Result<> result = run_on(2, [&]() -> Task<> {
     go([&]() -> Task<> {
       co_await shielded(1h, with_scope([&](Scope& scope) -> Task<> {
-                          scope.go_on(Runtime::current().worker(1), child);
+                          scope.go_on(Runtime::current().worker(1), [&]() -> Task<> {
+                            began.set();
+                            co_await sleep(10ms);
+                            ++done;
+                          });
                           co_return;
                         }));
       ++done;
