@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// proc(5) describes the files under /proc. The metric names are the ones that Prometheus
-// requires of client libraries (https://prometheus.io/docs/instrumenting/writing_clientlibs/#process-metrics).
+// proc(5) describes the files under /proc. The metric names are the ones that Prometheus requires of client libraries
+// (https://prometheus.io/docs/instrumenting/writing_clientlibs/#process-metrics).
 #include "skerry/telemetry/metrics/process_metrics.h"
 
 #include <dirent.h>
