@@ -165,7 +165,7 @@ std::coroutine_handle<> BlockingWait::suspend(PromiseBase* frame, std::coroutine
   if (pool_->submit(job_)) return std::noop_coroutine();
   fiber->abandon_wait();
   rejected_ = true;
-  return self;
+  return transfer_to(self);
 }
 
 Result<> BlockingWait::await_resume() {

@@ -260,7 +260,7 @@ std::coroutine_handle<> Connection::Exchange::suspend(skerry::internal::PromiseB
   fiber_ = skerry::internal::Fiber::current();
   if (fiber_->cancelled()) return skerry::internal::end_cancelled(frame);
   result_ = connection_.check_capacity();
-  if (!result_) return frame->handle();
+  if (!result_) return skerry::internal::transfer_to(frame->handle());
   if (batch_.asking) connection_.send_and_forget("ASKING");
   if (batch_.subscribes) connection_.subscribed_ = true;
   connection_.block_time_ = batch_.block_time;
