@@ -16,9 +16,7 @@ namespace internal {
 std::vector<const void*> awaiters(PromiseBase* frame) {
   std::vector<const void*> codes;
   for (; frame != nullptr && codes.size() < kMaxAwaiters; frame = frame->continuation->parent) {
-    // GCC clears the resume function before it calls unhandled_exception(). The destroy function has the same name.
-    const void* const destroy_function = static_cast<const void* const*>(frame->handle().address())[1];
-    codes.push_back(frame->code() != nullptr ? frame->code() : destroy_function);
+    codes.push_back(frame->code());
   }
   return codes;
 }

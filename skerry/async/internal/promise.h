@@ -53,9 +53,12 @@ class PromiseBase {
   Continuation* continuation = nullptr;
 
   std::coroutine_handle<> handle() noexcept { return std::coroutine_handle<PromiseBase>::from_promise(*this); }
-  /// For reports: the address of the frame's resume function, or null once finished. It is the first word in the frame
-  /// layout that the compilers share.
-  const void* code() noexcept { return *static_cast<const void* const*>(handle().address()); }
+  /// For reports: an address in the coroutine's code. The frame layout that the compilers share starts with the resume
+  /// and the destroy function. GCC clears the first before it calls unhandled_exception(); both have the same name.
+  const void* code() noexcept {
+    const auto* functions = static_cast<const void* const*>(handle().address());
+    return functions[0] != nullptr ? functions[0] : functions[1];
+  }
 
   static void* operator new(std::size_t size) { return allocate_frame(size); }
   static void operator delete(void* frame, std::size_t size) noexcept { free_frame(frame, size); }
@@ -65,7 +68,7 @@ class PromiseBase {
 inline constinit thread_local std::coroutine_handle<> deferred_transfer;
 
 /// Returns what await_suspend() must return to continue with `next` without growing the stack. Clang always makes a
-/// tail call. GCC does so only at -O2 and without sanitizers, so there the fiber's loop resumes `next`.
+/// tail call. GCC does not below -O2 or with sanitizers, so with GCC the fiber's loop always resumes `next`.
 [[gnu::always_inline]] inline std::coroutine_handle<> transfer_to(std::coroutine_handle<> next) noexcept {
 #if defined(__clang__)
   return next;
