@@ -3,13 +3,13 @@
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/util/json_util.h>
-#include <google/protobuf/wrappers.pb.h>
 
 #include <algorithm>
 #include <array>
 #include <cctype>
 #include <memory>
 
+#include "skerry/base/utf8.h"
 #include "skerry/grpc/framing.h"
 #include "skerry/grpc/status.h"
 #include "skerry/http/http_error.h"
@@ -168,10 +168,8 @@ Result<std::string> json_of(std::string_view bytes, const MethodDescriptor& meth
 }
 
 std::string json_string(std::string_view text) {
-  google::protobuf::StringValue value;
-  value.set_value(std::string(text));
   std::string json;
-  std::ignore = google::protobuf::util::MessageToJsonString(value, &json);
+  append_json_string(json, text);
   return json;
 }
 
