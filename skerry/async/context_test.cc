@@ -187,20 +187,22 @@ TEST(Context, the_deadline_reaches_children_but_not_go) {
 
 TEST(Context, detached_task_survives_cancellation_of_its_spawner) {
   Result<> result = run_on(1, []() -> Task<> {
+    Channel<int> gate(1);
     Channel<int> channel(1);
     (void)co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&]() -> Task<> {
         go(
-            [](Channel<int> out) -> Task<> {
-              co_await sleep(5ms);
-              co_await out.send(1);
+            [](Channel<int> in, Channel<int> out) -> Task<> {
+              const std::optional<int> passed = co_await in.receive();
+              co_await out.send(passed.value_or(0));
             },
-            channel);
+            gate, channel);
         co_await sleep(24h);
       });
-      co_await async_test::until_waiting("sleep", 2);
+      co_await async_test::until_waiting("sleep", 1);
       scope.cancel();
     }).result();
+    co_await gate.send(1);
     std::optional<int> value = co_await channel.receive();
     EXPECT_EQ(value, 1);
   });

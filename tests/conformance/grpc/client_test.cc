@@ -183,7 +183,9 @@ TEST(GrpcConformanceClient, deadline_and_cancellation_reach_the_server) {
   run_against_peer([](std::shared_ptr<EchoService> client, PeerServer& server) -> Task<> {
     EchoRequest endless = peer_request("m");
     endless.set_delay_ms(60'000);
-    Result<EchoResponse> outcome = co_await with_timeout(50ms, client->Echo(endless)).result();
+    // The server must see the call before its deadline, so the connection is made first.
+    co_await client->Echo(peer_request("m"));
+    Result<EchoResponse> outcome = co_await with_timeout(1s, client->Echo(endless)).result();
     EXPECT_FALSE(outcome);
     if (!outcome) EXPECT_EQ(outcome.error().code(), Code::kDeadlineExceeded);
     const bool first_ended =
