@@ -6,14 +6,13 @@ import os
 import re
 import shutil
 import signal
-import subprocess
 import time
 import unittest
 from collections.abc import Iterator
 from pathlib import Path
 
 import roots
-from programs import wait_until
+from programs import serving
 from roots import ROOT, Root, run
 
 CLONE = "root/skerry"
@@ -24,7 +23,7 @@ BUILD_SECONDS = 3600
 def readme_steps(readme: Path) -> Iterator[tuple[str, str, str]]:
     """Each command, with the earlier ones of its block that change the shell's state, and the output that is shown."""
     for block in re.findall(r"^```\n(\$ .*?)^```", readme.read_text(), re.MULTILINE | re.DOTALL):
-        if "./dev test" in block:
+        if "./dev test" in block:  # CI and the other platform checks run these commands
             continue
         state = f"cd /{CLONE}\n"
         for command, shown in re.findall(r"^\$ (.*)\n((?:[^$].*\n)*)", block, re.MULTILINE):
@@ -33,21 +32,11 @@ def readme_steps(readme: Path) -> Iterator[tuple[str, str, str]]:
 
 
 @contextlib.contextmanager
-def serving(root: Root, script: str) -> Iterator[None]:
-    """Runs a command until it reports that it is ready, and afterwards presses Ctrl-C."""
-    log = root.path / "tmp/server.log"
-    with log.open("wb") as output:
-        process = subprocess.Popen(root.command("bash", "-ec", script), stdout=output, stderr=output,
-                                   start_new_session=True)
-    try:
-        wait_until("it is ready", lambda: process.poll() is not None or b"ready in " in log.read_bytes(), BUILD_SECONDS)
-        assert process.poll() is None, log.read_text(errors="replace")[-6000:]
+def until_ctrl_c(root: Root, script: str) -> Iterator[None]:
+    with serving(root, "bash", "-ec", script, limit=BUILD_SECONDS) as process:
         yield
         os.killpg(process.pid, signal.SIGINT)
-        assert process.wait(timeout=60) == 0, log.read_text(errors="replace")[-6000:]
-    finally:
-        process.kill()
-        process.wait()
+        assert process.wait(timeout=60) == 0, f"exit code {process.returncode} after Ctrl-C: {script}"
 
 
 class QuickStart(unittest.TestCase):
@@ -65,7 +54,7 @@ class QuickStart(unittest.TestCase):
                 else:
                     server.close()
                     if re.search(r"\./dev run |skerry dev ", command):
-                        server.enter_context(serving(root, f"{state}exec {command}"))
+                        server.enter_context(until_ctrl_c(root, f"{state}exec {command}"))
                     else:
                         root.run("bash", "-ec", state + command)
                 print(f"{time.monotonic() - start:6.1f} s  {command}", flush=True)

@@ -12,7 +12,7 @@ from pathlib import Path
 from roots import ROOT, Root, run
 
 sys.path.append(str(ROOT / "tests/e2e"))
-from running import request, wait_until  # noqa: E402, F401
+from running import LIMIT_SECONDS, request, wait_until  # noqa: E402, F401
 
 CONSUMER = ROOT / "tests/install/consumer"
 GLIBC_LIBRARIES = re.compile(r"lib[cm]\.so\.6|ld-linux-[\w-]+\.so\.\d")
@@ -30,21 +30,28 @@ def beyond_glibc(program: Path) -> list[str]:
 
 
 @contextlib.contextmanager
-def platform(root: Root, skerry: str, project: str, user: str = "0:0") -> Iterator[dict[str, str]]:
-    """Runs `skerry dev` with its data in /tmp/data, yields its endpoints, and kills it."""
+def serving(root: Root, *words: str, user: str = "0:0",
+            limit: float = LIMIT_SECONDS) -> Iterator[subprocess.Popen[bytes]]:
+    """Runs a command that starts `skerry dev`, yields its process once it is ready, and kills what is left."""
     log = root.path / "tmp/platform.log"
     with log.open("wb") as output:
-        command = root.command(skerry, "dev", project, "--ports=auto", "--data=/tmp/data", user=user)
-        process = subprocess.Popen(command, stdout=output, stderr=output)
+        process = subprocess.Popen(root.command(*words, user=user), stdout=output, stderr=output, process_group=0)
     try:
-        wait_until("skerry dev is ready", lambda: process.poll() is not None or b"ready in " in log.read_bytes())
-        assert process.poll() is None, log.read_text(errors="replace")
-        yield json.loads((root.path / "tmp/data/endpoints.json").read_text())
+        wait_until("skerry dev is ready", lambda: process.poll() is not None or b"ready in " in log.read_bytes(), limit)
+        assert process.poll() is None, log.read_text(errors="replace")[-6000:]
+        yield process
     finally:
         children = Path(f"/proc/{process.pid}/task/{process.pid}/children")
         if process.poll() is None:
             run("sh", "-c", f"kill -KILL {children.read_text()}")
         process.wait()
+
+
+@contextlib.contextmanager
+def platform(root: Root, skerry: str, project: str, user: str = "0:0") -> Iterator[dict[str, str]]:
+    """Runs `skerry dev` with its data in /tmp/data, yields its endpoints, and kills it."""
+    with serving(root, skerry, "dev", project, "--ports=auto", "--data=/tmp/data", user=user):
+        yield json.loads((root.path / "tmp/data/endpoints.json").read_text())
 
 
 def empty_project(root: Root) -> str:
