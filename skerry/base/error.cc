@@ -153,6 +153,16 @@ Error Error::annotate(std::string_view context) && {
   return std::move(*this);
 }
 
+Error Error::with_private_message() && {
+  own_rep().has_private_message = true;
+  return std::move(*this);
+}
+
+Error Error::as_server_fault() && {
+  own_rep().is_server_fault = true;
+  return std::move(*this).with_private_message();
+}
+
 std::string Error::to_string() const {
   std::string text = fmt::format("{}: {}", code_name(code_), message());
   if (cause() != nullptr) text += fmt::format(" (caused by {})", cause()->to_string());

@@ -106,6 +106,15 @@ class Error {
   /// Returns this error with "context: " prepended to its message.
   Error annotate(std::string_view context) &&;
 
+  /// Returns this error with a message that is only for the operator, such as one that names a table. If a handler
+  /// fails with it, the server logs it, and the client gets the code, a general message and the trace id.
+  Error with_private_message() &&;
+  /// Returns this error marked as the server's own trouble, such as a full disk or a wrong database password. Its
+  /// message is private, and a client gets a 5xx status even if the code would blame it. code() does not change.
+  Error as_server_fault() &&;
+  bool has_private_message() const { return rep_->has_private_message; }
+  bool is_server_fault() const { return rep_->is_server_fault; }
+
   /// Formats the error: "NOT_FOUND: no user u9 (caused by UNAVAILABLE: connection refused)".
   std::string to_string() const;
 
@@ -118,6 +127,8 @@ class Error {
     std::string message;
     std::vector<Detail> details;
     std::shared_ptr<const Error> cause;
+    bool has_private_message = false;
+    bool is_server_fault = false;
   };
   Rep& own_rep();
 
