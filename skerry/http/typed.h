@@ -30,6 +30,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "skerry/async/internal/lifetime.h"
 #include "skerry/base/json.h"
 #include "skerry/http/internal/callable.h"
 #include "skerry/http/internal/parameters.h"
@@ -77,11 +78,11 @@ template <class T>
 class Taken {
  public:
   explicit Taken(T value) : value_(std::move(value)) {}
-  const T& operator*() const& { return value_; }
-  T& operator*() & { return value_; }
-  T&& operator*() && { return std::move(value_); }
-  const T* operator->() const { return &value_; }
-  T* operator->() { return &value_; }
+  const T& operator*() const& SKERRY_LIFETIME_BOUND { return value_; }
+  T& operator*() & SKERRY_LIFETIME_BOUND { return value_; }
+  T&& operator*() && SKERRY_LIFETIME_BOUND { return std::move(value_); }
+  const T* operator->() const SKERRY_LIFETIME_BOUND { return &value_; }
+  T* operator->() SKERRY_LIFETIME_BOUND { return &value_; }
 
  private:
   T value_;
