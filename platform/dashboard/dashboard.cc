@@ -12,6 +12,7 @@
 #include "platform/dashboard/overview/traffic_routes.h"
 #include "platform/dashboard/page/page.h"
 #include "skerry/disk/posix_disk.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform::dashboard {
@@ -44,6 +45,7 @@ struct Dashboard::Parts {
     routes.get("/{path...}", [this](http::Request request) { return page.serve(std::move(request)); });
     gate.add_routes(routes);
     routes.use([this](http::Request request, http::Next next) { return gate.check_visitor(std::move(request), next); });
+    routes.use(http::internal::show_private_messages());
     routes.use(record_changes(changes));
     routes.get("/api/{rest...}",
                [](http::Request request) -> Task<http::Response> { co_return http::not_found(request); });

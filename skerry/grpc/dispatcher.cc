@@ -7,6 +7,8 @@
 #include "skerry/async/panic.h"
 #include "skerry/base/check.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_error.h"
+#include "skerry/resilience/retry_after.h"
 
 namespace skerry::grpc {
 namespace {
@@ -18,14 +20,21 @@ bool is_hop_detail(const Error::Detail& detail) {
   return detail.first == http::kRetryDetail || detail.first == http::kStatusDetail;
 }
 
+// The details of a private error name tables and constraints, like its message.
+bool is_private_detail(const Error::Detail& detail) {
+  return detail.first != kRetryAfterDetail && detail.first != "field" && detail.first != "reason";
+}
+
 }  // namespace
 
 // Not inlined, so that their locals do not enlarge the frame of every call.
 [[gnu::noinline]] Error visible_error(const Error& error) {
-  if (error.cause() == nullptr && std::ranges::none_of(error.details(), is_hop_detail)) return error;
-  Error visible(error.code(), error.message());
-  for (const auto& detail : error.details()) {
-    if (!is_hop_detail(detail)) visible = std::move(visible).with_detail(detail.first, detail.second);
+  Error told = http::internal::error_for_client(error);
+  const auto is_withheld = error.has_private_message() ? is_private_detail : is_hop_detail;
+  if (told.cause() == nullptr && std::ranges::none_of(told.details(), is_withheld)) return told;
+  Error visible(told.code(), told.message());
+  for (const auto& detail : told.details()) {
+    if (!is_withheld(detail)) visible = std::move(visible).with_detail(detail.first, detail.second);
   }
   return visible;
 }
@@ -121,7 +130,8 @@ Task<> Dispatcher::run(Entry entry, std::shared_ptr<ServerCall> call, Task<> met
     result = fail(panic_error());
   }
   record.finish(result);
-  if (!result) co_await visible_error(result.error());
+  // A panic is logged already.
+  if (!result) co_await (panic ? result.error() : visible_error(result.error()));
 }
 
 }  // namespace skerry::grpc

@@ -34,6 +34,14 @@ TEST_P(GrpcTyped, error_arrives_with_code_message_and_details_and_without_its_ca
   });
 }
 
+TEST_P(GrpcTyped, the_servers_own_trouble_arrives_without_its_message_and_details) {
+  run([](EchoSetup setup) -> Task<> {
+    const Result<EchoResponse> response = co_await setup.client->Echo(echo_request("fail with a full disk")).result();
+    EXPECT_FALSE(response);
+    if (!response) EXPECT_EQ(response.error(), Error::unavailable("the service is unavailable; try again later"));
+  });
+}
+
 TEST_P(GrpcTyped, every_code_arrives) {
   run([](EchoSetup setup) -> Task<> {
     for (int code = 1; code <= 16; ++code) {

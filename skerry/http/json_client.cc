@@ -18,13 +18,15 @@ Task<Response> exchange_json(Client& client, std::string method, std::string uri
 Task<std::string> read_json_answer(Response& response, std::size_t max_bytes) {
   const std::string type = media_type_of(response.headers);
   if (!is_json(type))
-    co_return Error::internal("expected a JSON response, got {}", type.empty() ? "no Content-Type" : type);
+    co_return Error::internal("expected a JSON response, got {}", type.empty() ? "no Content-Type" : type)
+        .as_server_fault();
   co_return co_await response.body.read_all(max_bytes);
 }
 
 Error unfit_answer(Error error) {
   return Error::internal("the JSON response does not match the expected type: {}", error.message())
-      .caused_by(std::move(error));
+      .caused_by(std::move(error))
+      .as_server_fault();
 }
 
 }  // namespace skerry::http::internal

@@ -7,6 +7,7 @@
 #include "skerry/base/json.h"
 #include "skerry/http/cookie.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/transport/error_fields.h"
 #include "skerry/http/transport/trace.h"
@@ -61,6 +62,7 @@ Response text(std::string body, int status) { return with_type("text/plain; char
 Response json(std::string body, int status) { return with_type("application/json", std::move(body), status); }
 
 Response error_response(const Error& error) {
+  if (error.has_private_message()) return error_response(internal::error_for_client(error));
   count_limit_of(error);
   boost::json::object object;
   object["code"] = code_name(error.code());

@@ -2,6 +2,7 @@
 #include "skerry/http/middleware.h"
 
 #include "skerry/async/timeout.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/transport/error_fields.h"
 
@@ -42,9 +43,10 @@ Task<Response> refuse(Error error) { co_return std::move(error); }
 Task<Response> map_error(const ErrorAnswer* answer, Task<Response> handled) {
   Result<Response> response = co_await handled.result();
   if (response) co_return *std::move(response);
-  count_limit_of(response.error());
-  Response answered = (*answer)(response.error());
-  internal::add_error_fields(answered.headers, response.error());
+  const Error error = internal::error_for_client(response.error());
+  count_limit_of(error);
+  Response answered = (*answer)(error);
+  internal::add_error_fields(answered.headers, error);
   co_return std::move(answered);
 }
 
@@ -53,7 +55,7 @@ Task<Response> map_error(const ErrorAnswer* answer, Task<Response> handled) {
 Task<Response> Next::answered(Task<Response> response) {
   Result<Response> handled = co_await response.result();
   if (handled) co_return *std::move(handled);
-  co_return error_response(handled.error());
+  co_return error_response(internal::error_for_client(handled.error()));
 }
 
 Handler wrap(Middleware middleware, Handler handler) {

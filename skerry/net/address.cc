@@ -32,14 +32,15 @@ Result<std::vector<Address>> look_up(const HostPort& target) {
   if (code != 0) {
     const bool unknown = code == EAI_NONAME || code == EAI_NODATA;
     return fail(Error(unknown ? Code::kNotFound : Code::kUnavailable,
-                      fmt::format("cannot resolve \"{}\": {}", target.host, ::gai_strerror(code))));
+                      fmt::format("cannot resolve \"{}\": {}", target.host, ::gai_strerror(code)))
+                    .as_server_fault());
   }
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owner(list, &::freeaddrinfo);
   std::vector<Address> addresses;
   for (const addrinfo* entry = list; entry != nullptr; entry = entry->ai_next) {
     addresses.emplace_back(entry->ai_addr, entry->ai_addrlen);
   }
-  if (addresses.empty()) return fail(Error::not_found("\"{}\" has no address", target.host));
+  if (addresses.empty()) return fail(Error::not_found("\"{}\" has no address", target.host).as_server_fault());
   return addresses;
 }
 

@@ -89,7 +89,7 @@ Task<> read_exchange(ClientCall& call, CallAttempt& attempt, http::Exchange& exc
 
 /// Removes the error's safe-to-retry marker, because streamed requests have already been consumed.
 Error not_repeatable(const Error& error) {
-  return http::is_retry_safe(error) ? Error(error.code(), error.message()) : error;
+  return http::is_retry_safe(error) ? Error(error.code(), error.message()).as_server_fault() : error;
 }
 
 /// A server may report an expired deadline with a different error.
@@ -154,7 +154,8 @@ Task<> HttpChannel::transmit(ClientCall& call) {
   co_await check_metadata(call.options.metadata);
   const auto left = time_left();
   if (left && left->count() <= 0) {
-    co_await Error::deadline_exceeded("deadline exceeded before calling {} on {}", call.method.path, target_);
+    co_await Error::deadline_exceeded("deadline exceeded before calling {} on {}", call.method.path, target_)
+        .with_private_message();
   }
   CallRecord record(metrics_.of(call.method));
   std::shared_ptr<const ServiceConfig> config;

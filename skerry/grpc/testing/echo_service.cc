@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/grpc/testing/echo_service.h"
 
+#include <cerrno>
+
 #include "skerry/async/panic.h"
 #include "skerry/async/sleep.h"
 #include "skerry/grpc/call.h"
@@ -13,6 +15,9 @@ namespace {
 Task<> obey(EchoRequest& request) {
   if (request.delay_ms() > 0) co_await sleep(std::chrono::milliseconds(request.delay_ms()));
   if (request.panic()) panic("the request asked for it");
+  if (request.text() == "fail with a full disk") {
+    co_await system_error(ENOSPC, "write /data/todo.db").with_detail("table", "todos");
+  }
   if (request.fail_code() != 0) {
     co_await Error(code_from_number(request.fail_code()), request.text())
         .with_detail("field", "text")

@@ -20,7 +20,8 @@ struct TotalDeadline {
     Result<T> result = co_await with_deadline(at, std::move(task)).result();
     if (!result && result.error().code() == Code::kDeadlineExceeded && steady_now() >= at) {
       co_return Error::deadline_exceeded("the request to {} timed out after {} ms (total_timeout)", authority,
-                                         limit.count());
+                                         limit.count())
+          .as_server_fault();
     }
     co_return co_await std::move(result);
   }
@@ -50,7 +51,8 @@ Task<ResponseHead> head_in_time(std::shared_ptr<ClientExchange> exchange, std::s
   Result<ResponseHead> head = co_await with_timeout(first_byte_timeout, exchange->head()).result();
   if (!head && head.error().code() == Code::kDeadlineExceeded) {
     co_return Error::deadline_exceeded("{} did not respond within {} ms (first_byte_timeout)", authority,
-                                       first_byte_timeout.count());
+                                       first_byte_timeout.count())
+        .as_server_fault();
   }
   co_return co_await std::move(head);
 }

@@ -107,7 +107,8 @@ Task<std::shared_ptr<ClientExchange>> EndpointPool::start(const RequestHead* hea
   if (waiters_.size() >= config_->options.max_waiting_requests) {
     co_return mark_retry_safe(
         Error::resource_exhausted("{} requests are already waiting for a connection to {} (max_waiting_requests)",
-                                  waiters_.size(), endpoint_.address.to_string()));
+                                  waiters_.size(), endpoint_.address.to_string())
+            .as_server_fault());
   }
   Waiter waiter{.head = head, .end = end};
   const auto place = waiters_.insert(waiters_.end(), &waiter);
@@ -243,8 +244,9 @@ void EndpointPool::back_off() { next_attempt_ = steady_now() + backoff_delay(con
 
 void EndpointPool::connect_failed(const Error& error) {
   back_off();
-  last_failure_ =
-      Error::unavailable("cannot connect to {}: {}", endpoint_.address.to_string(), error.message()).caused_by(error);
+  last_failure_ = Error::unavailable("cannot connect to {}: {}", endpoint_.address.to_string(), error.message())
+                      .caused_by(error)
+                      .as_server_fault();
   if (live_.empty() && connecting_ == 0) fail_waiters(mark_retry_safe(Error(*last_failure_)));
 }
 
@@ -252,7 +254,8 @@ void EndpointPool::connection_ended(const LiveConnection& connection) {
   // A server that accepts but sends nothing counts as down.
   if (!connection.alive && !closed_) {
     back_off();
-    last_failure_ = connection.connection.broken(endpoint_.address.to_string() + " closed the connection immediately");
+    last_failure_ = connection.connection.broken(endpoint_.address.to_string() + " closed the connection immediately")
+                        .as_server_fault();
   }
   if (!closed_) connect_as_needed();
 }

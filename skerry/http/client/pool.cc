@@ -47,7 +47,8 @@ Result<std::shared_ptr<ClientPool::Target>> ClientPool::target_of(std::string sc
   if (found != targets_.end()) return found->second;
   if (targets_.size() >= kMaxClientTargets) forget_idle_targets();
   if (targets_.size() >= kMaxClientTargets) {
-    return fail(Error::resource_exhausted("the HTTP client has reached its limit of {} authorities", targets_.size()));
+    return fail(Error::resource_exhausted("the HTTP client has reached its limit of {} authorities", targets_.size())
+                    .as_server_fault());
   }
   auto target = std::make_shared<Target>();
   target->authority = authority;
@@ -150,7 +151,7 @@ Task<std::shared_ptr<ClientExchange>> ClientPool::start(const RequestHead* head,
   std::shared_ptr<Target> target = co_await target_of(head->scheme, head->authority);
   if (!target->resolved) target = co_await resolved_target(std::move(target));
   std::shared_ptr<EndpointPool> failed;
-  Error last = mark_retry_safe(Error::unavailable("there is no endpoint for {}", head->authority));
+  Error last = mark_retry_safe(Error::unavailable("there is no endpoint for {}", head->authority).as_server_fault());
   for (std::size_t attempt = 0; attempt < config_->options.max_attempts; ++attempt) {
     // The endpoints may have changed since the last attempt.
     const auto place = std::ranges::find(target->pools, failed);
@@ -170,7 +171,8 @@ Task<std::shared_ptr<ClientExchange>> ClientPool::start(const RequestHead* head,
 Task<std::shared_ptr<ClientExchange>> ClientPool::start_at(Endpoint endpoint, const RequestHead* head, bool end) {
   if (pools_.size() >= kMaxClientTargets) forget_idle_pools();
   if (pools_.size() >= kMaxClientTargets) {
-    co_return Error::resource_exhausted("the HTTP client has reached its limit of {} endpoints", pools_.size());
+    co_return Error::resource_exhausted("the HTTP client has reached its limit of {} endpoints", pools_.size())
+        .as_server_fault();
   }
   // An explicit endpoint bypasses the proxy.
   const ClientRoute route{.tls_host = tls_host_of(head->scheme, head->authority, config_->options)};

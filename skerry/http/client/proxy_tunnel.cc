@@ -26,7 +26,8 @@ Task<std::unique_ptr<net::Stream>> open_tunnel(std::unique_ptr<net::Stream> stre
   }
   const int status = parser.take_head().status;
   if (status < 200 || status > 299) {
-    co_return Error::unavailable("the proxy returned {} {} for CONNECT {}", status, reason_phrase(status), server);
+    co_return Error::unavailable("the proxy returned {} {} for CONNECT {}", status, reason_phrase(status), server)
+        .as_server_fault();
   }
   // In the tunnel the client speaks first.
   if (!received.empty()) co_return Error::unavailable("the proxy sent unexpected data after its CONNECT response");

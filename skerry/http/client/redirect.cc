@@ -21,7 +21,8 @@ Result<> redirect(Request& request, bool has_body, const Response& response, con
   const std::string_view location = response.headers.get("location").value_or("");
   const auto refuse = [&](std::string_view why) {
     return fail(
-        Error::failed_precondition("cannot follow the redirect from {} to {}: {}", request.authority, location, why));
+        Error::failed_precondition("cannot follow the redirect from {} to {}: {}", request.authority, location, why)
+            .as_server_fault());
   };
   const std::string scheme = request.scheme.empty() ? "http" : request.scheme;
   const Result<Uri> from = Uri::parse(fmt::format("{}://{}{}", scheme, request.authority, request.target));
@@ -70,7 +71,8 @@ Task<Response> follow_redirects(ClientCall call, Request request, bool has_body,
   for (std::size_t count = 1; is_redirect(response); ++count) {
     if (count > policy.max) {
       co_return Error::failed_precondition("too many redirects from {}: the limit is {} (RedirectPolicy::max)",
-                                           request.authority, policy.max);
+                                           request.authority, policy.max)
+          .as_server_fault();
     }
     co_await redirect(request, has_body, response, policy);
     has_body = has_body || request.method == "GET";

@@ -94,6 +94,7 @@ Error abandoned() { return Error::cancelled("the request was cancelled"); }
 Error after_attempt(Error error) {
   if (!is_retry_safe(error)) return error;
   return Error(error.code(), "the request may have been processed, and its retry failed: " + error.message())
+      .as_server_fault()
       .caused_by(std::move(error));
 }
 

@@ -62,6 +62,7 @@ Task<std::unique_ptr<net::Stream>> connect_to_one(const RequestHead* head, Upgra
     if (stream) co_return *std::move(stream);
     co_return mark_retry_safe(
         Error::unavailable("cannot connect to {}: {}", route.endpoint->to_string(), stream.error().message())
+            .as_server_fault()
             .caused_by(stream.error()));
   }
   AuthorityResolver names;
@@ -70,7 +71,7 @@ Task<std::unique_ptr<net::Stream>> connect_to_one(const RequestHead* head, Upgra
   const Live<Endpoints> live = co_await resolver->resolve(head->authority);
   const std::shared_ptr<const Endpoints> endpoints = live.get();
   const std::size_t count = endpoints->size();
-  Error last = Error::unavailable("there is no endpoint for {}", head->authority);
+  Error last = Error::unavailable("there is no endpoint for {}", head->authority).as_server_fault();
   const std::size_t first = count == 0 ? 0 : random_below(count);
   for (std::size_t i = 0; i < count; ++i) {
     Task<std::unique_ptr<net::Stream>> connecting = connect_to((*endpoints)[(first + i) % count].address, way);
@@ -102,7 +103,8 @@ Task<UpgradeAnswer> request_upgrade(RequestHead head, UpgradeRoute route) {
     if (step.event != Http1Event::kNeedMore) continue;
     const std::size_t size = co_await net::read_some(*answer.stream, buffer);
     if (size == 0 && co_await parser.finish()) break;
-    if (size == 0) co_return Error::unavailable("{} closed the connection before responding", head.authority);
+    if (size == 0)
+      co_return Error::unavailable("{} closed the connection before responding", head.authority).as_server_fault();
     answer.first_bytes.append(buffer.data(), size);
   }
   answer.response.body = Body(std::move(body));

@@ -12,6 +12,7 @@
 #include "skerry/http/files/reader.h"
 #include "skerry/http/http1_serializer.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/transport/upgrade.h"
 
 namespace skerry::http::internal {
@@ -187,6 +188,12 @@ Task<> send_body(Response* response, ServerSink* sink, BodyWriter writer) {
 Task<> wait_for_stop(ServerWorker* worker) { co_await worker->stopping.wait(); }
 
 // The arguments must outlive the task.
+// The status has been sent, so the client learns only that the response broke off. Either side may lose the connection.
+void record_late_failure(RequestRecord& record, const Error& error) {
+  record.set_failure(error);
+  if (error.is_server_fault() || error.code() != Code::kUnavailable) log_failure(error);
+}
+
 Task<> stream_response(ServerWorker* worker, ServerExchange* exchange, RequestRecord* record, Response* response) {
   auto sink = std::make_shared<ServerSink>(exchange, response);
   exchange->sink = sink;
@@ -197,7 +204,7 @@ Task<> stream_response(ServerWorker* worker, ServerExchange* exchange, RequestRe
     if (response->ends_with_server) sending = race(std::move(sending), wait_for_stop(worker));
     Result<> sent = co_await sending.result();
     complete = sent.has_value();
-    if (!complete) record->set_failure(sent.error());
+    if (!complete) record_late_failure(*record, sent.error());
   } catch (...) {
     worker->panics.add();
     record->record_panic(std::current_exception());
@@ -223,7 +230,7 @@ Task<> stream_response(ServerWorker* worker, ServerExchange* exchange, RequestRe
 Task<> run_upgrade(ServerWorker* worker, ServerExchange* exchange, RequestRecord* record, Response* response) {
   try {
     const Result<> ended = co_await exchange->upgrade(*response).result();
-    if (!ended) record->set_failure(ended.error());
+    if (!ended) record_late_failure(*record, ended.error());
   } catch (...) {
     worker->panics.add();
     record->record_panic(std::current_exception());
@@ -235,6 +242,8 @@ Task<> run_upgrade(ServerWorker* worker, ServerExchange* exchange, RequestRecord
 [[gnu::noinline]] Task<Response> start_handling(const Handler& handler, Request& request) {
   return handler(std::move(request));
 }
+
+[[gnu::noinline]] Response failure_response(const Error& error) { return error_response(error_for_client(error)); }
 
 [[gnu::noinline]] Response panic_response() {
   return error_response(Error::internal("the server failed to handle the request"));
@@ -255,7 +264,7 @@ Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* re
     if (answered) {
       response = std::move(handled.value());
     } else {
-      response = error_response(handled.error());
+      response = failure_response(handled.error());
     }
   } catch (...) {
     worker->panics.add();

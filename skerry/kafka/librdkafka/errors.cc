@@ -214,9 +214,12 @@ Error to_error(int code, std::string_view what, std::string_view reason) {
   const auto error = static_cast<rd_kafka_resp_err_t>(code);
   const Meaning& meaning = meaning_of(error);
   if (reason.empty()) reason = rd_kafka_err2str(error);
-  return with_retry(Error::make(meaning.code, "{}: {}; {}", what, reason, meaning.advice)
-                        .with_detail("kafka_error", rd_kafka_err2name(error)),
-                    meaning.retry);
+  Error made = with_retry(Error::make(meaning.code, "{}: {}; {}", what, reason, meaning.advice)
+                              .with_detail("kafka_error", rd_kafka_err2name(error)),
+                          meaning.retry);
+  // Only a record's size can be the doing of the service's client.
+  const bool is_too_large = meaning.code == Code::kResourceExhausted && !meaning.retry;
+  return is_too_large ? std::move(made).with_private_message() : std::move(made).as_server_fault();
 }
 
 Error to_error(const ErrorPtr& error, std::string_view what) {

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Splits a handler's error between its two readers: the log gets the cause and the trace id, and the client gets the
+// code and only a message that the service wrote for it. HTTP and gRPC servers share this.
+#pragma once
+
+#include "skerry/base/error.h"
+#include "skerry/http/middleware.h"
+
+namespace skerry::http::internal {
+
+/// Logs the error if the client will not see all of it, or if it points to a bug. Each worker writes at most ten such
+/// lines a second per level, after a burst of a hundred, and the next line counts those that were left out.
+void log_failure(const Error& error);
+
+/// Logs the error and returns what the client may know. A private message becomes a general one, and a server's fault
+/// gets a code that does not blame the client. The details remain, for the service's own error format.
+Error error_for_client(const Error& error);
+
+/// Returns error_for_client(error) if the message is private, and otherwise the error itself, without logging it.
+Error without_private_message(const Error& error);
+
+/// For routes whose callers are operators, who need the cause: keeps private messages in the response.
+Middleware show_private_messages();
+
+}  // namespace skerry::http::internal
