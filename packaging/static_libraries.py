@@ -26,7 +26,7 @@ ENVIRONMENT = {**os.environ, "CC": "clang-19", "CXX": "clang++-19", "CFLAGS": CO
 @dataclasses.dataclass(frozen=True)
 class Library:
     name: str
-    # Skerry is compiled with the headers of this package, so the source is that of its installed version.
+    # Skerry is compiled with the headers of this package, so the source must fit its installed version.
     package: str
     # Shell commands that build the archives in the source directory.
     commands: tuple[str, ...]
@@ -62,6 +62,15 @@ RDKAFKA_SOURCE = f"pool/main/libr/librdkafka/librdkafka_{RDKAFKA_VERSION}.orig.t
 RDKAFKA_SHA256 = "5bd1c46f63265f31c6bfcedcde78703f77d28238eadf23821c2b43fc30be3e25"
 
 
+def fitting_versions(name: str, installed: str, offered: list[str]) -> list[str]:
+    """The versions of a source that fit the installed headers, best first. `offered` has the newest first."""
+    def interface(version: str) -> str:
+        # PostgreSQL's source is named after the major version, within which libpq's interface is fixed.
+        return "" if name.startswith("postgresql-") else version.rsplit("-", 1)[0]
+
+    return list(dict.fromkeys([installed, *(each for each in offered if interface(each) == interface(installed))]))
+
+
 class Sources:
     """Downloads with an apt state of its own, so that the machine needs no deb-src lines. apt checks the signatures."""
 
@@ -72,11 +81,30 @@ class Sources:
         keyring = "[signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]"
         lines = "".join(f"deb-src {keyring} {url} {suite} main\n" for url, suite in self.repositories)
         (folder / "sources.list").write_text(lines, encoding="utf-8")
-        self.apt = ["apt-get", f"-oDir::Etc::SourceList={folder}/sources.list", "-oDir::Etc::SourceParts=-",
-                    f"-oDir::State::Lists={folder}/lists", f"-oDir::Cache={folder}"]
-        run(*self.apt, "update")
+        self.options = [f"-oDir::Etc::SourceList={folder}/sources.list", "-oDir::Etc::SourceParts=-",
+                        f"-oDir::State::Lists={folder}/lists", f"-oDir::Cache={folder}"]
+        run("apt-get", *self.options, "update")
 
-    def unpack(self, name: str, version: str) -> Path:
+    def download(self, name: str, installed: str, folder: Path) -> str:
+        """Returns the version that it got: a mirror may list a source that it does not have, or no longer list it."""
+        listing = run("apt-cache", *self.options, "madison", name)
+        offered = [line.split("|")[1].strip() for line in listing.splitlines() if line.endswith("Sources")]
+        failures = []
+        for version in fitting_versions(name, installed, offered):
+            try:
+                run("apt-get", *self.options, "source", "--only-source", f"{name}={version}", cwd=folder)
+            except SystemExit as failure:
+                failures.append(str(failure))
+                continue
+            if version != installed:
+                print(f"warning: the mirror has no source for the installed {name} {installed}, so the programs get "
+                      f"{version}; delete the folder of the archives to try again", flush=True)
+            return version
+        raise SystemExit("\n".join(failures) + f"\nThe mirror has no source that fits the installed {name} "
+                         f"{installed}. Run apt-get update and upgrade, or use another mirror.")
+
+    def unpack(self, name: str, version: str) -> tuple[Path, str]:
+        """The source directory, and its version."""
         folder = self.folder / name
         folder.mkdir()
         if name == "librdkafka":
@@ -84,12 +112,8 @@ class Sources:
                 folder / "source.tar.gz", f"SHA256:{RDKAFKA_SHA256}")
             run("tar", "xf", "source.tar.gz", cwd=folder)
         else:
-            try:
-                run(*self.apt, "source", "--only-source", f"{name}={version}", cwd=folder)
-            except SystemExit as failure:
-                raise SystemExit(f"{failure}\nThe mirror has no source for the installed {name} {version}. Run apt-get "
-                                 "update and upgrade, or install a version whose source the mirror has.") from None
-        return next(path for path in folder.iterdir() if path.is_dir())
+            version = self.download(name, version, folder)
+        return next(path for path in folder.iterdir() if path.is_dir()), version
 
 
 def main(folder: Path) -> None:
@@ -100,20 +124,20 @@ def main(folder: Path) -> None:
             name, version = source_package(library.package)
             version = RDKAFKA_VERSION if name == "librdkafka" else version
             record = folder / f"{library.name}.json"
-            wanted = json.dumps({"source": name, "version": version, "commands": library.commands,
-                                 "archives": [Path(archive).name for archive in library.archives]})
-            if record.exists() and record.read_text(encoding="utf-8") == wanted:
+            wanted = {"source": name, "wanted": version, "commands": list(library.commands),
+                      "archives": [Path(archive).name for archive in library.archives]}
+            if record.exists() and wanted.items() <= json.loads(record.read_text(encoding="utf-8")).items():
                 continue
             print(f"building {name} {version} as a static library", flush=True)
             sources = sources or Sources(Path(temporary))
-            source = sources.unpack(name, version)
+            source, version = sources.unpack(name, version)
             for command in library.commands:
                 run("sh", "-c", command, cwd=source, env=ENVIRONMENT)
             for archive in library.archives:
                 shutil.copy(source / archive, folder)
             licence = source / ("LICENSES.txt" if name == "librdkafka" else "debian/copyright")
             shutil.copy(licence, folder / f"{library.name}.copyright")
-            record.write_text(wanted, encoding="utf-8")
+            record.write_text(json.dumps(wanted | {"version": version}), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -1,3 +1,3 @@
-foreach(test check_test.py dev_test.py needs_test.py)
+foreach(test check_test.py dev_test.py needs_test.py static_libraries_test.py)
   add_test(NAME dev.${test} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test} ${PROJECT_SOURCE_DIR})
 endforeach()
