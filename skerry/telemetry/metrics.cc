@@ -30,28 +30,28 @@ internal::Texts texts(LabelNames names) { return {names.begin(), names.size()}; 
 
 }  // namespace
 
-void Counter::add(double amount) {
+void Counter::add(double amount) const {
   SKERRY_CHECK(amount >= 0, "a counter cannot decrease; use a gauge");
   if (cell_ != nullptr) cell_->add(amount);
 }
 
 double Counter::value() const { return cell_ == nullptr ? 0 : cell_->value(); }
 
-void Gauge::set(double value) {
+void Gauge::set(double value) const {
   if (cell_ != nullptr) cell_->value.store(value, std::memory_order_relaxed);
 }
 
-void Gauge::add(double amount) {
+void Gauge::add(double amount) const {
   if (cell_ != nullptr) cell_->value.fetch_add(amount, std::memory_order_relaxed);
 }
 
 double Gauge::value() const { return cell_ == nullptr ? 0 : cell_->value.load(std::memory_order_relaxed); }
 
-void Histogram::observe(double value) {
+void Histogram::observe(double value) const {
   if (cell_ != nullptr) observe(value, current_span());
 }
 
-void Histogram::observe(double value, const SpanContext& span) {
+void Histogram::observe(double value, const SpanContext& span) const {
   if (cell_ == nullptr) return;
   const std::size_t bucket = cell_->observe(value);
   if (span.sampled()) cell_->set_exemplar(bucket, value, span);

@@ -54,9 +54,9 @@ class Family;
 class Counter {
  public:
   Counter() = default;
-  void increment() { add(1); }
+  void increment() const { add(1); }
   /// Precondition: amount >= 0.
-  void add(double amount);
+  void add(double amount) const;
   /// Returns the current value.
   double value() const;
 
@@ -70,9 +70,9 @@ class Counter {
 class Gauge {
  public:
   Gauge() = default;
-  void set(double value);
-  void add(double amount);
-  void subtract(double amount) { add(-amount); }
+  void set(double value) const;
+  void add(double amount) const;
+  void subtract(double amount) const { add(-amount); }
   double value() const;
 
  private:
@@ -86,11 +86,11 @@ class Histogram {
  public:
   Histogram() = default;
   /// If the running task is in a sampled span, the observation also becomes the exemplar of its bucket.
-  void observe(double value);
+  void observe(double value) const;
   /// Takes the exemplar from `span` instead of the running task.
-  void observe(double value, const SpanContext& span);
+  void observe(double value, const SpanContext& span) const;
   /// Records the duration in seconds, Prometheus's base unit of time.
-  void observe(std::chrono::nanoseconds duration) { observe(std::chrono::duration<double>(duration).count()); }
+  void observe(std::chrono::nanoseconds duration) const { observe(std::chrono::duration<double>(duration).count()); }
   std::uint64_t count() const;
   double sum() const;
 
