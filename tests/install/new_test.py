@@ -44,8 +44,7 @@ class NewTest(unittest.TestCase):
         cls.command(cls.folder, "skerry", "new", f"my-{kind}", "--kind", kind)
         project = cls.folder / f"my-{kind}"
         # Debug information would only slow the test down.
-        cls.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0",
-                    f"-DCHECK_LIFETIMES={'OFF' if kind == 'http' else 'ON'}")
+        cls.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
         cls.command(project, "cmake", "--build", "--preset", "debug", "--parallel", "1")
 
     def passes_its_test_and_runs(self, kind: str) -> Running:
@@ -60,6 +59,20 @@ class NewTest(unittest.TestCase):
             self.assertIn(str(source), (self.folder / "my-http/build/debug/compile_commands.json").read_text())
             source.write_text(source.read_text().replace("Hello, ", "Ahoy, "))
             wait_until("the new answer", lambda: b"Ahoy, world!" in dev.request("GET", "/hello/world").body, limit=300)
+
+    @unittest.skipUnless("clang" in COMPILER, "only clang has the check")
+    def test_the_tests_find_a_handler_whose_task_outlives_its_parameter(self) -> None:
+        self.command(self.folder, "skerry", "new", "dangling")
+        project = self.folder / "dangling"
+        source = project / "src/service.cc"
+        source.write_text(source.read_text().replace("void set_up(Service& app) {", """
+            Task<Greeting> greet(const std::string& name) { co_return Greeting{name}; }
+            void set_up(Service& app) {
+              app.get("/{name}", [](http::FromPath<Person> person) { return greet(person->name); });"""))
+        self.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
+        self.assertIn("-D_GLIBCXX_ASSERTIONS", (project / "build/debug/compile_commands.json").read_text())
+        with self.assertRaisesRegex(AssertionError, "error: .*stack memory associated with parameter 'person'"):
+            self.command(project, "ctest", "--preset", "debug", "-R", "lifetimes")
 
     def test_grpc_answers(self) -> None:
         with self.passes_its_test_and_runs("grpc") as dev:
