@@ -8,7 +8,7 @@ int main(int argc, char** argv) {
   auto greetings = app.telemetry().metrics().counter("hello_greetings_total", "Greetings given");
   auto lengths = app.telemetry().metrics().histogram("hello_name_bytes", "Length of names", {}, {4, 8, 16, 32});
 
-  app.get("/hello/{name}", [&](http::Request request) -> Task<http::Response> {
+  app.get("/hello/{name}", [greetings, lengths](http::Request request) -> Task<http::Response> {
     auto span = telemetry::Span::start("compose greeting");
     const std::string name = request.param("name");
     greetings.increment();

@@ -3,13 +3,13 @@
 // Bus publishes a service's events and subscribes to those of other services. Create one per process. It owns the Kafka
 // clients, and keeps the outbox and the inbox in the service's database. See docs/events.md.
 //
-//   auto bus = co_await events::Bus::create({.brokers = "127.0.0.1:9092", .source = "order", .database = db.get()});
-//   bus->subscribe<shop::Charged>(
-//       "shop.payments", "order", [&](shop::Charged charged, events::EventContext, sql::Transaction& tx) -> Task<> {
-//         co_await orders.set_paid(tx, charged.order_id());
-//         co_await bus->outbox().publish(tx, ship_request(charged), charged.order_id());
+//   std::shared_ptr bus = co_await events::Bus::create({.brokers = brokers, .source = "order", .database = &db});
+//   bus->subscribe<shop::Charged>("shop.payments", "order",
+//       [orders, &outbox = bus->outbox()](shop::Charged charged, sql::Transaction& tx) -> Task<> {
+//         co_await orders->set_paid(tx, charged.order_id());
+//         co_await outbox.publish(tx, ship_request(charged), charged.order_id());
 //       });
-//   app.background("events", [&] { return bus->run(); });
+//   app.background("events", [bus] { return bus->run(); });
 //
 // Events with the same key are handled one at a time, in partition order. Different keys are handled concurrently, up
 // to BusOptions::max_parallel per group. An offset is committed once every earlier record is handled or dead-lettered.

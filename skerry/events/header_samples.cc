@@ -47,7 +47,7 @@ struct Ship {
 BOOST_DESCRIBE_STRUCT(Ship, (), (order_id))
 
 void service_bus_sample(App& app) {
-  app.subscribe<Paid>("payments", [&](Paid paid, sql::Transaction& tx) -> Task<> {
+  app.subscribe<Paid>("payments", [&app](Paid paid, sql::Transaction& tx) -> Task<> {
     co_await tx.execute("update orders set paid = true where id = ?", paid.order_id);
     co_await app.publish(tx, "shipments", Ship{paid.order_id}, paid.order_id);
   });
@@ -70,14 +70,15 @@ shop::Charged charged(Receipt receipt);
 Task<> charge(sql::Transaction& tx, CloudEvent event);
 void print(const DeadLetter& letter);
 
-Task<> run_bus(App& app, std::unique_ptr<sql::Database> db, Orders& orders) {
-  auto bus = co_await events::Bus::create({.brokers = "127.0.0.1:9092", .source = "order", .database = db.get()});
-  bus->subscribe<shop::Charged>("shop.payments", "order",
-                                [&](shop::Charged charged, events::EventContext, sql::Transaction& tx) -> Task<> {
-                                  co_await orders.set_paid(tx, charged.order_id());
-                                  co_await bus->outbox().publish(tx, ship_request(charged), charged.order_id());
-                                });
-  app.background("events", [&] { return bus->run(); });
+Task<> run_bus(App& app, sql::Database& db, std::string brokers, std::shared_ptr<Orders> orders) {
+  std::shared_ptr bus = co_await events::Bus::create({.brokers = brokers, .source = "order", .database = &db});
+  bus->subscribe<shop::Charged>(
+      "shop.payments", "order",
+      [orders, &outbox = bus->outbox()](shop::Charged charged, sql::Transaction& tx) -> Task<> {
+        co_await orders->set_paid(tx, charged.order_id());
+        co_await outbox.publish(tx, ship_request(charged), charged.order_id());
+      });
+  app.background("events", [bus] { return bus->run(); });
 }
 
 Task<> redrive(kafka::Producer& producer, kafka::Admin& admin) {

@@ -4,7 +4,7 @@
 // skerry::service_events. Unlike a Bus, it can be set up before the runtime exists, creates its topics, and works
 // without a broker: events then stay in the outbox until the service is started with one.
 //
-//   app.subscribe<Paid>("payments", [&](Paid paid, sql::Transaction& tx) -> Task<> {
+//   app.subscribe<Paid>("payments", [&app](Paid paid, sql::Transaction& tx) -> Task<> {
 //     co_await tx.execute("update orders set paid = true where id = ?", paid.order_id);
 //     co_await app.publish(tx, "shipments", Ship{paid.order_id}, paid.order_id);
 //   });

@@ -78,24 +78,24 @@ Task<http::Response> require_key(http::Request request, http::Next next) {
   co_return co_await next(std::move(request));
 }
 
-void add_books(http::Routes& app, Shelf& shelf) {
-  app.get("/books/{id}", [&](http::FromPath<BookPath> path) -> Task<Book> { co_return co_await shelf.find(path->id); });
+void add_books(http::Routes& app, const std::shared_ptr<Shelf>& shelf) {
+  app.get("/books/{id}", [shelf](http::FromPath<BookPath> path) { return shelf->find(path->id); });
 
-  app.get("/books", [&](http::FromQuery<BookFilter> filter) -> Task<std::vector<Book>> {
-    co_return co_await shelf.list(filter->limit, filter->genre);
+  app.get("/books", [shelf](http::FromQuery<BookFilter> filter) -> Task<std::vector<Book>> {
+    co_return co_await shelf->list(filter->limit, filter->genre);
   });
 
-  app.post("/books", [&](http::FromJson<Book> book) -> Task<http::Response> {
-    const Book added = co_await shelf.add(*std::move(book));
+  app.post("/books", [shelf](http::FromJson<Book> book) -> Task<http::Response> {
+    const Book added = co_await shelf->add(*std::move(book));
     http::Response response = http::json(added, 201);
     co_await response.headers.set("location", fmt::format("/books/{}", added.id));
     co_return std::move(response);
   });
 }
 
-void add_current(http::Routes& app, Shelf& shelf) {
-  app.get("/current/{id}", [&](http::FromPath<BookPath> path, http::Request request) -> Task<http::Response> {
-    const Book book = co_await shelf.find(path->id);
+void add_current(http::Routes& app, const std::shared_ptr<Shelf>& shelf) {
+  app.get("/current/{id}", [shelf](http::FromPath<BookPath> path, http::Request request) -> Task<http::Response> {
+    const Book book = co_await shelf->find(path->id);
     const http::Validators now{.entity_tag = fmt::format("\"{}\"", book.version)};
     if (std::optional<http::Response> settled = http::check_conditions(request, now)) co_return std::move(*settled);
     http::Response response = http::json(book);
@@ -104,7 +104,7 @@ void add_current(http::Routes& app, Shelf& shelf) {
   });
 }
 
-void add_groups(http::Routes& app, Shelf& shelf) {
+void add_groups(http::Routes& app, const std::shared_ptr<Shelf>& shelf) {
   app.use(http::request_id());
   app.use(http::access_log());
   app.use(http::compress());
@@ -112,10 +112,10 @@ void add_groups(http::Routes& app, Shelf& shelf) {
   http::RouteGroup api = app.group("/api/v1");
   api.use(http::cors({.origins = {"https://books.example"}}));
   api.use(require_key);
-  api.get("/books", [&](http::FromQuery<BookFilter> filter) -> Task<std::vector<Book>> {
-    co_return co_await shelf.list(filter->limit, filter->genre);
+  api.get("/books", [shelf](http::FromQuery<BookFilter> filter) -> Task<std::vector<Book>> {
+    co_return co_await shelf->list(filter->limit, filter->genre);
   });
-  api.post("/books", [&](http::FromJson<Book> book) -> Task<Book> { co_return co_await shelf.add(*std::move(book)); },
+  api.post("/books", [shelf](http::FromJson<Book> book) { return shelf->add(*std::move(book)); },
            {http::limit_body(64 << 10), http::limit_time(2s)});
 }
 
@@ -192,7 +192,7 @@ using skerry::testing::send_request;
 constexpr std::pair<std::string_view, std::string_view> kJson{"content-type", "application/json"};
 
 TEST(HttpGuide, typed_handlers_parse_requests_and_return_json) {
-  Shelf shelf;
+  const auto shelf = std::make_shared<Shelf>();
   http::Routes app;
   add_books(app, shelf);
   EXPECT_EQ(send_request(app, "GET", "/books/1").body.bytes(),
@@ -209,7 +209,7 @@ TEST(HttpGuide, typed_handlers_parse_requests_and_return_json) {
 }
 
 TEST(HttpGuide, groups_have_middleware) {
-  Shelf shelf;
+  const auto shelf = std::make_shared<Shelf>();
   http::Routes app;
   add_groups(app, shelf);
   EXPECT_EQ(send_request(app, "GET", "/api/v1/books").status, 401);
@@ -220,7 +220,7 @@ TEST(HttpGuide, groups_have_middleware) {
 }
 
 TEST(HttpGuide, returns_304_when_etag_matches) {
-  Shelf shelf;
+  const auto shelf = std::make_shared<Shelf>();
   http::Routes app;
   add_current(app, shelf);
   EXPECT_EQ(header(send_request(app, "GET", "/current/1"), "etag"), "\"1\"");
@@ -263,7 +263,7 @@ TEST(HttpGuide, streams_server_sent_events) {
 }
 
 TEST(HttpGuide, standalone_server_serves_routes) {
-  Shelf shelf;
+  const auto shelf = std::make_shared<Shelf>();
   http::Routes app;
   add_books(app, shelf);
   http::testing::run_limited([&]() -> Task<> {

@@ -226,14 +226,14 @@ Task<> router_sample(Handler get_user, Handler get_file) {
   if (match.outcome == RouteOutcome::kFound) use(*match.value, match.parameters);  // {{"id", "u 1"}}
 }
 
-void routes_sample(Orders& orders, const Handler& create_order) {
+void routes_sample(const std::shared_ptr<Orders>& orders, const Handler& create_order) {
   http::Routes routes;
   routes.use(http::access_log());
   routes.get("/hello/{name}", hello);
   http::RouteGroup api = routes.group("/api/v1");
   api.use(require_key);
   api.get("/orders/{id}",
-          [&](http::FromPath<OrderPath> path) -> Task<Order> { co_return co_await orders.find(path->id); });
+          [orders](http::FromPath<OrderPath> path) -> Task<Order> { co_return co_await orders->find(path->id); });
   api.post("/orders", create_order, {http::limit_body(64 << 10), http::limit_time(2s)});
   http::Server server(routes.handler());
 }
@@ -247,10 +247,10 @@ Task<> server_sample() {
   co_await server.stop(10s);
 }
 
-Task<> server_sent_events_sample(RouteGroup app, Market market, Response response) {
-  app.get("/prices", [&](http::Request request) -> Task<http::Response> {
-    co_return http::event_stream(request, [&](http::EventWriter events) -> Task<> {
-      Channel<Price> prices = market.since(events.last_event_id());
+Task<> server_sent_events_sample(RouteGroup app, std::shared_ptr<Market> market, Response response) {
+  app.get("/prices", [market](http::Request request) -> Task<http::Response> {
+    co_return http::event_stream(request, [market](http::EventWriter events) -> Task<> {
+      Channel<Price> prices = market->since(events.last_event_id());
       while (std::optional<Price> price = co_await prices.receive()) {
         co_await events.send({.data = price->text, .event = "price", .id = price->id});
       }
@@ -275,10 +275,10 @@ struct OrderFilter {
 };
 BOOST_DESCRIBE_STRUCT(OrderFilter, (), (limit, state))
 
-void typed_sample(Routes& app, Orders& orders) {
+void typed_sample(Routes& app, const std::shared_ptr<Orders>& orders) {
   app.get("/users/{id}/orders",
-          [&](http::FromPath<UserPath> path, http::FromQuery<OrderFilter> filter) -> Task<OrderPage> {
-            co_return co_await orders.page(path->id, filter->limit, filter->state);
+          [orders](http::FromPath<UserPath> path, http::FromQuery<OrderFilter> filter) -> Task<OrderPage> {
+            co_return co_await orders->page(path->id, filter->limit, filter->state);
           });
 }
 

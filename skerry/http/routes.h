@@ -9,8 +9,8 @@
 //
 //   http::RouteGroup api = routes.group("/api/v1");
 //   api.use(require_key);
-//   api.get("/orders/{id}", [&](http::FromPath<OrderPath> path) -> Task<Order> {
-//     co_return co_await orders.find(path->id);
+//   api.get("/orders/{id}", [orders](http::FromPath<OrderPath> path) -> Task<Order> {
+//     co_return co_await orders->find(path->id);
 //   });
 //   api.post("/orders", create_order, {http::limit_body(64 << 10), http::limit_time(2s)});
 //

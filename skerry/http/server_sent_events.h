@@ -2,9 +2,9 @@
 //
 // Server-sent events (SSE): a long-lived "text/event-stream" response, which browsers read with EventSource.
 //
-//   app.get("/prices", [&](http::Request request) -> Task<http::Response> {
-//     co_return http::event_stream(request, [&](http::EventWriter events) -> Task<> {
-//       Channel<Price> prices = market.since(events.last_event_id());
+//   app.get("/prices", [market](http::Request request) -> Task<http::Response> {
+//     co_return http::event_stream(request, [market](http::EventWriter events) -> Task<> {
+//       Channel<Price> prices = market->since(events.last_event_id());
 //       while (std::optional<Price> price = co_await prices.receive()) {
 //         co_await events.send({.data = price->text, .event = "price", .id = price->id});
 //       }

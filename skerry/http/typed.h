@@ -9,8 +9,8 @@
 //   BOOST_DESCRIBE_STRUCT(OrderFilter, (), (limit, state))
 //
 //   app.get("/users/{id}/orders",
-//           [&](http::FromPath<UserPath> path, http::FromQuery<OrderFilter> filter) -> Task<OrderPage> {
-//             co_return co_await orders.page(path->id, filter->limit, filter->state);
+//           [orders](http::FromPath<UserPath> path, http::FromQuery<OrderFilter> filter) -> Task<OrderPage> {
+//             co_return co_await orders->page(path->id, filter->limit, filter->state);
 //           });
 //
 // An invalid request is rejected before the handler runs: 400 with the field and the problem ("limit: expected an

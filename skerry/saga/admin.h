@@ -3,7 +3,7 @@
 // Lets operators inspect, retry and compensate a service's sagas, through functions or through the admin routes that
 // `skerry ctl saga list|show|retry|compensate` uses:
 //
-//   co_await saga::add_admin_routes(app.admin_routes(), sagas);
+//   co_await saga::add_admin_routes(app.admin_routes(), *sagas);
 //
 //   GET  /debug/sagas?state=stuck&saga=order&limit=50&offset=0     {"sagas":[{"id":"o17","state":"stuck",...}]}
 //   GET  /debug/sagas/{id}                                         {"id":"o17",...,"data":{...},"steps":[...]}

@@ -25,6 +25,7 @@ using namespace std::chrono_literals;
 struct App {
   void background(std::string name, std::function<Task<>()> task);
   http::Routes& admin_routes();
+  sql::Database& database();
 };
 
 // Has the interface of a generated protobuf message.
@@ -80,25 +81,25 @@ saga::Definition<Order> order_saga(Stock& stock, events::Outbox& outbox) {
 }
 
 Task<> run(App& app, Stock& stock, events::Outbox& outbox, std::string id, Order order) {
-  auto db = co_await sql::Database::open({.path = "order.db"});
-  saga::Runner sagas(*db);
-  co_await sagas.create_tables();
-  co_await sagas.add(order_saga(stock, outbox));  // skerry/saga/definition.h
-  app.background("sagas", [&] { return sagas.run(); });
+  sql::Database& db = app.database();
+  auto sagas = std::make_shared<saga::Runner>(db);
+  co_await sagas->create_tables();
+  co_await sagas->add(order_saga(stock, outbox));  // skerry/saga/definition.h
+  app.background("sagas", [sagas] { return sagas->run(); });
 
-  co_await db->transaction([&](sql::Transaction& tx) -> Task<> {  // starts atomically with the order
+  co_await db.transaction([&](sql::Transaction& tx) -> Task<> {  // starts atomically with the order
     co_await tx.execute("insert into orders values (?, 'accepted')", id);
-    co_await sagas.start(tx, "order", id, order);
+    co_await sagas->start(tx, "order", id, order);
   });
 
-  co_await saga::add_admin_routes(app.admin_routes(), sagas);
+  co_await saga::add_admin_routes(app.admin_routes(), *sagas);
 }
 
-Task<> reply(Runner& sagas, sql::Transaction& tx, Message paid, Message event) {
+Task<> reply(std::shared_ptr<Runner> sagas, sql::Transaction& tx, Message paid, Message event) {
   // In the reply's event handler, using the handler's transaction:
-  co_await sagas.reply(tx, paid.key(), saga::Reply::done());
+  co_await sagas->reply(tx, paid.key(), saga::Reply::done());
 
-  co_await sagas.reply(tx, event.key(), event.paid() ? Reply::done() : Reply::refused(event.reason()));
+  co_await sagas->reply(tx, event.key(), event.paid() ? Reply::done() : Reply::refused(event.reason()));
 }
 
 Task<> participate(Barrier& barrier, sql::Transaction& tx, Stock& stock, events::Outbox& outbox, Message command) {

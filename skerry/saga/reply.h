@@ -2,7 +2,7 @@
 //
 // Reply is the outcome of a step or compensation, as reported by the service that did the work.
 //
-//   co_await sagas.reply(tx, event.key(), event.paid() ? Reply::done() : Reply::refused(event.reason()));
+//   co_await sagas->reply(tx, event.key(), event.paid() ? Reply::done() : Reply::refused(event.reason()));
 #pragma once
 
 #include <cstdint>

@@ -3,19 +3,19 @@
 // Runner executes a service's sagas. Each saga is a row in the service's database that changes in the same transaction
 // as the business data, the outbox and the inbox, so it resumes where it left off after a crash.
 //
-//   auto db = co_await sql::Database::open({.path = "order.db"});
-//   saga::Runner sagas(*db);
-//   co_await sagas.create_tables();
-//   co_await sagas.add(order_saga(stock, outbox));                     // skerry/saga/definition.h
-//   app.background("sagas", [&] { return sagas.run(); });
+//   sql::Database& db = app.database();
+//   auto sagas = std::make_shared<saga::Runner>(db);
+//   co_await sagas->create_tables();
+//   co_await sagas->add(order_saga(stock, outbox));                    // skerry/saga/definition.h
+//   app.background("sagas", [sagas] { return sagas->run(); });
 //
-//   co_await db->transaction([&](sql::Transaction& tx) -> Task<> {     // starts atomically with the order
+//   co_await db.transaction([&](sql::Transaction& tx) -> Task<> {      // starts atomically with the order
 //     co_await tx.execute("insert into orders values (?, 'accepted')", id);
-//     co_await sagas.start(tx, "order", id, order);
+//     co_await sagas->start(tx, "order", id, order);
 //   });
 //
 //   // In the reply's event handler, using the handler's transaction:
-//   co_await sagas.reply(tx, paid.key(), saga::Reply::done());
+//   co_await sagas->reply(tx, paid.key(), saga::Reply::done());
 //
 // Call steps execute only inside run(). Instances that share a database also share its sagas. A saga with running calls
 // is leased to one instance, and another takes over if that instance dies or hangs and the lease expires. Commands and

@@ -12,6 +12,10 @@ MAX_ARCHITECTURE_LINES = 300
 SOURCE = re.compile(r"<!-- source: (\S+) -->")
 SERVER_LIMITS = re.compile(
     r"struct (?:ServerOptions|Http1Limits|Http2Options|WebSocketLimits|MultipartLimits) \{(.*?)\n\};", re.DOTALL)
+SAMPLE_FOLDERS = ("examples/hello/", "examples/todo/", "examples/greeter/", "examples/mailer/",
+                  "cmd/skerry/new/templates/")
+KEPT_LAMBDA = re.compile(r"\b(?:app|api|routes|bus)(?:\.|->)(?:get|post|put|patch|del|use|subscribe|work|background|"
+                         r"on_start|on_stop)(?:<[\w:]+>)?\([^;()\[]*\[&[\],]")
 MEMBER = re.compile(r"^  (?:std::(?:size_t|uint\d+_t|chrono::\w+)|double|RateLimit) (\w+)", re.MULTILINE)
 
 
@@ -106,6 +110,16 @@ def check_translation(tree: Tree) -> Iterator[Problem]:
         if found != wanted:
             yield Problem("README.zh-CN.md", number, f"README.md has `{wanted}` in place of `{found}`")
             return
+
+
+def check_samples_outlive_set_up(tree: Tree) -> Iterator[Problem]:
+    """A sample's handler names its captures: with [&] it dangles once a reader moves it into a set-up function."""
+    for file in tree.files.values():
+        is_public_header = file.path.endswith(".h") and file.visibility == "public"
+        if is_public_header or file.path.endswith(".md") or file.path.startswith(SAMPLE_FOLDERS):
+            for match in KEPT_LAMBDA.finditer(file.text):
+                yield Problem(file.path, file.text.count("\n", 0, match.end()) + 1,
+                              "this lambda outlives the function that sets it up: name its captures instead of [&]")
 
 
 def check_limits_are_documented(tree):

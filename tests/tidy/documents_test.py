@@ -94,5 +94,17 @@ class LimitsTest(unittest.TestCase):
                          ["skerry/http/a.h:5: idle_timeout is missing among the limits in docs/http.md"])
 
 
+class SampleCapturesTest(unittest.TestCase):
+    def check(self, code):
+        return problems(documents.check_samples_outlive_set_up, {"README.md": code})
+
+    def test_a_handler_that_captures_everything_by_reference_is_found(self):
+        self.assertEqual(len(self.check('app.get("/a/{b}",\n  [&](http::Request request) {});')), 1)
+        self.assertEqual(len(self.check('app.subscribe<Paid>("a", [&, id](Paid paid) {});')), 1)
+
+    def test_named_captures_and_lambdas_that_are_awaited_pass(self):
+        self.assertEqual(self.check('app.get("/a", [&db] { return db.transaction([&](auto& tx) {}); });'), [])
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -15,7 +15,7 @@ int main(int argc, char** argv) {
   Service app("mailer", argc, argv);
   auto emails = app.queue<SendEmail>("email");
 
-  app.post("/welcome/{address}", [&](http::Request request) -> Task<http::Response> {
+  app.post("/welcome/{address}", [emails](http::Request request) -> Task<http::Response> {
     co_await emails.push({.to = request.param("address"), .subject = "Welcome"});
     co_return http::text("queued");
   });
