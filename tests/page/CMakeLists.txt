@@ -4,5 +4,3 @@ foreach(tests logic page)
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/page_test.py ${PROJECT_SOURCE_DIR}/web ${tests})
   set_tests_properties(page.${tests} PROPERTIES TIMEOUT 600 SKERRY_NEEDS page SKIP_RETURN_CODE 77)
 endforeach()
-# The browser looks at times.
-set_tests_properties(page.page PROPERTIES RUN_SERIAL ON)

@@ -49,8 +49,10 @@ foreach(broker skerry apache)
   add_test(NAME ${name}
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/service_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}
       ${broker})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL ON)
+  set_tests_properties(${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
+
+set_tests_properties(conformance.kafka.apache.service PROPERTIES RUN_SERIAL ON)
 
 # Redrives, replays, scheduled events and schema checks in a running service.
 foreach(broker skerry apache)
