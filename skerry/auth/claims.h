@@ -27,7 +27,8 @@ struct ClaimNames {
   friend bool operator==(const ClaimNames&, const ClaimNames&) = default;
 };
 
-/// Returns nullopt unless `json` is an object.
+/// Returns nullopt unless `json` is an object. A member named "a.b" is skipped if it stands beside an object "a".
+/// Entries whose names start with "[]" record which values belong to one element of an array; keep them for Policy.
 std::optional<Claims> parse_claims(std::string_view json);
 
 /// Fails with UNAUTHENTICATED unless there is exactly one subject.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <span>
 
+#include "skerry/auth/internal/claim_positions.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/http/uri.h"
 
@@ -49,10 +50,19 @@ void add_identity_headers(http::Headers& headers, const Identity& identity, cons
   add_words(headers, kScopesHeader, identity.scopes);
   add_words(headers, kRolesHeader, identity.roles);
   http::Query selected;
-  for (const std::string& name : claims) {
+  const auto select = [&](const std::string& name) {
     const auto found = identity.claims.find(name);
-    if (found == identity.claims.end()) continue;
+    if (found == identity.claims.end()) return false;
     for (const std::string& value : found->second) selected.add(name, value);
+    return true;
+  };
+  bool has_positions = false;
+  for (const std::string& name : claims) {
+    if (select(name) && select(internal::positions_name(name))) has_positions = true;
+  }
+  if (has_positions) {
+    select(internal::positions_name(internal::kRolesPositions));
+    select(internal::positions_name(internal::kScopesPositions));
   }
   if (!selected.parameters().empty()) headers.add_validated(kClaimsHeader, selected.to_string());
 }

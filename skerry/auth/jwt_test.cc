@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "skerry/auth/identity_headers.h"
+#include "skerry/auth/internal/claim_positions.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/identity_cache.h"
 #include "skerry/auth/policy.h"
@@ -115,6 +116,67 @@ TEST(Policy, checks_scopes_roles_subjects_and_nested_claims) {
   EXPECT_FALSE(allows({.subjects = {"{other}", "{missing}"}}));
   EXPECT_FALSE(allows({.claims = {{"paid", {"false"}}}}));
   EXPECT_FALSE(allows({.claims = {{"missing", {""}}}}));
+}
+
+bool admits(const Policy& policy, std::string_view claims, const ClaimNames& names = {}) {
+  const Identity caller = *make_identity(*parse_claims(fmt::format(R"({{"sub":"u",{}}})", claims)), names);
+  // A service that trusts the gateway's headers must come to the same verdict.
+  std::vector<std::string> forwarded;
+  for (const auto& claim : policy.claims) forwarded.push_back(claim.first);
+  http::Headers headers;
+  add_identity_headers(headers, caller, forwarded);
+  EXPECT_EQ(policy.check(read_identity_headers(headers)).has_value(), policy.check(caller).has_value()) << claims;
+  return policy.check(caller).has_value();
+}
+
+TEST(Policy, conditions_inside_one_array_hold_for_one_element) {
+  const Policy admin{.claims = {{"orgs.id", {"a"}}, {"orgs.role", {"admin"}}}};
+  EXPECT_TRUE(admits(admin, R"("orgs":[{"id":"b"},{"id":"a","role":["viewer","admin"]}])"));
+  EXPECT_TRUE(admits(admin, R"("orgs":[{"id":"a","role":"viewer"},{"id":"a","role":"admin"}])"));
+  EXPECT_TRUE(admits(admin, R"("orgs":{"id":["b","a"],"role":["admin","viewer"]})"));
+  EXPECT_FALSE(admits(admin, R"("orgs":[{"id":"b","role":"admin"},{"id":"a","role":"viewer"}])"));
+  EXPECT_FALSE(admits(admin, R"("orgs":[{"id":"a"},{"role":"admin"}])"));
+  EXPECT_FALSE(admits(admin, R"("orgs":[[{"id":"a"}],[{"role":"admin"}]])"));
+  EXPECT_FALSE(admits(admin, R"("[]orgs.id":"1 orgs","orgs":[{"id":"a"},{"role":"admin"}])"));
+
+  constexpr std::string_view kTeams = R"("x":[{"y":1},{"y":2}],"orgs":[
+    {"id":"a","teams":[{"name":"red","role":"viewer"},{"name":"blue","role":"lead"}]},
+    {"id":"b","teams":[{"name":"red","role":"lead"}]}])";
+  const auto leads = [&](const std::string& org, const std::string& team) {
+    return admits(
+        {.claims = {{"orgs.id", {org}}, {"orgs.teams.name", {team}}, {"orgs.teams.role", {"lead"}}, {"x.y", {"2"}}}},
+        kTeams);
+  };
+  EXPECT_TRUE(leads("a", "blue"));
+  EXPECT_TRUE(leads("b", "red"));
+  EXPECT_FALSE(leads("a", "red"));
+  EXPECT_FALSE(leads("b", "blue"));
+}
+
+TEST(Policy, roles_and_scopes_from_an_array_belong_to_their_element) {
+  constexpr std::string_view kGrants =
+      R"("grants":[{"on":"a","role":"viewer","may":"list read"},{"on":"b","role":"admin","may":["write"]}])";
+  const ClaimNames names{.scopes = "grants.may", .roles = "grants.role"};
+  EXPECT_TRUE(admits({.scopes = {"write"}, .roles = {"admin"}, .claims = {{"grants.on", {"b"}}}}, kGrants, names));
+  EXPECT_TRUE(admits({.scopes = {"list", "read"}, .claims = {{"grants.on", {"a"}}}}, kGrants, names));
+  EXPECT_FALSE(admits({.roles = {"admin"}, .claims = {{"grants.on", {"a"}}}}, kGrants, names));
+  EXPECT_FALSE(admits({.scopes = {"write"}, .claims = {{"grants.on", {"a"}}}}, kGrants, names));
+}
+
+TEST(Policy, a_dotted_name_cannot_add_to_a_nested_claim) {
+  const Policy admin{.claims = {{"realm.roles", {"admin"}}}};
+  EXPECT_FALSE(admits(admin, R"("realm":{"roles":["viewer"]},"realm.roles":["admin"])"));
+  EXPECT_FALSE(admits(admin, R"("realm.roles":["admin"],"realm":{})"));
+  EXPECT_TRUE(
+      admits({.claims = {{"https://shop.example/roles", {"admin"}}}}, R"("https://shop.example/roles":["admin"])"));
+}
+
+TEST(Policy, an_empty_subject_is_nobody) { EXPECT_FALSE(Policy{.subjects = {""}}.check(Identity())); }
+
+TEST(Claims, merging_does_not_mix_two_versions_of_an_array) {
+  Claims claims = *parse_claims(R"({"orgs":[{"id":"a"}],"address":{"city":"x"}})");
+  internal::merge_claims(claims, *parse_claims(R"({"orgs":[{"role":"admin"},{"id":"a"}],"address":{"zip":"1"}})"));
+  EXPECT_EQ(claims, (Claims{{"address.city", {"x"}}, {"address.zip", {"1"}}, {"orgs.id", {"a"}}}));
 }
 
 TEST(IdentityHeaders, carry_any_text_and_only_the_listed_claims) {

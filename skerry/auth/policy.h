@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A Policy says what an authenticated caller needs. Every condition that is set must hold.
+// A Policy says what an authenticated caller needs. Every condition that is set must hold. Conditions on
+// claims inside one array of objects, such as "orgs.id" and "orgs.role", must hold for the same element.
 #pragma once
 
 #include <map>

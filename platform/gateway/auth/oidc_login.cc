@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/auth/internal/claim_positions.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/base/clock.h"
@@ -163,7 +164,7 @@ Task<auth::Claims> OidcLogin::redeem(std::string code, std::string verifier, std
     auth::Identity profile{.claims = auth::parse_claims(*text).value_or(auth::Claims())};
     if (profile.claim("sub") != user->subject)
       co_return Error::unauthenticated("the UserInfo response does not match the ID token");
-    claims.merge(profile.claims);
+    auth::internal::merge_claims(claims, std::move(profile.claims));
   }
   co_return std::move(claims);
 }
@@ -171,7 +172,7 @@ Task<auth::Claims> OidcLogin::redeem(std::string code, std::string verifier, std
 Result<> OidcLogin::set_session(http::Response& response, auth::Claims claims) const {
   const auth::ClaimNames& names = settings_.claim_names;
   std::erase_if(claims, [&](const auto& claim) {
-    const std::string& name = claim.first;
+    const std::string_view name = auth::internal::described_claim(claim.first);
     if (name == names.subject || name == names.scopes || name == names.roles) return false;
     if (settings_.session_claims.empty()) return std::ranges::count(kIdTokenClaims, name) > 0;
     return !auth::internal::is_listed(settings_.session_claims, name);
