@@ -4,6 +4,7 @@
 #include "skerry/async/parallel_map.h"
 #include "skerry/async/scope.h"
 #include "skerry/auth/api_keys.h"
+#include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/introspection.h"
 #include "skerry/auth/jwt_authenticator.h"
 #include "skerry/auth/password.h"
@@ -152,13 +153,52 @@ TEST_F(Authenticators, a_slow_provider_times_out) {
   });
 }
 
+TEST_F(Authenticators, only_a_bearer_access_token_identifies_a_caller) {
+  run([this]() -> Task<> {
+    const auto signed_as = [this](std::string_view type, std::string_view claims) {
+      const std::string text =
+          internal::base64url_encode(fmt::format(R"({{"alg":"{}","typ":"{}"}})", issuer.key.algorithm(), type)) + '.' +
+          internal::base64url_encode(fmt::format(R"({{"sub":"u","exp":7e9,{}}})", claims));
+      return text + '.' + internal::base64url_encode(*issuer.key.sign(text));
+    };
+    struct Case {
+      std::string_view type, claims;
+      bool is_accepted;
+      JwtRules rules = {.audience = "shop"};
+    };
+    const JwtRules typed{.audience = "shop", .token_type = "at+jwt"};
+    const JwtRules marked{.audience = "shop", .required_claims = {{"token_use", "access"}}};
+    const std::vector<Case> cases{
+        {"JWT", R"("aud":"shop")", true},
+        {"own+jwt", R"("aud":"shop","cnfx":1)", true},
+        {"application/Logout+JWT", R"("aud":"shop")", false},
+        {"JWT", R"("aud":"shop","events":{"http://schemas.openid.net/event/backchannel-logout":{}})", false},
+        {"JWT", R"("aud":"shop","cnf":{"jkt":"abc"})", false},
+        {"JWT", R"("aud":"shop","cnf":{"jkt":"abc"})", true, {.audience = "shop", .accept_bound_tokens = true}},
+        {"application/AT+JWT", R"("aud":"shop")", true, typed},
+        {"JWT", R"("aud":"shop")", false, typed},
+        {"JWT", R"("client_id":"shop","token_use":"access")", true, marked},
+        {"JWT", R"("client_id":"other","token_use":"access")", false, marked},
+        {"JWT", R"("aud":"shop","token_use":"id")", false, marked},
+        {"at+jwt", R"("aud":"other","client_id":"shop")", false},
+        {"JWT", R"("client_id":"shop")", false}};
+    for (const Case& one : cases) {
+      JwtAuthenticator tokens({.rules = one.rules, .keys = {issuer.key}});
+      EXPECT_EQ(co_await outcome(tokens, signed_as(one.type, one.claims)), one.is_accepted ? "u" : "UNAUTHENTICATED")
+          << one.type << ' ' << one.claims;
+    }
+    EXPECT_TRUE(verify_jwt(signed_as("logout+jwt", R"("aud":"shop")"), {issuer.key}, {.audience = "shop"}));
+  });
+}
+
 TEST_F(Authenticators, introspection_accepts_and_caches_only_active_access_tokens) {
   run([this]() -> Task<> {
     IntrospectionAuthenticator opaque(
         {.url = "http://issuer/introspect", .audience = "shop", .cache_ttl = 1h, .connection = connection});
     for (const char* answer : {R"({"active":false,"sub":"u","aud":"shop"})", R"({"active":true,"sub":"u"})",
                                R"({"active":true,"sub":"u","aud":"shop","exp":1})",
-                               R"({"active":true,"sub":"u","aud":"shop","token_type":"refresh_token"})"}) {
+                               R"({"active":true,"sub":"u","aud":"shop","token_type":"refresh_token"})",
+                               R"({"active":true,"sub":"u","aud":"shop","cnf":{"x5t#S256":"abc"}})"}) {
       issuer.set("/introspect", answer);
       co_await expect_all(opaque, "first", "UNAUTHENTICATED");
     }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/async/single_flight.h"
+#include "skerry/auth/internal/bound_token.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/identity_cache.h"
 #include "skerry/auth/internal/provider_client.h"
@@ -44,6 +45,7 @@ struct IntrospectionAuthenticator::State {
     if (!type.empty() && type != "access_token" && !http::internal::equals_ignoring_case(type, "bearer")) {
       co_return Error::unauthenticated("the token is not a bearer access token");
     }
+    if (!options.accept_bound_tokens) co_await internal::check_not_bound(answer.claims);
     if (!options.audience.empty() && !has_claim(answer, "aud", options.audience))
       co_return Error::unauthenticated("the token is for another audience");
     IdentityPtr identity =

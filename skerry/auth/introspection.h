@@ -24,6 +24,8 @@ struct IntrospectionOptions {
   std::chrono::milliseconds cache_ttl{30'000};
   ClaimNames claim_names = {};
   ProviderConnection connection = {};
+  /// Accepts tokens with a `cnf` claim. Set it only if something else checks the binding.
+  bool accept_bound_tokens = false;
 };
 
 class IntrospectionAuthenticator final : public BearerAuthenticator {

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/auth/jwt.h"
 
+#include <boost/json/value.hpp>
+
 #include <algorithm>
 
+#include "skerry/auth/internal/bound_token.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/json.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::auth {
 namespace {
@@ -24,10 +28,51 @@ std::unexpected<Error> invalid_token(std::string_view problem, const char* reaso
   return fail(Error::unauthenticated("the token {}", problem).with_detail("reason", reason));
 }
 
-Result<> check_claims(const Identity& identity, const JwtRules& rules) {
+/// Registered types of JWT that share an issuer's keys with its access tokens, but grant no access.
+constexpr std::string_view kForeignTokenTypes[] = {"client-authentication+jwt",
+                                                   "dpop+jwt",
+                                                   "entity-statement+jwt",
+                                                   "id+jwt",
+                                                   "id_token+jwt",
+                                                   "kb+jwt",
+                                                   "logout+jwt",
+                                                   "oauth-authz-req+jwt",
+                                                   "secevent+jwt",
+                                                   "token-introspection+jwt"};
+/// Marks a logout token of OpenID Connect, whose `typ` is optional.
+constexpr std::string_view kLogoutEvent = "http://schemas.openid.net/event/backchannel-logout";
+
+/// RFC 7515 section 4.1.9.
+std::string normalized_type(std::string type) {
+  constexpr std::string_view kApplication = "application/";
+  std::ranges::transform(type, type.begin(), http::internal::to_lower);
+  if (type.starts_with(kApplication)) type.erase(0, kApplication.size());
+  return type;
+}
+
+/// The event is an empty object, which leaves no trace in Claims.
+bool is_logout_token(std::string_view signed_text) {
+  const std::string payload = internal::base64url_decode(signed_text.substr(signed_text.find('.') + 1)).value_or("");
+  if (!payload.contains("backchannel-logout")) return false;
+  const Result<boost::json::value> claims = parse_json_value(payload);
+  const boost::json::value* events = claims ? claims->get_object().if_contains("events") : nullptr;
+  return events != nullptr && events->is_object() && events->get_object().contains(kLogoutEvent);
+}
+
+bool is_for_audience(const Identity& identity, std::string_view type, const std::string& audience) {
+  if (identity.claims.contains("aud")) return !audience.empty() && has_claim(identity, "aud", audience);
+  const bool is_access_token = type == "at+jwt" || identity.claim("token_use") == "access";
+  return audience.empty() || (is_access_token && identity.claim("client_id") == audience);
+}
+
+Result<> check_claims(const Identity& identity, std::string_view type, const JwtRules& rules) {
   if (identity.claim("iss") != rules.issuer) return invalid_token("is from another issuer");
-  if (rules.audience.empty() ? identity.claims.contains("aud") : !has_claim(identity, "aud", rules.audience)) {
-    return invalid_token("is for another audience");
+  if (!is_for_audience(identity, type, rules.audience)) return invalid_token("is for another audience");
+  if (!rules.token_type.empty() && type != normalized_type(rules.token_type))
+    return invalid_token(fmt::format("is not of type {}", rules.token_type));
+  for (const auto& [name, value] : rules.required_claims) {
+    if (!has_claim(identity, name, value))
+      return invalid_token(fmt::format("lacks the required value in the claim \"{}\"", name));
   }
   const auto now = system_now();
   const auto expiry = time_claim(identity, "exp");
@@ -84,14 +129,21 @@ Result<UnverifiedJwt> UnverifiedJwt::parse(std::string_view token, const JwtRule
   if (header->crit) return invalid_token("requires an unsupported extension");
   Result<Identity> identity = make_identity(*std::move(claims), rules.claim_names);
   if (!identity) return fail(std::move(identity));
-  if (Result<> checked = check_claims(*identity, rules); !checked) return fail(std::move(checked));
   UnverifiedJwt jwt;
+  jwt.type_ = normalized_type(header->typ.value_or(""));
+  if (Result<> checked = check_claims(*identity, jwt.type_, rules); !checked) return fail(std::move(checked));
   jwt.algorithm_ = header->alg;
   jwt.key_id_ = header->kid.value_or("");
   jwt.signed_text_ = token.substr(0, last);
   jwt.signature_ = *std::move(signature);
   jwt.identity_ = std::make_shared<const Identity>(*std::move(identity));
   return jwt;
+}
+
+Result<> UnverifiedJwt::check_bearer(const JwtRules& rules) const {
+  if (rules.token_type.empty() && (std::ranges::count(kForeignTokenTypes, type_) > 0 || is_logout_token(signed_text_)))
+    return invalid_token("is not an access token");
+  return rules.accept_bound_tokens ? Result<>() : internal::check_not_bound(identity_->claims);
 }
 
 Result<IdentityPtr> UnverifiedJwt::verify(const std::vector<Key>& keys) const {

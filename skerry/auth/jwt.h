@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,13 +33,20 @@ Result<std::string> sign_claims(const Key& key, std::string_view json);
 struct JwtRules {
   /// Must equal `iss`.
   std::string issuer = {};
-  /// Must be listed in `aud`. If empty, only tokens without an audience are accepted.
+  /// Must be listed in `aud`, or be the `client_id` of a token without `aud` that calls itself an access token. If
+  /// empty, only tokens without an audience are accepted.
   std::string audience = {};
   /// If empty, every algorithm that the key supports is accepted.
   std::vector<std::string> algorithms = {};
   /// The tolerance for `exp` and `nbf`.
   std::chrono::milliseconds clock_skew{30'000};
   ClaimNames claim_names = {};
+  /// If set, the `typ` header must name this type, such as "at+jwt". Letter case and "application/" are ignored.
+  std::string token_type = {};
+  /// Each of these claims must have this value, as in {"token_use", "access"}.
+  std::map<std::string, std::string> required_claims = {};
+  /// Lets an authenticator accept tokens with a `cnf` claim. Set it only if something else checks the binding.
+  bool accept_bound_tokens = false;
   friend bool operator==(const JwtRules&, const JwtRules&) = default;
 };
 
@@ -51,6 +59,8 @@ class UnverifiedJwt {
 
   const std::string& algorithm() const { return algorithm_; }
   const std::string& key_id() const { return key_id_; }
+  /// Fails for a token that is not meant to be a caller's credential, such as a logout token or a bound token.
+  Result<> check_bearer(const JwtRules& rules) const;
   /// Returns the identity if one of the keys signed the token.
   Result<IdentityPtr> verify(const std::vector<Key>& keys) const;
 
@@ -59,6 +69,7 @@ class UnverifiedJwt {
 
   std::string algorithm_;
   std::string key_id_;
+  std::string type_;
   std::string signed_text_;
   std::string signature_;
   IdentityPtr identity_;

@@ -18,13 +18,19 @@ Task<IdentityPtr> JwtAuthenticator::authenticate(Credentials credentials) {
   const std::uint64_t version = provider_ ? provider_->poll() : 1;
   IdentityPtr identity = cache_.find(token, version);
   if (identity) co_return std::move(identity);
-  identity = co_await verify(std::string(token));
+  UnverifiedJwt jwt = co_await UnverifiedJwt::parse(token, rules_);
+  co_await jwt.check_bearer(rules_);
+  identity = co_await verify_signature(std::move(jwt));
   if (version != 0) cache_.put(token, identity, *time_claim(*identity, "exp"), version);
   co_return std::move(identity);
 }
 
 Task<IdentityPtr> JwtAuthenticator::verify(std::string token) {
-  const UnverifiedJwt jwt = co_await UnverifiedJwt::parse(token, rules_);
+  UnverifiedJwt jwt = co_await UnverifiedJwt::parse(token, rules_);
+  co_return co_await verify_signature(std::move(jwt));
+}
+
+Task<IdentityPtr> JwtAuthenticator::verify_signature(UnverifiedJwt jwt) {
   // A provider never supplies HMAC secrets.
   if (!provider_ || jwt.algorithm().starts_with("HS")) co_return co_await jwt.verify(keys_);
   IdentityProvider::Snapshot state = co_await provider_->get();

@@ -30,13 +30,15 @@ class JwtAuthenticator final : public BearerAuthenticator {
 
   Task<IdentityPtr> authenticate(Credentials credentials) override;
   /// Verifies a token from any source, without the cache. If its key is unknown, waits for a refresh of the keys. Fails
-  /// like authenticate().
+  /// like authenticate(), but also accepts tokens that are not access tokens, such as logout tokens.
   Task<IdentityPtr> verify(std::string token);
 
   /// Null with fixed keys.
   IdentityProvider* provider() const { return provider_.get(); }
 
  private:
+  Task<IdentityPtr> verify_signature(UnverifiedJwt jwt);
+
   const JwtRules rules_;
   const std::vector<Key> keys_;
   std::shared_ptr<IdentityProvider> provider_;
