@@ -7,6 +7,8 @@
 #include <memory>
 
 #include "skerry/base/check.h"
+#include "skerry/http/http1/framing.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
 namespace {
@@ -47,14 +49,41 @@ void allow_origin(const Policy& policy, std::string_view origin, Headers& header
   if (policy.credentials) (void)headers.set("access-control-allow-credentials", "true");
 }
 
-Response answer_preflight(const Policy& policy, std::string_view origin) {
+/// A browser compares methods case-sensitively, and reads "*" as a literal name if it sends credentials.
+std::string allowed_methods(const Policy& policy, std::string_view asked) {
+  const bool is_listed = internal::list_contains(policy.methods, asked);
+  const bool is_covered = policy.credentials && internal::list_contains(policy.methods, "*");
+  if (!internal::is_token(asked) || !(is_listed ? !policy.methods.contains(asked) : is_covered)) return policy.methods;
+  return std::string(asked);
+}
+
+/// Even without credentials, a browser does not let "*" cover Authorization.
+std::string allowed_headers(const Policy& policy, const Headers& request) {
+  constexpr std::string_view kAsked = "access-control-request-headers";
+  const bool needs_names = policy.credentials || internal::list_contains(request, kAsked, "authorization");
+  if (!needs_names || !internal::list_contains(policy.allowed_headers, "*")) return policy.allowed_headers;
+  return fmt::format("{}", fmt::join(request.get_all(kAsked), ", "));
+}
+
+std::string exposed_headers(const Policy& policy, const Headers& response) {
+  std::string names = policy.exposed_headers;
+  if (!policy.credentials || !internal::list_contains(names, "*")) return names;
+  for (const Headers::Field field : response) {
+    if (field.name != "set-cookie") names.append(", ").append(field.name);
+  }
+  return names;
+}
+
+Response answer_preflight(const Policy& policy, std::string_view origin, const Headers& request) {
   Response response(204);
   allow_origin(policy, origin, response.headers);
   if (!response.headers.contains("access-control-allow-origin")) return response;
-  response.headers.add_validated("access-control-allow-methods", policy.methods);
-  if (!policy.allowed_headers.empty()) {
-    response.headers.add_validated("access-control-allow-headers", policy.allowed_headers);
-  }
+  const std::string methods = allowed_methods(policy, *request.get("access-control-request-method"));
+  const std::string headers = allowed_headers(policy, request);
+  response.headers.add_validated("access-control-allow-methods", methods);
+  if (!headers.empty()) response.headers.add_validated("access-control-allow-headers", headers);
+  if (methods != policy.methods || headers != policy.allowed_headers)
+    response.headers.add_validated("vary", "access-control-request-method, access-control-request-headers");
   response.headers.add_validated("access-control-max-age", policy.max_age);
   return response;
 }
@@ -62,11 +91,11 @@ Response answer_preflight(const Policy& policy, std::string_view origin) {
 Task<Response> answer(std::shared_ptr<const Policy> policy, Request request, Next next) {
   const std::string origin(request.headers.get("origin").value_or(""));
   const bool preflight = request.method == "OPTIONS" && request.headers.contains("access-control-request-method");
-  if (preflight) co_return answer_preflight(*policy, origin);
+  if (preflight) co_return answer_preflight(*policy, origin, request.headers);
   Response response = co_await next.respond(std::move(request));
   allow_origin(*policy, origin, response.headers);
   if (!policy->exposed_headers.empty() && response.headers.contains("access-control-allow-origin")) {
-    (void)response.headers.set("access-control-expose-headers", policy->exposed_headers);
+    (void)response.headers.set("access-control-expose-headers", exposed_headers(*policy, response.headers));
   }
   co_return std::move(response);
 }

@@ -21,6 +21,7 @@ struct CorsOptions {
   /// Allowed origins, such as "https://shop.example", with the port unless it is the default. "*" allows any origin,
   /// for public resources.
   std::vector<std::string> origins;
+  /// In this list and the next two, "*" stands for every name, also with `credentials`.
   std::vector<std::string> methods = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"};
   /// Request headers that a page may set, in addition to the CORS-safelisted ones.
   std::vector<std::string> allowed_headers = {"authorization", "content-type"};

@@ -37,6 +37,40 @@ TEST(Cors, allowed_origin_can_read_responses_and_errors) {
   }
 }
 
+Response preflight_under(const CorsOptions& options, std::string_view method, std::string_view headers) {
+  Routes routes;
+  routes.use(cors(options));
+  routes.get("/users/{id}", answer_user);
+  return send_request(
+      routes, "OPTIONS", "/users/1",
+      {{"origin", kShop}, {"access-control-request-method", method}, {"access-control-request-headers", headers}});
+}
+
+TEST(Cors, a_wildcard_is_spelled_out_where_a_browser_would_take_it_literally) {
+  CorsOptions options{
+      .origins = {std::string(kShop)}, .methods = {"*"}, .allowed_headers = {"*"}, .exposed_headers = {"*"}};
+  EXPECT_EQ(header(preflight_under(options, "DELETE", "x-a"), "access-control-allow-headers"), "*");
+  EXPECT_EQ(header(preflight_under(options, "DELETE", "authorization,x-a"), "access-control-allow-headers"),
+            "authorization,x-a");
+  options.credentials = true;
+  const Response answer = preflight_under(options, "DELETE", "content-type");
+  EXPECT_EQ(header(answer, "access-control-allow-methods"), "DELETE");
+  EXPECT_EQ(header(answer, "access-control-allow-headers"), "content-type");
+  EXPECT_EQ(answer.headers.get_all("vary").size(), 2U);
+
+  Routes routes;
+  routes.use(cors(options));
+  routes.get("/users/{id}", answer_user);
+  const Response response = send_request(routes, "GET", "/users/1", {{"origin", kShop}});
+  EXPECT_TRUE(header(response, "access-control-expose-headers").contains("content-type"));
+}
+
+TEST(Cors, a_method_is_allowed_in_any_letter_case) {
+  const CorsOptions options{.origins = {std::string(kShop)}, .methods = {"get", "patch"}, .credentials = true};
+  EXPECT_EQ(header(preflight_under(options, "PATCH", "x-a"), "access-control-allow-methods"), "PATCH");
+  EXPECT_EQ(header(preflight_under(options, "PUT", "x-a"), "access-control-allow-methods"), "get, patch");
+}
+
 TEST(Cors, preflight_uses_target_route_policy) {
   Routes routes;
   RouteGroup open = routes.group("/open");
