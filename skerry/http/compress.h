@@ -19,11 +19,17 @@ namespace skerry::http {
 
 /// Smaller responses fit in one packet without compression.
 inline constexpr std::size_t kMinCompressedBytes = 1024;
+/// The limit that compress() uses; see compress_with_limit().
+inline constexpr std::size_t kDefaultMaxEncoders = 32;
 
 /// Compresses responses of at least `min_bytes` that have a compressible type (skerry/http/media_type.h), unless they
 /// are already compressed, partial, or marked "no-transform". Does not delay the chunks that a producer writes. A
 /// strong ETag becomes weak, because the bytes change.
 Middleware compress(std::size_t min_bytes = kMinCompressedBytes);
+/// A streamed or large response keeps an encoder of up to 3 MB until it ends. While the whole process has
+/// `max_encoders` of them, further responses get gzip with a 30 KB encoder, or no compression if their clients do not
+/// accept gzip. Each of those counts as a hit of the limit `max_encoders` (skerry/http/limit.h).
+Middleware compress_with_limit(std::size_t min_bytes, std::size_t max_encoders);
 
 /// Decompresses request bodies as the handler reads them. Responds with 413 if the decompressed size exceeds
 /// `max_bytes`, 415 for an unsupported encoding, and 400 for corrupt data.

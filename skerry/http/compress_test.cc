@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/compress.h"
 
+#include <dlfcn.h>
 #include <gtest/gtest.h>
+#include <malloc.h>
 
 #include "skerry/async/channel.h"
+#include "skerry/async/sync.h"
 #include "skerry/http/compression/content_coding.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/testing/http.h"
@@ -153,6 +156,107 @@ TEST(Compress, flushes_streamed_chunks) {
     std::string nothing;
     co_await decoder->step(bytes, nothing);
     EXPECT_TRUE(decoder->is_complete());
+  });
+}
+
+/// Sanitizers bring their own allocator.
+std::size_t heap_bytes_in_use() {
+  using Counter = std::size_t (*)();
+  if (void* counter = ::dlsym(RTLD_DEFAULT, "__sanitizer_get_current_allocated_bytes"))
+    return reinterpret_cast<Counter>(counter)();
+  const struct mallinfo2 info = ::mallinfo2();
+  return info.uordblks + info.hblkhd;
+}
+
+/// Has another chunk whenever it is read.
+class EndlessText final : public BodyReader {
+ public:
+  Task<std::optional<std::string>> read() override { co_return std::string(2000, 'x'); }
+  Headers& trailers() override { return trailers_; }
+
+ private:
+  Headers trailers_;
+};
+
+/// Returns a stream that has delivered its first chunk.
+Task<Response> open_compressed_stream(const Middleware* middleware, std::string accepted) {
+  const Handler stream = [](Request) -> Task<Response> {
+    Response response(200, Body(std::make_unique<EndlessText>()));
+    co_await response.headers.set("content-type", "text/plain");
+    co_return std::move(response);
+  };
+  Response response = co_await (*middleware)(make_request("GET", "/", {{"accept-encoding", accepted}}), Next(stream));
+  const std::optional<std::string> chunk = co_await response.body.read();
+  const auto coding = internal::coding_from_name(header(response, "content-encoding"));
+  EXPECT_EQ(coding ? decode(*coding, *chunk) : *chunk + "!", std::string(2000, 'x') + "!");
+  co_return std::move(response);
+}
+
+Task<std::string> coding_for(const Middleware* middleware, std::string accepted) {
+  const Response response = co_await open_compressed_stream(middleware, std::move(accepted));
+  co_return header(response, "content-encoding");
+}
+
+/// The memory that further streams take.
+Task<std::size_t> heap_growth(const Middleware* middleware, std::vector<Response>* open, std::size_t streams) {
+  const std::size_t before = heap_bytes_in_use();
+  for (std::size_t i = 0; i < streams; ++i)
+    open->push_back(co_await open_compressed_stream(middleware, "gzip, deflate, br, zstd"));
+  co_return heap_bytes_in_use() - before;
+}
+
+TEST(Compress, streams_beyond_the_limit_get_small_encoders) {
+  testing::run_limited([]() -> Task<> {
+    const Middleware middleware = compress_with_limit(0, 1);
+    std::optional<Response> first = co_await open_compressed_stream(&middleware, "gzip, zstd");
+    EXPECT_EQ(header(*first, "content-encoding"), "zstd");
+    EXPECT_EQ(co_await coding_for(&middleware, "gzip;q=0.1, zstd"), "gzip");
+    EXPECT_EQ(co_await coding_for(&middleware, "br, zstd"), "(none)");
+    first.reset();
+    EXPECT_EQ(co_await coding_for(&middleware, "br"), "br");
+  });
+}
+
+// A zstd or gzip encoder allocates all that it will ever need when it starts.
+TEST(Compress, the_encoders_of_2000_open_streams_fit_in_200_megabytes) {
+  testing::run_limited([]() -> Task<> {
+    constexpr std::size_t kSample = 50;
+    const Middleware middleware = compress();
+    std::vector<Response> open;
+    const std::size_t first = co_await heap_growth(&middleware, &open, kDefaultMaxEncoders);
+    const std::size_t each_further = co_await heap_growth(&middleware, &open, kSample) / kSample;
+    EXPECT_GT(each_further, 4096U) << "the measurement does not see the encoders";
+    EXPECT_LT(first + (2000 - kDefaultMaxEncoders) * each_further, 200'000'000U);
+  });
+}
+
+constexpr std::size_t kBurstBytes = 200'000;
+
+Task<Response> burst_then_silence(Request) {
+  co_return Response::stream(200, {}, [](BodyWriter body) -> Task<> {
+    co_await body.write(std::string(kBurstBytes, 'x'));
+    Event never;
+    co_await never.wait();
+  });
+}
+
+// A proxy holds both ends of each stream, besides its encoder.
+TEST(Compress, the_connections_of_an_idle_stream_take_less_than_40_kilobytes) {
+  run_served(burst_then_silence, [](Served served) -> Task<> {
+    constexpr std::size_t kWarmUp = 5;
+    constexpr std::size_t kSample = 50;
+    Client client;
+    std::vector<Response> open;
+    std::size_t before = 0;
+    for (std::size_t i = 0; i < kWarmUp + kSample; ++i) {
+      if (i == kWarmUp) before = heap_bytes_in_use();
+      open.push_back(co_await client.send(served.request("GET", "/")));
+      for (std::size_t received = 0; received < kBurstBytes;) {
+        const std::optional<std::string> chunk = co_await open.back().body.read();
+        received += chunk.value().size();
+      }
+    }
+    EXPECT_LT(heap_bytes_in_use(), before + kSample * 40'000);
   });
 }
 

@@ -10,8 +10,13 @@ namespace {
 
 struct CompressionSettings {
   ByteSize min_size{http::kMinCompressedBytes};
+  std::uint32_t max_encoders = http::kDefaultMaxEncoders;
 
-  void declare(Fields& fields) { fields.add("min_size", min_size, "Smaller responses are sent as they are."); }
+  void declare(Fields& fields) {
+    fields.add("min_size", min_size, "Smaller responses are sent as they are.");
+    fields.add("max_encoders", max_encoders,
+               "While all routes have this many 3 MB encoders, further responses get a small gzip encoder.");
+  }
 };
 
 struct CompressionKeys {
@@ -24,7 +29,8 @@ struct CompressionKeys {
 
 class CompressionStage final : public Stage {
  public:
-  explicit CompressionStage(const CompressionSettings& settings) : compress_(http::compress(settings.min_size.value)) {}
+  explicit CompressionStage(const CompressionSettings& settings)
+      : compress_(http::compress_with_limit(settings.min_size.value, settings.max_encoders)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     // gRPC and WebSocket compress their own messages.

@@ -12,6 +12,7 @@ namespace {
 
 /// The maximum unread body bytes buffered before applying backpressure to the server.
 constexpr std::size_t kMaxBufferedBodyBytes = 128 * 1024;
+constexpr std::size_t kMaxIdleBufferBytes = 4 * 1024;
 
 /// Handles one request at a time.
 class Http1Client final : public ClientProtocol {
@@ -150,6 +151,8 @@ void Http1Client::read_held() {
     if (!take_step(*step)) break;
   }
   held_.erase(0, std::min(consumed, held_.size()));
+  // A stream that has fallen silent keeps no buffer.
+  if (held_.empty() && held_.capacity() > kMaxIdleBufferBytes) std::string().swap(held_);
 }
 
 bool Http1Client::take_step(const Http1Step& step) {

@@ -52,6 +52,29 @@ Member parse_member(std::string_view text) {
   return member;
 }
 
+/// The weights in Accept-Encoding.
+struct AcceptedCodings {
+  explicit AcceptedCodings(const Headers& headers) {
+    for (const Headers::Field field : headers) {
+      if (field.name != "accept-encoding") continue;
+      for (std::string_view list = field.value; !list.empty();) {
+        const std::size_t comma = std::min(list.find(','), list.size());
+        const Member member = parse_member(list.substr(0, comma));
+        list.remove_prefix(std::min(comma + 1, list.size()));
+        if (member.name == "*") rest = member.weight;
+        if (equals_ignoring_case(member.name, "identity")) as_it_is = member.weight;
+        if (const auto coding = coding_from_name(member.name))
+          weights[static_cast<std::size_t>(*coding)] = member.weight;
+      }
+    }
+  }
+  int weight_of(ContentCoding coding) const { return weights[static_cast<std::size_t>(coding)].value_or(rest); }
+
+  std::array<std::optional<int>, kPreferred.size()> weights;
+  int rest = 0;
+  int as_it_is = 0;
+};
+
 // Levels for on-the-fly compression: most of the size reduction for little CPU time.
 constexpr int kGzipLevel = 4;
 constexpr int kZstdLevel = 3;
@@ -59,6 +82,10 @@ constexpr int kBrotliQuality = 4;
 
 constexpr int kGzipWindow = 15 + 16;  // the largest window, in the gzip format
 constexpr int kGzipMemoryLevel = 8;
+constexpr int kSmallGzipWindow = 12 + 16;
+constexpr int kSmallGzipMemoryLevel = 4;
+/// 1 MB. An encoder keeps one or two windows for as long as its response is open.
+constexpr int kEncoderWindowLog = 20;
 constexpr int kMaxZstdWindowLog = 23;  // 8 MB: RFC 9659
 
 constexpr std::size_t kOutputStepBytes = 16 * 1024;
@@ -85,9 +112,8 @@ Bytef* zlib_input(std::string_view data) {
 
 class GzipEncoder final : public Encoder {
  public:
-  GzipEncoder() {
-    const int opened =
-        deflateInit2(&stream_, kGzipLevel, Z_DEFLATED, kGzipWindow, kGzipMemoryLevel, Z_DEFAULT_STRATEGY);
+  GzipEncoder(int window, int memory_level) {
+    const int opened = deflateInit2(&stream_, kGzipLevel, Z_DEFLATED, window, memory_level, Z_DEFAULT_STRATEGY);
     SKERRY_CHECK(opened == Z_OK, "zlib is out of memory");
   }
   ~GzipEncoder() override { deflateEnd(&stream_); }
@@ -146,6 +172,7 @@ class ZstdEncoder final : public Encoder {
   ZstdEncoder() {
     SKERRY_CHECK(context_ != nullptr, "zstd is out of memory");
     ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_compressionLevel, kZstdLevel);
+    ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_windowLog, kEncoderWindowLog);
   }
 
   void write(std::string_view data, Then then, std::string& out) override {
@@ -203,6 +230,7 @@ class BrotliEncoder final : public Encoder {
   BrotliEncoder() {
     SKERRY_CHECK(state_ != nullptr, "brotli is out of memory");
     BrotliEncoderSetParameter(state_.get(), BROTLI_PARAM_QUALITY, kBrotliQuality);
+    BrotliEncoderSetParameter(state_.get(), BROTLI_PARAM_LGWIN, kEncoderWindowLog);
   }
 
   void write(std::string_view data, Then then, std::string& out) override {
@@ -327,29 +355,19 @@ std::optional<ContentCoding> coding_from_name(std::string_view name) {
 }
 
 std::optional<ContentCoding> choose_coding(const Headers& headers) {
-  std::array<std::optional<int>, kPreferred.size()> weights;
-  std::optional<int> rest;
-  int as_it_is = 0;
-  for (const Headers::Field field : headers) {
-    if (field.name != "accept-encoding") continue;
-    for (std::string_view list = field.value; !list.empty();) {
-      const std::size_t comma = std::min(list.find(','), list.size());
-      const Member member = parse_member(list.substr(0, comma));
-      list.remove_prefix(std::min(comma + 1, list.size()));
-      if (member.name == "*") rest = member.weight;
-      if (equals_ignoring_case(member.name, "identity")) as_it_is = member.weight;
-      if (const auto coding = coding_from_name(member.name)) weights[static_cast<std::size_t>(*coding)] = member.weight;
-    }
-  }
+  const AcceptedCodings accepted(headers);
   std::optional<ContentCoding> best;
   int best_weight = 0;
   for (const ContentCoding coding : kPreferred) {
-    const int weight = weights[static_cast<std::size_t>(coding)].value_or(rest.value_or(0));
-    if (weight <= best_weight) continue;
+    if (accepted.weight_of(coding) <= best_weight) continue;
     best = coding;
-    best_weight = weight;
+    best_weight = accepted.weight_of(coding);
   }
-  return best_weight >= as_it_is ? best : std::nullopt;
+  return best_weight >= accepted.as_it_is ? best : std::nullopt;
+}
+
+bool accepts_coding(const Headers& headers, ContentCoding coding) {
+  return AcceptedCodings(headers).weight_of(coding) > 0;
 }
 
 std::unique_ptr<Encoder> make_encoder(ContentCoding coding) {
@@ -361,7 +379,11 @@ std::unique_ptr<Encoder> make_encoder(ContentCoding coding) {
     case ContentCoding::kGzip:
       break;
   }
-  return std::make_unique<GzipEncoder>();
+  return std::make_unique<GzipEncoder>(kGzipWindow, kGzipMemoryLevel);
+}
+
+std::unique_ptr<Encoder> make_small_gzip_encoder() {
+  return std::make_unique<GzipEncoder>(kSmallGzipWindow, kSmallGzipMemoryLevel);
 }
 
 std::unique_ptr<Decoder> make_decoder(ContentCoding coding) {

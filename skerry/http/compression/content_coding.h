@@ -29,6 +29,8 @@ std::optional<ContentCoding> coding_from_name(std::string_view name);
 /// Chooses by the weights in Accept-Encoding (section 12.5.3); ties prefer zstd, then br, then gzip. Returns nullopt
 /// for no compression.
 std::optional<ContentCoding> choose_coding(const Headers& headers);
+/// Whether Accept-Encoding allows this coding at all.
+bool accepts_coding(const Headers& headers, ContentCoding coding);
 
 class Encoder {
  public:
@@ -55,6 +57,8 @@ class Decoder {
 };
 
 std::unique_ptr<Encoder> make_encoder(ContentCoding coding);
+/// A gzip encoder that needs about 30 KB, where the others need up to 3 MB. It compresses less well.
+std::unique_ptr<Encoder> make_small_gzip_encoder();
 std::unique_ptr<Decoder> make_decoder(ContentCoding coding);
 
 /// Returns a body that decompresses as it is read. Reading fails with RESOURCE_EXHAUSTED (413) beyond `max_bytes`, and
