@@ -19,6 +19,7 @@
 #include "skerry/net/listener.h"
 #include "skerry/net/proxy_protocol.h"
 #include "skerry/resilience/backoff.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::http {
 
@@ -29,6 +30,8 @@ namespace {
 
 /// The jitter of max_connection_age, as a fraction.
 constexpr double kAgeSpread = 0.1;
+/// Refused connections are all counted, but logged no more often than this.
+constexpr std::chrono::seconds kRefusalLogInterval{10};
 
 /// Raises the file descriptor limit, as far as the system allows, to twice the connection limit, leaving room for files
 /// and outgoing connections. With the usual 1024, a thousand clients could block the whole process.
@@ -69,6 +72,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   std::vector<std::shared_ptr<ServerWorker>> workers_;
   std::atomic<std::size_t> open_connections_{0};
   std::atomic<std::size_t> listeners_running_{0};
+  std::atomic<std::chrono::steady_clock::time_point> next_refusal_log_{};
   Event stopping_;
   Event stopped_;
   std::chrono::steady_clock::time_point stop_deadline_{};
@@ -188,6 +192,13 @@ void Server::Impl::start_connection(ServerWorker* worker, std::unique_ptr<net::S
     open_connections_.fetch_sub(1);
     worker->refused_connections.add();
     worker->telemetry->count_limit("max_connections");
+    const auto now = steady_now();
+    auto due = next_refusal_log_.load();
+    if (now >= due && next_refusal_log_.compare_exchange_strong(due, now + kRefusalLogInterval)) {
+      log::warning(
+          "refusing new connections because the limit is reached; raise max_connections if this is normal load",
+          {{"max_connections", options_.max_connections}});
+    }
     return;
   }
   if (options_.expects_proxy_header && options_.expects_proxy_header(stream->peer_address())) {
