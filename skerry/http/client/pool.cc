@@ -8,6 +8,7 @@
 #include "skerry/async/go.h"
 #include "skerry/base/defer.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/fixed_name_tls_client.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/internal/service_tls_client.h"
 
@@ -19,6 +20,7 @@ constexpr std::string_view kHttps = "https";
 /// The host name to verify the certificate against; empty without TLS.
 std::string tls_host_of(const std::string& scheme, const std::string& authority, const ClientOptions& options) {
   if (scheme != kHttps && !net::internal::ServiceTlsClient::encrypts(options.tls.get(), authority)) return {};
+  if (const auto* fixed = dynamic_cast<const FixedNameTlsClient*>(options.tls.get())) return fixed->name();
   const Result<Authority> parsed = Authority::parse(authority);
   return parsed ? parsed->host : authority;
 }
