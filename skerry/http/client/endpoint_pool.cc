@@ -127,6 +127,10 @@ Task<std::shared_ptr<ClientExchange>> EndpointPool::start(const RequestHead* hea
     Error cancelled = std::move(woken.result).error();
     const bool started = waiter.result && waiter.result->has_value();
     if (!started) cancelled = mark_cancelled_unsent(std::move(cancelled));
+    if (!started && live_.size() >= config_->options.max_connections_per_endpoint && coming_connections() == 0) {
+      cancelled = std::move(cancelled).caused_by(Error::resource_exhausted(
+          "all {} connections to {} are in use", live_.size(), endpoint_.address.to_string()));
+    }
     co_await skerry::internal::PassFailureOn{.error = std::move(cancelled), .by_cancellation = true};
   }
   leave.cancel();
