@@ -22,10 +22,16 @@ struct ForwarderLimits {
   std::chrono::milliseconds connect_timeout = kDefaultConnectTimeout;
   /// The idle timeout for a response body or a WebSocket. Does not apply to gRPC.
   std::chrono::milliseconds max_response_silence = kDefaultResponseSilence;
-  /// The connection limit per instance and worker.
-  std::size_t max_connections_per_endpoint = 64;
-  /// The same for a route with a URL. Over HTTP/1.1 every request in flight needs a connection.
+  /// The connection limit per instance and worker. Over HTTP/1.1 every request in flight needs a connection.
+  std::size_t max_connections_per_endpoint = 1024;
+  /// The same for a route with a URL.
   std::size_t max_connections_per_url = 1024;
+  /// The requests that may wait for a connection, per instance and worker.
+  std::size_t max_waiting_requests = 10'000;
+  std::size_t max_response_header_bytes = 32 * 1024;
 };
+
+/// The HTTP/2 limit that goes with a limit on an HTTP/1.1 head. HTTP/2 counts 32 extra bytes for each header.
+constexpr std::size_t http2_header_list_bytes(std::size_t head_bytes) { return 2 * head_bytes; }
 
 }  // namespace skerry::platform::gateway

@@ -51,6 +51,8 @@ std::shared_ptr<Upstream> Upstream::of(Setup& setup, const Route& route) {
                           .tls = gateway.upstream_tls,
                           .connect_timeout = settings.connect_timeout.value_or(gateway.limits.connect_timeout),
                           .max_connections = gateway.limits.max_connections_per_endpoint,
+                          .max_waiting_requests = gateway.limits.max_waiting_requests,
+                          .max_response_header_bytes = gateway.limits.max_response_header_bytes,
                           .settings = settings};
   if (setup.settings<SupervisedServices>().http1.contains(route.service)) options.protocol = http::Protocol::kHttp1;
   if (!route.url.empty()) {

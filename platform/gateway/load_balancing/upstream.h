@@ -39,6 +39,8 @@ struct UpstreamOptions {
   std::shared_ptr<net::TlsClient> tls;
   std::chrono::milliseconds connect_timeout;
   std::size_t max_connections;
+  std::size_t max_waiting_requests;
+  std::size_t max_response_header_bytes;
   UpstreamSettings settings;
 
   bool operator==(const UpstreamOptions&) const = default;
