@@ -68,6 +68,16 @@ CacheControl CacheControl::of(const http::Headers& headers) {
   return control;
 }
 
+CacheControl CacheControl::targeted(const http::Headers& response) {
+  CacheControl control;
+  for (const std::string_view name : {"cdn-cache-control", "surrogate-control"}) {
+    // Here a directive may have parameters.
+    for (const std::string_view member : list_members(response, name))
+      apply_directive(member.substr(0, member.find_first_of("=;")), control);
+  }
+  return control;
+}
+
 std::vector<std::string_view> list_members(const http::Headers& headers, std::string_view name) {
   std::vector<std::string_view> members;
   for (auto [field, list] : headers) {

@@ -21,6 +21,9 @@ struct CacheControl {
   using Duration = std::optional<std::chrono::seconds>;
 
   static CacheControl of(const http::Headers& headers);
+  /// The directives that a response addresses to gateways, in CDN-Cache-Control (RFC 9213) or Surrogate-Control.
+  /// Their values are not read.
+  static CacheControl targeted(const http::Headers& response);
 
   bool no_store = false;
   /// `no-cache` and `private` apply to the whole response even if they name headers.

@@ -5,6 +5,7 @@
 
 #include "platform/gateway/cache/cache_settings.h"
 #include "platform/gateway/chain/request_context.h"
+#include "platform/gateway/routing/header_spelling.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {
@@ -51,7 +52,7 @@ std::string selecting_values(const RequestContext& context, const std::vector<st
   for (const std::string& selecting : vary) {
     // A value contains neither CR nor LF.
     for (const auto [name, value] : context.request.headers) {
-      if (name == selecting) values.append(value).append("\r");
+      if (reads_as_header(name, selecting)) values.append(name).append(":").append(value).append("\r");
     }
     // The gateway sets these after the cache.
     if (selecting == "x-forwarded-for" || selecting == "x-real-ip") values.append(context.client_address);
@@ -67,9 +68,10 @@ bool carries_credentials(const RequestContext& context, const CacheSettings& set
   for (const http::Headers::Field field : context.request.headers) {
     if (std::ranges::any_of(kCredentialWords, [&](std::string_view word) { return field.name.contains(word); }))
       return true;
+    const auto matches = [&](const std::string& listed) { return header_name_matches(listed, field.name); };
+    if (std::ranges::any_of(settings.credential_headers, matches)) return true;
   }
-  return std::ranges::any_of(settings.credential_headers,
-                             [&](const std::string& name) { return context.request.headers.contains(name); });
+  return false;
 }
 
 }  // namespace skerry::platform::gateway

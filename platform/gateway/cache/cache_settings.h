@@ -3,12 +3,14 @@
 // The settings of the response cache.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "platform/gateway/settings/fields.h"
+#include "skerry/http/headers.h"
 
 namespace skerry::platform::gateway {
 
@@ -30,7 +32,10 @@ struct CacheSettings {
                "How long a stale response is served while the upstream fails, unless the response says otherwise.");
     fields.add("max_wait", max_wait, "How long a request waits for an identical one, or for a body to be buffered.");
     fields.add("max_body_size", max_body_size, "Larger responses are not stored. At most 1/32 of `cache_size`.");
-    fields.add("credential_headers", credential_headers, "Further request headers that identify a caller.");
+    fields.add("credential_headers", credential_headers,
+               "Further request headers that identify a caller. A name that ends in `*` is a prefix.");
+    if (!std::ranges::all_of(credential_headers, http::is_valid_field_name))
+      fields.check(fail(invalid_field("credential_headers", "expected a list of header names")));
     fields.add("share_public", share_public,
                "Lets callers with credentials share responses that are marked `public` or `s-maxage`.");
     fields.add("ignore_client_directives", ignore_client_directives,

@@ -9,6 +9,7 @@
 #include "platform/gateway/cache/cache_settings.h"
 #include "platform/gateway/chain/background_tasks.h"
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/forwarding/forwarded_head.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/http_error.h"
@@ -50,7 +51,7 @@ class CacheStage final : public Stage {
     const CacheControl control =
         settings_.ignore_client_directives ? CacheControl() : CacheControl::of(request.headers);
     const bool has_credentials = carries_credentials(*context, settings_);
-    const auto is_present = [&](std::string_view name) { return request.headers.contains(name); };
+    const auto is_present = [&](std::string_view name) { return context->header(name).has_value(); };
     if (!store_->is_enabled() || control.no_store || (has_credentials && !settings_.share_public) || context->is_grpc ||
         request.body.size() != 0U || std::ranges::any_of(kUncachedRequestHeaders, is_present)) {
       return bypass(context, next);
@@ -176,7 +177,7 @@ class InvalidationStage final : public Stage {
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     const std::string& method = context->request.method;
     const bool is_safe = method == "GET" || method == "HEAD" || method == "OPTIONS" || method == "TRACE";
-    return is_safe || context->is_grpc ? next(context) : write_through(context, next);
+    return is_safe ? next(context) : write_through(context, next);
   }
 
  private:
@@ -184,7 +185,7 @@ class InvalidationStage final : public Stage {
     const std::string authority = context->request.authority;
     const std::string resource = cache_resource(authority, context->client_target());
     http::Response response = co_await next(context);
-    if (response.status >= 400) co_return std::move(response);
+    if (response.status >= 400 || is_grpc(response.headers)) co_return std::move(response);
     store_->invalidate(resource);
     for (const auto [name, value] : response.headers) {
       if (name != "location" && name != "content-location") continue;

@@ -256,6 +256,30 @@ TEST(GatewayCache, bypasses_requests_that_override_their_method_or_path) {
   });
 }
 
+TEST(GatewayCache, does_not_store_what_a_response_withholds_from_gateways) {
+  for (const auto& [name, value] : FieldList{{"cdn-cache-control", "private"},
+                                             {"cdn-cache-control", "max-age=9, no-store;a=1"},
+                                             {"cdn-cache-control", "no-cache"},
+                                             {"surrogate-control", "no-store"}}) {
+    EXPECT_FALSE(is_storable({.headers = headers_of({{"cache-control", "max-age=9"}, {name, value}})}, false, {}))
+        << value;
+  }
+  EXPECT_TRUE(is_storable({.headers = headers_of({{"cache-control", "max-age=9"}, {"cdn-cache-control", "max-age=9"}})},
+                          false, {}));
+}
+
+TEST(GatewayCache, recognises_headers_in_every_spelling) {
+  const char* yaml = "routes: [{path_prefix: /, service: origin, cache: {credential_headers: [X-Tenant, x-user-*]}}]";
+  with_cache(yaml, [](Origin* o) -> Task<> {
+    o->respond(200, {{"cache-control", "max-age=600"}, {"vary", "x-region"}});
+    EXPECT_EQ(co_await o->get("/", {{"x_tenant", "a"}}), "1 fwd=bypass");
+    EXPECT_EQ(co_await o->get("/", {{"x-user-id", "a"}}), "2 fwd=bypass");
+    EXPECT_EQ(co_await o->get("/", {{"x_http_method", "GET"}}), "3 fwd=bypass");
+    EXPECT_EQ(co_await o->get("/", {{"x_region", "a"}}), "4 fwd=uri-miss; stored");
+    EXPECT_EQ(co_await o->get(), "5 fwd=vary-miss; stored");
+  });
+}
+
 TEST(GatewayCache, separates_variants_and_forwarded_hosts) {
   with_cache("trusted_proxies: [127.0.0.1]\n" + cached_route(), [](Origin* o) -> Task<> {
     o->respond(200, {{"cache-control", "max-age=600"}, {"vary", "Accept-Language"}});

@@ -19,6 +19,8 @@ bool is_storable(const http::ResponseHead& response, bool has_credentials, const
   const http::Headers& headers = response.headers;
   const CacheControl control = CacheControl::of(headers);
   if (control.no_store || control.is_private || headers.contains("set-cookie")) return false;
+  const CacheControl targeted = CacheControl::targeted(headers);
+  if (targeted.no_store || targeted.is_private || targeted.no_cache) return false;
   if (has_credentials && !control.is_public && !control.s_maxage) return false;
   if (std::ranges::count(list_members(headers, "vary"), std::string_view("*")) > 0) return false;
   if (headers.get("content-type").value_or("").starts_with("text/event-stream")) return false;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/chain/request_context.h"
 
+#include "platform/gateway/routing/header_spelling.h"
 #include "skerry/grpc/status.h"
 #include "skerry/http/http_error.h"
 
@@ -11,6 +12,15 @@ std::string_view RequestContext::client_scheme() const {
       from_trusted_proxy ? request.headers.get("x-forwarded-proto") : std::nullopt;
   const bool is_secure = told ? told->starts_with("https") : request.connection && request.connection->tls;
   return is_secure ? "https" : "http";
+}
+
+std::optional<std::string_view> RequestContext::header(std::string_view name) const {
+  if (reads_as_header(name, "host")) return request.authority;
+  if (const std::optional<std::string_view> value = request.headers.get(name)) return value;
+  for (const http::Headers::Field field : request.headers) {
+    if (reads_as_header(field.name, name)) return field.value;
+  }
+  return std::nullopt;
 }
 
 http::Response RequestContext::error_response(const Error& error) {
@@ -39,6 +49,7 @@ std::shared_ptr<RequestContext> RequestContext::fork() const {
   copy->original_target = original_target;
   copy->is_grpc = is_grpc;
   copy->from_trusted_proxy = from_trusted_proxy;
+  copy->header_edits = header_edits;
   return copy;
 }
 

@@ -4,6 +4,7 @@
 // streamed body or a tunnel ends: whoever creates such a stream holds shared_from_this(). Not thread-safe.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,6 +24,8 @@ namespace skerry::platform::gateway {
 class Chain;
 
 struct RequestContext : std::enable_shared_from_this<RequestContext> {
+  using HeaderEdit = std::function<void(const RequestContext&, http::Headers&)>;
+
   /// The configuration that the request started with. Owns the routes and stages.
   std::shared_ptr<const Chain> chain;
   /// Stages change it in place. Forwarding takes the body and leaves the rest. `request.param()` has the path
@@ -43,6 +46,8 @@ struct RequestContext : std::enable_shared_from_this<RequestContext> {
   bool is_grpc = false;
   /// Whether the peer's X-Forwarded-* headers are trusted.
   bool from_trusted_proxy = false;
+  /// Applied in order to the upstream's headers, after the gateway has written its own forwarding headers.
+  std::vector<HeaderEdit> header_edits;
   /// Released with the context, while the members above are still valid.
   std::vector<std::shared_ptr<const void>> kept;
 
@@ -52,6 +57,8 @@ struct RequestContext : std::enable_shared_from_this<RequestContext> {
   std::string_view client_target() const { return original_target.empty() ? request.target : original_target; }
   /// The scheme that the client used, "http" or "https", as reported by trusted proxies.
   std::string_view client_scheme() const;
+  /// The first value of a header that a setting names, in any spelling. "host" is the request's authority.
+  std::optional<std::string_view> header(std::string_view name) const;
   /// The standard error response, or grpc-status for a gRPC call.
   http::Response error_response(const Error& error);
   /// A copy without the body and the kept objects, for a request that the gateway sends in the background.
