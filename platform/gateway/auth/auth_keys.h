@@ -53,6 +53,8 @@ struct RouteAuthKeys {
 
   void declare(Fields& fields) {
     fields.add("auth", auth, "A provider from `gateway.auth`, or `none` for a public route.");
+    if (fields.removes_default("auth"))
+      fields.warn("auth has no value, which removes the default's; name a provider, or write `auth: none`");
   }
 };
 

@@ -17,8 +17,7 @@ namespace {
 template <class List>
 void add_restriction(Fields& fields, std::string_view key, List& list, std::string_view text) {
   if (fields.add(key, list, text) && list.empty())
-    fields.check(
-        fail(invalid_field(key, "an empty rule would allow everyone; add an entry, or write null for no restriction")));
+    fields.check(fail(invalid_field(key, "an empty rule would allow everyone; add an entry or remove the key")));
 }
 
 struct AllowRule : auth::Policy {
@@ -39,7 +38,11 @@ struct AllowKeys {
   std::vector<AllowRule> allow;
 
   void declare(Fields& fields) {
-    add_restriction(fields, "allow", allow, "The caller must satisfy one of these rules.");
+    constexpr std::string_view kText = "The caller must satisfy one of these rules. `any` removes the default's rules.";
+    if (fields.has_word("allow", "any")) return fields.allow("allow", kText);
+    add_restriction(fields, "allow", allow, kText);
+    if (fields.removes_default("allow"))
+      fields.warn("allow has no value, which removes the default's rules; add a rule, or write `allow: any`");
   }
 };
 
@@ -94,7 +97,7 @@ Result<StagePtr> make_authorization_stage(Setup& setup, const Route& route) {
     return nullptr;
   if (!rules.empty() && (!wanted || wanted->any_of.empty() || wanted->optional)) {
     return fail(Error::invalid_argument(
-        "allow needs a known caller; set auth to a provider that is not optional, or write `allow: null`"));
+        "allow needs a known caller; set auth to a provider that is not optional, or write `allow: any`"));
   }
   for (const AllowRule& rule : rules) {
     if (Result<> checked = check_rule_parameters(rule, route); !checked) return fail(std::move(checked));

@@ -213,19 +213,44 @@ std::vector<std::pair<std::string, SettingValue>> SettingValue::members() const 
   return all;
 }
 
+const boost::json::value* Fields::own_value(std::string_view key) const {
+  return mapping_ != nullptr && mapping_->is_mapping() ? mapping_->value_->get_object().if_contains(key) : nullptr;
+}
+
+const boost::json::value* Fields::default_value(std::string_view key) const {
+  const bool has_defaults = is_route_ && mapping_ != nullptr && mapping_->reading_->defaults != nullptr;
+  return has_defaults ? mapping_->reading_->defaults->if_contains(key) : nullptr;
+}
+
+bool Fields::removes_default(std::string_view key) const {
+  const boost::json::value* own = own_value(key);
+  const boost::json::value* inherited = default_value(key);
+  return own != nullptr && own->is_null() && inherited != nullptr && !inherited->is_null();
+}
+
+bool Fields::has_word(std::string_view key, std::string_view word) const {
+  const boost::json::value* value = own_value(key) != nullptr ? own_value(key) : default_value(key);
+  return value != nullptr && value->is_string() && std::string_view(value->get_string()) == word;
+}
+
 std::optional<SettingValue> Fields::find(std::string_view key) {
   if (mapping_ == nullptr) return std::nullopt;
   keys_.push_back(key);
   if (!mapping_->is_mapping()) return std::nullopt;
-  const boost::json::value* value = mapping_->value_->get_object().if_contains(key);
-  std::string_view path = mapping_->path_;
-  if (value == nullptr && is_route_ && mapping_->reading_->defaults != nullptr) {
-    value = mapping_->reading_->defaults->if_contains(key);
-    path = kDefaultsPath;
+  const bool is_own = own_value(key) != nullptr;
+  const boost::json::value* value = is_own ? own_value(key) : default_value(key);
+  if (value == nullptr) return std::nullopt;
+  std::string path = fmt::format("{}.{}", is_own ? std::string_view(mapping_->path_) : kDefaultsPath, key);
+  if (!value->is_null()) {
+    ++found_;
+    return SettingValue(mapping_->reading_, value, std::move(path));
   }
-  if (value == nullptr || value->is_null()) return std::nullopt;
-  ++found_;
-  return SettingValue(mapping_->reading_, value, fmt::format("{}.{}", path, key));
+  // Typically a template variable that came out empty, which can leave a route open. A gateway without routes is not.
+  std::vector<std::string>* warnings = mapping_->reading_->source->warnings;
+  if (warnings == nullptr || key == "routes" || removes_default(key)) return std::nullopt;
+  std::string warning = path + ": the key has no value, so it is ignored; give it one or remove it";
+  if (is_own || std::ranges::count(*warnings, warning) == 0) warnings->push_back(std::move(warning));
+  return std::nullopt;
 }
 
 void Fields::allow(std::string_view key, std::string_view text) {

@@ -131,6 +131,10 @@ class Fields {
 
   /// Declares a key whose mapping is read elsewhere.
   void allow(std::string_view key, std::string_view text);
+  /// Whether a route sets the key to null, or to nothing, although `gateway.defaults` gives it a value.
+  bool removes_default(std::string_view key) const;
+  /// Whether the key's value is exactly this word. If so, declare the key with allow() instead of add().
+  bool has_word(std::string_view key, std::string_view word) const;
   /// Takes missing keys from `gateway.defaults`.
   void use_route_defaults() { is_route_ = true; }
 
@@ -155,6 +159,9 @@ class Fields {
   void describe_type(std::size_t row, std::string_view type, std::string default_value = {});
   std::size_t add_row(std::string_view key, std::string_view text);
 
+  /// The key's value in this mapping and in `gateway.defaults`. Either may be missing.
+  const boost::json::value* own_value(std::string_view key) const;
+  const boost::json::value* default_value(std::string_view key) const;
   std::optional<SettingValue> find(std::string_view key);
   void miss(std::string_view key, std::size_t row);
   bool is_valid() const;
