@@ -22,7 +22,7 @@ skerry_library(platform_gateway
        routing/advertised_routes.cc routing/target_template.cc routing/upstream.cc
        settings/documents.cc settings/fields.cc
        request_gate.cc activation/activation_stage.cc
-       routing/publish.cc
+       routing/publish.cc forwarding/forwarding_headers.cc forwarding/grpc_body.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::grpc skerry::grpc_services skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
@@ -31,7 +31,7 @@ skerry_library(platform_gateway
   TEST_DEPS skerry::grpc skerry::grpc_testing skerry::platform_gateway_testing)
 
 if(SKERRY_BUILD_TESTS)
-  skerry_test(gateway_auth_test SRCS auth/authentication_test.cc auth/bypass_test.cc
+  skerry_test(gateway_auth_test SRCS auth/authentication_test.cc auth/bypass_test.cc auth/header_trust_test.cc
     DEPS skerry::auth skerry::platform_gateway_testing)
   skerry_library(platform_gateway_testing SRCS testing/gateway_fixture.cc
     DEPS skerry::platform_gateway skerry::testing GTest::gtest)
@@ -42,8 +42,9 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(gateway_protection_test
     SRCS limits/limits_test.cc limits/shared_counters_test.cc protection/protection_test.cc
     DEPS skerry::grpc_services skerry::platform_gateway_testing skerry::redis skerry::redis_testing skerry::sim)
-  skerry_test(gateway_routing_test DEPS skerry::platform_gateway_testing
-    SRCS releases/releases_test.cc routing/advertised_routes_test.cc routing/routing_test.cc)
+  skerry_test(gateway_routing_test DEPS skerry::grpc skerry::platform_gateway_testing skerry::sim
+    SRCS releases/releases_test.cc routing/advertised_routes_test.cc routing/routing_test.cc forwarding/host_test.cc
+         forwarding/bounds_test.cc)
   skerry_test(gateway_activation_test SRCS activation/activation_test.cc DEPS skerry::platform_gateway_testing)
 endif()
 

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/gateway_options.h"
 
+#include <algorithm>
+#include <limits>
 #include <set>
 
 #include "platform/gateway/chain/features.h"
+#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/settings/range_checks.h"
 #include "platform/gateway/settings/registry_config.h"
+#include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -14,6 +19,78 @@ void add_milliseconds(Fields& fields, std::string_view key, std::chrono::millise
   if (!fields.add(key, count, text)) return;
   if (count == 0) fields.check(fail(invalid_field(key, "expected at least 1")));
   value = std::chrono::milliseconds(count);
+}
+
+void add_bytes(Fields& fields, std::string_view key, std::size_t& value, std::int64_t max, std::string_view text) {
+  ByteSize size{value};
+  if (fields.add(key, size, text)) fields.check(check_range(key, static_cast<std::int64_t>(size.value), 1024, max));
+  value = size.value;
+}
+
+Result<> normalize_trusted_headers(std::vector<std::string>& names) {
+  for (std::string& name : names) {
+    std::ranges::transform(name, name.begin(), http::internal::to_lower);
+    if (!http::is_valid_field_name(name) || name.contains('*'))
+      return fail(invalid_field("trusted_headers", fmt::format("\"{}\" is not a header name; list each one", name)));
+    if (is_framing_header(name) || header_name_matches("x-skerry-auth-*", name))
+      return fail(
+          invalid_field("trusted_headers", fmt::format("the gateway manages {}; remove it from the list", name)));
+  }
+  return {};
+}
+
+void declare_trust(Fields& fields, GatewayOptions& options) {
+  std::vector<std::string> proxies;
+  if (fields.add("trusted_proxies", proxies,
+                 "Addresses and CIDR ranges of the load balancers in front of the gateway.")) {
+    if (Result<TrustedProxies> parsed = TrustedProxies::parse(proxies)) {
+      options.trusted_proxies = *std::move(parsed);
+    } else {
+      fields.check(fail(invalid_field("trusted_proxies", parsed.error().message())));
+    }
+  }
+  if (fields.add(
+          "trusted_headers", options.trusted_headers,
+          "The headers that those load balancers set. By default, all `X-Forwarded-*`, `Forwarded` and `X-Real-IP`.")) {
+    fields.check(normalize_trusted_headers(*options.trusted_headers));
+  } else if (!proxies.empty()) {
+    fields.warn(
+        "without trusted_headers, a client can set every X-Forwarded-* header that the load balancer leaves alone; "
+        "list those that it sets, as in trusted_headers: [x-forwarded-for, x-forwarded-proto]");
+  }
+}
+
+/// An HTTP/2 header block cannot be much larger, because its CONTINUATION frames are limited.
+constexpr std::int64_t kMaxHeaderSettingBytes = 128 * 1024;
+
+void declare_listener_limits(Fields& fields, http::ServerOptions& server) {
+  add_positive(fields, "max_connections", server.max_connections, "The most open connections from clients.");
+  add_positive(fields, "max_concurrent_streams", server.http2.max_concurrent_streams,
+               "The most requests at once on one HTTP/2 connection.");
+  add_bytes(fields, "max_header_bytes", server.http1.max_head_bytes, kMaxHeaderSettingBytes,
+            "The maximum size of a request's line and headers. HTTP/2 allows twice as much.");
+  if (server.http1.max_head_bytes != http::Http1Limits().max_head_bytes)
+    server.http2.max_header_list_bytes = http2_header_list_bytes(server.http1.max_head_bytes);
+  add_bytes(fields, "max_request_line_bytes", server.http1.max_start_line_bytes, http::kMaxUriBytes,
+            "The maximum size of an HTTP/1.1 request line, which holds the URL.");
+  add_bytes(fields, "max_buffered_bytes", server.max_buffered_bytes, std::numeric_limits<std::int64_t>::max(),
+            "The memory for all clients that send or read slowly.");
+  add_positive(fields, "header_timeout", server.header_timeout, "How long a client may take to send its headers.");
+  add_positive(fields, "body_timeout", server.body_timeout, "How long a request body may be silent.");
+  fields.add("min_body_bytes_per_second", server.min_body_bytes_per_second,
+             "The slowest upload that is accepted; 0 accepts any.");
+  add_positive(fields, "write_timeout", server.write_timeout, "How long a client may read nothing of a response.");
+}
+
+void declare_upstream_limits(Fields& fields, ForwarderLimits& limits) {
+  add_positive(fields, "max_connections_per_instance", limits.max_connections_per_endpoint,
+               "The most connections from each worker to one instance of a service.");
+  add_positive(fields, "max_connections_per_url", limits.max_connections_per_url,
+               "The most connections from each worker to one address of a `url`.");
+  add_positive(fields, "max_waiting_requests", limits.max_waiting_requests,
+               "The most requests that wait for one of those connections, per worker and instance.");
+  add_bytes(fields, "max_response_header_bytes", limits.max_response_header_bytes, kMaxHeaderSettingBytes,
+            "The maximum size of an upstream's status line and headers. HTTP/2 allows twice as much.");
 }
 
 }  // namespace
@@ -26,22 +103,18 @@ void GatewayOptions::declare(Fields& fields) {
     fields.warn(fmt::format("routes[{}] is shadowed by an earlier route to the same service; remove one", i));
   }
   fields.allow("defaults", "Route keys for every route that does not set them. A route opts out with `null`.");
-  fields.add("max_body_bytes", server.max_body_bytes, "The maximum size of a request body.");
+  fields.add("max_body_bytes", server.max_body_bytes,
+             "The maximum size of a request body, or of each message in a gRPC call.");
   if (server.max_body_bytes == 0)
     fields.warn("max_body_bytes: 0 does not mean unlimited; every request body is refused");
   fields.add("openapi", openapi, "Whether `GET /openapi.json` describes the routed services.");
-  std::vector<std::string> proxies;
-  if (fields.add("trusted_proxies", proxies, "Addresses and CIDR ranges whose `X-Forwarded-*` headers are trusted.")) {
-    if (Result<TrustedProxies> parsed = TrustedProxies::parse(proxies)) {
-      trusted_proxies = *std::move(parsed);
-    } else {
-      fields.check(fail(invalid_field("trusted_proxies", parsed.error().message())));
-    }
-  }
+  declare_trust(fields, *this);
   add_milliseconds(fields, "idle_timeout_ms", server.idle_timeout,
                    "How long a client's connection stays open without a request.");
   add_milliseconds(fields, "stream_idle_timeout_ms", limits.max_response_silence,
                    "How long a WebSocket or a response body may be silent.");
+  declare_listener_limits(fields, server);
+  declare_upstream_limits(fields, limits);
   section<RegistryConfigKeys>(fields, settings);
   for (const Feature& feature : all_features()) {
     if (feature.gateway_settings != nullptr) feature.gateway_settings(fields, settings);

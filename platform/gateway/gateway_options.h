@@ -4,6 +4,8 @@
 #pragma once
 
 #include <memory>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "platform/gateway/forwarder_limits.h"
@@ -39,6 +41,9 @@ struct GatewayOptions {
   /// For features that keep data in the registry. May be null.
   std::shared_ptr<skerry::etcd::Client> registry = nullptr;
   Sections settings = {};
+  /// If set, the only headers in which a trusted proxy may describe a request, in lower case. If X-Forwarded-Host is
+  /// among them, it replaces Host. If not set, such a proxy's forwarding headers are all passed on.
+  std::optional<std::vector<std::string>> trusted_headers = std::nullopt;
 
   void declare(Fields& fields);
 };

@@ -18,6 +18,13 @@ bool is_common_method(std::string_view method) {
       kMethods, [&](std::string_view known) { return http::internal::equals_ignoring_case(known, method); });
 }
 
+/// An empty condition reads as "nothing", but matches everything.
+template <class T>
+void add_condition(Fields& fields, std::string_view key, T& value, std::string_view text) {
+  if (fields.add(key, value, text) && value.empty())
+    fields.warn(fmt::format("{} is empty, so it does not restrict the route; give it a value or remove it", key));
+}
+
 Result<> check_written_route(const Route& route) {
   if (!route.path_prefix.empty() && !route.path_prefix.starts_with('/')) {
     return fail(invalid_field(
@@ -56,17 +63,23 @@ std::string Route::conditions() const {
 void Route::declare(Fields& fields) {
   fields.use_route_defaults();
   fields.add("name", name, "A unique name for metrics, logs and `skerry ctl gateway`. Defaults to the path.");
-  fields.add("hosts", hosts, "Host names such as `shop.example` or `*.shop.example`. Defaults to every host.");
-  fields.add(
-      "path_prefix", path_prefix,
+  add_condition(fields, "hosts", hosts,
+                "Host names such as `shop.example` or `*.shop.example`. Defaults to every host.");
+  add_condition(
+      fields, "path_prefix", path_prefix,
       "Matches this literal path and everything below it. Without it and `path`, the service's REST paths are used.");
-  fields.add("path", path,
-             "Matches a whole path. `{name}` and `*` match one segment; a final `{name...}` or `**` matches the rest.");
-  fields.add("methods", methods, "The allowed methods; `GET` implies `HEAD`. Defaults to all.");
-  fields.add("match_headers", match_headers,
-             "Headers that the request must have. A final `*` matches any rest of a value.");
-  fields.add("match_query", match_query, "Query parameters that the request must have, matched like headers.");
+  add_condition(
+      fields, "path", path,
+      "Matches a whole path. `{name}` and `*` match one segment; a final `{name...}` or `**` matches the rest.");
+  add_condition(fields, "methods", methods, "The allowed methods; `GET` implies `HEAD`. Defaults to all.");
+  add_condition(fields, "match_headers", match_headers,
+                "Headers that the request must have. A final `*` matches any rest of a value.");
+  add_condition(fields, "match_query", match_query,
+                "Query parameters that the request must have, matched like headers.");
   declare_upstream(fields, *this);
+  fields.add("preserve_host", preserve_host,
+             "Sends the client's `Host` upstream, instead of the service's name or the URL's host.");
+  fields.add("grpc", grpc, "With `false`, requests that claim to be gRPC get the same limits and timeouts as others.");
   std::optional<std::uint32_t> deadline_ms;
   if (fields.add("deadline_ms", deadline_ms,
                  "The timeout for the response to start. Defaults to 15 seconds, and to none for gRPC.")) {

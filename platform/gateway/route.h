@@ -52,6 +52,10 @@ struct Route {
   /// across routes and reloads.
   std::shared_ptr<net::TlsClient> tls = nullptr;
   Sections settings = {};
+  /// Sends the client's Host upstream, instead of the service's name or the URL's host.
+  bool preserve_host = false;
+  /// If false, a gRPC call is a request like any other, with the same limits and timeouts.
+  bool grpc = true;
 
   /// The service or the URL, for metrics. Empty if the gateway itself responds.
   const std::string& upstream() const { return url.empty() ? service : url; }

@@ -12,13 +12,14 @@ import re
 import socket
 import ssl
 import subprocess
+import sys
 import tempfile
 import threading
 import unittest
 import urllib.parse
 from collections.abc import Iterator
 
-from running import LIMIT_SECONDS, EndToEnd, Running, main, wait_until
+from running import LIMIT_SECONDS, ROOT, EndToEnd, Running, main, wait_until
 
 
 @contextlib.contextmanager
@@ -196,8 +197,41 @@ gateway:
                 with send(running, target, headers) as connection, connection.makefile("rb") as reader:
                     self.assertIn(status, reader.read())
 
+    def test_the_log_names_the_limit_on_connections(self) -> None:
+        with project("gateway: {max_connections: 1}") as running:
+            port = urllib.parse.urlsplit(running.endpoints["gateway"]).port
+            for _ in range(2):
+                self.enterContext(socket.create_connection(("127.0.0.1", port), LIMIT_SECONDS))
+            wait_until("the warning", lambda: "raise max_connections" in running.output())
+
 
 class Services(unittest.TestCase):
+    def test_a_web_framework_works_as_a_command_with_and_without_a_sidecar(self) -> None:
+        command = [sys.executable, "-B", str(ROOT / "tests/e2e/supervised/website.py")]
+        services = [{"name": "plain", "command": command}, {"name": "beside", "command": command, "sidecar": True}]
+        routes: list[dict[str, object]] = []
+        for name in ("plain", "beside"):
+            routes += [{"path_prefix": f"/{name}", "service": name},
+                       {"path_prefix": f"/moved/{name}", "service": name, "rewrite": {"prefix": "/"}},
+                       {"path_prefix": f"/named/{name}", "service": name, "preserve_host": False}]
+        gateway = {"defaults": {"preserve_host": True}, "routes": routes}
+        with project(json.dumps({"gateway": gateway, "services": services})) as running:
+            origin = running.endpoints["gateway"]
+
+            def redirect(path: str) -> str:
+                address = urllib.parse.urlsplit(origin).netloc
+                with contextlib.closing(http.client.HTTPConnection(address, timeout=LIMIT_SECONDS)) as connection:
+                    connection.request("GET", path)
+                    return urllib.parse.urljoin(origin, connection.getresponse().headers["location"])
+
+            for name in ("plain", "beside"):
+                with self.subTest(name):
+                    page = f"/{name}/"
+                    wait_until("the page", lambda page=page: running.request("GET", page).status == 200)
+                    self.assertEqual(running.request("POST", page, headers={"Origin": origin}).status, 200)
+                    for path in (f"/{name}/items", f"/moved/{name}/items", f"/named/{name}/items"):
+                        self.assertEqual(redirect(path), f"{origin}{path}/")
+
     def test_routes_take_effect_and_names_may_hold_any_character(self) -> None:
         with project("""
 gateway:

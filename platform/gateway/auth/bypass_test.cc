@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Routing, rewrites and header rules must not lead a request around its route's access rules.
+#include <boost/json/value.hpp>
+
+#include "platform/gateway/settings.h"
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/auth/testing/fake_issuer.h"
+#include "skerry/config/yaml.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
@@ -105,6 +109,90 @@ auth:
       EXPECT_EQ(answer.status, granted.empty() ? 403 : 200);
     }
   });
+}
+
+TEST(GatewayBypass, a_session_keeps_the_elements_of_an_array_apart) {
+  auth::FakeIssuer issuer;
+  const auto cookie_of = [](const Answer& answer) {
+    const std::string line = answer.header("set-cookie");
+    return line.substr(0, line.find(';'));
+  };
+  with_gateway([&](Fixture* f) -> Task<> {
+    co_await f->serve("issuer", issuer.handler());
+    co_await f->start_yaml(R"(
+routes: [{path: "/{org}", respond: {body: ok}, auth: web, allow: {claims: {orgs.id: ["{org}"], orgs.role: [admin]}}}]
+auth:
+  web:
+    timeout: 100s
+    oidc: {issuer: "http://issuer", client_id: shop, redirect_url: "https://shop.example/oauth2/callback",
+           session_claims: [orgs.id, orgs.role], cookie_secret: 0123456789abcdef0123456789abcdef})");
+    Answer answer = co_await f->get("/mine", {{"accept", "text/html"}});
+    const http::Uri location = co_await http::Uri::parse(answer.header("location"));
+    const http::Query query = co_await http::Query::parse(location.query);
+    const std::string claims =
+        fmt::format(R"({{"iss": "http://issuer", "aud": "shop", "sub": "u", "exp": 7e9, "nonce": "{}",
+      "orgs": [{{"id": "mine", "role": "admin"}}, {{"id": "theirs", "role": "viewer"}}]}})",
+                    *query.get("nonce"));
+    issuer.set("/token", fmt::format(R"({{"id_token":"{}"}})", *auth::sign_claims(issuer.key, claims)));
+    answer = co_await f->get(fmt::format("/oauth2/callback?state={}&code=c", *query.get("state")),
+                             {{"cookie", cookie_of(answer)}});
+    const std::string session = cookie_of(answer);
+    EXPECT_EQ((co_await f->get("/mine", {{"cookie", session}})).status, 200);
+    EXPECT_EQ((co_await f->get("/theirs", {{"cookie", session}})).status, 403);
+  });
+}
+
+TEST(GatewayBypass, a_provider_can_demand_a_kind_of_token) {
+  const std::string secret(32, 's');
+  with_gateway([&](Fixture* f) -> Task<> {
+    co_await f->start_yaml(fmt::format(R"(
+auth:
+  marked: {{jwt: {{issuer: i, secret: {0}, required_claims: {{token_use: access}}}}}}
+  typed: {{jwt: {{issuer: i, secret: {0}, token_type: at+jwt}}}}
+defaults: {{respond: {{body: ok}}}}
+routes: [{{path: /marked, auth: marked}}, {{path: /typed, auth: typed}}])",
+                                       secret));
+    for (const std::string use : {"access", "id"}) {
+      const std::string token =
+          "Bearer " + *auth::sign_jwt(*auth::Key::from_secret(secret),
+                                      {.subject = "u", .claims = {{"token_use", {use}}}}, {.issuer = "i"});
+      EXPECT_EQ((co_await f->get("/marked", {{"authorization", token}})).status, use == "access" ? 200 : 401);
+      EXPECT_EQ((co_await f->get("/typed", {{"authorization", token}})).status, 401);
+    }
+  });
+}
+
+TEST(GatewayBypass, any_caller_may_use_a_route_that_drops_the_default_rules) {
+  expect_probes("[{path: /, auth: sso, allow: any}]", {{200, "/"}});
+}
+
+TEST(GatewayBypass, a_value_that_came_out_empty_gets_a_warning) {
+  const std::pair<const char*, std::string_view> cases[] = {
+      {"defaults: {auth: a}\nroutes: [{path: /, auth: }]", "routes[0]: auth has no value"},
+      {"defaults: {allow: {roles: [a]}}\nroutes: [{path: /, allow: }]", "allow has no value"},
+      {"defaults: {auth: }\nroutes: [{path: /a}, {path: /b}]", "gateway.defaults.auth: the key has no value"},
+      {"routes: [{path: /, auth: }]", "routes[0].auth: the key has no value"},
+      {"routes: [{path: /, allow: {scopes: [a], roles: }}]", "allow.roles: the key has no value"},
+      {"routes: [{path: /, rate_limit: }]", "rate_limit: the key has no value"},
+      {"default_access: ", "default_access: the key has no value"},
+      {"routes: [{path: /, hosts: []}]", "hosts is empty"},
+      {"routes: [{path: /, match_headers: {}}]", "match_headers is empty"},
+      {"auth: {a: {introspection: {url: 'http://a', client_id: a, client_secret: a, audience: ''}}}",
+       "audience is empty"},
+      {"auth: {a: {forward: {url: 'http://a', request_headers: [Host]}}}", "cannot be passed on"},
+      {"routes: [{path: /, cors: {origins: ['*'], allowed_headers: [x-*]}}]", "as a pattern"},
+      {"trusted_proxies: [127.0.0.1]", "without trusted_headers"},
+      {"defaults: {auth: a, allow: {roles: [a]}, cache: true}\nroutes: [{path: /, auth: none, allow: any, cache: "
+       "null}]",
+       ""},
+      {"routes: ", ""}};
+  for (const auto& [yaml, expected] : cases) {
+    std::vector<std::string> warnings;
+    const Result<GatewayOptions> read = read_settings(*config::parse_yaml_as_strings(yaml), {.warnings = &warnings});
+    ASSERT_TRUE(read) << read.error().message();
+    ASSERT_EQ(warnings.size(), expected.empty() ? 0U : 1U) << yaml;
+    EXPECT_TRUE(expected.empty() || warnings.front().contains(expected)) << warnings.front();
+  }
 }
 
 TEST(GatewayBypass, settings_that_only_seem_to_protect_are_refused) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/auth/forward_auth.h"
 
+#include "platform/gateway/forwarding/forwarding_headers.h"
+#include "platform/gateway/routing/header_spelling.h"
 #include "skerry/auth/identity_headers.h"
 #include "skerry/http/internal/characters.h"
 
@@ -19,7 +21,13 @@ void copy_auth_header(const http::Headers& from, std::string_view name, http::He
 Task<http::Response> ForwardAuth::ask(const RequestContext* context) {
   const http::Request& request = context->request;
   http::Request question = co_await http::request_to("GET", settings_.url);
-  for (const std::string& name : settings_.request_headers) copy_auth_header(request.headers, name, question.headers);
+  for (const std::string& name : settings_.request_headers) {
+    if (reads_as_header(name, "x-real-ip")) {
+      co_await question.headers.set(name, context->client_address);
+    } else if (context->from_trusted_proxy || !(is_forwarding_header(name) || is_override_header(name))) {
+      copy_auth_header(request.headers, name, question.headers);
+    }
+  }
   // HTTP/2 clients split the Cookie header, which HTTP/1.1 does not allow.
   std::string cookies;
   for (const std::string_view part : question.headers.get_all("cookie"))
@@ -51,8 +59,13 @@ Task<auth::IdentityPtr> ForwardAuth::authenticate(RequestContext* context, AuthR
     if (status < 400 || status == 401) co_return auth::IdentityPtr();
     co_return Error::permission_denied("the authorization service refused the request");
   }
-  for (const std::string& name : settings_.upstream_headers)
+  for (const std::string& name : settings_.upstream_headers) {
     copy_auth_header(verdict->headers, name, context->request.headers);
+    if (!is_replaced_when_forwarded(name) || !verdict->headers.contains(name)) continue;
+    context->header_edits.emplace_back([name, given = verdict->headers](const RequestContext&, http::Headers& headers) {
+      copy_auth_header(given, name, headers);
+    });
+  }
   copy_auth_header(verdict->headers, "set-cookie", reply->headers);
   auth::Identity identity = auth::read_identity_headers(verdict->headers);
   if (!settings_.subject_header.empty()) identity.subject = verdict->headers.get(settings_.subject_header).value_or("");

@@ -139,7 +139,8 @@ MadeProvider make_auth_provider(const GatewayOptions& options, const std::string
                                    .audience = given->audience,
                                    .cache_ttl = given->cache_ttl,
                                    .claim_names = given->claim_names,
-                                   .connection = connection}));
+                                   .connection = connection,
+                                   .accept_bound_tokens = given->accept_bound_tokens}));
   }
   return std::make_shared<CredentialsProvider>(std::make_shared<auth::CertificateAuthenticator>());
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "platform/gateway/routing/header_spelling.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/http/headers.h"
@@ -12,6 +13,22 @@ namespace skerry::platform::gateway {
 namespace {
 
 constexpr std::size_t kBcryptHashBytes = 60;
+constexpr std::string_view kBoundTokensText = "Accepts tokens with `cnf`, whose binding something else must check.";
+
+void add_token_rule(Fields& fields, std::string_view key, std::string& value, std::string_view text) {
+  if (fields.add(key, value, text) && value.empty())
+    fields.warn(fmt::format("{} is empty, so it is not checked; give it a value or remove it", key));
+}
+
+/// The lists of forward auth copy headers by their exact names.
+void add_copied_headers(Fields& fields, std::string_view key, std::vector<std::string>& names, std::string_view text) {
+  fields.add(key, names, text);
+  for (const std::string& name : names) {
+    if (name.contains('*')) fields.check(fail(invalid_field(key, "wildcards are not supported; list each header")));
+    if (is_framing_header(name))
+      fields.warn(fmt::format("{}: {} belongs to one message and cannot be passed on; remove it", key, name));
+  }
+}
 
 void declare_claim_names(Fields& fields, auth::ClaimNames& names) {
   fields.add("subject_claim", names.subject, "The claim that identifies the caller.");
@@ -34,6 +51,11 @@ Result<> check_auth_header_names(std::string_view field, const std::vector<std::
 void JwtSettings::declare(Fields& fields) {
   fields.required("issuer", rules.issuer, "The token's `iss`. Its keys are discovered unless a source is given.");
   fields.add("audience", rules.audience, "Must be in the token's `aud`. If unset, a token must have no audience.");
+  add_token_rule(fields, "token_type", rules.token_type,
+                 "If set, the token's `typ` header must be this, such as `at+jwt`.");
+  fields.add("required_claims", rules.required_claims,
+             "Claims that every token must have, such as `{token_use: access}`.");
+  fields.add("accept_bound_tokens", rules.accept_bound_tokens, kBoundTokensText);
   fields.add("jwks_url", jwks.url, "Where to fetch the keys. The host may be a service name.");
   fields.add("public_keys", public_keys, "Fixed keys, each PEM or a JWKS document.");
   fields.add("secret", secret, "A shared secret for HS256, HS384 or HS512.");
@@ -82,7 +104,8 @@ void IntrospectionSettings::declare(Fields& fields) {
   fields.required("url", url, "The introspection endpoint.");
   fields.required("client_id", client_id, "The gateway's client ID at the identity provider.");
   fields.required("client_secret", client_secret, "The gateway's client secret.");
-  fields.add("audience", audience, "If set, it must be in the token's `aud`.");
+  add_token_rule(fields, "audience", audience, "If set, it must be in the token's `aud`.");
+  fields.add("accept_bound_tokens", accept_bound_tokens, kBoundTokensText);
   fields.add("cache_ttl", cache_ttl, "How long an active token is cached, which delays its revocation.");
   declare_claim_names(fields, claim_names);
 }
@@ -91,14 +114,17 @@ Result<> IntrospectionSettings::validate() const { return check_provider_url("ur
 
 void ForwardAuthSettings::declare(Fields& fields) {
   fields.required("url", url, "Receives a GET for each request. The host may be a service name.");
-  fields.add("request_headers", request_headers, "The client's headers that the service receives.");
-  fields.add("upstream_headers", upstream_headers, "The service's response headers that the upstream receives.");
+  add_copied_headers(fields, "request_headers", request_headers, "The client's headers that the service receives.");
+  add_copied_headers(fields, "upstream_headers", upstream_headers,
+                     "The service's response headers that the upstream receives.");
   fields.add("subject_header", subject_header, "The response header with the subject, instead of the standard one.");
 }
 
 Result<> ForwardAuthSettings::validate() const {
   if (Result<> valid = check_provider_url("url", url); !valid) return valid;
   if (Result<> valid = check_auth_header_names("request_headers", request_headers); !valid) return valid;
+  if (!subject_header.empty() && !http::is_valid_field_name(subject_header))
+    return fail(invalid_field("subject_header", "invalid header name"));
   return check_auth_header_names("upstream_headers", upstream_headers);
 }
 

@@ -57,6 +57,7 @@ struct IntrospectionSettings {
   std::string audience;
   std::chrono::milliseconds cache_ttl{30'000};
   auth::ClaimNames claim_names;
+  bool accept_bound_tokens = false;
 
   void declare(Fields& fields);
   Result<> validate() const;

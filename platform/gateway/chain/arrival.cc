@@ -2,7 +2,9 @@
 #include "platform/gateway/chain/arrival.h"
 
 #include "platform/gateway/forwarding/forwarded_head.h"
+#include "platform/gateway/forwarding/forwarding_headers.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/http/uri.h"
 #include "skerry/http/websocket.h"
 
 namespace skerry::platform::gateway {
@@ -30,16 +32,32 @@ std::string client_behind_proxy(const http::Headers& headers, const TrustedProxi
   return std::string(proxies.client_of(list.empty() ? headers.get("x-real-ip").value_or("") : list));
 }
 
+/// A proxy that appends to the header puts its own word last.
+void adopt_forwarded_host(http::Request& request) {
+  const std::vector<std::string_view> lines = request.headers.get_all("x-forwarded-host");
+  if (lines.empty()) return;
+  const std::string_view host = http::internal::trim(lines.back().substr(lines.back().rfind(',') + 1));
+  if (http::is_valid_authority(host)) request.authority = host;
+  // Forwarding writes it again, from the authority.
+  request.headers.remove("x-forwarded-host");
+}
+
 }  // namespace
 
 void note_arrival(RequestContext& context, const GatewayOptions& options) {
   http::Request& request = context.request;
   if (request.version != http::Version::kHttp2) drop_connection_options(request);
   context.request_id = request_id(request.headers);
-  context.is_grpc = is_grpc(request.headers);
+  context.is_grpc = request.method == "POST" && request.version == http::Version::kHttp2 && is_grpc(request.headers);
   const std::string_view peer = request.connection ? request.connection->peer : std::string_view();
   const TrustedProxies& proxies = options.trusted_proxies;
   context.from_trusted_proxy = options.trust_forwarded || (!proxies.empty() && proxies.contains(peer));
+  if (options.trusted_headers) {
+    remove_untrusted_headers(request.headers, context.from_trusted_proxy, *options.trusted_headers);
+    adopt_forwarded_host(request);
+  } else if (!proxies.empty()) {
+    remove_untrusted_headers(request.headers, context.from_trusted_proxy);
+  }
   if (context.from_trusted_proxy) context.client_address = client_behind_proxy(request.headers, proxies);
   if (!context.client_address.empty()) return;
   context.client_address = peer.starts_with('[') ? peer.substr(1, peer.find(']') - 1) : peer.substr(0, peer.rfind(':'));

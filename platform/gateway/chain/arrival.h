@@ -8,8 +8,8 @@
 
 namespace skerry::platform::gateway {
 
-/// Fills in the request id, the protocol and the client's address. Also removes the headers that Connection names:
-/// later, a client could use that list to remove headers that a stage has set.
+/// Fills in the request id, the protocol, and the client's address and host. Removes the headers that the peer is not
+/// trusted with, and those that Connection names: later, a client could use that list to remove what a stage has set.
 void note_arrival(RequestContext& context, const GatewayOptions& options);
 
 }  // namespace skerry::platform::gateway

@@ -175,6 +175,7 @@ Task<http::Response> Chain::handle(std::shared_ptr<const Chain> chain, http::Req
     lane = &self.lanes_[static_cast<std::size_t>(route - self.table_.routes().data())];
     label = route->name;
     context->route = route;
+    context->is_grpc = context->is_grpc && route->grpc;
     context->request.parameters = std::move(context->match->parameters);
     context->request.set_route(label);
   }

@@ -33,11 +33,17 @@ struct CorsSettings {
 
   void declare(Fields& fields) {
     fields.required("origins", options.origins, "The allowed origins, such as `https://shop.example`, or `*`.");
-    fields.add("methods", options.methods, "The methods that a page may use.");
-    fields.add("allowed_headers", options.allowed_headers, "The request headers that a page may set.");
-    fields.add("exposed_headers", options.exposed_headers, "The response headers that a page may read.");
+    fields.add("methods", options.methods, "The methods that a page may use, or `*`.");
+    fields.add("allowed_headers", options.allowed_headers, "The request headers that a page may set, or `*`.");
+    fields.add("exposed_headers", options.exposed_headers, "The response headers that a page may read, or `*`.");
     fields.add("credentials", options.credentials, "Lets browsers send cookies. Not with the origin `*`.");
     fields.add("max_age", max_age, "How long a browser may cache a preflight response.");
+    for (const auto* names : {&options.methods, &options.allowed_headers, &options.exposed_headers}) {
+      for (const std::string& name : *names) {
+        if (name != "*" && name.contains('*'))
+          fields.warn(fmt::format("browsers do not read \"{}\" as a pattern; list each name, or write \"*\"", name));
+      }
+    }
   }
 
   Result<> validate() const {

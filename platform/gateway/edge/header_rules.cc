@@ -6,34 +6,37 @@
 
 #include "platform/gateway/chain/feature.h"
 #include "platform/gateway/edge/header_template.h"
+#include "platform/gateway/forwarding/forwarding_headers.h"
 #include "platform/gateway/routing/header_spelling.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-/// The headers that the gateway or its connections set, as patterns.
-constexpr std::string_view kManagedHeaders[] = {
-    "x-skerry-auth-*", "x-forwarded-*",     "forwarded",  "x-real-ip",  "x-request-id", "x-trace-id", "host",
-    "content-length",  "transfer-encoding", "connection", "keep-alive", "upgrade",      "te",         "expect"};
-
-/// A final "*" matches any rest.
-bool header_name_matches(std::string_view pattern, std::string_view name) {
-  if (pattern.ends_with('*')) {
-    pattern.remove_suffix(1);
-    name = name.substr(0, pattern.size());
-  }
-  return reads_as_header(name, pattern);
-}
-
+/// No rule can touch these.
 bool is_managed_header(std::string_view name) {
-  return std::ranges::any_of(kManagedHeaders,
-                             [&](std::string_view pattern) { return header_name_matches(pattern, name); });
+  return is_framing_header(name) || header_name_matches("x-skerry-auth-*", name) ||
+         reads_as_header(name, "x-request-id") || reads_as_header(name, "x-trace-id");
 }
 
-void remove_matching_headers(http::Headers& headers, std::string_view pattern) {
+/// A prefix such as "x-*" spares what the gateway itself tells the upstream. "x-forwarded-*" does not.
+bool is_spared(std::string_view pattern, std::string_view name) {
+  constexpr std::string_view kOwnHeaders[] = {
+      "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "traceparent", "tracestate", "via"};
+  return pattern.ends_with('*') && !is_forwarding_header(pattern) && std::ranges::count(kOwnHeaders, name) > 0;
+}
+
+/// Limits a pass of the rules to some header names.
+using HeaderScope = bool (*)(std::string_view name);
+
+bool every_header(std::string_view /*name*/) { return true; }
+
+/// Forwarding still needs these to find the client.
+bool all_but_forwarding_headers(std::string_view name) { return !is_forwarding_header(name); }
+
+void remove_matching_headers(http::Headers& headers, std::string_view pattern, HeaderScope in_scope) {
   for (std::size_t i = 0; i < headers.size();) {
     const std::string_view name = headers[i].name;
-    if (header_name_matches(pattern, name) && !is_managed_header(name)) {
+    if (header_name_matches(pattern, name) && in_scope(name) && !is_managed_header(name) && !is_spared(pattern, name)) {
       headers.remove(std::string(name));
     } else {
       ++i;
@@ -57,11 +60,15 @@ struct HeaderRules {
     for (const auto* rules : {&set, &add}) {
       for (const auto& [name, value] : *rules) {
         if (name.contains('*')) return fail(Error::invalid_argument("\"{}\": only remove accepts a wildcard", name));
+        if (is_forwarding_header(name))
+          return fail(Error::invalid_argument("the gateway manages {}; a rule can only remove it", name));
         names.push_back(name);
       }
     }
     for (const std::string& name : names) {
       if (!http::is_valid_field_name(name)) return fail(Error::invalid_argument("\"{}\" is not a header name", name));
+      if (name.substr(0, name.size() - 1).contains('*'))
+        return fail(Error::invalid_argument("\"{}\": a wildcard must come last", name));
       if (is_managed_header(name))
         return fail(Error::invalid_argument("the gateway manages {}; use another header name", name));
     }
@@ -69,11 +76,12 @@ struct HeaderRules {
   }
 
   /// Skips a value that is empty, or invalid because of what a variable contains.
-  void apply(const RequestContext& context, http::Headers& headers) const {
-    for (const std::string& pattern : remove) remove_matching_headers(headers, pattern);
-    for (const auto& [name, value] : set) remove_matching_headers(headers, name);
+  void apply(const RequestContext& context, http::Headers& headers, HeaderScope in_scope) const {
+    for (const std::string& pattern : remove) remove_matching_headers(headers, pattern, in_scope);
+    for (const auto& [name, value] : set) remove_matching_headers(headers, name, in_scope);
     for (const auto* rules : {&set, &add}) {
       for (const auto& [name, value] : *rules) {
+        if (!in_scope(name)) continue;
         if (const std::string text = value.expand(context); !text.empty()) (void)headers.add(name, text);
       }
     }
@@ -92,15 +100,24 @@ struct HeaderRuleKeys {
 
 class RequestHeaderStage final : public Stage {
  public:
-  explicit RequestHeaderStage(const HeaderRules& rules) : rules_(rules) {}
+  explicit RequestHeaderStage(const HeaderRules& rules) : early_(rules), late_(rules) {
+    // Adding is not repeatable, so each header is added in one pass only.
+    std::erase_if(early_.add, [](const auto& rule) { return is_replaced_when_forwarded(rule.first); });
+  }
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
-    rules_.apply(*context, context->request.headers);
+    early_.apply(*context, context->request.headers, all_but_forwarding_headers);
+    context->header_edits.emplace_back([this](const RequestContext& sent, http::Headers& headers) {
+      late_.apply(sent, headers, is_replaced_when_forwarded);
+    });
     return next(context);
   }
 
  private:
-  const HeaderRules& rules_;
+  /// For the stages that follow.
+  HeaderRules early_;
+  /// For the headers that forwarding would otherwise have the last word on.
+  const HeaderRules& late_;
 };
 
 class ResponseHeaderStage final : public Stage {
@@ -109,7 +126,7 @@ class ResponseHeaderStage final : public Stage {
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     http::Response response = co_await next.respond(context);
-    rules_.apply(*context, response.headers);
+    rules_.apply(*context, response.headers, every_header);
     co_return std::move(response);
   }
 

@@ -8,8 +8,10 @@
 #include "platform/gateway/chain/feature.h"
 #include "platform/gateway/edge/interim_relay.h"
 #include "platform/gateway/forwarding/forwarder.h"
+#include "platform/gateway/routing/path.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/limit.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform::gateway {
@@ -68,6 +70,18 @@ Error failure_to_answer(const Error& error, const Route& route, bool is_grpc) {
   return http::http_error(502, "{} closed the stream before completing the response", service);
 }
 
+/// Keeps a redirect on the gateway.
+void restore_location(http::Headers& headers, const Route& route, const RequestContext& context) {
+  const std::string& host = context.request.authority;
+  if (!route.preserve_host) return rewrite_location(headers, route);
+  if (host_name(host) != route.service) rewrite_location(headers, route);
+  // The upstream knows the client's host, but neither that the client uses TLS nor the prefix that a rewrite replaced.
+  const bool is_secure = context.client_scheme() == "https";
+  const bool is_rewritten = !context.original_target.empty();
+  if (is_secure || is_rewritten) make_location_relative(headers, "http://" + host);
+  if (is_secure && is_rewritten) make_location_relative(headers, "https://" + host);
+}
+
 class ForwardStage final : public Stage {
  public:
   ForwardStage(ForwardingPlan plan, std::shared_ptr<UpstreamFailureLog> failures)
@@ -85,13 +99,14 @@ class ForwardStage final : public Stage {
     if (!response) {
       const Error& error = response.error();
       plan_.upstream->metrics().failed(code_name(error.code()));
+      if (!error.detail(http::kLimitDetail).empty() && error.cause() != nullptr) failures_->write(route, error);
       if (has_http_status(error)) co_return std::move(response).error();
       failures_->write(route, error);
       co_return failure_to_answer(error, route, context->is_grpc).caused_by(error);
     }
     http::ResponseHead& head = *response;
     head = returned_response(std::move(head), context->request_id);
-    rewrite_location(head.headers, route);
+    if (head.headers.contains("location")) restore_location(head.headers, route, *context);
     co_return *std::move(response);
   }
 
@@ -102,14 +117,15 @@ class ForwardStage final : public Stage {
 
 Result<StagePtr> make_forward_stage(Setup& setup, const Route& route) {
   const GatewayOptions& options = setup.options();
-  ForwardingPlan plan{
-      .route = &route,
-      .protection = &route.settings.get<ProtectionKeys>(),
-      .limits = options.limits,
-      .rules = {.request_id = {},
-                .trust_forwarded = options.trust_forwarded,
-                .trusted_proxies = options.trusted_proxies.empty() ? nullptr : &options.trusted_proxies},
-      .upstream = Upstream::of(setup, route)};
+  ForwardingPlan plan{.route = &route,
+                      .protection = &route.settings.get<ProtectionKeys>(),
+                      .limits = options.limits,
+                      .rules = {.request_id = {},
+                                .trust_forwarded = options.trust_forwarded,
+                                .trusted_proxies = options.trusted_proxies.empty() ? nullptr : &options.trusted_proxies,
+                                .is_filtered = options.trusted_headers.has_value()},
+                      .max_message_bytes = options.server.max_body_bytes,
+                      .upstream = Upstream::of(setup, route)};
   if (const std::optional<BreakerSettings>& breaker = plan.protection->circuit_breaker) {
     const std::shared_ptr<MechanismBoard> board = MechanismBoard::of(setup);
     plan.breakers = setup.component<RouteBreakers>(route.id, std::pair(*breaker, plan.upstream), [&] {

@@ -5,13 +5,15 @@
 #include <utility>
 #include <vector>
 
+#include "platform/gateway/forwarding/forwarding_headers.h"
 #include "skerry/base/ids.h"
+#include "skerry/http/internal/characters.h"
+#include "skerry/http/uri.h"
 #include "skerry/http/websocket.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-constexpr std::string_view kForwardedPrefix = "x-forwarded-";
 constexpr std::string_view kWebSocket = "websocket";
 constexpr int kSwitchingProtocols = 101;
 
@@ -54,28 +56,6 @@ void add_via(http::Headers& headers, http::Version version) {
   append_to_list(headers, "via", hop, ", ");
 }
 
-bool is_forwarding_header(std::string_view name) {
-  return name.starts_with(kForwardedPrefix) || name == "forwarded" || name == "x-real-ip";
-}
-
-/// PHP, CGI and WSGI read X_Forwarded_For or X.Forwarded.For as X-Forwarded-For. No proxy sets these spellings.
-bool imitates_forwarding_header(std::string_view name) {
-  const auto is_separator = [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-'; };
-  if (!name.starts_with('x') || std::ranges::none_of(name, is_separator)) return false;
-  std::string dashed(name);
-  std::ranges::replace_if(dashed, is_separator, '-');
-  return is_forwarding_header(dashed);
-}
-
-/// Removes forwarding headers that a client must not set.
-void remove_forwarded(http::Headers& headers, bool trusted) {
-  std::vector<std::string> names;
-  for (const auto [name, value] : headers) {
-    if ((!trusted && is_forwarding_header(name)) || imitates_forwarding_header(name)) names.emplace_back(name);
-  }
-  for (const std::string& name : names) headers.remove(name);
-}
-
 void join_cookies(http::Headers& headers) {
   // HTTP/2 may split the Cookie header, which HTTP/1.1 does not allow (RFC 9113 section 8.2.3).
   const std::vector<std::string_view> crumbs = headers.get_all("cookie");
@@ -116,14 +96,17 @@ http::RequestHead forwarded_request(const http::Request& request, const Route& r
     head.scheme = route.url.substr(0, route.url.find(kSeparator));
     head.authority = route.url.substr(head.scheme.size() + kSeparator.size());
   }
+  if (route.preserve_host && !request.authority.empty()) head.authority = request.authority;
   http::Headers& headers = head.headers;
   http::remove_hop_by_hop(headers);
   if (route.protocol == http::Protocol::kHttp1) headers.remove("te");
   // These headers address the gateway, which reads the body and is the proxy.
   for (const std::string_view name : {"expect", "proxy-authorization", "http2-settings"}) headers.remove(name);
   const TrustedProxies* proxies = request.connection ? rules.trusted_proxies : nullptr;
-  remove_forwarded(headers,
-                   rules.trust_forwarded || (proxies != nullptr && proxies->contains(request.connection->peer)));
+  if (!rules.is_filtered) {
+    remove_untrusted_headers(
+        headers, rules.trust_forwarded || (proxies != nullptr && proxies->contains(request.connection->peer)));
+  }
   join_cookies(headers);
   // Some proxies name the client in X-Real-IP only.
   const bool has_client = headers.contains("x-real-ip") && !headers.contains("x-forwarded-for");
@@ -150,14 +133,26 @@ http::ResponseHead returned_response(http::ResponseHead received, std::string_vi
   return received;
 }
 
-void rewrite_location(http::Headers& headers, const Route& route) {
-  if (route.url.empty()) return;
+void make_location_relative(http::Headers& headers, std::string_view origin) {
   const std::string_view location = headers.get("location").value_or("");
-  if (!location.starts_with(route.url)) return;
-  std::string target(location.substr(route.url.size()));
+  if (!http::internal::equals_ignoring_case(location.substr(0, origin.size()), origin)) return;
+  std::string target(location.substr(origin.size()));
   if (target.empty() || target.starts_with('?') || target.starts_with('#')) target.insert(0, "/");
   // Browsers read a second slash or a backslash, even after a tab, as the start of another host.
   if (target.starts_with('/') && target.find_first_of("/\\\t", 1) != 1) (void)headers.set("location", target);
+}
+
+void rewrite_location(http::Headers& headers, const Route& route) {
+  if (!route.url.empty()) return make_location_relative(headers, route.url);
+  const std::string_view location = headers.get("location").value_or("");
+  for (const std::string_view start : {"http://", "https://", "//"}) {
+    if (!http::internal::equals_ignoring_case(location.substr(0, start.size()), start)) continue;
+    const std::string_view origin = location.substr(0, location.find_first_of("/?#", start.size()));
+    const Result<http::Authority> server = http::Authority::parse(origin.substr(start.size()));
+    if (server && http::internal::equals_ignoring_case(server->host, route.service))
+      make_location_relative(headers, origin);
+    return;
+  }
 }
 
 bool is_forwarding_loop(const http::Headers& headers) {

@@ -36,16 +36,21 @@ struct ForwardedRules {
   bool trust_forwarded = false;
   /// Keeps these headers only for peers in the list, and names the client in X-Real-IP. May be null.
   const TrustedProxies* trusted_proxies = nullptr;
+  /// The untrusted headers were removed on arrival, by `trusted_headers`.
+  bool is_filtered = false;
 };
 
-/// The head that the service is sent. Its authority is the service's name or the URL's; the target is unchanged. It
-/// asks for a WebSocket where the request does.
+/// The head that the service is sent. Its authority is the service's name, the URL's, or with `preserve_host` the
+/// client's; the target is unchanged. It asks for a WebSocket where the request does.
 http::RequestHead forwarded_request(const http::Request& request, const Route& route, ForwardedRules rules);
 
 /// Builds the response head to send to the client.
 http::ResponseHead returned_response(http::ResponseHead received, std::string_view request_id);
 
-/// Makes a Location header that points at the route's URL relative, so that the client stays on the gateway.
+/// Makes a Location header relative if it points at `origin`, such as "http://host:port".
+void make_location_relative(http::Headers& headers, std::string_view origin);
+
+/// Makes a Location header that points at the route's URL or service relative, so that the client stays on the gateway.
 void rewrite_location(http::Headers& headers, const Route& route);
 
 /// Whether the request has been through kMaxViaHops gateways.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "platform/gateway/forwarding/effective_status.h"
+#include "platform/gateway/forwarding/grpc_body.h"
 #include "platform/gateway/forwarding/upstream_body.h"
 #include "platform/gateway/load_balancing/upstream_client.h"
 #include "skerry/async/sleep.h"
@@ -14,6 +15,8 @@
 #include "skerry/grpc/timeout.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
+#include "skerry/http/internal/unsent.h"
+#include "skerry/http/limit.h"
 #include "skerry/http/tunnel.h"
 #include "skerry/http/websocket.h"
 
@@ -38,13 +41,24 @@ AttemptOutcome outcome_of(const Result<http::ResponseHead>& head, bool is_grpc) 
   return {.status = effective_status(*head, is_grpc)};
 }
 
+/// A gRPC path ends in /SERVICE/METHOD.
+bool names_service_and_method(std::string_view path) { return path.rfind('/') > 0 && !path.ends_with('/'); }
+
+/// Whether the request was waiting for one of the gateway's connections to become free.
+bool found_pool_full(const Error& error) {
+  return http::internal::was_cancelled_unsent(error) && error.cause() != nullptr &&
+         error.cause()->code() == Code::kResourceExhausted;
+}
+
 }  // namespace
 
 Forwarder::Forwarder(const ForwardingPlan& plan, RequestContext& context)
     : plan_(plan),
       upstream_(*plan.upstream),
       context_(context),
-      is_websocket_(http::asks_for_websocket(context.request)) {
+      is_websocket_(http::asks_for_websocket(context.request)),
+      may_stream_(context.is_grpc && upstream_.options().protocol == http::Protocol::kHttp2 &&
+                  names_service_and_method(context.request.path())) {
   set_timeouts();
 }
 
@@ -56,10 +70,11 @@ Forwarder::~Forwarder() {
 void Forwarder::set_timeouts() {
   // Unlike the plan's route, that of a converted JSON request always has a deadline.
   total_timeout_ = context_.route->deadline;
-  if (!context_.is_grpc) {
+  if (!may_stream_) {
     total_timeout_ = total_timeout_.value_or(plan_.limits.deadline);
     idle_timeout_ = plan_.limits.max_response_silence;
-  } else if (const std::optional<std::string_view> field = context_.request.headers.get("grpc-timeout")) {
+  }
+  if (const auto field = context_.is_grpc ? context_.request.headers.get("grpc-timeout") : std::nullopt) {
     const Timeout asked = grpc::parse_timeout(*field);
     client_set_timeout_ = asked && *asked < total_timeout_.value_or(kMaxGrpcTimeout);
     if (client_set_timeout_) total_timeout_ = asked;
@@ -82,7 +97,7 @@ void Forwarder::take_body() {
     trailers_ = body.take_trailers();
     return;
   }
-  if (context_.is_grpc) body.lift_limits();
+  if (may_stream_) body = limit_each_message(std::move(body), plan_.max_message_bytes);
   awaits_first_byte_ = first_byte_timeout_ && (!total_timeout_ || *first_byte_timeout_ < *total_timeout_);
   pump_ = std::make_shared<RequestPump>(std::move(body), awaits_first_byte_ ? first_byte_timeout_ : total_timeout_,
                                         idle_timeout_);
@@ -118,6 +133,7 @@ Task<http::Response> Forwarder::forward() {
     }
     http::RequestHead request = request_head();
     http::internal::ClientSpan span(request, upstream_.options().authority);
+    for (const RequestContext::HeaderEdit& edit : context_.header_edits) edit(context_, request.headers);
     Result<UpstreamAttempt> attempt =
         UpstreamAttempt::begin(upstream_, *list, plan_.breakers.get(), history_, request.headers, now_);
     if (!attempt) span.finish(&attempt.error(), 0);
@@ -129,7 +145,8 @@ Task<http::Response> Forwarder::forward() {
     const AttemptOutcome outcome = outcome_of(head, context_.is_grpc);
     report(outcome);
     const Timeout delay = retry_delay(head, outcome, list->instances.size());
-    if (!delay) co_return respond(co_await std::move(head));
+    if (!delay && !head) co_return explain(std::move(head).error());
+    if (!delay) co_return respond(*std::move(head));
     abandon_attempt();
     if (delay->count() > 0) co_await sleep(*delay);
     now_ = steady_now();
@@ -164,7 +181,7 @@ Task<http::ResponseHead> Forwarder::exchange_heads(http::RequestHead* head) {
 
 Task<http::ResponseHead> Forwarder::open_tunnel(http::RequestHead* head) {
   http::TunnelOptions options{.resolver = nullptr,
-                              .tls = upstream_.options().tls,
+                              .tls = upstream_.client().options().tls,
                               .connect_timeout = upstream_.options().connect_timeout,
                               .max_silence = std::chrono::ceil<std::chrono::milliseconds>(
                                   idle_timeout_.value_or(plan_.limits.max_response_silence)),
@@ -194,6 +211,7 @@ void Forwarder::report(const AttemptOutcome& outcome) {
   if (may_be_caused_by_client(outcome)) return;
   if (outcome.error == nullptr) return attempt_->report(outcome, now_);
   const Error& error = *outcome.error;
+  if (found_pool_full(error)) return;
   if (error.code() == Code::kDeadlineExceeded) {
     const Error timeout =
         Error::deadline_exceeded("{} did not respond in time on route {}", attempt_->instance()->name, plan_.route->id);
@@ -244,8 +262,21 @@ void Forwarder::abandon_attempt() {
   attempt_.reset();
 }
 
+Error Forwarder::explain(Error error) const {
+  const bool is_queue_full = !exchange_ && error.code() == Code::kResourceExhausted && http::is_retry_safe(error);
+  if (!is_queue_full && !found_pool_full(error)) return error;
+  std::string_view limit = plan_.route->url.empty() ? "max_connections_per_instance" : "max_connections_per_url";
+  if (is_queue_full) limit = "max_waiting_requests";
+  Error cause = Error::resource_exhausted("{}; raise gateway.{} if this is normal load",
+                                          (is_queue_full ? error : *error.cause()).message(), limit);
+  upstream_.timeouts()->note("pool_full", cause.message());
+  return http::limit_error(limit, 503, "the gateway has no free connection for this route; retry later")
+      .caused_by(std::move(cause));
+}
+
 http::Response Forwarder::respond(http::ResponseHead head) {
   upstream_.metrics().answered(now_ - start_);
+  if (!idle_timeout_ && !is_grpc(head.headers)) idle_timeout_ = plan_.limits.max_response_silence;
   if (is_websocket_) {
     context_.keep(std::make_shared<UpstreamAttempt>(std::move(*attempt_)));
     return std::move(*upgraded_);

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,6 +30,8 @@ struct ForwardingPlan {
   ForwarderLimits limits;
   /// Without the request ID.
   ForwardedRules rules;
+  /// The size limit for each message of a gRPC call.
+  std::uint64_t max_message_bytes;
   std::shared_ptr<Upstream> upstream;
   /// Null if the route has none.
   std::shared_ptr<RouteBreakers> breakers = nullptr;
@@ -65,12 +68,16 @@ class Forwarder {
   /// Returns the delay before the next attempt, or nullopt if this one is final.
   Timeout retry_delay(const Result<http::ResponseHead>& head, const AttemptOutcome& outcome, std::size_t instances);
   void abandon_attempt();
+  /// Names the gateway's own limit if the request got no connection because of it.
+  Error explain(Error error) const;
   http::Response respond(http::ResponseHead head);
 
   const ForwardingPlan& plan_;
   Upstream& upstream_;
   RequestContext& context_;
   const bool is_websocket_;
+  /// The request is a gRPC call that this upstream could serve, and is exempt from the limits that would cut a stream.
+  const bool may_stream_;
 
   Timeout total_timeout_;
   Timeout first_byte_timeout_;

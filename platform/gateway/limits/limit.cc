@@ -48,8 +48,7 @@ class LimitedClient {
   static std::string_view named_by(const LimitBy& by, const RequestContext& context) {
     using enum LimitBy::Source;
     if (by.source == kRoute) return "all";
-    if (by.source == kHeader && by.name == "host") return context.request.authority;
-    if (by.source == kHeader) return context.request.headers.get(by.name).value_or("");
+    if (by.source == kHeader) return context.header(by.name).value_or("");
     if (by.source == kAddress || !context.identity) return {};
     if (by.source == kClaim) return context.identity->claim(by.name);
     return by.source == kKey && !context.identity->key_id.empty() ? context.identity->key_id

@@ -7,6 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "platform/gateway/forwarder_limits.h"
+#include "skerry/http/internal/fixed_name_tls_client.h"
+#include "skerry/http/uri.h"
+
 namespace skerry::platform::gateway {
 namespace {
 
@@ -38,6 +42,12 @@ http::ClientOptions upstream_client_options(const UpstreamOptions& upstream) {
   http::ClientOptions options{.protocol = upstream.protocol, .tls = upstream.tls};
   if (upstream.tls && upstream.protocol == http::Protocol::kHttp1)
     options.tls = std::make_shared<Http1TlsClient>(upstream.tls);
+  // With preserve_host, a request's authority is the client's choice.
+  if (const Result<http::Authority> server = http::Authority::parse(upstream.authority); server && options.tls)
+    options.tls = std::make_shared<http::internal::FixedNameTlsClient>(std::move(options.tls), server->host);
+  options.max_waiting_requests = upstream.max_waiting_requests;
+  options.http1.max_head_bytes = upstream.max_response_header_bytes;
+  options.http2.max_header_list_bytes = http2_header_list_bytes(upstream.max_response_header_bytes);
   options.max_connections_per_endpoint = upstream.max_connections;
   options.connect_timeout = upstream.connect_timeout;
   options.backoff.max = kMaxReconnectDelay;

@@ -34,15 +34,15 @@ struct SplitTargetSettings {
   }
   Result<> validate() const { return check_percent("percent", percent); }
 
-  bool claims(const http::Request& request) const {
+  bool claims(const RequestContext& context) const {
     const auto all_match = [](const auto& conditions, const auto& find) {
       return !conditions.empty() && std::ranges::all_of(conditions, [&](const auto& condition) {
         const std::optional<std::string_view> value = find(condition.first);
         return value && value_matches(condition.second, *value);
       });
     };
-    return all_match(headers, [&](std::string_view name) { return request.headers.get(name); }) ||
-           all_match(cookies, [&](std::string_view name) { return request.cookie(name); });
+    return all_match(headers, [&](std::string_view name) { return context.header(name); }) ||
+           all_match(cookies, [&](std::string_view name) { return context.request.cookie(name); });
   }
 };
 
@@ -63,7 +63,7 @@ struct Stickiness {
   /// Empty if the request has none.
   std::string_view key_of(const RequestContext& context) const {
     if (by == By::kNothing) return {};
-    if (by == By::kHeader) return context.request.headers.get(name).value_or("");
+    if (by == By::kHeader) return context.header(name).value_or("");
     if (by == By::kCookie) return context.request.cookie(name).value_or("");
     return by == By::kSubject && context.identity ? context.identity->subject : context.client_address;
   }
@@ -104,7 +104,7 @@ class SplitStage final : public Stage {
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     const std::string_view key = settings_.sticky.key_of(*context);
     const std::string issued = key.empty() && settings_.sticky.by == Stickiness::By::kCookie ? random_id() : "";
-    const SplitSide& side = choose(context->request, key.empty() ? issued : key);
+    const SplitSide& side = choose(*context, key.empty() ? issued : key);
     Task<http::Response> sending = side.branch ? side.branch->send(context) : next(context);
     Result<http::Response> response = co_await std::move(sending).result();
     (response && effective_status(*response, context->is_grpc) < 500 ? side.succeeded : side.failed).increment();
@@ -118,10 +118,10 @@ class SplitStage final : public Stage {
   }
 
  private:
-  const SplitSide& choose(const http::Request& request, std::string_view key) const {
+  const SplitSide& choose(const RequestContext& context, std::string_view key) const {
     if (!switch_->is_on()) return sides_.back();
     for (std::size_t i = 0; i < settings_.targets.size(); ++i) {
-      if (settings_.targets[i].claims(request)) return sides_[i];
+      if (settings_.targets[i].claims(context)) return sides_[i];
     }
     const std::uint64_t slot = key.empty() ? random_below(kShareSlots) : sticky_slot(key);
     return *std::ranges::upper_bound(sides_, slot, {}, &SplitSide::end_slot);

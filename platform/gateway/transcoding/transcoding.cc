@@ -50,7 +50,10 @@ Task<http::Response> forward_as_grpc(RequestContext* context, Next next, http::R
   const std::shared_ptr<RequestContext> call = context->fork();
   call->keep(context->shared_from_this());
   call->is_grpc = true;
-  if (!as_caller) call->identity = nullptr;
+  if (!as_caller) {
+    call->identity = nullptr;
+    call->header_edits.clear();
+  }
   request.authority = context->request.authority;
   request.connection = context->request.connection;
   call->request = std::move(request);

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/forwarding/forwarding_headers.h"
+
+#include <algorithm>
+#include <span>
+
+#include "platform/gateway/routing/header_spelling.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+constexpr std::string_view kForwardingHeaders[] = {"x-forwarded-*", "forwarded", "x-real-ip"};
+/// A CGI program takes `Proxy` for its HTTP_PROXY variable.
+constexpr std::string_view kOverrideHeaders[] = {"x-original-url", "x-rewrite-url", "proxy"};
+/// What particular proxies and CDNs send instead, and frameworks believe.
+constexpr std::string_view kVendorHeaders[] = {"cf-connecting-ip",
+                                               "client-ip",
+                                               "fastly-client-ip",
+                                               "forwarded-for",
+                                               "front-end-https",
+                                               "true-client-ip",
+                                               "x-client-ip",
+                                               "x-cluster-client-ip",
+                                               "x-envoy-external-address",
+                                               "x-envoy-original-path",
+                                               "x-forwarded",
+                                               "x-host",
+                                               "x-original-forwarded-for",
+                                               "x-original-host",
+                                               "x-original-method",
+                                               "x-original-uri",
+                                               "x-scheme",
+                                               "x-url-scheme"};
+constexpr std::string_view kHopHeaders[] = {"http2-settings", "proxy-authorization", "proxy-connection",
+                                            "traceparent",    "tracestate",          "via"};
+
+bool matches_one_of(std::span<const std::string_view> patterns, std::string_view name) {
+  return std::ranges::any_of(patterns, [&](std::string_view pattern) { return header_name_matches(pattern, name); });
+}
+
+template <class Predicate>
+void remove_headers_if(http::Headers& headers, const Predicate& is_removed) {
+  std::vector<std::string> names;
+  for (const http::Headers::Field field : headers) {
+    if (is_removed(field.name)) names.emplace_back(field.name);
+  }
+  for (const std::string& name : names) headers.remove(name);
+}
+
+}  // namespace
+
+bool is_forwarding_header(std::string_view name) { return matches_one_of(kForwardingHeaders, name); }
+
+bool is_override_header(std::string_view name) { return matches_one_of(kOverrideHeaders, name); }
+
+bool is_replaced_when_forwarded(std::string_view name) {
+  return is_forwarding_header(name) || is_override_header(name) || matches_one_of(kHopHeaders, name);
+}
+
+void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy) {
+  remove_headers_if(headers, [&](std::string_view name) {
+    if (!is_forwarding_header(name)) return is_override_header(name);
+    // No proxy sends a spelling such as X_Forwarded_For.
+    return !from_trusted_proxy ||
+           name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string_view::npos;
+  });
+}
+
+void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy,
+                              const std::vector<std::string>& trusted_headers) {
+  remove_headers_if(headers, [&](std::string_view name) {
+    if (std::ranges::count(trusted_headers, name) > 0) return !from_trusted_proxy;
+    return is_forwarding_header(name) || is_override_header(name) || matches_one_of(kVendorHeaders, name) ||
+           std::ranges::any_of(trusted_headers,
+                               [&](const std::string& listed) { return reads_as_header(name, listed); });
+  });
+}
+
+}  // namespace skerry::platform::gateway
