@@ -2,6 +2,8 @@
 #   skerry dev examples/functions/skerry.yaml
 #   curl http://127.0.0.1:8080/signups --json '{"name": "Skerry"}'
 gateway:
+  trusted_headers: [x-forwarded-for, x-forwarded-proto]
+  defaults: {preserve_host: true}
   routes:
     - {path: /signups, publish: {topic: signups, type: user.created}}
 

@@ -1,5 +1,7 @@
 # Step 2 of docs/tutorial.md: skerry dev examples/greeter/skerry.yaml
 gateway:
+  trusted_headers: [x-forwarded-for, x-forwarded-proto]
+  defaults: {preserve_host: true}
   openapi: true
   routes:
     - {path_prefix: /todos, service: todo}

@@ -1,5 +1,7 @@
 # Step 3 of docs/tutorial.md: skerry dev examples/mailer/skerry.yaml
 gateway:
+  trusted_headers: [x-forwarded-for, x-forwarded-proto]
+  defaults: {preserve_host: true}
   openapi: true
   routes:
     - {path_prefix: /todos, service: todo}

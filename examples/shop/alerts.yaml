@@ -17,6 +17,8 @@ telemetry:
     # receivers: [{name: team, webhook_configs: [{url: "http://127.0.0.1:9000/alerts"}]}]
 
 gateway:
+  trusted_headers: [x-forwarded-for, x-forwarded-proto]
+  defaults: {preserve_host: true}
   routes:
     - {path_prefix: /api/orders, methods: [GET, POST], service: order}
     - {path_prefix: /api/products, methods: [GET], service: inventory}

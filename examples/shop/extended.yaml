@@ -1,5 +1,7 @@
 # The shop in events mode, with services that it can also do without: `skerry dev examples/shop/extended.yaml`.
 gateway:
+  trusted_headers: [x-forwarded-for, x-forwarded-proto]
+  defaults: {preserve_host: true}
   openapi: true
   routes:
     - {path_prefix: /api/users, methods: [GET, PUT], service: user}

@@ -1,6 +1,8 @@
 # The shop with logins, limits and a canary release; docs/shop.md shows how to sign in.
 #   SHOP_ADMIN_PASSWORD=... skerry dev examples/shop/secured.yaml
 gateway:
+  trusted_headers: [x-forwarded-for, x-forwarded-proto]
+  defaults: {preserve_host: true}
   default_access: deny
   auth:
     users:

@@ -3,6 +3,8 @@
 # Each service keeps its data in an SQLite file. This line moves them to PostgreSQL, with a schema for each:
 # platform: {database: "postgres://shop:${SHOP_DATABASE_PASSWORD}@127.0.0.1/shop"}
 gateway:
+  trusted_headers: [x-forwarded-for, x-forwarded-proto]
+  defaults: {preserve_host: true}
   # GET /openapi.json describes the APIs behind these routes.
   openapi: true
   routes:

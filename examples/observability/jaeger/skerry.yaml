@@ -2,6 +2,8 @@
 #   JAEGER_OTLP=http://127.0.0.1:4317 skerry dev examples/observability/jaeger/skerry.yaml --ports auto
 # Outside `skerry dev`, set the same variable in the service's environment.
 gateway:
+  trusted_headers: [x-forwarded-for, x-forwarded-proto]
+  defaults: {preserve_host: true}
   routes:
     - {path_prefix: /hello, service: hello}
 services:
