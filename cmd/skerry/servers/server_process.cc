@@ -13,6 +13,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/http/server.h"
+#include "skerry/net/internal/certificate_watch.h"
 #include "skerry/process/internal/option_parsing.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
@@ -47,7 +48,7 @@ Task<> ServerProcess::run(std::function<Task<>(ServerProcess&)> serve) {
   http::Server admin(co_await guard_admin_changes(admin_routes_.handler(), address));
   const net::Address listening = co_await admin.listen(address);
   admin_address_ = listening.to_string();
-  Result<> ended = co_await serve(*this).result();
+  Result<> ended = co_await race(serve(*this), net::internal::watch_certificates()).result();
   co_await admin.stop(kServerGrace);
   co_await std::move(ended);
 }

@@ -120,6 +120,8 @@ Result<TlsCertificate> issue_certificate(const CertificateRequest& request, cons
     problem = "the CA's certificate may not sign others; it needs basicConstraints CA:TRUE";
   } else if (X509_cmp_current_time(X509_get0_notAfter(issuer.get())) < 0) {
     problem = "the CA's certificate has expired";
+  } else if (X509_cmp_current_time(X509_get0_notBefore(issuer.get())) > 0) {
+    problem = "the CA's certificate is not valid yet; check the system clock";
   }
   ERR_clear_error();
   if (problem != nullptr) return fail(Error::invalid_argument("{}", problem));

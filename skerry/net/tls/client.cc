@@ -103,7 +103,9 @@ class LiveTlsClient final : public TlsClient {
                         static_cast<unsigned>(offered.size()));
     SSL_set_verify(connection.get(), options.accept_any_server ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, &check_certificate);
     expect_host(connection.get(), peer->host);
-    if (const Session session = peer->context->take(peer->server)) SSL_set_session(connection.get(), session.get());
+    if (const Session session = peer->context->take(peer->server); session && !has_expired_peer(session.get())) {
+      SSL_set_session(connection.get(), session.get());
+    }
     auto encrypted = std::make_unique<TlsStream>(std::move(stream), std::move(connection), peer, nullptr);
     const Result<> shaken = co_await encrypted->handshake(peer->host).result();
     if (shaken) co_return std::move(encrypted);

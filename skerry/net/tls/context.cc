@@ -6,11 +6,15 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <ctime>
 #include <fstream>
+#include <ranges>
 #include <sstream>
 
 #include "skerry/base/check.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/net/tls/error.h"
 #include "skerry/telemetry/telemetry.h"
@@ -35,10 +39,11 @@ using Certificate = std::unique_ptr<X509, FreePem>;
 using Key = std::unique_ptr<EVP_PKEY, FreePem>;
 using PemText = std::unique_ptr<BIO, FreePem>;
 
-bool is_pem(std::string_view text) { return text.find(kPemBegin) != std::string_view::npos; }
-
-/// Names a PEM source in error messages.
-std::string name_of(const std::string& text) { return is_pem(text) ? "the PEM text" : text; }
+struct Pem {
+  std::string text;
+  /// For error messages.
+  std::string name;
+};
 
 /// Undoes what editors, web pages and `cat` do to PEM: OpenSSL silently skips a block whose first line is indented or
 /// follows a byte order mark, and stops at a blank line.
@@ -61,15 +66,19 @@ std::string_view format_hint(std::string_view content) {
   return is_pem(content) ? "" : ": it is not PEM; convert DER or PKCS #12 with openssl";
 }
 
-Result<std::string> read_pem(const std::string& text) {
-  if (is_pem(text)) return normalize_pem(text);
-  std::ifstream file(text);
-  if (!file) return fail(system_error(errno, "cannot read " + text));
+/// `source` is a path or PEM text.
+Result<Pem> read_pem(const std::string& source) {
+  const bool is_text = is_pem(source);
   std::ostringstream content;
-  content << file.rdbuf();
-  Result<std::string> pem = normalize_pem(content.view());
-  if (!pem) return fail(std::move(pem).error().annotate(text));
-  return pem;
+  if (!is_text) {
+    std::ifstream file(source);
+    if (!file) return fail(system_error(errno, "cannot read " + source));
+    content << file.rdbuf();
+  }
+  const std::string name = is_text ? "the PEM text" : source;
+  Result<std::string> text = normalize_pem(is_text ? std::string_view(source) : content.view());
+  if (!text) return fail(std::move(text).error().annotate(name));
+  return Pem{*std::move(text), name};
 }
 
 PemText open_pem(const std::string& text) {
@@ -77,10 +86,8 @@ PemText open_pem(const std::string& text) {
 }
 
 /// Reads all certificates from a PEM source; requires at least one.
-Result<std::vector<Certificate>> read_certificates(const std::string& text) {
-  const Result<std::string> pem = read_pem(text);
-  if (!pem) return fail(Error(pem.error()));
-  const PemText input = open_pem(*pem);
+Result<std::vector<Certificate>> read_certificates(const Pem& pem) {
+  const PemText input = open_pem(pem.text);
   std::vector<Certificate> certificates;
   while (X509* certificate = PEM_read_bio_X509(input.get(), nullptr, nullptr, nullptr)) {
     certificates.emplace_back(certificate);
@@ -89,11 +96,11 @@ Result<std::vector<Certificate>> read_certificates(const std::string& text) {
   const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   ERR_clear_error();
   if (certificates.empty()) {
-    return fail(Error::invalid_argument("there is no certificate in {}{}", name_of(text), format_hint(*pem)));
+    return fail(Error::invalid_argument("there is no certificate in {}{}", pem.name, format_hint(pem.text)));
   }
   if (!at_end) {
     return fail(Error::invalid_argument("certificate {} in {} is damaged or truncated; replace or remove it",
-                                        certificates.size() + 1, name_of(text)));
+                                        certificates.size() + 1, pem.name));
   }
   return certificates;
 }
@@ -101,21 +108,49 @@ Result<std::vector<Certificate>> read_certificates(const std::string& text) {
 /// Password callback for encrypted keys: always fails.
 int no_password(char*, int, int, void*) { return -1; }
 
-Result<Key> read_key(const std::string& text) {
-  const Result<std::string> pem = read_pem(text);
-  if (!pem) return fail(Error(pem.error()));
-  const PemText input = open_pem(*pem);
+Result<Key> read_key(const Pem& pem) {
+  const PemText input = open_pem(pem.text);
   Key key(PEM_read_bio_PrivateKey(input.get(), nullptr, &no_password, nullptr));
   ERR_clear_error();
   if (!key) {
     return fail(
-        Error::invalid_argument("there is no unencrypted private key in {}{}", name_of(text), format_hint(*pem)));
+        Error::invalid_argument("there is no unencrypted private key in {}{}", pem.name, format_hint(pem.text)));
   }
   return key;
 }
 
-Result<> use_certificate(SSL_CTX* context, const TlsCertificate& pair) {
-  Result<std::vector<Certificate>> chain = read_certificates(pair.chain);
+std::chrono::sys_seconds time_of(const ASN1_TIME* time) {
+  std::tm parts{};
+  ASN1_TIME_to_tm(time, &parts);
+  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&parts)));
+}
+
+std::chrono::sys_seconds start_of(const Certificate& certificate) {
+  return time_of(X509_get0_notBefore(certificate.get()));
+}
+
+std::chrono::sys_seconds expiry_of(const Certificate& certificate) {
+  return time_of(X509_get0_notAfter(certificate.get()));
+}
+
+bool has_expired(const X509* certificate) {
+  return time_of(X509_get0_notAfter(certificate)) <= std::chrono::floor<std::chrono::seconds>(system_now());
+}
+
+bool links_to_issuer(const X509* certificate) {
+  const std::unique_ptr<AUTHORITY_INFO_ACCESS, decltype(&AUTHORITY_INFO_ACCESS_free)> links(
+      static_cast<AUTHORITY_INFO_ACCESS*>(X509_get_ext_d2i(certificate, NID_info_access, nullptr, nullptr)),
+      &AUTHORITY_INFO_ACCESS_free);
+  for (int i = 0; i < sk_ACCESS_DESCRIPTION_num(links.get()); ++i) {
+    if (OBJ_obj2nid(sk_ACCESS_DESCRIPTION_value(links.get(), i)->method) == NID_ad_ca_issuers) return true;
+  }
+  return false;
+}
+
+Result<LoadedCertificate> use_certificate(SSL_CTX* context, const TlsCertificate& pair) {
+  Result<Pem> chain_pem = read_pem(pair.chain);
+  if (!chain_pem) return fail(std::move(chain_pem));
+  Result<std::vector<Certificate>> chain = read_certificates(*chain_pem);
   if (!chain) return fail(std::move(chain));
   std::size_t chain_bytes = 0;
   for (const Certificate& certificate : *chain)
@@ -123,29 +158,38 @@ Result<> use_certificate(SSL_CTX* context, const TlsCertificate& pair) {
   if (chain_bytes > kMaxTlsChainBytes) {
     return fail(Error::invalid_argument(
         "the {} certificates in {} exceed {} bytes; keep only the leaf certificate and its issuers", chain->size(),
-        name_of(pair.chain), kMaxTlsChainBytes));
+        chain_pem->name, kMaxTlsChainBytes));
   }
-  const Result<Key> key = read_key(pair.key);
+  Result<Pem> key_pem = read_pem(pair.key);
+  if (!key_pem) return fail(std::move(key_pem));
+  const Result<Key> key = read_key(*key_pem);
   if (!key) return fail(Error(key.error()));
   if (X509_check_private_key(chain->front().get(), key->get()) != 1) {
     ERR_clear_error();
-    return fail(Error::invalid_argument("the key in {} does not match the certificate in {}", name_of(pair.key),
-                                        name_of(pair.chain)));
+    return fail(
+        Error::invalid_argument("the key in {} does not match the certificate in {}", key_pem->name, chain_pem->name));
   }
   if (SSL_CTX_use_certificate(context, chain->front().get()) != 1 || SSL_CTX_use_PrivateKey(context, key->get()) != 1) {
-    return fail(take_tls_error(Code::kInvalidArgument, "cannot use the certificate in " + name_of(pair.chain)));
+    return fail(take_tls_error(Code::kInvalidArgument, "cannot use the certificate in " + chain_pem->name));
   }
   for (std::size_t i = 1; i < chain->size(); ++i) SSL_CTX_add1_chain_cert(context, (*chain)[i].get());
-  return {};
+  return LoadedCertificate{.pem = {.chain = std::move(chain_pem->text), .key = std::move(key_pem->text)},
+                           .subject = subject_of(chain->front().get()),
+                           .begins = std::ranges::max(*chain | std::views::transform(start_of)),
+                           .expires = std::ranges::min(*chain | std::views::transform(expiry_of)),
+                           .lacks_issuer = chain->size() == 1 && links_to_issuer(chain->front().get())};
 }
 
-Result<> trust(SSL_CTX* context, const std::string& authorities) {
-  const Result<std::vector<Certificate>> certificates = read_certificates(authorities);
-  if (!certificates) return fail(Error(certificates.error()));
+/// Returns the CAs.
+Result<std::vector<Certificate>> trust(SSL_CTX* context, const std::string& authorities) {
+  Result<Pem> pem = read_pem(authorities);
+  if (!pem) return fail(std::move(pem));
+  Result<std::vector<Certificate>> certificates = read_certificates(*pem);
+  if (!certificates) return certificates;
   for (const Certificate& certificate : *certificates) {
     X509_STORE_add_cert(SSL_CTX_get_cert_store(context), certificate.get());
   }
-  return {};
+  return certificates;
 }
 
 Result<ContextPtr> new_context(const SSL_METHOD* method, TlsVersion min_version) {
@@ -179,12 +223,24 @@ int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* chosen_si
 int choose_certificate(SSL* connection, int*, void* context) {
   const char* name = SSL_get_servername(connection, TLSEXT_NAMETYPE_host_name);
   if (name == nullptr) return SSL_TLSEXT_ERR_NOACK;
+  SSL_CTX* chosen = nullptr;
   for (const ContextPtr& candidate : static_cast<const ServerContext*>(context)->by_certificate) {
-    if (X509_check_host(SSL_CTX_get0_certificate(candidate.get()), name, 0, 0, nullptr) != 1) continue;
-    SSL_set_SSL_CTX(connection, candidate.get());
-    break;
+    X509* certificate = SSL_CTX_get0_certificate(candidate.get());
+    if (X509_check_host(certificate, name, 0, 0, nullptr) != 1) continue;
+    const bool is_usable = !has_expired(certificate);
+    if (is_usable || chosen == nullptr) chosen = candidate.get();
+    if (is_usable) break;
   }
+  if (chosen != nullptr) SSL_set_SSL_CTX(connection, chosen);
   return SSL_TLSEXT_ERR_OK;
+}
+
+/// A ticket that is ignored leads to a full handshake, which verifies the client's certificate.
+SSL_TICKET_RETURN judge_ticket(SSL*, SSL_SESSION* session, const unsigned char*, std::size_t, SSL_TICKET_STATUS status,
+                               void*) {
+  const bool is_readable = status == SSL_TICKET_SUCCESS || status == SSL_TICKET_SUCCESS_RENEW;
+  if (!is_readable || has_expired_peer(session)) return SSL_TICKET_RETURN_IGNORE_RENEW;
+  return status == SSL_TICKET_SUCCESS ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_USE_RENEW;
 }
 
 /// Connection info callback: detects rejected renegotiation attempts.
@@ -196,19 +252,12 @@ void note_refusal(const SSL*, int event, int alert) {
 
 Result<> ask_for_certificates(SSL_CTX* context, const TlsServerOptions& options) {
   if (options.client_ca.empty()) return {};
-  if (Result<> trusted = trust(context, options.client_ca); !trusted) return trusted;
-  const Result<std::vector<Certificate>> authorities = read_certificates(options.client_ca);
+  const Result<std::vector<Certificate>> authorities = trust(context, options.client_ca);
   if (!authorities) return fail(Error(authorities.error()));
   for (const Certificate& authority : *authorities) SSL_CTX_add_client_CA(context, authority.get());
   const int strict = options.client_certificate_optional ? 0 : SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER | strict, nullptr);
   return {};
-}
-
-void add_files(std::vector<std::string>& files, std::initializer_list<const std::string*> texts) {
-  for (const std::string* text : texts) {
-    if (!text->empty() && !is_pem(*text)) files.push_back(*text);
-  }
 }
 
 }  // namespace
@@ -248,7 +297,7 @@ Result<std::shared_ptr<ServerContext>> make_context(const TlsServerOptions& opti
   for (const TlsCertificate& certificate : options.certificates) {
     Result<ContextPtr> context = new_context(TLS_server_method(), options.min_version);
     if (!context) return fail(std::move(context));
-    if (Result<> used = use_certificate(context->get(), certificate); !used) return fail(std::move(used));
+    if (auto used = use_certificate(context->get(), certificate); !used) return fail(std::move(used));
     made->by_certificate.push_back(*std::move(context));
   }
   // Session settings come from a connection's initial context; CAs and ALPN come from the one that SNI selects.
@@ -261,6 +310,7 @@ Result<std::shared_ptr<ServerContext>> make_context(const TlsServerOptions& opti
     if (!made->protocols.empty()) SSL_CTX_set_alpn_select_cb(context.get(), &choose_protocol, made.get());
   }
   SSL_CTX_set_num_tickets(first, 1);
+  SSL_CTX_set_session_ticket_cb(first, nullptr, &judge_ticket, nullptr);
   if (made->by_certificate.size() > 1) {
     SSL_CTX_set_tlsext_servername_callback(first, &choose_certificate);
     SSL_CTX_set_tlsext_servername_arg(first, made.get());
@@ -274,26 +324,52 @@ Result<ContextPtr> make_client_context(const TlsClientOptions& options) {
   SSL_CTX* context = made->get();
   if (options.ca.empty()) {
     SSL_CTX_set_default_verify_paths(context);
-  } else if (Result<> trusted = trust(context, options.ca); !trusted) {
+  } else if (auto trusted = trust(context, options.ca); !trusted) {
     return fail(std::move(trusted));
   }
   if (!options.certificate.chain.empty()) {
-    if (Result<> used = use_certificate(context, options.certificate); !used) return fail(std::move(used));
+    if (auto used = use_certificate(context, options.certificate); !used) return fail(std::move(used));
   }
   return made;
 }
 
-std::vector<std::string> files_of(const TlsServerOptions& options) {
-  std::vector<std::string> files;
-  for (const TlsCertificate& pair : options.certificates) add_files(files, {&pair.chain, &pair.key});
-  add_files(files, {&options.client_ca});
-  return files;
+bool is_pem(std::string_view text) { return text.contains(kPemBegin); }
+
+std::vector<CertificateSlot> slots_of(TlsServerOptions& options) {
+  std::vector<CertificateSlot> slots;
+  for (TlsCertificate& pair : options.certificates) slots.push_back({&pair.chain, &pair.key});
+  if (!options.client_ca.empty()) slots.push_back({&options.client_ca, nullptr});
+  return slots;
 }
 
-std::vector<std::string> files_of(const TlsClientOptions& options) {
-  std::vector<std::string> files;
-  add_files(files, {&options.ca, &options.certificate.chain, &options.certificate.key});
-  return files;
+std::vector<CertificateSlot> slots_of(TlsClientOptions& options) {
+  std::vector<CertificateSlot> slots;
+  if (!options.ca.empty()) slots.push_back({&options.ca, nullptr});
+  if (!options.certificate.chain.empty()) slots.push_back({&options.certificate.chain, &options.certificate.key});
+  return slots;
+}
+
+Result<LoadedCertificate> load_certificate(const TlsCertificate& pair) {
+  Result<ContextPtr> trial = new_context(TLS_method(), TlsVersion::kTls12);
+  if (!trial) return fail(std::move(trial));
+  return use_certificate(trial->get(), pair);
+}
+
+Result<LoadedCertificate> load_authorities(const std::string& authorities) {
+  Result<Pem> pem = read_pem(authorities);
+  if (!pem) return fail(std::move(pem));
+  Result<std::vector<Certificate>> certificates = read_certificates(*pem);
+  if (!certificates) return fail(std::move(certificates));
+  // While a CA is being replaced, the list has the old one too, whose end is no concern.
+  return LoadedCertificate{.pem = {.chain = std::move(pem->text)},
+                           .subject = subject_of(certificates->front().get()),
+                           .begins = std::ranges::min(*certificates | std::views::transform(start_of)),
+                           .expires = std::ranges::max(*certificates | std::views::transform(expiry_of))};
+}
+
+bool has_expired_peer(SSL_SESSION* session) {
+  const X509* certificate = SSL_SESSION_get0_peer(session);
+  return certificate != nullptr && has_expired(certificate);
 }
 
 }  // namespace skerry::net

@@ -4,6 +4,7 @@
 // forward-declared here, which keeps OpenSSL's headers in the source files.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 #include "skerry/net/tls.h"
 
 struct ssl_ctx_st;
+struct ssl_session_st;
 struct ssl_st;
 
 namespace skerry::net {
@@ -40,8 +42,34 @@ Result<std::string> alpn_list(const std::vector<std::string>& protocols);
 /// Increments tls_limits_total for a limit that a peer has hit.
 void count_tls_limit(std::string_view limit);
 
-/// Returns the option values that are file paths.
-std::vector<std::string> files_of(const TlsServerOptions& options);
-std::vector<std::string> files_of(const TlsClientOptions& options);
+/// Whether an option's value is PEM text rather than a path.
+bool is_pem(std::string_view text);
+
+/// The members of an options struct that name one certificate and its key, or one list of CAs.
+struct CertificateSlot {
+  std::string* chain;
+  /// Null for CAs.
+  std::string* key;
+};
+std::vector<CertificateSlot> slots_of(TlsServerOptions& options);
+std::vector<CertificateSlot> slots_of(TlsClientOptions& options);
+
+/// The content of a slot, which a context is known to accept.
+struct LoadedCertificate {
+  TlsCertificate pem = {};
+  /// Of the first certificate.
+  std::string subject = {};
+  /// The time in which all of a chain is valid, or any of a list of CAs.
+  std::chrono::sys_seconds begins = {};
+  std::chrono::sys_seconds expires = {};
+  /// The leaf says where to download its issuer, as those of intermediate CAs do, and the chain has nothing else.
+  bool lacks_issuer = false;
+};
+/// Both take paths or PEM text.
+Result<LoadedCertificate> load_certificate(const TlsCertificate& pair);
+Result<LoadedCertificate> load_authorities(const std::string& authorities);
+
+/// Whether the certificate that the peer showed for this session has expired since. Resuming verifies nothing.
+bool has_expired_peer(ssl_session_st* session);
 
 }  // namespace skerry::net

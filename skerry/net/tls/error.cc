@@ -95,6 +95,8 @@ Error handshake_error(const std::string& host) {
   return take_tls_error(Code::kUnavailable, "TLS with " + host);
 }
 
+std::string subject_of(const X509* certificate) { return text_of(X509_get_subject_name(certificate)); }
+
 TlsInfo describe_connection(const SSL* connection) {
   TlsInfo info;
   info.version = SSL_get_version(connection);

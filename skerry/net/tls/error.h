@@ -10,6 +10,7 @@
 #include "skerry/net/tls.h"
 
 struct ssl_st;
+struct x509_st;
 struct x509_store_ctx_st;
 
 namespace skerry::net {
@@ -22,6 +23,9 @@ Error handshake_error(const std::string& host);
 
 /// Explains why the certificate presented by `host` is invalid. Call during verification.
 std::string refusal_of(x509_store_ctx_st* verification, const std::string& host);
+
+/// For example, "CN=billing,O=Example".
+std::string subject_of(const x509_st* certificate);
 
 /// The negotiated parameters. Precondition: the handshake is complete.
 TlsInfo describe_connection(const ssl_st* connection);

@@ -5,24 +5,19 @@
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <memory>
 #include <mutex>
-#include <string>
 #include <utility>
 #include <vector>
 
 #include "skerry/base/clock.h"
 #include "skerry/base/result.h"
+#include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/tls.h"
+#include "skerry/net/tls/certificate_source.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::net {
-
-/// Used to detect file changes: each file's device, inode, size and change time, or zeros if it is
-/// missing.
-using FileStamps = std::vector<std::uint64_t>;
-FileStamps stamps_of(const std::vector<std::string>& files);
 
 /// Thread-safe. The files are small and local, and checking each takes one system call, so the check runs inline when a
 /// connection is created.
@@ -36,14 +31,19 @@ class LiveContext {
 
   /// The default options apply until this is called. Has no effect if the options are invalid.
   Result<> update(Options options) {
-    const std::lock_guard lock(mutex_);
-    // Take the stamps first, so that a change made while reading is detected next time.
-    FileStamps stamps = stamps_of(files_of(options));
+    std::vector<CertificateSource> sources;
+    for (const CertificateSlot& slot : slots_of(options)) {
+      Result<CertificateSource> source = CertificateSource::open(slot);
+      if (!source) return fail(std::move(source));
+      source->fill(slot);
+      sources.push_back(*std::move(source));
+    }
     Result<std::shared_ptr<Context>> made = make_(options);
     if (!made) return fail(std::move(made));
+    const std::lock_guard lock(mutex_);
     options_ = std::move(options);
+    sources_ = std::move(sources);
     context_ = *std::move(made);
-    stamps_ = std::move(stamps);
     made_at_ = looked_at_ = steady_now();
     return {};
   }
@@ -51,37 +51,49 @@ class LiveContext {
   /// Null only when the default options cannot be used.
   std::shared_ptr<Context> current() {
     const std::lock_guard lock(mutex_);
-    const TimePoint now = steady_now();
-    if (now - looked_at_ >= kTlsFileInterval) {
-      looked_at_ = now;
-      renew(now);
-    }
+    renew();
     return context_;
   }
 
  private:
-  void renew(TimePoint now) {
-    FileStamps stamps = stamps_of(files_of(options_));
-    const bool changed = stamps != stamps_;
+  void renew() {
+    const TimePoint now = steady_now();
+    if (now - looked_at_ < kTlsFileInterval) return;
+    looked_at_ = now;
+    bool changed = false;
+    const std::vector<CertificateSlot> slots = slots_of(options_);
+    for (std::size_t i = 0; i < sources_.size(); ++i) {
+      if (!sources_[i].refresh(now)) continue;
+      sources_[i].fill(slots[i]);
+      changed = true;
+    }
     if (context_ && !changed && now - made_at_ < kTlsTicketKeyLife) return;
-    stamps_ = std::move(stamps);
     made_at_ = now;
     Result<std::shared_ptr<Context>> made = make_(options_);
-    if (!made) {
-      log::warning("failed to reload TLS certificates; keeping the previous ones", {{"error", made.error().message()}});
-      return;
-    }
+    if (!made) return log::error("cannot set up TLS", {{"error", made.error().message()}});
     context_ = *std::move(made);
-    if (changed) log::info("reloaded TLS certificates");
+  }
+
+  std::vector<internal::CertificateStatus> check() {
+    const std::lock_guard lock(mutex_);
+    // The system's CAs are not loaded before a connection needs them.
+    if (!sources_.empty()) renew();
+    std::vector<internal::CertificateStatus> statuses;
+    for (const CertificateSource& source : sources_) statuses.push_back(source.status());
+    return statuses;
   }
 
   const Make make_;
   std::mutex mutex_;
+  /// With the content of `sources_` in place of paths.
   Options options_;
+  /// Parallel to slots_of(options_).
+  std::vector<CertificateSource> sources_;
   std::shared_ptr<Context> context_;
-  FileStamps stamps_;
   TimePoint made_at_;
   TimePoint looked_at_;
+  /// Declared last, so that no check can read a destroyed member.
+  const internal::CertificateRegistration registration_{[this] { return check(); }};
 };
 
 }  // namespace skerry::net

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <openssl/ssl.h>
-#include <sys/stat.h>
 
 #include "skerry/base/check.h"
 #include "skerry/net/tls.h"
@@ -8,21 +7,6 @@
 #include "skerry/net/tls/stream.h"
 
 namespace skerry::net {
-
-FileStamps stamps_of(const std::vector<std::string>& files) {
-  FileStamps stamps;
-  for (const std::string& file : files) {
-    struct stat status{};
-    if (::stat(file.c_str(), &status) != 0) status = {};
-    for (const auto number :
-         {static_cast<std::uint64_t>(status.st_dev), static_cast<std::uint64_t>(status.st_ino),
-          static_cast<std::uint64_t>(status.st_size), static_cast<std::uint64_t>(status.st_mtim.tv_sec),
-          static_cast<std::uint64_t>(status.st_mtim.tv_nsec)}) {
-      stamps.push_back(number);
-    }
-  }
-  return stamps;
-}
 
 namespace {
 
