@@ -24,6 +24,8 @@ constexpr const char* kAuthorityKey = "ca.key";
 constexpr std::chrono::days kAuthorityLifetime{3650};
 // Certificates begin this long ago, for peers whose clocks are behind.
 constexpr std::chrono::minutes kClockSkew{5};
+// The CA outlasts corrections of the clock, such as of one that was set to local time. Certificates are issued again.
+constexpr std::chrono::days kAuthorityBackdating{2};
 // Timers stop while a laptop sleeps, but certificates still expire, so the system clock is checked this often.
 constexpr std::chrono::milliseconds kMaxRenewalCheckInterval{10'000};
 constexpr int kRenewalChecksPerLifetime = 20;
@@ -60,7 +62,7 @@ Result<> IdentityIssuer::create_authority() const {
   std::error_code failed;
   if (!settings_.authority.empty() || fs::exists(authority_, failed)) return {};
   const Result<net::TlsCertificate> made = net::internal::make_authority(
-      {"Skerry CA", {"spiffe://" + settings_.trust_domain}, -kClockSkew, kAuthorityLifetime});
+      {"Skerry CA", {"spiffe://" + settings_.trust_domain}, -kAuthorityBackdating, kAuthorityLifetime});
   if (!made) return fail(made.error());
   const fs::path unfinished = directory_ / "authority.new";
   fs::remove_all(unfinished, failed);
