@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/resilience/circuit_breaker.h"
 
+#include <algorithm>
+
 #include "skerry/base/check.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry {
+namespace {
+
+// Keeps the limit on probes in effect if the open time is tiny.
+constexpr std::chrono::nanoseconds kMinProbeLease = std::chrono::seconds(1);
+
+}  // namespace
 
 bool blames_target(const Error& error) {
   switch (error.code()) {
@@ -38,11 +46,14 @@ Result<CircuitBreaker::Permit> CircuitBreaker::admit(TimePoint now) {
     enter(State::kHalfOpen);
   }
   if (state_ == State::kHalfOpen) {
-    if (probes_begun_ == policy_.probes) {
+    // Slow probes, such as uploads, lose their places. Their outcomes still count.
+    if (probes_begun_ >= policy_.probes && now >= open_until_) probes_begun_ = probes_succeeded_;
+    if (probes_begun_ >= policy_.probes) {
       return fail(Error::unavailable("circuit breaker is half-open: {} probe calls are testing the target; retry later",
                                      probes_begun_));
     }
     ++probes_begun_;
+    open_until_ = now + std::max(policy_.open_time, kMinProbeLease);
   }
   return Permit{epoch_};
 }
@@ -55,7 +66,7 @@ void CircuitBreaker::ended(Permit permit, Outcome outcome, TimePoint now) {
   } else if (outcome == Outcome::kFailed) {
     open(now);
   } else if (outcome == Outcome::kUnknown) {
-    --probes_begun_;
+    if (probes_begun_ > probes_succeeded_) --probes_begun_;
   } else if (++probes_succeeded_ == policy_.probes) {
     enter(State::kClosed);
   }

@@ -94,6 +94,20 @@ TEST(CircuitBreaker, limits_concurrent_probes) {
   EXPECT_TRUE(breaker.admit(kStart + 6s)) << "one that shows nothing makes room for another";
 }
 
+TEST(CircuitBreaker, slow_probes_lose_their_places_but_still_count) {
+  CircuitBreaker breaker(kPolicy);
+  call(breaker, 4, Outcome::kFailed);
+  const auto abandoned = breaker.admit(kStart + 5s);
+  const auto slow = breaker.admit(kStart + 5s);
+  EXPECT_FALSE(breaker.admit(kStart + 9s));
+  call(breaker, Outcome::kSucceeded, kStart + 10s);
+  breaker.ended(abandoned.value(), Outcome::kUnknown, kStart + 10s);
+  EXPECT_TRUE(breaker.admit(kStart + 10s));
+  EXPECT_FALSE(breaker.admit(kStart + 10s)) << "a place that was lost is not freed twice";
+  breaker.ended(slow.value(), Outcome::kSucceeded, kStart + 11s);
+  EXPECT_EQ(breaker.state(), State::kClosed);
+}
+
 TEST(CircuitBreaker, ignores_calls_started_before_state_change) {
   CircuitBreaker breaker(kPolicy);
   const auto slow = breaker.admit(kStart);
