@@ -182,7 +182,8 @@ void PolicyBalancer::record(const http::Endpoint& endpoint, const http::Endpoint
   }
   if (tag->group().policy.algorithm != Algorithm::kLeastLatency) return;
   if (const std::optional<CallOutcome> judged = judge(outcome)) {
-    tag->load()->observe(options_.clock(), outcome.latency, *judged == CallOutcome::kFailed);
+    // A 500 ejects no instance, but it is not a quick success either.
+    tag->load()->observe(options_.clock(), outcome.latency, *judged == CallOutcome::kFailed || outcome.status >= 500);
   }
 }
 

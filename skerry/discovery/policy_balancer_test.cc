@@ -80,6 +80,13 @@ TEST_F(PolicyTest, least_latency_avoids_a_slow_or_failing_instance_and_tries_it_
   EXPECT_EQ(shares(100), (Shares{{"b", 100}}));
 }
 
+TEST_F(PolicyTest, least_latency_does_not_take_a_500_for_a_quick_success) {
+  list({policy_instance("a"), policy_instance("b")}, {.algorithm = Algorithm::kLeastLatency});
+  balancer_.record(endpoints_.addresses()[1], {.status = 200, .latency = 50ms});
+  for (int i = 0; i < 10; ++i) balancer_.record(endpoints_.addresses()[0], {.status = 500, .latency = 100us});
+  EXPECT_EQ(shares(100), (Shares{{"b", 100}}));
+}
+
 TEST_F(PolicyTest, consistent_hashing_moves_only_the_keys_of_a_missing_instance) {
   const BalancingPolicy policy{.algorithm = Algorithm::kConsistentHash};
   list({policy_instance("a"), policy_instance("b"), policy_instance("c", 2)}, policy);

@@ -10,6 +10,7 @@
 #include "platform/gateway/protection/health_checker.h"
 #include "platform/gateway/request_gate.h"
 #include "skerry/async/scope.h"
+#include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
@@ -33,7 +34,7 @@ unsigned penalty_of(const InstancePtr& instance, const PickHistory& history, boo
   if (!instance->connection->is_enabled() || std::ranges::count(history.excluded, instance) > 0)
     return kExcludedPenalty;
   return (std::ranges::count(history.tried, instance) > 0 ? kTriedPenalty : 0) +
-         (ignores_checks || instance->passes_checks(now) ? 0 : kUnhealthyPenalty) +
+         (ignores_checks || instance->passes_checks(history.client, now) ? 0 : kUnhealthyPenalty) +
          (instance->connection->is_tripped(now) ? kUnreachablePenalty : 0);
 }
 
@@ -132,13 +133,13 @@ InstancePtr Upstream::make_instance(const net::HostPort& address) const {
   return instance;
 }
 
-bool Upstream::ignores_checks(const InstanceList& list, TimePoint now) {
+bool Upstream::ignores_checks(const InstanceList& list, ClientKey client, TimePoint now) {
   std::size_t total = 0;
   std::size_t healthy = 0;
   for (const InstancePtr& instance : list.instances) {
     if (!instance->connection->is_enabled()) continue;
     ++total;
-    if (instance->passes_checks(now)) ++healthy;
+    if (instance->passes_checks(client, now)) ++healthy;
   }
   const bool too_few = healthy * 100 < total * options_.settings.panic_threshold && fail_open_->is_enabled();
   const bool ignores = total > 0 && (healthy == 0 || too_few);
@@ -169,7 +170,7 @@ std::shared_ptr<discovery::EndpointLoad> Upstream::latency_of(const InstanceList
 InstancePtr Upstream::pick(const InstanceList& list, const PickHistory& history, const http::Headers& request,
                            TimePoint now) {
   const std::vector<InstancePtr>& instances = list.instances;
-  const bool ignores = ignores_checks(list, now);
+  const bool ignores = ignores_checks(list, history.client, now);
   thread_local std::vector<unsigned> penalties;
   penalties.clear();
   for (const InstancePtr& instance : instances) penalties.push_back(penalty_of(instance, history, ignores, now));
@@ -183,6 +184,8 @@ InstancePtr Upstream::pick(const InstanceList& list, const PickHistory& history,
     states.push_back(
         {.in_flight = instances[i]->in_flight.load(std::memory_order_relaxed), .backing_off = penalties[i] != *best});
   }
+  http::internal::level_failing_endpoints(
+      states, [&](std::size_t i) { return now < instances[i]->failing_until.load(std::memory_order_relaxed); });
   const discovery::BalancingPolicy* policy = policy_of(list);
   const auto key = policy != nullptr && !policy->hash_header.empty() ? request.get(policy->hash_header) : std::nullopt;
   const std::size_t chosen = (key ? policy_balancer_->pick_for(*key, *list.endpoints, states, std::nullopt)
@@ -198,7 +201,7 @@ bool Upstream::may_eject(TimePoint now) const {
   return ejected * 100 <= list->instances.size() * options_.settings.outlier_detection->max_ejection_percent;
 }
 
-void Upstream::record(UpstreamInstance& instance, const AttemptOutcome& outcome, TimePoint now) {
+void Upstream::record(UpstreamInstance& instance, const AttemptOutcome& outcome, ClientKey client, TimePoint now) {
   if (!instance.ejection || !instance.ejection->is_enabled()) return;
   const OutlierSettings& settings = *options_.settings.outlier_detection;
   const discovery::OutlierPolicy policy{
@@ -207,8 +210,16 @@ void Upstream::record(UpstreamInstance& instance, const AttemptOutcome& outcome,
       .max_ejection = std::max(settings.max_ejection_time, settings.base_ejection_time)};
   if (!outcome.is_failure(settings.statuses)) {
     instance.outlier.record(now, discovery::CallOutcome::kSucceeded, policy);
+    instance.failed_for.store(kNoClient, std::memory_order_relaxed);
     return;
   }
+  // A client can provoke a status with its request. An instance that does not respond at all is away for everybody.
+  ClientKey affected = outcome.error == nullptr ? client : kEveryClient;
+  const ClientKey earlier = (instance.ejection->is_tripped(now) ? instance.ejected_for : instance.failed_for).load();
+  if (earlier != kNoClient && earlier != affected) affected = kEveryClient;
+  instance.failed_for = affected;
+  instance.ejected_for = affected;
+  show_affected_clients(*instance.ejection, affected != kEveryClient);
   const bool allowed = may_eject(now);
   instance.outlier.record(now, discovery::CallOutcome::kFailed, policy, allowed);
   // This also resumes an ejection that an active check has cut short.

@@ -48,6 +48,8 @@ struct UpstreamOptions {
 
 /// What the earlier attempts of a request have found out.
 struct PickHistory {
+  /// Who sent the request.
+  ClientKey client = kEveryClient;
   /// Picked again only if no other instance is as healthy.
   std::vector<InstancePtr> tried;
   /// Never picked again.
@@ -79,7 +81,7 @@ class Upstream final : public Component {
   /// Returns where to record the instance's latency, or null if the balancer does not need it.
   std::shared_ptr<discovery::EndpointLoad> latency_of(const InstanceList& list, const InstancePtr& instance) const;
   /// Feeds the passive health check.
-  void record(UpstreamInstance& instance, const AttemptOutcome& outcome, TimePoint now);
+  void record(UpstreamInstance& instance, const AttemptOutcome& outcome, ClientKey client, TimePoint now);
 
   /// Returns false if the budget is spent or retries are switched off.
   bool take_retry(const AttemptOutcome& cause);
@@ -89,7 +91,7 @@ class Upstream final : public Component {
  private:
   void update(const Live<http::Endpoints>& source);
   InstancePtr make_instance(const net::HostPort& address) const;
-  bool ignores_checks(const InstanceList& list, TimePoint now);
+  bool ignores_checks(const InstanceList& list, ClientKey client, TimePoint now);
   /// Null unless the instances come from a registry and the balancer follows policies.
   const discovery::BalancingPolicy* policy_of(const InstanceList& list) const;
   bool may_eject(TimePoint now) const;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::platform::gateway {
@@ -17,9 +18,12 @@ Result<UpstreamAttempt> UpstreamAttempt::begin(Upstream& upstream, const Instanc
   while (InstancePtr instance = upstream.pick(list, history, request, now)) {
     std::shared_ptr<Breaker> breaker = breakers != nullptr ? breakers->of(*instance) : nullptr;
     if (!breaker || !breaker->is_enabled())
-      return UpstreamAttempt(upstream, list, std::move(instance), nullptr, {}, now);
-    const Result<Breaker::Permit> permit = breaker->admit(now);
-    if (permit) return UpstreamAttempt(upstream, list, std::move(instance), std::move(breaker), *permit, now);
+      return UpstreamAttempt(upstream, list, std::move(instance), nullptr, {}, history.client, now);
+    Result<Breaker::Permit> permit = breaker->admit(history.client, now);
+    if (permit) {
+      return UpstreamAttempt(upstream, list, std::move(instance), std::move(breaker), *std::move(permit),
+                             history.client, now);
+    }
     const std::chrono::nanoseconds wait = retry_after(permit.error()).value_or(std::chrono::seconds(1));
     first_probe = std::min(wait, first_probe.value_or(wait));
     history.excluded.push_back(std::move(instance));
@@ -33,11 +37,13 @@ Result<UpstreamAttempt> UpstreamAttempt::begin(Upstream& upstream, const Instanc
 }
 
 UpstreamAttempt::UpstreamAttempt(Upstream& upstream, const InstanceList& list, InstancePtr instance,
-                                 std::shared_ptr<Breaker> breaker, Breaker::Permit permit, Upstream::TimePoint now)
+                                 std::shared_ptr<Breaker> breaker, Breaker::Permit permit, ClientKey client,
+                                 Upstream::TimePoint now)
     : upstream_(&upstream),
       instance_(std::move(instance)),
       breaker_(std::move(breaker)),
-      permit_(permit),
+      permit_(std::move(permit)),
+      client_(client),
       latency_(upstream.latency_of(list, instance_)),
       began_(now) {
   instance_->in_flight.fetch_add(1, std::memory_order_relaxed);
@@ -49,8 +55,11 @@ UpstreamAttempt::~UpstreamAttempt() {
 }
 
 void UpstreamAttempt::report(const AttemptOutcome& outcome, Upstream::TimePoint now) {
-  upstream_->record(*instance_, outcome, now);
-  if (latency_) latency_->observe(now, now - began_, outcome.error != nullptr || outcome.status >= 502);
+  upstream_->record(*instance_, outcome, client_, now);
+  const bool failed = outcome.error != nullptr || outcome.status >= 500;
+  instance_->failing_until.store(failed ? now + http::internal::kFailingPeriod : Upstream::TimePoint(),
+                                 std::memory_order_relaxed);
+  if (latency_) latency_->observe(now, now - began_, failed);
   if (breaker_) std::exchange(breaker_, nullptr)->ended(permit_, &outcome, now);
 }
 

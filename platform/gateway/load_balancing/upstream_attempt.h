@@ -27,12 +27,13 @@ class UpstreamAttempt {
 
  private:
   UpstreamAttempt(Upstream& upstream, const InstanceList& list, InstancePtr instance, std::shared_ptr<Breaker> breaker,
-                  Breaker::Permit permit, Upstream::TimePoint now);
+                  Breaker::Permit permit, ClientKey client, Upstream::TimePoint now);
 
   Upstream* upstream_;
   InstancePtr instance_;
   std::shared_ptr<Breaker> breaker_;
   Breaker::Permit permit_;
+  ClientKey client_;
   std::shared_ptr<discovery::EndpointLoad> latency_;
   Upstream::TimePoint began_;
 };

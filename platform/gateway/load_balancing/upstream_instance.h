@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism.h"
 #include "skerry/discovery/outlier.h"
 #include "skerry/http/resolver.h"
@@ -26,12 +27,20 @@ struct UpstreamInstance {
   MechanismPtr ejection;
   MechanismPtr health;
   discovery::OutlierState outlier;
+  /// Whose requests have failed since the last one that did not, and whom the ejection keeps away.
+  std::atomic<ClientKey> failed_for{kNoClient};
+  std::atomic<ClientKey> ejected_for{kEveryClient};
   std::atomic<std::uint32_t> in_flight{0};
+  /// Until then, the balancer does not take the instance for idle (skerry/http/internal/failing_endpoints.h).
+  std::atomic<Mechanism::TimePoint> failing_until{};
   /// Consecutive active checks that contradict `health`. Only the checker's task uses it.
   std::uint32_t contrary_checks = 0;
 
-  bool passes_checks(Mechanism::TimePoint now) const {
-    return !(ejection && ejection->is_active(now)) && !(health && health->is_active(now));
+  bool passes_checks(ClientKey client, Mechanism::TimePoint now) const {
+    if (health && health->is_active(now)) return false;
+    if (!ejection || !ejection->is_active(now)) return true;
+    const ClientKey affected = ejected_for.load(std::memory_order_relaxed);
+    return affected != kEveryClient && affected != client;
   }
 };
 

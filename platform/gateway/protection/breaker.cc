@@ -17,22 +17,23 @@ Breaker::Breaker(BreakerSettings settings, MechanismPtr mechanism)
   mechanism_->clear();
 }
 
-Result<Breaker::Permit> Breaker::admit(Mechanism::TimePoint now) {
+Result<Breaker::Permit> Breaker::admit(ClientKey client, Mechanism::TimePoint now) {
   const std::lock_guard lock(mutex_);
-  Result<Permit> permit = circuit_.admit(now);
-  if (permit && shown_ == CircuitBreaker::State::kOpen) {
+  Result<Permit> permit = circuit_.admit(client, now);
+  if (permit && !permit->others && shown_ == CircuitBreaker::State::kOpen) {
     shown_ = CircuitBreaker::State::kHalfOpen;
     mechanism_->trip("half_open", "probes are testing the upstream", Mechanism::kUntilCleared);
   }
   return permit;
 }
 
-void Breaker::ended(Permit permit, const AttemptOutcome* outcome, Mechanism::TimePoint now) {
+void Breaker::ended(const Permit& permit, const AttemptOutcome* outcome, Mechanism::TimePoint now) {
   using enum CircuitBreaker::Outcome;
   const std::lock_guard lock(mutex_);
   if (outcome == nullptr) return circuit_.ended(permit, kUnknown, now);
   circuit_.ended(permit, outcome->is_failure(settings_.statuses) ? kFailed : kSucceeded, now);
   const CircuitBreaker::State before = std::exchange(shown_, circuit_.state());
+  if (shown_ != CircuitBreaker::State::kClosed) show_affected_clients(*mechanism_, circuit_.spares_others());
   if (shown_ == before) return;
   if (shown_ == CircuitBreaker::State::kClosed) return mechanism_->clear();
   const std::string cause = before == CircuitBreaker::State::kHalfOpen

@@ -20,6 +20,7 @@ struct Scripted {
   int status = 200;
   int health = 200;
   int seen = 0;
+  std::chrono::milliseconds delay{0};
   std::string last_body;
   http::Headers headers;
   net::Address address;
@@ -29,9 +30,10 @@ struct Scripted {
 
   Task<http::Response> answer(http::Request request) {
     const bool is_check = request.path() == "/health";
-    const int code = is_check ? health : request.path() == "/sound" ? 200 : status;
+    const int code = is_check ? health : request.path() == "/sound" || request.path() == "/good" ? 200 : status;
     if (!is_check) ++seen;
     if (request.path() != "/deaf") last_body = co_await request.body.read_all(kMaxFixtureBodyBytes);
+    if (delay > 0ms) co_await sleep(delay);
     if (code == kHang) co_await Event().wait();
     http::Response response(code);
     response.headers = headers;
@@ -46,6 +48,7 @@ struct Scripted {
 /// `route` and `upstream` are further keys of the route "main" and of its upstream.
 std::string app_yaml(std::string_view route, std::string_view upstream) {
   return fmt::format(R"(
+trusted_proxies: [0.0.0.0/0]
 upstreams: {{app: {{{1}}}}}
 routes:
   - {{name: main, path_prefix: /, service: app, {0}}}
@@ -138,6 +141,48 @@ TEST(GatewayBreaker, counts_grpc_failures_for_a_whole_route_and_gets_abandoned_p
     co_await sleep(1s);
     a->status = b->status = 200;
     EXPECT_EQ(co_await successes(f, "/", 3), 3);
+  });
+}
+
+Task<int> successes_of(std::string client, Fixture* f, std::string target, int requests) {
+  return successes(f, std::move(target), requests, "x-forwarded-for", std::move(client));
+}
+
+TEST(GatewayBreaker, one_client_cannot_close_a_route_for_the_others) {
+  with_two_instances("circuit_breaker: true", "", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+    a->status = b->status = 500;
+    for (int round = 0; round < 3; ++round) {
+      EXPECT_EQ(co_await successes_of("2001:db8::1", f, "/", 100), 0);
+      EXPECT_EQ(co_await successes_of("2001:db8::1", f, "/good", 1), 0);
+      EXPECT_EQ(co_await successes_of("2001:db8::2", f, "/good", 20), 20);
+      co_await sleep(5s);
+    }
+    a->seen = b->seen = 0;
+    EXPECT_EQ(co_await successes_of("2001:db8::2", f, "/", 100), 0);
+    EXPECT_LT(a->seen + b->seen, 50) << "it still opens for a fault that all clients see";
+  });
+}
+
+TEST(GatewayOutliers, one_client_ejects_an_instance_only_for_itself) {
+  with_two_instances("", "", [](Fixture* f, Scripted* a, Scripted*) -> Task<> {
+    a->status = 503;
+    EXPECT_EQ(co_await successes_of("2001:db8::1", f, "/", 40), 35);
+    EXPECT_EQ(co_await successes_of("2001:db8::2", f, "/sound", 40), 40);
+    EXPECT_GT(a->seen, 10);
+    EXPECT_EQ(co_await successes_of("2001:db8::2", f, "/", 40), 39);
+    EXPECT_EQ(co_await successes_of("2001:db8::3", f, "/", 40), 40);
+  });
+}
+
+TEST(GatewayBalancing, an_instance_that_fails_at_once_attracts_no_requests) {
+  with_two_instances("", "", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+    a->status = 500;
+    b->delay = 50ms;
+    co_await with_scope([f](Scope& scope) -> Task<> {
+      for (int client = 0; client < 12; ++client) scope.go([f]() -> Task<> { (void)co_await successes(f, "/", 50); });
+      co_return;
+    });
+    EXPECT_LT(a->seen, 360) << "its share is 300";
   });
 }
 
