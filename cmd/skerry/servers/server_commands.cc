@@ -12,6 +12,7 @@
 #include "platform/etcd/database_restore.h"
 #include "platform/etcd/server.h"
 #include "platform/gateway/admin.h"
+#include "platform/gateway/listener_flags.h"
 #include "platform/gateway/live_gateway.h"
 #include "platform/gateway/settings.h"
 #include "platform/kafka/server.h"
@@ -23,6 +24,7 @@
 #include "skerry/discovery/directory.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/kafka/properties.h"
+#include "skerry/net/internal/certificate_watch.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/internal/identity.h"
@@ -213,6 +215,20 @@ Result<std::shared_ptr<net::TlsClient>> upstream_tls_of(const GatewayCommand& co
                               internal::kIdentityVariable));
 }
 
+// Each flag replaces only its own keys of the file's `tls` section, so that none can end client authentication.
+Result<> apply_tls_flags(const TlsFiles& flags, platform::gateway::LiveGatewayOptions& options) {
+  const boost::json::value* section =
+      options.section.is_object() ? options.section.get_object().if_contains("tls") : nullptr;
+  if (section != nullptr && section->is_object() && flags.cert.empty() == flags.key.empty()) {
+    options.base.settings.set(platform::gateway::ListenerFlags{{flags.cert, flags.key}, flags.client_ca});
+    return {};
+  }
+  Result<std::shared_ptr<net::TlsServer>> server = make_tls_server(flags);
+  if (!server) return fail(std::move(server));
+  options.base.server.tls = *std::move(server);
+  return {};
+}
+
 // Uses no network: the registry client connects with its first call.
 Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
   if (command.etcd.empty()) command.etcd = project.platform.etcd.value_or("http://127.0.0.1:2379");
@@ -238,9 +254,7 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
     }
   }
   options.directory = loaded.registry ? loaded.registry->directory() : std::make_shared<discovery::Directory>(nullptr);
-  // The command line overrides the file.
-  const bool file_has_tls = options.section.is_object() && options.section.get_object().contains("tls");
-  if (!file_has_tls || !command.tls.cert.empty()) options.base.server.tls = co_await make_tls_server(command.tls);
+  co_await apply_tls_flags(command.tls, options);
   Result<std::shared_ptr<LiveGateway>> live = LiveGateway::make(std::move(options));
   if (!live) co_return std::move(live).error().annotate(command.project_file);
   loaded.live = *std::move(live);
@@ -283,6 +297,14 @@ Task<> serve_gateway(GatewayCommand command, ServerProcess& process, ProjectFile
   co_await std::move(ended);
 }
 
+void print_certificate_warnings() {
+  // The log would repeat them.
+  const telemetry::AttachTelemetry quiet(telemetry::Telemetry::none());
+  for (const net::internal::CertificateStatus& status : net::internal::check_certificates()) {
+    if (!status.warning.empty()) print_to(stderr, "warning: {}\n", status.warning);
+  }
+}
+
 }  // namespace
 
 int run_gateway(const GatewayCommand& command) {
@@ -313,6 +335,7 @@ int check_gateway(const GatewayCommand& command) {
     ProjectFile project = co_await read_project_file(command.project_file, ProjectUse::kGateway);
     for (const std::string& warning : project.warnings) print_to(stderr, "warning: {}\n", warning);
     const LoadedGateway loaded = co_await load_gateway(command, std::move(project));
+    print_certificate_warnings();
     const std::size_t routes = loaded.live->routes().size();
     print_to(stdout, "{} is valid: {} route{}\n", command.project_file, routes, routes == 1 ? "" : "s");
   });

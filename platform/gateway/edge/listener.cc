@@ -2,6 +2,8 @@
 //
 // The settings of the client-facing listener.
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/listener_flags.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -56,10 +58,21 @@ struct ListenerKeys {
   std::optional<ProxyProtocolSettings> proxy_protocol;
 
   void declare(Fields& fields) {
-    fields.add("tls", tls, "Serves HTTPS. `--tls-cert` overrides it.");
+    fields.add("tls", tls, "Serves HTTPS. `--tls-cert` replaces its certificates, and `--tls-client-ca` its CAs.");
     fields.add("proxy_protocol", proxy_protocol, "Takes the client's address from a PROXY header, version 1 or 2.");
   }
 };
+
+net::TlsServerOptions tls_options_of(const ListenerTlsSettings& tls, const ListenerFlags& flags) {
+  net::TlsServerOptions options{.certificates = {tls.first.files()},
+                                .client_ca = flags.client_ca.empty() ? tls.client_ca.value : flags.client_ca,
+                                .client_certificate_optional = flags.client_ca.empty() && tls.client_cert_optional};
+  for (const CertificateSettings& certificate : tls.certificates) options.certificates.push_back(certificate.files());
+  if (flags.certificate.chain.empty()) return options;
+  if (!tls.certificates.empty()) log::warning("--tls-cert replaces gateway.tls.certificates, which are not served");
+  options.certificates = {flags.certificate};
+  return options;
+}
 
 Result<> configure_listener(const Sections& settings, http::ServerOptions& server) {
   const auto& [tls, proxy_protocol] = settings.get<ListenerKeys>();
@@ -69,12 +82,12 @@ Result<> configure_listener(const Sections& settings, http::ServerOptions& serve
     };
   }
   if (!tls || server.tls) return {};
-  net::TlsServerOptions options{.certificates = {tls->first.files()},
-                                .client_ca = tls->client_ca.value,
-                                .client_certificate_optional = tls->client_cert_optional};
-  for (const CertificateSettings& certificate : tls->certificates) options.certificates.push_back(certificate.files());
-  Result<std::shared_ptr<net::TlsServer>> made = net::TlsServer::make(std::move(options));
-  if (!made) return fail(std::move(made).error().annotate("gateway.tls"));
+  const ListenerFlags& flags = settings.get<ListenerFlags>();
+  Result<std::shared_ptr<net::TlsServer>> made = net::TlsServer::make(tls_options_of(*tls, flags));
+  if (!made) {
+    const bool has_flags = !flags.certificate.chain.empty() || !flags.client_ca.empty();
+    return fail(std::move(made).error().annotate(has_flags ? "gateway.tls or the --tls options" : "gateway.tls"));
+  }
   server.tls = *std::move(made);
   return {};
 }
