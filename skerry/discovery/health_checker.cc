@@ -16,6 +16,7 @@
 #include "skerry/discovery/internal/settings.h"
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/lock.h"
+#include "skerry/net/internal/service_tls_client.h"
 #include "skerry/telemetry/ambient.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -33,6 +34,13 @@ constexpr milliseconds kMaxHeartbeatPoll{2'000};
 // Whether a check of `a` is also one of `b`.
 bool same_check(const Instance& a, const Instance& b) {
   return a.address == b.address && a.started_at == b.started_at && a.check == b.check;
+}
+
+bool refuses_certificate(const Result<>& probed) {
+  for (const Error* error = probed ? nullptr : &probed.error(); error != nullptr; error = error->cause()) {
+    if (error->code() == Code::kUnauthenticated) return true;
+  }
+  return false;
 }
 
 // The checker while it holds the lock. Belongs to one worker.
@@ -107,17 +115,30 @@ class ActiveChecker {
     if (options_.on_result) options_.on_result(check.instance, healthy, verdict.reason);
   }
 
-  Task<> probe(HealthCheck check, net::HostPort address) {
+  // Over TLS, the certificate must be valid for `authority`.
+  Task<> probe_as(std::string authority, HealthCheck check, net::HostPort address) {
     // Checks are frequent and would flood the trace store.
     const telemetry::AttachTelemetry none(telemetry::Telemetry::none());
     http::RequestHead head{.method = "GET",
                            .target = check.path,
-                           .authority = address.is_unix() ? "localhost" : address.to_string(),
+                           .authority = std::move(authority),
                            .scheme = check.tls ? "https" : "http"};
     head.headers.add_validated("user-agent", "skerry-health-check");
     if (check.kind == CheckKind::kTcp) co_await probe_tcp(address);
     if (check.kind == CheckKind::kHttp) co_await probe_http(http1_, head, address);
     if (check.kind == CheckKind::kGrpc) co_await probe_grpc(http2_, head, address, check.path);
+  }
+
+  // Calls verify the service's name, so a certificate need not have the instance's address. Under mutual TLS it never
+  // has, and only a service name gets the project's CA and this process's identity.
+  Task<> probe(std::string service, HealthCheck check, net::HostPort address) {
+    const std::string location = address.is_unix() ? "localhost" : address.to_string();
+    if (!check.tls || options_.tls == nullptr) co_return co_await probe_as(location, check, address);
+    const bool has_identity = net::internal::ServiceTlsClient::encrypts(options_.tls.get(), service);
+    Result<> first = co_await probe_as(has_identity ? service : location, check, address).result();
+    if (!refuses_certificate(first)) co_return co_await std::move(first);
+    Result<> second = co_await probe_as(has_identity ? location : service, check, address).result();
+    co_await std::move(refuses_certificate(second) ? first : second);
   }
 
   Task<> probe_repeatedly(Check& check) {
@@ -134,7 +155,8 @@ class ActiveChecker {
       {
         co_await slots_.acquire();
         const Defer release([this] { slots_.release(); });
-        probed = co_await with_timeout(milliseconds(how.timeout_ms), probe(how, address)).result();
+        probed =
+            co_await with_timeout(milliseconds(how.timeout_ms), probe(check.instance.service, how, address)).result();
       }
       failures = probed ? 0 : std::min(failures + 1, how.failures);
       if (probed) {

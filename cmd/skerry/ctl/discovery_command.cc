@@ -15,6 +15,8 @@
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/health_checker.h"
 #include "skerry/discovery/internal/settings.h"
+#include "skerry/process/internal/identity.h"
+#include "skerry/process/options.h"
 #include "skerry/process/tls_files.h"
 
 namespace skerry::cmd {
@@ -192,6 +194,10 @@ Task<> run_checker(std::shared_ptr<discovery::Registry> registry, DiscoveryArgum
   };
   const auto directory = std::make_shared<discovery::Directory>(std::move(registry), std::move(following));
   discovery::HealthCheckerOptions options{.tls = co_await make_tls_client({.ca = arguments.tls_ca})};
+  if (const std::string identity = process_variable(internal::kIdentityVariable).value_or("");
+      !options.tls && !identity.empty()) {
+    options.tls = (co_await internal::load_identity(identity)).client;
+  }
   options.on_result = [json = arguments.json](discovery::Instance instance, bool healthy, const std::string& reason) {
     instance.status.healthy = healthy;
     instance.status.health_reason = reason;
