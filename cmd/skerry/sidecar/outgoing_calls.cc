@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/sidecar/outgoing_calls.h"
 
+#include <functional>
 #include <limits>
+#include <ranges>
 #include <utility>
 
 #include "skerry/base/clock.h"
@@ -15,6 +17,17 @@ http::ClientOptions call_client_options(http::ClientOptions options, const Sidec
   options.first_byte_timeout = settings.call_timeout;
   options.retry.emplace().attempts = settings.call_attempts;
   return options;
+}
+
+// The method and the path. A segment with a digit is taken for an ID, except in the name of a gRPC method.
+internal::FairBreaker::Source operation_of(const http::Request& request) {
+  if (is_grpc_request(request)) return std::hash<std::string_view>()(request.path());
+  std::string operation = request.method;
+  for (const auto part : request.path() | std::views::split('/')) {
+    const std::string_view segment(part.begin(), part.end());
+    operation.append("/").append(segment.find_first_of("0123456789") == std::string_view::npos ? segment : "*");
+  }
+  return std::hash<std::string>()(operation);
 }
 
 }  // namespace
@@ -48,7 +61,7 @@ Task<http::Response> OutgoingCalls::call_protected(http::Request request) {
                                 settings_.max_concurrent_calls, peer);
   }
   const Defer free_slot([&guards] { guards->slots.release(); });
-  Result<CircuitBreaker::Permit> permit = guards->breaker.admit(steady_now());
+  auto permit = guards->breaker.admit(operation_of(request), steady_now());
   if (!permit) co_return std::move(permit).error().annotate(peer);
   auto outcome = CircuitBreaker::Outcome::kUnknown;
   const Defer report([&] { guards->breaker.ended(*permit, outcome, steady_now()); });

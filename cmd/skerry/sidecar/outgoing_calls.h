@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // OutgoingCalls makes a program's calls to other services: discovery, balancing, retries and mutual TLS come from the
-// Service's client, and each target gets a concurrency limit and a circuit breaker.
+// Service's client, and each target gets a concurrency limit and a circuit breaker, which one failing path
+// cannot open for the others.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +15,7 @@
 #include "cmd/skerry/sidecar/sidecar_settings.h"
 
 #include "skerry/async/sync.h"
-#include "skerry/resilience/circuit_breaker.h"
+#include "skerry/resilience/internal/fair_breaker.h"
 
 namespace skerry::cmd {
 
@@ -32,9 +33,10 @@ class OutgoingCalls {
 
  private:
   struct Target {
-    Target(std::size_t max_calls, CircuitBreakerPolicy policy) : slots(max_calls), breaker(std::move(policy)) {}
+    Target(std::size_t max_calls, CircuitBreakerPolicy policy)
+        : slots(max_calls), breaker(std::move(policy), internal::FairBreaker::kRememberedFailures) {}
     Semaphore slots;
-    CircuitBreaker breaker;
+    internal::FairBreaker breaker;
   };
 
   std::shared_ptr<Target> target(const std::string& authority);

@@ -7,6 +7,8 @@
 #include <charconv>
 #include <utility>
 
+#include "cmd/skerry/sidecar/caller_headers.h"
+
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/grpc/content_type.h"
@@ -140,6 +142,8 @@ Task<http::Response> Relay::send(http::Request request, std::optional<net::HostP
   const bool is_head = request.method == "HEAD";
   const bool is_websocket = http::asks_for_websocket(request);
   prepare_relayed_request(request, is_grpc);
+  // Only here, so that the caller cannot remove the header by listing it in Connection.
+  if (kind_ == telemetry::SpanKind::kServer) name_caller(request);
   if (is_websocket) {
     http::RequestHead& head = request;
     co_return co_await open_websocket(std::move(head), std::move(endpoint));

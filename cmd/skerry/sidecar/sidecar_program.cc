@@ -7,6 +7,7 @@
 
 #include "cmd/skerry/dev/command_port.h"
 #include "cmd/skerry/project/project_file.h"
+#include "cmd/skerry/sidecar/caller_headers.h"
 #include "cmd/skerry/supervisor/supervisor_context.h"
 
 #include "skerry/async/blocking.h"
@@ -207,6 +208,10 @@ Task<http::Response> SidecarProgram::forward(http::Request request) {
                               settings_.max_concurrent_requests, settings_.service));
   }
   const Defer free_slot([this] { slots_.release(); });
+  if (remove_untrusted_auth_headers(request, settings_.auth_headers_from) && !has_logged_auth_headers_.exchange(true)) {
+    log::warning("removing x-skerry-auth-* headers from a caller that --auth-headers-from does not list",
+                 {{"caller", request.connection->tls->peer->uris.front()}});
+  }
   request.scheme = "http";
   if (request.authority.empty()) request.authority = address_.to_string();
   // The sidecar and the program are one service, so the hop between them has no span.

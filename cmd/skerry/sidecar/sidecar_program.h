@@ -4,6 +4,7 @@
 // to it and stops it.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -53,6 +54,7 @@ class SidecarProgram {
   const Live<std::string> problem_{std::string()};
   Relay relay_;
   Semaphore slots_;
+  std::atomic<bool> has_logged_auth_headers_{false};
   net::HostPort address_;
   std::unique_ptr<Process> process_;
   std::optional<ProcessExit> exit_;

@@ -7,6 +7,7 @@
 #include <sstream>
 #include <utility>
 
+#include "cmd/skerry/mtls/mtls_settings.h"
 #include "cmd/skerry/project/triggers.h"
 
 #include "skerry/config/yaml.h"
@@ -56,6 +57,7 @@ Result<boost::json::value> parse_subscription_list(const std::string& text) {
 Result<> read_sidecar_flags(Service& app, SidecarSettings& settings) {
   std::string check = "tcp";
   std::string subscriptions;
+  std::string trusted = kPlatformIdentity;
   read_flag(app, "--port", settings.port, "Port on which the program listens; 0 picks a free port for PORT");
   read_flag(app, "--api-port", settings.api_port, "Port of the loopback API; 0 picks a free port");
   read_flag(app, "--http-proxy", settings.http_proxy, "Set HTTP_PROXY for the program");
@@ -71,6 +73,9 @@ Result<> read_sidecar_flags(Service& app, SidecarSettings& settings) {
   read_flag(app, "--max-concurrent-calls", settings.max_concurrent_calls, "Calls waiting for one service");
   read_flag(app, "--breaker-min-calls", settings.breaker_min_calls, "Calls in 10 s before a breaker opens; 0: never");
   read_flag(app, "--breaker-open-time", settings.breaker_open_time, "How long an open breaker rejects calls");
+  read_flag(app, "--auth-headers-from", trusted, "Callers whose x-skerry-auth-* headers are passed on: NAME,...");
+  std::istringstream names(trusted);
+  for (std::string name; std::getline(names >> std::ws, name, ',');) settings.auth_headers_from.push_back(name);
   if (settings.max_concurrent_requests == 0 || settings.max_concurrent_calls == 0 || settings.call_attempts == 0) {
     return fail(Error::invalid_argument(
         "--max-concurrent-requests, --max-concurrent-calls and --call-attempts must be at least 1"));

@@ -39,6 +39,8 @@ struct SidecarSettings {
   std::uint32_t breaker_min_calls = 20;
   std::chrono::milliseconds breaker_open_time{5'000};
   std::vector<events::internal::Trigger> subscriptions = {};
+  /// Under mutual TLS, the callers whose x-skerry-auth-* headers reach the program.
+  std::vector<std::string> auth_headers_from = {};
 };
 
 /// Declares the flags on `app`, which reports the values that do not have their flag's type, and reads them.

@@ -24,22 +24,62 @@ bool is_listed(const std::vector<std::string>& list, std::string_view item) {
   return std::ranges::find(list, item) != list.end();
 }
 
+/// Every method and path that the program might take a request to have.
+struct Readings {
+  std::vector<std::string_view> methods;
+  std::vector<std::string_view> paths;
+};
+
+Readings readings_of(std::string_view method, std::string_view path, const http::Headers& headers) {
+  Readings readings{{method}, {path}};
+  for (const auto [name, value] : headers) {
+    if (!name.starts_with('x') && !name.starts_with('X')) continue;
+    const std::string folded = folded_header_name(name);
+    if (folded == "x-http-method-override" || folded == "x-http-method" || folded == "x-method-override") {
+      readings.methods.push_back(value);
+    } else if (folded == "x-original-url" || folded == "x-rewrite-url") {
+      readings.paths.push_back(value.substr(0, value.find('?')));
+    }
+  }
+  return readings;
+}
+
+bool allows(const CallerRule& rule, std::string_view caller, const Readings& readings) {
+  const auto has_method = [&](std::string_view one) { return rule.methods.empty() || is_listed(rule.methods, one); };
+  const auto has_path = [&](std::string_view one) { return is_below_prefix(one, rule.path_prefix); };
+  return (is_listed(rule.from, caller) || is_listed(rule.from, "*")) &&
+         std::ranges::all_of(readings.methods, has_method) && std::ranges::all_of(readings.paths, has_path);
+}
+
 }  // namespace
 
 Result<> check_caller(const std::vector<CallerRule>& rules, const net::TlsInfo* tls, std::string_view method,
-                      std::string_view path) {
-  if (tls == nullptr || !tls->peer || tls->peer->uris.size() != 1 || !tls->peer->uris[0].starts_with("spiffe://")) {
+                      std::string_view path, const http::Headers& headers) {
+  const std::optional<std::string_view> caller = spiffe_id_of(tls);
+  if (!caller)
     return fail(Error::permission_denied("the caller's certificate must have exactly one URI, its SPIFFE ID"));
+  const Readings readings = readings_of(method, path, headers);
+  if (std::ranges::any_of(rules, [&](const CallerRule& rule) { return allows(rule, *caller, readings); })) return {};
+  const bool is_overridden = readings.methods.size() > 1 || readings.paths.size() > 1;
+  return fail(Error::permission_denied("no policy allows {} to call {} {}{}; add one to `policies` in the project file",
+                                       *caller, method, path,
+                                       is_overridden ? " with a header that overrides the method or the path" : ""));
+}
+
+std::optional<std::string_view> spiffe_id_of(const net::TlsInfo* tls) {
+  if (tls == nullptr || !tls->peer || tls->peer->uris.size() != 1 || !tls->peer->uris[0].starts_with("spiffe://")) {
+    return std::nullopt;
   }
-  const std::string& caller = tls->peer->uris[0];
-  for (const CallerRule& rule : rules) {
-    if ((is_listed(rule.from, caller) || is_listed(rule.from, "*")) && is_below_prefix(path, rule.path_prefix) &&
-        (rule.methods.empty() || is_listed(rule.methods, method))) {
-      return {};
-    }
+  return tls->peer->uris[0];
+}
+
+std::string folded_header_name(std::string_view name) {
+  std::string folded(name);
+  for (char& c : folded) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    if ((c < 'a' || c > 'z') && (c < '0' || c > '9')) c = '-';
   }
-  return fail(Error::permission_denied("no policy allows {} to call {} {}; add one to `policies` in the project file",
-                                       caller, method, path));
+  return folded;
 }
 
 }  // namespace skerry::internal

@@ -4,11 +4,13 @@
 // `skerry deploy` derive them from the project file's `policies` and pass them as a JSON array.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "skerry/base/json.h"
+#include "skerry/http/headers.h"
 #include "skerry/net/tls.h"
 
 namespace skerry::internal {
@@ -26,7 +28,14 @@ struct CallerRule {
 BOOST_DESCRIBE_STRUCT(CallerRule, (), (from, path_prefix, methods))
 
 /// Fails with PERMISSION_DENIED, naming the caller, unless a rule allows the request. `path` is still percent-encoded.
+/// Some frameworks take the method or the path from a header, so the rule must also allow what those `headers` say.
 Result<> check_caller(const std::vector<CallerRule>& rules, const net::TlsInfo* tls, std::string_view method,
-                      std::string_view path);
+                      std::string_view path, const http::Headers& headers = {});
+
+/// The peer's SPIFFE ID, if its certificate has exactly one URI and that is one. `tls` may be null.
+std::optional<std::string_view> spiffe_id_of(const net::TlsInfo* tls);
+
+/// The name as a program with CGI's conventions reads it: in lower case, with all punctuation as "-".
+std::string folded_header_name(std::string_view name);
 
 }  // namespace skerry::internal
