@@ -59,6 +59,7 @@ Forwarder::Forwarder(const ForwardingPlan& plan, RequestContext& context)
       is_websocket_(http::asks_for_websocket(context.request)),
       may_stream_(context.is_grpc && upstream_.options().protocol == http::Protocol::kHttp2 &&
                   names_service_and_method(context.request.path())) {
+  history_.client = client_key_of(context.client_address);
   set_timeouts();
 }
 
