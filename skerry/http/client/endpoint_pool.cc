@@ -11,8 +11,10 @@
 #include "skerry/base/defer.h"
 #include "skerry/http/client/proxy_tunnel.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/http/internal/unsent.h"
 #include "skerry/net/happy_eyeballs.h"
+#include "skerry/resilience/circuit_breaker.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -78,6 +80,11 @@ ClientEndpoint EndpointPool::describe() const {
 }
 
 void EndpointPool::on_outcome(const Error* error, int status, std::chrono::nanoseconds latency) {
+  if (error != nullptr ? blames_target(*error) : status >= 500) {
+    failing_until_ = steady_now() + kFailingPeriod;
+  } else if (error == nullptr) {
+    failing_until_.reset();
+  }
   config_->options.balancer->record(endpoint_, {.error = error, .status = status, .latency = latency});
 }
 

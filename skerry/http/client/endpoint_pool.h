@@ -54,6 +54,8 @@ class EndpointPool final : public ExchangeObserver, public std::enable_shared_fr
   Task<std::shared_ptr<ClientExchange>> start(const RequestHead* head, bool end);
 
   EndpointState state() const;
+  /// See skerry/http/internal/failing_endpoints.h.
+  bool is_failing() const { return failing_until_ && steady_now() < *failing_until_; }
   ClientEndpoint describe() const;
   const Endpoint& endpoint() const { return endpoint_; }
   const ClientRoute& route() const { return route_; }
@@ -105,6 +107,7 @@ class EndpointPool final : public ExchangeObserver, public std::enable_shared_fr
   std::uint32_t in_flight_ = 0;
   std::uint32_t failures_ = 0;
   TimePoint next_attempt_{};
+  std::optional<TimePoint> failing_until_;
   std::optional<Error> last_failure_;
   bool closed_ = false;
 };

@@ -1,9 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/client/exchange.h"
 
+#include <charconv>
 #include <utility>
 
 namespace skerry::http::internal {
+namespace {
+
+/// A gRPC call that fails at once has status 200, and must not pass for a quick success.
+int status_for_balancer(const ResponseHead& head) {
+  const std::optional<std::string_view> text = head.headers.get("grpc-status");
+  if (!text || head.status != 200) return head.status;
+  int code = 0;
+  std::from_chars(text->data(), text->data() + text->size(), code);
+  return code != 0 && http_status(code_from_number(code)) >= 500 ? 500 : head.status;
+}
+
+}  // namespace
 
 void ClientExchange::report(const Error* error, int status) {
   if (std::exchange(reported_, true) || !observer_) return;
@@ -29,7 +42,7 @@ void ClientExchange::deliver_interim() {
 
 void ClientExchange::on_head(ResponseHead head) {
   head_seen_ = true;
-  report(nullptr, head.status);
+  report(nullptr, status_for_balancer(head));
   head_ = std::move(head);
   head_arrived_.notify();
 }

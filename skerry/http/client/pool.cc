@@ -8,6 +8,7 @@
 #include "skerry/async/go.h"
 #include "skerry/base/defer.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/http/internal/fixed_name_tls_client.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/internal/service_tls_client.h"
@@ -146,6 +147,7 @@ void ClientPool::forget_idle_pools() {
 std::optional<std::size_t> ClientPool::pick(const Target& target, std::optional<std::size_t> avoid) {
   states_.clear();
   for (const std::shared_ptr<EndpointPool>& pool : target.pools) states_.push_back(pool->state());
+  level_failing_endpoints(states_, [&](std::size_t index) { return target.pools[index]->is_failing(); });
   return config_->options.balancer->pick(*target.endpoints, states_, avoid);
 }
 

@@ -268,6 +268,53 @@ TEST(ClientPool, reports_request_outcomes_to_balancer) {
   });
 }
 
+// Sends 600 requests, 12 at a time, to two instances that take 50 ms and one that responds at once with `failure`.
+Task<int> requests_to_broken_instance(std::function<Response()> failure) {
+  int broken_requests = 0;
+  const Handler sound = [](Request) -> Task<Response> {
+    co_await sleep(50ms);
+    co_return text("sound");
+  };
+  Server broken([&](Request) -> Task<Response> {
+    ++broken_requests;
+    co_return failure();
+  });
+  Server one(sound);
+  Server two(sound);
+  Endpoints endpoints;
+  for (Server* server : {&broken, &one, &two}) {
+    const net::Address address = co_await server->listen(any_port());
+    endpoints.push_back({.address = {address.ip(), address.port()}});
+  }
+  auto resolver = std::make_shared<StaticResolver>();
+  resolver->set("shop", endpoints);
+  Client client({.resolver = resolver});
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    for (int caller = 0; caller < 12; ++caller) {
+      scope.go([&]() -> Task<> {
+        for (int i = 0; i < 50; ++i) (void)co_await who_answers(&client);
+      });
+    }
+    co_return;
+  });
+  for (Server* server : {&broken, &one, &two}) co_await server->stop(0s);
+  co_return broken_requests;
+}
+
+TEST(ClientPool, an_endpoint_that_fails_at_once_attracts_no_requests) {
+  const auto grpc_failure = [] {
+    Response response(200);
+    response.headers.add_validated("grpc-status", "13");
+    return response;
+  };
+  sim::Simulation simulation({.seed = 1});
+  const Result<> outcome = simulation.run([&]() -> Task<> {
+    EXPECT_LT(co_await requests_to_broken_instance([] { return Response(500); }), 200);
+    EXPECT_LT(co_await requests_to_broken_instance(grpc_failure), 200);
+  });
+  EXPECT_TRUE(outcome) << outcome.error().to_string();
+}
+
 TEST(ClientPool, evicts_hosts_without_connections_over_limit) {
   run_served(named_handler("shop"), [](Served served) -> Task<> {
     auto resolver = std::make_shared<StaticResolver>();
