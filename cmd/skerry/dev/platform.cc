@@ -17,6 +17,7 @@
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
 #include "skerry/etcd/connect.h"
+#include "skerry/net/internal/certificate_watch.h"
 #include "skerry/otlp/connect.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/options.h"
@@ -240,6 +241,7 @@ Task<> Platform::follow_registry() {
   co_await with_scope([this](Scope& scope) -> Task<> {
     if (supervised_ != nullptr) scope.go([this] { return supervised_->run(); });
     scope.go([this] { return check_health_beside(directory_, options_.service_tls); });
+    scope.go(net::internal::watch_certificates);
     co_await directory_->run();
   });
 }

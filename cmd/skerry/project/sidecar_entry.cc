@@ -14,10 +14,10 @@ namespace skerry::cmd {
 namespace {
 
 // The options of sidecar/sidecar_settings.cc that a service has no key of its own for.
-constexpr std::array<std::string_view, 13> kSidecarKeys{
-    "subscribe",         "api_port",          "http_proxy",       "start_timeout",           "stop_timeout",
-    "unhealthy_timeout", "request_timeout",   "call_timeout",     "max_concurrent_requests", "max_concurrent_calls",
-    "call_attempts",     "breaker_min_calls", "breaker_open_time"};
+constexpr std::array<std::string_view, 14> kSidecarKeys{
+    "subscribe",         "api_port",          "http_proxy",        "start_timeout",           "stop_timeout",
+    "unhealthy_timeout", "request_timeout",   "call_timeout",      "max_concurrent_requests", "max_concurrent_calls",
+    "call_attempts",     "breaker_min_calls", "breaker_open_time", "auth_headers_from"};
 
 // Returns the list as text, with paths that work in any working directory.
 Result<std::string> subscriptions_text(boost::json::value list, const std::filesystem::path& folder) {

@@ -18,6 +18,7 @@
 #include "skerry/grpc/openapi.h"
 #include "skerry/grpc/reflection.h"
 #include "skerry/http/internal/route_warnings.h"
+#include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/service_tls_client.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/internal/identity.h"
@@ -160,8 +161,9 @@ void ServiceState::add_stop_hook(Hook hook) {
 }
 
 Result<> ServiceState::load_identity(const std::string& directory) {
-  if (!options_.tls.cert.empty() || !options_.tls.ca.empty()) {
-    return fail(Error::invalid_argument("{} replaces --tls-cert and --tls-ca; remove them", kIdentityVariable));
+  if (!options_.tls.cert.empty() || !options_.tls.ca.empty() || !options_.tls.client_ca.empty()) {
+    return fail(Error::invalid_argument("{} replaces --tls-cert, --tls-ca and --tls-client-ca; remove them",
+                                        kIdentityVariable));
   }
   Result<Identity> identity = internal::load_identity(directory);
   if (!identity) return fail(std::move(identity));
@@ -328,7 +330,8 @@ const std::optional<std::string>& ServiceState::use_file_config() {
 Task<http::Response> ServiceState::handle(http::Request request) {
   if (callers_ && !is_health_check(request)) {
     const net::TlsInfo* tls = request.connection ? request.connection->tls.get() : nullptr;
-    if (const Result<> allowed = check_caller(*callers_, tls, request.method, request.path()); !allowed) {
+    if (const Result<> allowed = check_caller(*callers_, tls, request.method, request.path(), request.headers);
+        !allowed) {
       return is_grpc_call(request) ? grpc_refusal(allowed.error()) : http_refusal(allowed.error());
     }
   }
@@ -400,7 +403,8 @@ Task<> ServiceState::serve() {
   const std::vector<telemetry::MetricCallback> metrics =
       telemetry::add_runtime_metrics(telemetry_->metrics(), Runtime::current());
   exporter_ = otlp::start_export(*telemetry_, otlp_);
-  Result<> outcome = co_await race(run_queued(&watches_), serve_observed()).result();
+  Result<> outcome =
+      co_await race(run_queued(&watches_), net::internal::watch_certificates(), serve_observed()).result();
   if (outcome) {
     log::info("stopped");
   } else {
