@@ -102,6 +102,14 @@ class Policies(unittest.TestCase):
                       self.project.request("GET", "/grpc").error["message"])
         self.assertEqual(self.project.call("echo", "relay", "/ready").status, 200)
 
+    def test_a_header_cannot_change_the_method_that_a_policy_allows(self) -> None:
+        self.assertEqual(self.project.call("echo", "lazy", "/name", x_http_method_override="DELETE").status, 403)
+
+    def test_the_authority_stays_valid_if_the_clock_is_set_back_by_a_time_zone(self) -> None:
+        authority = self.project.data / "mtls/authority/ca.crt"
+        subprocess.run(["openssl", "verify", "-attime", str(int(authority.stat().st_mtime) - 14 * 3600), "-CAfile",
+                        authority, authority], check=True, capture_output=True)
+
     def test_keys_are_for_the_owner_alone(self) -> None:
         for key in ("authority/ca.key", "identities/echo/tls.key"):
             self.assertEqual((self.project.data / "mtls" / key).stat().st_mode & 0o077, 0)

@@ -4,9 +4,11 @@
 
 import concurrent.futures
 import http.client
+import itertools
 import json
 import os
 import pathlib
+import re
 import signal
 import socket
 import subprocess
@@ -22,6 +24,7 @@ from standalone import Program, Standalone, binary
 APP = [sys.executable, "-B", str(pathlib.Path(__file__).resolve().parent / "sidecar" / "app.py")]
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
 TRACEPARENT = {"traceparent": f"00-{TRACE}-00f067aa0ba902b7-01"}
+HASH_OF_SECRET = "$2b$04$abcdefghijklmnopqrstuu2r9OfJnfCsdneAXAGHnS4UpFFP8WIrW"
 QUICK_CHECK = '{"kind": "http", "path": "/health", "interval_ms": 100, "timeout_ms": 500, "failures": 1}'
 
 
@@ -55,6 +58,13 @@ class OnItsOwn(Standalone):
     def assert_error(self, answer: Answer, status: int, text: str) -> None:
         self.assertEqual(answer.status, status, answer.body)
         self.assertIn(text, answer.error["message"])
+
+    def test_one_failing_path_does_not_open_the_breaker_for_the_others(self) -> None:
+        sidecar = self.sidecar("--breaker-open-time", "10m", "--breaker-min-calls", "8")
+        api = sidecar.get("/").json["api"]
+        ids = itertools.count()
+        wait_until("it opens", lambda: through_proxy(api, f"{sidecar.url}/status/500/{next(ids)}").status == 503)
+        self.assertEqual(through_proxy(api, f"{sidecar.url}/good").status, 200)
 
     def test_requests_and_responses_pass_unchanged(self) -> None:
         sidecar = self.sidecar()
@@ -175,13 +185,16 @@ class InAProject(unittest.TestCase):
         subscription = {"topic": "notes", "path": "/event", "filter": {"type": "note.*"}}
         project.write_text(json.dumps({
             "platform": {"mtls": True},
-            "gateway": {"routes": [{"path_prefix": "/", "service": "caller"}]},
+            "gateway": {"auth": {"staff": {"basic": {"users": {"ada": {"password_hash": HASH_OF_SECRET}}}}},
+                        "routes": [{"path_prefix": "/", "service": "caller"},
+                                   {"path_prefix": "/me", "service": "pair", "auth": "staff"}]},
             "services": [
                 {"name": "caller", "command": APP, "config": {"limit": 3, "mode": "a"},
                  "sidecar": {"breaker_min_calls": 4, "breaker_open_time": "10m", "max_concurrent_calls": 1}},
                 {"name": "pair", "command": APP, "instances": 2, "health_check": "http:/health", "sidecar": True},
                 {"name": "flaky", "command": APP, "sidecar": True},
-                {"name": "reader", "command": APP, "sidecar": {"subscribe": [subscription]}}]}))
+                {"name": "reader", "command": APP,
+                 "sidecar": {"subscribe": [subscription], "auth_headers_from": "gateway, caller"}}]}))
         cls.dev = cls.enterClassContext(running.Running(project, running.EndToEnd.binaries))
         cls.api = cls.dev.request("GET", "/").json["api"]
 
@@ -222,6 +235,24 @@ class InAProject(unittest.TestCase):
         self.assertIn("circuit", refused.error["message"])
         self.assertIn("retry-after", refused.headers)
         self.assertEqual(request(self.api, "GET", "/call/pair/").status, 200)
+
+    def test_services_pass_their_registry_check_under_mutual_tls(self) -> None:
+        verdict = wait_until("a verdict", lambda: re.search(r"instance is (\w+).*reader", self.dev.output()))
+        self.assertEqual(verdict[1], "healthy", verdict[0])
+
+    def test_a_program_learns_its_caller_and_sees_no_forged_identity(self) -> None:
+        forged = {"X_Skerry_Caller": "admin", "x-skerry-auth-subject": "admin", "X_Skerry_Auth_Roles": "admin",
+                  "x-forwarded-client-cert": "admin"}
+        seen = request(self.api, "GET", "/call/pair/", headers=forged).json["headers"]
+        self.assertEqual(seen["x-skerry-caller"], "spiffe://skerry.local/service/caller")
+        self.assertNotIn("admin", seen.values())
+
+    def test_a_program_gets_the_users_identity_from_the_gateway_and_from_listed_callers(self) -> None:
+        seen = self.dev.request("GET", "/me", headers={"authorization": "Basic YWRhOnNlY3JldA=="}).json["headers"]
+        self.assertEqual((seen["x-skerry-caller"], seen["x-skerry-auth-subject"]),
+                         ("spiffe://skerry.local/service/gateway", "ada"))
+        passed_on = request(self.api, "GET", "/call/reader/", headers={"x-skerry-auth-subject": "ada"}).json["headers"]
+        self.assertEqual(passed_on["x-skerry-auth-subject"], "ada")
 
     def test_calls_beyond_the_limit_are_refused(self) -> None:
         pid = request(self.api, "GET", "/call/reader/").json["pid"]
