@@ -51,7 +51,7 @@ class Resolver {
 struct EndpointOutcome {
   /// Null if a response arrived, regardless of its status.
   const Error* error = nullptr;
-  /// The response status, or 0 if there was no response.
+  /// The response status, or 0 if there was no response. 500 for a gRPC call that the server failed at once.
   int status = 0;
   /// The time from picking the endpoint to receiving the response headers.
   std::chrono::nanoseconds latency{0};
@@ -59,7 +59,8 @@ struct EndpointOutcome {
 
 /// The client's view of an endpoint at the time of a pick.
 struct EndpointState {
-  /// The client's requests in flight from this worker to the endpoint.
+  /// The client's requests in flight from this worker to the endpoint. Just after a failure or a 5xx response, those
+  /// of the busiest endpoint, so that failing quickly attracts no requests.
   std::uint32_t in_flight = 0;
   /// The last attempt to connect failed and the next one is not due yet.
   bool backing_off = false;

@@ -47,7 +47,7 @@ struct TlsCertificate {
 enum class TlsVersion : std::uint8_t { kTls12, kTls13 };
 
 struct TlsServerOptions {
-  /// A client gets the first certificate that matches the requested name (SNI). The first entry is the default.
+  /// A client gets the first unexpired certificate for the requested name (SNI). The first entry is the default.
   std::vector<TlsCertificate> certificates;
   /// The CAs that client certificates must come from (mutual TLS). If empty, no client certificate is requested.
   std::string client_ca = {};

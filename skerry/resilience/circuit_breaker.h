@@ -31,7 +31,8 @@ struct CircuitBreakerPolicy {
   double failure_share = 0.5;
   std::uint32_t min_calls = 20;
   std::chrono::nanoseconds window = std::chrono::seconds(10);
-  /// How long the circuit stays open before it admits probes.
+  /// How long the circuit stays open before it admits probes. Probes that take longer than this, and than a second,
+  /// make room for others.
   std::chrono::nanoseconds open_time = std::chrono::seconds(5);
   /// The number of successful probes that closes the circuit. One failed probe reopens it.
   std::uint32_t probes = 3;
@@ -96,6 +97,7 @@ class CircuitBreaker {
   // Counts state changes.
   std::uint64_t epoch_ = 0;
   std::array<Bucket, kBuckets> buckets_;
+  // While half-open: when the running probes lose their places.
   TimePoint open_until_;
   std::uint32_t probes_begun_ = 0;
   std::uint32_t probes_succeeded_ = 0;
