@@ -204,7 +204,8 @@ Task<> stream_response(ServerWorker* worker, ServerExchange* exchange, RequestRe
     if (response->ends_with_server) sending = race(std::move(sending), wait_for_stop(worker));
     Result<> sent = co_await sending.result();
     complete = sent.has_value();
-    if (!complete) record_late_failure(*record, sent.error());
+    // Without a sink the client has left, which is no failure of the server.
+    if (!complete && exchange->sink != nullptr) record_late_failure(*record, sent.error());
   } catch (...) {
     worker->panics.add();
     record->record_panic(std::current_exception());
