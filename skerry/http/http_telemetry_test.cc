@@ -6,6 +6,7 @@
 #include "skerry/http/transport/trace.h"
 #include "skerry/http/websocket.h"
 #include "skerry/telemetry/telemetry.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::http {
 namespace {
@@ -27,6 +28,11 @@ Task<Response> routed(Request request) {
   if (request.path() == "/error") co_return Error::not_found("nothing here");
   if (request.path() == "/rows") {
     co_return Response::stream(200, {}, [](BodyWriter) -> Task<> { co_await Error::data_loss("no more rows"); });
+  }
+  if (request.path() == "/endless") {
+    co_return Response::stream(200, {}, [](BodyWriter writer) -> Task<> {
+      for (;;) co_await writer.write(std::string(16 * 1024, 'x'));
+    });
   }
   if (request.path() == "/chat") {
     const Handler chat = websocket([](WebSocket&) -> Task<> { co_await Error::data_loss("no more to say"); });
@@ -136,6 +142,23 @@ TEST_P(HttpTelemetry, failure_after_head_fails_span) {
   ASSERT_EQ(spans.size(), 1U);
   EXPECT_EQ(attribute(*spans[0], "error.type"), "DATA_LOSS");
   EXPECT_NE(spans[0]->status.message.find("no more rows"), std::string::npos) << spans[0]->status.message;
+}
+
+TEST_P(HttpTelemetry, a_request_is_active_until_its_client_leaves_which_is_no_failure) {
+  const Spans spans = run_observed([protocol = GetParam()](Served served, Telemetry* telemetry) -> Task<> {
+    const auto has_active = [telemetry](int count) {
+      return telemetry->metrics().text().contains(fmt::format("\nhttp_server_active_requests {}\n", count));
+    };
+    Client client({.protocol = protocol});
+    RequestHead head{.target = "/endless", .authority = served.address.to_string()};
+    Exchange exchange = co_await client.open(std::move(head), true);
+    (void)co_await exchange.head();
+    EXPECT_TRUE(has_active(1));
+    exchange.cancel();
+    co_await skerry::testing::eventually([&] { return has_active(0); });
+  });
+  ASSERT_EQ(spans.size(), 1U);
+  EXPECT_EQ(attribute(*spans[0], "error.type"), "") << spans[0]->status.message;
 }
 
 TEST(WebSocketTelemetry, websocket_failure_fails_span) {

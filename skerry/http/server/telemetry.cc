@@ -56,7 +56,8 @@ ServerTelemetry::ServerTelemetry(telemetry::Telemetry& telemetry)
       durations_(telemetry.metrics().histograms("http_server_request_duration_seconds",
                                                 "Time from receiving the request headers to completing the response",
                                                 {"http_request_method", "http_route", "http_response_status_code"})),
-      limits_(limit_counters(telemetry.metrics())) {}
+      limits_(limit_counters(telemetry.metrics())),
+      active_requests_(telemetry.metrics().gauge("http_server_active_requests", "Requests and gRPC calls in flight")) {}
 
 telemetry::CounterFamily limit_counters(telemetry::Metrics& metrics) {
   return metrics.counters("http_server_limits_total", "Number of times an HTTP server limit was hit", {"limit"});
@@ -88,6 +89,9 @@ void ServerTelemetry::observe(std::string_view method, std::string_view route, i
 RequestRecord::RequestRecord(ServerTelemetry& server, Request& request)
     : server_(server), method_(method_label(request.method)), version_(request.version) {
   is_recorded_ = !is_grpc(request);
+  // A client watches the health of a server for as long as it is connected.
+  is_active_ = is_recorded_ || request.path() != "/grpc.health.v1.Health/Watch";
+  if (is_active_) server.active_requests().add(1);
   // The object may be reused from an earlier request, which had its own record.
   request.observe_route(is_recorded_ ? &route_ : nullptr);
   if (!is_recorded_) return;
@@ -107,6 +111,7 @@ RequestRecord::RequestRecord(ServerTelemetry& server, Request& request)
 }
 
 RequestRecord::~RequestRecord() {
+  if (is_active_) server_.active_requests().subtract(1);
   if (!is_recorded_) return;
   server_.observe(method_, route_, status_, steady_now() - start_);
   finish_span();

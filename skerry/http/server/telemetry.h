@@ -2,7 +2,8 @@
 //
 // Server telemetry, following the OpenTelemetry HTTP conventions: one span per request, as a child of the caller's; the
 // histogram http.server.request.duration (http_server_request_duration_seconds in Prometheus) by method, route and
-// status; and a counter of limit hits. gRPC calls are recorded by skerry/grpc, which knows their names and codes.
+// status; a gauge of the requests in flight; and a counter of limit hits. Apart from the gauge, gRPC calls are recorded
+// by skerry/grpc, which knows their names and codes.
 #pragma once
 
 #include <chrono>
@@ -28,6 +29,7 @@ class ServerTelemetry {
   telemetry::Telemetry& telemetry() { return telemetry_; }
   /// Counts a request. `method` comes from `method_label`; `status` is 0 if no response was sent.
   void observe(std::string_view method, std::string_view route, int status, std::chrono::nanoseconds duration);
+  telemetry::Gauge& active_requests() { return active_requests_; }
   /// Counts an exceeded limit (skerry/http/limit.h).
   void count_limit(std::string_view limit) { limits_.with({limit}).increment(); }
   /// Counts the limit named by the error. Returns the error without the limit name, so that it is not counted again
@@ -61,6 +63,7 @@ class ServerTelemetry {
   telemetry::Telemetry& telemetry_;
   telemetry::HistogramFamily durations_;
   telemetry::CounterFamily limits_;
+  telemetry::Gauge active_requests_;
   /// Cached handles, because a registry lookup takes a lock.
   std::unordered_map<Series, telemetry::Histogram, SeriesHash, SeriesEqual> known_;
 };
@@ -103,6 +106,7 @@ class RequestRecord {
   std::string peer_;
   int status_ = 0;
   bool is_recorded_ = true;
+  bool is_active_ = true;
   std::optional<telemetry::BaggageGuard> baggage_;
   std::optional<telemetry::Span> span_;
 };
