@@ -37,12 +37,11 @@ Task<> Prober::probe(discovery::HealthCheck check, std::string address) {
   const std::chrono::milliseconds limit(check.timeout_ms);
   Result<> probed = co_await with_timeout(limit, ask(std::move(check), std::move(address))).result();
   if (probed) co_return;
-  const std::string& message = probed.error().message();
   if (probed.error().code() == Code::kDeadlineExceeded) {
     co_await Error::deadline_exceeded("no response within {} ms", limit.count());
   }
-  const bool has_answered = message.starts_with("status ") || message.starts_with("the check returned");
-  co_await Error(has_answered ? Code::kFailedPrecondition : Code::kUnavailable, message);
+  const bool has_answered = discovery::is_unhealthy_answer(probed.error());
+  co_await Error(has_answered ? Code::kFailedPrecondition : Code::kUnavailable, probed.error().message());
 }
 
 Task<> Prober::ask(discovery::HealthCheck check, std::string address) {

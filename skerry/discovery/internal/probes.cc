@@ -13,8 +13,15 @@ namespace {
 
 constexpr std::size_t kMaxProbeResponseBytes = 64 * 1024;
 constexpr std::size_t kMaxQuotedBytes = 200;
+constexpr const char* kAnswerDetail = "health_check_answer";
+
+Error unhealthy_answer(std::string message) {
+  return Error(Code::kUnavailable, std::move(message)).with_detail(kAnswerDetail, "unhealthy");
+}
 
 }  // namespace
+
+bool is_unhealthy_answer(const Error& error) { return !error.detail(kAnswerDetail).empty(); }
 
 Task<> probe_tcp(net::HostPort address) { (void)co_await net::connect(std::move(address)); }
 
@@ -23,8 +30,8 @@ Task<> probe_http(http::Client& client, http::RequestHead head, net::HostPort ad
   // Reading the body also keeps the connection reusable.
   const std::string body = (co_await response.body.read_all(kMaxProbeResponseBytes).result()).value_or("");
   if (response.status / 100 == 2) co_return;
-  co_await Error::unavailable("status {}{}{}", response.status, body.empty() ? "" : ": ",
-                              body.substr(0, kMaxQuotedBytes));
+  co_await unhealthy_answer(
+      fmt::format("status {}{}{}", response.status, body.empty() ? "" : ": ", body.substr(0, kMaxQuotedBytes)));
 }
 
 Task<> probe_grpc(http::Client& client, http::RequestHead head, net::HostPort address, std::string service) {
@@ -45,11 +52,11 @@ Task<> probe_grpc(http::Client& client, http::RequestHead head, net::HostPort ad
   const std::string received = co_await body.read_all(kMaxProbeResponseBytes);
   const std::string_view status =
       body.trailers().get("grpc-status").value_or(response.headers.get("grpc-status").value_or("none"));
-  if (status != "0") co_await Error::unavailable("the check returned grpc-status {}", status.substr(0, 4));
+  if (status != "0") co_await unhealthy_answer(fmt::format("the check returned grpc-status {}", status.substr(0, 4)));
   const grpc::Frame frame = co_await grpc::single_frame(received, kMaxProbeResponseBytes);
   Reply reply;
   if (!reply.ParseFromString(std::string(frame.payload)) || reply.status() != Reply::SERVING) {
-    co_await Error::unavailable("the check returned {}", Reply::ServingStatus_Name(reply.status()));
+    co_await unhealthy_answer(fmt::format("the check returned {}", Reply::ServingStatus_Name(reply.status())));
   }
 }
 

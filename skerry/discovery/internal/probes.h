@@ -11,6 +11,9 @@
 
 namespace skerry::discovery {
 
+/// Whether a probe failed because the instance answered that it is not healthy, rather than for lack of an answer.
+bool is_unhealthy_answer(const Error& error);
+
 Task<> probe_tcp(net::HostPort address);
 
 /// Expects a 2xx status. The error quotes the beginning of the body.
