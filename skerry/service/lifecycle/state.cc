@@ -40,7 +40,7 @@ using namespace std::chrono_literals;
 
 // The time between deregistering and closing the listeners, so that callers' watches see the change.
 constexpr auto kDefaultDrainDelay = 100ms;
-// How long shutdown waits for in-flight requests.
+// How long shutdown waits for requests to the admin listener.
 constexpr auto kStopGrace = 10s;
 // How long shutdown waits for the last spans to be exported.
 constexpr auto kExportGrace = 2s;
@@ -116,6 +116,15 @@ void ServiceState::read_options(const std::vector<std::string>& arguments) {
     otlp_ = *std::move(settings);
   } else {
     refuse(std::move(settings).error());
+  }
+  if (const std::string text = variable("SKERRY_DRAIN_TIMEOUT").value_or(""); !text.empty()) {
+    const Result<std::chrono::milliseconds> timeout = parse_drain_delay(text);
+    if (timeout) {
+      drain_timeout_ = *timeout;
+    } else {
+      refuse(Error::invalid_argument("SKERRY_DRAIN_TIMEOUT: expected a duration such as 30s, at most {}m, got '{}'",
+                                     kMaxDrainDelay.count(), text));
+    }
   }
 }
 
@@ -550,7 +559,7 @@ Task<> ServiceState::stop_serving() {
   const std::chrono::milliseconds delay =
       options_.drain_delay.value_or(discovery_ != nullptr ? kDefaultDrainDelay : 0ms);
   if (*started_.get() && delay > 0ms) co_await sleep(delay);
-  co_await server_->stop(kStopGrace);
+  co_await server_->stop(drain_timeout_);
 }
 
 }  // namespace skerry::internal

@@ -179,6 +179,8 @@ class ServiceState {
   RuntimeSettings runtime_settings_;
   std::atomic<bool> reads_file_config_{false};
   otlp::Settings otlp_;
+  /// How long shutdown waits for requests in flight. The default is that of a gateway route's deadline.
+  std::chrono::milliseconds drain_timeout_{15'000};
   std::unique_ptr<otlp::Exporter> exporter_;
 
   Event stop_;
