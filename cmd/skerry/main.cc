@@ -256,6 +256,10 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
       ->envname("SKERRY_KAFKA");
   command->add_option("--zone", options.zone, "Zone of this gateway, for services that prefer the same zone")
       ->envname("SKERRY_ZONE");
+  command
+      ->add_option("--drain-timeout", options.drain_timeout,
+                   "How long a stop waits for requests in flight; default: the longest deadline of a route")
+      ->envname("SKERRY_DRAIN_TIMEOUT");
   command->add_option("--tls-ca", options.tls.ca, "Call services over TLS, trusting these CAs (PEM)")
       ->envname("SKERRY_TLS_CA");
   command->add_option("--otlp", options.otlp, "URL of the trace collector, or 'none'")

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cmd/skerry/project/project_file.h"
+#include "cmd/skerry/servers/drain_timeout.h"
 #include "cmd/skerry/servers/gateway_events.h"
 #include "cmd/skerry/servers/registry_access.h"
 #include "cmd/skerry/servers/server_process.h"
@@ -28,6 +29,7 @@
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/internal/identity.h"
+#include "skerry/process/internal/option_parsing.h"
 #include "skerry/process/options.h"
 #include "skerry/telemetry/log.h"
 
@@ -273,6 +275,11 @@ Task<> follow_registry_when_needed(LoadedGateway* loaded) {
 }
 
 Task<> serve_gateway(GatewayCommand command, ServerProcess& process, ProjectFile project, AdministeredGateway admin) {
+  const Result<std::chrono::milliseconds> drain_timeout = parse_drain_delay(command.drain_timeout);
+  if (!drain_timeout && !command.drain_timeout.empty()) {
+    co_await Error::invalid_argument("--drain-timeout: expected a duration such as 30s, at most {}m, got '{}'",
+                                     kMaxDrainDelay.count(), command.drain_timeout);
+  }
   LoadedGateway loaded = co_await load_gateway(command, std::move(project));
   platform::gateway::Gateway& gateway = loaded.live->gateway();
   admin.set(loaded.live);
@@ -293,7 +300,9 @@ Task<> serve_gateway(GatewayCommand command, ServerProcess& process, ProjectFile
   });
   Result<> ended = co_await race(std::move(serving), process.stop_requested()).result();
   process.readiness().stop();
-  co_await gateway.stop(kServerGrace);
+  const std::chrono::milliseconds limit = drain_timeout.value_or(drain_timeout_for(gateway.route_summaries()));
+  log::info("stopping", {{"drain_timeout_ms", limit.count()}});
+  co_await gateway.stop(limit);
   co_await std::move(ended);
 }
 

@@ -104,6 +104,8 @@ struct GatewayCommand : ServerCommand {
   std::string zone = {};
   /// The brokers for routes that publish. Empty or "none": those routes respond with 503.
   std::string kafka = {};
+  /// How long a stop waits for requests. Empty: as long as the routes' deadlines need.
+  std::string drain_timeout = {};
 };
 
 int run_gateway(const GatewayCommand& command);
