@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// RequestGate stands between the gateway and a service that is scaled on demand. The gateway passes each request
+// RequestGate stands between the gateway and a supervised service. The gateway passes each request
 // through it, and the service's supervisor says how many the ready instances can take. The other requests wait in order
 // of arrival. The gate also measures the demand from which the supervisor decides how many instances to run.
 //
@@ -30,6 +30,8 @@ struct RequestGateOptions {
   std::string service;
   std::size_t max_waiting = 10'000;
   std::chrono::milliseconds wait_timeout{30'000};
+  /// Whether a WebSocket or an event stream, which has no deadline, stays in flight after its response has begun.
+  bool counts_streams = true;
 };
 
 /// The demand since the previous sample.
@@ -62,6 +64,7 @@ class RequestGate : public std::enable_shared_from_this<RequestGate> {
   Event& wanted() { return wanted_; }
   DemandSample take_sample();
 
+  const RequestGateOptions& options() const { return options_; }
   std::size_t waiting() const;
   std::size_t in_flight() const;
   /// Whether a request that was let through before `time` is still in flight.

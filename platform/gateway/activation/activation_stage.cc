@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The stage for a service that is scaled on demand: it holds each request at the service's RequestGate until an
+// The stage for a supervised service: it holds each request at the service's RequestGate until an
 // instance has room. The route's deadline starts after that.
 #include <memory>
 #include <utility>
@@ -16,8 +16,11 @@ class ActivationStage final : public Stage {
   explicit ActivationStage(std::shared_ptr<RequestGate> gate) : gate_(std::move(gate)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
-    context->keep(co_await gate_->enter());
-    co_return co_await next(context);
+    std::shared_ptr<const void> ticket = co_await gate_->enter();
+    http::Response response = co_await next(context);
+    const bool is_stream = response.upgrade || response.ends_with_server;
+    if (!is_stream || gate_->options().counts_streams) context->keep(std::move(ticket));
+    co_return std::move(response);
   }
 
  private:

@@ -61,6 +61,30 @@ TEST(Activation, requests_wait_for_capacity_and_the_excess_is_refused) {
   });
 }
 
+Task<http::Response> serve_endless_events(http::Request) {
+  http::Response response = http::Response::stream(200, {}, [](http::BodyWriter) -> Task<> {
+    Event never;
+    co_await never.wait();
+  });
+  response.headers.add_validated("content-type", "text/event-stream");
+  response.ends_with_server = true;
+  co_return std::move(response);
+}
+
+TEST(Activation, an_event_stream_stays_in_flight_only_if_the_gate_counts_streams) {
+  for (const bool counts : {false, true}) {
+    with_gateway([counts](Fixture* fixture) -> Task<> {
+      RequestGateOptions options{.service = "risk", .counts_streams = counts};
+      const std::shared_ptr<RequestGate> gate = co_await start_with_gate(fixture, options, serve_endless_events);
+      gate->set_capacity(1);
+      http::Client client;
+      const http::Response response = co_await client.send(fixture->request("GET", "/a"));
+      EXPECT_EQ(response.status, 200);
+      EXPECT_EQ(gate->in_flight(), counts ? 1U : 0U);
+    });
+  }
+}
+
 TEST(Activation, a_timeout_says_whether_the_service_was_starting_or_busy) {
   with_gateway([](Fixture* fixture) -> Task<> {
     RequestGateOptions options{.service = "risk", .wait_timeout = 5ms};
