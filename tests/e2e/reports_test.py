@@ -28,7 +28,11 @@ class Reports(running.EndToEnd):
                      for span in spans for parent in span["references"]}
             return {("order", "reports"), ("reports", "user"), ("payment", "risk")} <= calls
 
-        self.shop.trace(accepted.headers["x-trace-id"], has_all_services)
+        spans = self.shop.trace(accepted.headers["x-trace-id"], has_all_services)
+        # The sidecar and its program are one service, so the map shows no call between them.
+        self.assertNotIn({"key": "server.address", "type": "string", "value": "127.0.0.1"},
+                         [tag for span in spans if span["service"] == "reports" for tag in span["tags"]
+                          if {"key": "span.kind", "type": "string", "value": "client"} in span["tags"]])
 
 
 if __name__ == "__main__":

@@ -116,6 +116,7 @@ class Sidecar {
     for (events::internal::Trigger& trigger : options.triggers) {
       trigger.url.host = program_.address().host;
       trigger.url.port = program_.address().port;
+      trigger.is_own_endpoint = true;
     }
     return events::internal::run_triggers(std::move(options));
   }

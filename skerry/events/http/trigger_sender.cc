@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 #include <utility>
 
 #include "skerry/async/timeout.h"
@@ -10,6 +11,7 @@
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/http/delivery_status.h"
 #include "skerry/http/http_error.h"
+#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::events::internal {
 namespace {
@@ -99,6 +101,12 @@ http::Request TriggerSender::make_request(Envelope event) const {
 
 // Returns the events in the response.
 Task<std::vector<Envelope>> TriggerSender::exchange(http::Request request) {
+  std::optional<telemetry::internal::TraceValue> untraced;
+  if (trigger_.is_own_endpoint) {
+    untraced.emplace(telemetry::Telemetry::none());
+    untraced->trace.span = telemetry::current_span();
+    untraced->enter();
+  }
   http::Response response = co_await expect_accepted(co_await client_.send(std::move(request)));
   // Reading the body also keeps the connection reusable.
   Result<std::string> body = co_await response.body.read_all(kMaxReplyBytes).result();

@@ -44,6 +44,8 @@ struct Trigger {
   std::chrono::milliseconds first_delay{200};
   std::chrono::milliseconds max_delay{30'000};
   std::chrono::milliseconds unavailable_timeout = std::chrono::hours(1);
+  /// The endpoint is part of the service that runs the trigger, so the request has no span of its own.
+  bool is_own_endpoint = false;
 };
 
 /// Starts a service that is scaled to zero, and keeps it running while the result is held.
