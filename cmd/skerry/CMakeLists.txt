@@ -11,13 +11,15 @@ skerry_library(cmd
        supervisor/project_routes.cc supervisor/service_problems.cc supervisor/supervised_service.cc
        supervisor/supervisor.cc servers/port_access.cc
        project/sidecar_entry.cc project/triggers.cc servers/gateway_events.cc dev/command_port.cc
+       dev/disk_problems.cc project/supervision.cc servers/drain_timeout.cc supervisor/direct_calls.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_kafka skerry::config skerry::discovery skerry::disk skerry::kafka_properties skerry::otlp
        skerry::process skerry::cmd_mtls skerry::cmd_operations skerry::cmd_scaling skerry::events
        skerry::events_triggers skerry::kafka
   TESTS dev/dev_finder_test.cc dev/endpoints_file_test.cc dev/process_test.cc dev/supervised_instance_test.cc
         dev/terminal_test.cc project/project_file_test.cc dev/source_files_test.cc servers/port_access_test.cc
-        dev/output_queue_test.cc dev/printed_log_test.cc supervisor/service_problems_test.cc)
+        dev/output_queue_test.cc dev/printed_log_test.cc supervisor/service_problems_test.cc
+        dev/disk_problems_test.cc supervisor/direct_calls_test.cc)
 skerry_fuzzer(printed_log SRC dev/printed_log_fuzzer.cc DEPS skerry::cmd
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/printed_log)
 

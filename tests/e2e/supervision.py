@@ -35,7 +35,7 @@ class Supervised(unittest.TestCase):
         for name in cls.FILES:
             (cls.folder / name).parent.mkdir(exist_ok=True)
             (cls.folder / name).touch()
-        routed = {route["service"] for route in cls.ROUTES}
+        routed = {route.get("service") for route in cls.ROUTES}
         names = [service["name"] for service in cls.SERVICES]
         routes = [{"path_prefix": "/" + name, "service": name} for name in names if name not in routed]
         project = cls.folder / "skerry.yaml"

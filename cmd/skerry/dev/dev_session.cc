@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "cmd/skerry/dev/disk_problems.h"
 #include "cmd/skerry/mtls/authority_problems.h"
 #include "cmd/skerry/operations/operation_groups.h"
 #include "cmd/skerry/supervisor/project_routes.h"
@@ -24,7 +25,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kGatewayGrace = 10s;
 constexpr auto kProgressInterval = 5s;
 constexpr auto kHousekeepingInterval = 500ms;
 
@@ -83,6 +83,7 @@ PlatformOptions DevSession::platform_options() {
   platform.page = platform::dashboard::find_page(this_program());
   platform.gateway_settings.set(supervisor_.gateway_settings());
   platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));
+  platform.dashboard.groups.push_back(std::make_shared<DiskProblems>(settings_.data));
   return platform;
 }
 
@@ -105,7 +106,7 @@ Task<> DevSession::start(Scope& scope) {
   PlatformOptions platform = platform_options();
   if (settings_.project.mtls) co_await issue_identities(&scope, &platform);
   platform_ = co_await Platform::start(std::move(platform));
-  supervisor_.follow(platform_->directory());
+  supervisor_.follow(platform_->directory(), [this] { return platform_->drain_timeout(); });
   run_beside(scope, [this] { return platform_->run(); });
   terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->registry_url(),
                              platform_->endpoints().gateway, platform_->endpoints().dashboard));
@@ -141,7 +142,7 @@ Task<> DevSession::watch_sources() {
 void DevSession::wake_for_rest_paths() {
   for (const platform::gateway::Route& route : platform_->gateway_routes()) {
     const SupervisedService* service = route.pattern().empty() ? supervisor_.find(route.service) : nullptr;
-    if (service != nullptr && service->gate()) service->gate()->note_demand();
+    if (service != nullptr) service->gate()->note_demand();
   }
 }
 
@@ -229,7 +230,7 @@ Task<> DevSession::housekeeping() {
 
 Task<> DevSession::stop_everything() {
   stop_.set();
-  if (platform_ != nullptr) co_await platform_->stop_gateway(kGatewayGrace);
+  if (platform_ != nullptr) co_await platform_->stop_gateway(supervisor_.gateway_drain_timeout());
   co_await supervisor_.stop();
   if (platform_ != nullptr) co_await platform_->stop();
 }

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "cmd/skerry/mtls/identity_issuer.h"
+#include "cmd/skerry/project/sidecar_entry.h"
 #include "cmd/skerry/servers/registry_access.h"
 
 #include "skerry/kafka/properties.h"
@@ -47,6 +48,7 @@ std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry&
   if (name == "SKERRY_REGISTRY" && value != platform.registry) {
     return "services must use the same registry as the gateway; set platform.registry instead";
   }
+  if (name == "SKERRY_DRAIN_TIMEOUT") return "skerry dev must know this limit too; set the service's drain_timeout";
   if (name == "SKERRY_SERVICE_CONFIG" && service.config.is_object()) return "conflicts with `config`; keep one of them";
   return {};
 }
@@ -156,6 +158,7 @@ Result<DevSettings> read_dev_settings(const DevOptions& options, const Environme
   for (const auto& [key, value] : *properties) platform.kafka_properties[key] = value;
 
   for (std::size_t index = 0; index < settings.project.services.size(); ++index) {
+    wake_for_subscriptions(settings.project.services[index]);
     Result<> applied = apply_service_env(settings, settings.project.services[index]);
     if (applied) continue;
     return fail(std::move(applied).error().annotate(fmt::format("{}: services[{}].env", options.project_file, index)));

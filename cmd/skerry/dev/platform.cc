@@ -2,6 +2,7 @@
 #include "cmd/skerry/dev/platform.h"
 
 #include "cmd/skerry/operations/operation_groups.h"
+#include "cmd/skerry/servers/drain_timeout.h"
 #include "cmd/skerry/servers/gateway_events.h"
 #include "cmd/skerry/servers/port_access.h"
 #include "cmd/skerry/servers/registry_access.h"
@@ -276,6 +277,10 @@ Task<> Platform::run() {
                         }).result();
     if (!stopping_.is_set()) co_await std::move(followed);
   });
+}
+
+std::chrono::milliseconds Platform::drain_timeout() const {
+  return drain_timeout_for(gateway_->gateway().route_summaries());
 }
 
 Task<> Platform::stop_gateway(std::chrono::nanoseconds limit) {

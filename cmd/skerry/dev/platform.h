@@ -106,6 +106,8 @@ class Platform {
   bool has_read_only_registry() const { return supervised_ != nullptr; }
   std::string registry_url() const { return endpoints_.registry.value_or(endpoints_.etcd); }
   const std::vector<platform::gateway::Route>& gateway_routes() const { return gateway_->routes(); }
+  /// How long the gateway's routes need to finish their requests.
+  std::chrono::milliseconds drain_timeout() const;
   /// The URL of the registry.
   const std::string& etcd() const { return endpoints_.etcd; }
 

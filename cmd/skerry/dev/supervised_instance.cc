@@ -51,7 +51,8 @@ Task<> SupervisedInstance::run() {
     last_run_ = std::chrono::steady_clock::now() - started;
     if (!was_ready_) count_failed_start(exit);
     if (last_run_ >= policy.healthy) delay = policy.first;
-    const std::string cause = exit ? exit->to_string() : exit.error().message();
+    std::string cause = std::exchange(kill_cause_, {});
+    if (cause.empty()) cause = exit ? exit->to_string() : exit.error().message();
     terminal_->note(options_.label, fmt::format("{}; restarting in {} ms", cause, delay.count()), Tone::kError);
     if (hooks_.on_exit) hooks_.on_exit(cause);
     (void)co_await with_timeout(delay, stopping_.wait()).result();
@@ -165,6 +166,12 @@ void SupervisedInstance::count_failed_start(const Result<ProcessExit>& exit) {
                                           options_.label, options_.program.program, exit->to_string(), failed_starts_,
                                           exit->clean() ? "A service must stay in the foreground. " : "", last_lines());
   }
+}
+
+void SupervisedInstance::kill(std::string cause) {
+  if (process_ == nullptr) return;
+  kill_cause_ = std::move(cause);
+  process_->signal(SIGKILL);
 }
 
 Task<> SupervisedInstance::stop(std::chrono::nanoseconds limit) {

@@ -84,6 +84,8 @@ class SupervisedInstance {
   Task<> run();
   /// Sends SIGTERM to the process group, SIGKILL after `limit`, and waits until the group has ended.
   Task<> stop(std::chrono::nanoseconds limit);
+  /// Kills the current process group. The program restarts as after a crash, which has this cause.
+  void kill(std::string cause);
 
   /// The id that the current process registers under; empty before the first start.
   const Live<std::string>& id() const { return id_; }
@@ -129,6 +131,8 @@ class SupervisedInstance {
   std::optional<Error> failure_;
   /// The current process group has received SIGTERM.
   bool terminated_ = false;
+  /// Why kill() has ended the current process, or empty.
+  std::string kill_cause_;
   std::chrono::nanoseconds stop_timeout_{0};
   Event stopping_;
   Event ended_;

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "cmd/skerry/project/sidecar_entry.h"
+#include "cmd/skerry/project/supervision.h"
 #include "cmd/skerry/project/triggers.h"
 #include "cmd/skerry/servers/registry_access.h"
 #include "cmd/skerry/this_program.h"
@@ -61,7 +62,7 @@ std::string_view advice_on_key(std::string_view key) {
 bool is_skipped(std::string_view section, ProjectUse use) {
   if (use == ProjectUse::kEverything) return false;
   if (use == ProjectUse::kTriggers) return section != "triggers";
-  return section == "services" || section == "triggers" ||
+  return section == "services" || section == "service_defaults" || section == "triggers" ||
          section == (use == ProjectUse::kGateway ? "telemetry" : "gateway");
 }
 
@@ -136,11 +137,13 @@ class ProjectReader {
     sections.emplace_back("telemetry");
     sections.emplace_back("triggers");
     sections.emplace_back("policies");
+    sections.emplace_back("service_defaults");
     expect_keys(root, sections);
     platform::collector::TelemetrySettings telemetry = take_telemetry(root);
     read_platform(root["platform"], use);
     read_gateway(root["gateway"]);
     std::vector<events::internal::Trigger> triggers = take_triggers(root);
+    apply_service_defaults(root);
     const std::vector<Setting> services = expect_list(root["services"], "[{name: order, program: shop-order}]");
     const std::vector<Setting> typed_services = typed["services"].elements();
     for (std::size_t i = 0; i < services.size(); ++i) read_service(services[i], typed_services[i]);
@@ -311,6 +314,21 @@ class ProjectReader {
     return {};
   }
 
+  /// Copies the section's keys into the services that lack them, and removes it from the document.
+  void apply_service_defaults(const Setting& root) {
+    const Setting defaults = root["service_defaults"];
+    if (defaults.value == nullptr) return;
+    expect_keys(defaults, kSupervisionKeys);
+    for (const std::string& key : defaults.keys()) {
+      for (const Setting& service : root["services"].elements()) {
+        const bool has_fixed_port = !service["port"].is_unset() || !service["sidecar"]["api_port"].is_unset();
+        if (!service.is_mapping() || (key == "restart_order" && has_fixed_port)) continue;
+        service.value->get_object().emplace(key, *defaults[key].value);
+      }
+    }
+    root.value->get_object().erase("service_defaults");
+  }
+
   void read_sidecar(const Setting& service) {
     const Setting sidecar = service["sidecar"];
     expand(sidecar);
@@ -452,6 +470,7 @@ class ProjectReader {
     expect_keys(service, keys);
     for (const char* key : {"name", "program", "instances", "release_of"}) expand(service[key]);
     for (const char* key : {"working_directory", "port", "protocol", "depends_on"}) expand(service[key]);
+    for (const std::string_view key : kSupervisionKeys) expand(service[key]);
     convert(service["instances"]);
     convert(service["port"]);
     make_list(service["depends_on"]);
@@ -551,6 +570,7 @@ Result<> ServiceEntry::validate() const {
     return fail(invalid_field(message.substr(2, colon - 2), message.substr(colon + 2)));
   }
   if (!watch.empty() && build.empty()) return fail(invalid_field("watch", "needs a `build` command to run"));
+  if (Result<> valid = check_supervision(*this); !valid) return valid;
   return check_launch(*this);
 }
 

@@ -91,6 +91,10 @@ struct ServiceEntry {
   std::optional<ScaleEntry> scale = {};
   /// Set if the command runs behind `skerry sidecar`: its further options (see sidecar_entry.h).
   std::optional<std::vector<std::string>> sidecar = {};
+  /// As written, or empty; see supervision.h.
+  std::string restart_order = {};
+  std::string unresponsive_timeout = {};
+  std::string drain_timeout = {};
   static constexpr std::array<std::string_view, 1> kRequiredFields{"name"};
   Result<> validate() const;
   /// The name in the program: that of the service which this one is a release of, if any.
@@ -99,7 +103,7 @@ struct ServiceEntry {
 BOOST_DESCRIBE_STRUCT(ServiceEntry, (),
                       (name, program, instances, env, config, release_of, build, watch, version, zone, weight, tags,
                        metadata, check, command, working_directory, port, health_check, protocol, depends_on, scale,
-                       sidecar))
+                       sidecar, restart_order, unresponsive_timeout, drain_timeout))
 
 struct ProjectFile {
   PlatformEntry platform;

@@ -7,6 +7,9 @@
 #include <filesystem>
 #include <fstream>
 
+#include "cmd/skerry/project/sidecar_entry.h"
+#include "cmd/skerry/project/supervision.h"
+
 #include "platform/gateway/settings.h"
 
 namespace skerry::cmd {
@@ -43,6 +46,55 @@ services:
   EXPECT_EQ(project->services[0].env.at("A"), "b");
   EXPECT_EQ(project->services[0].config.at("max_items").as_int64(), 50);
   EXPECT_EQ(project->services[1].instances, 1U);
+}
+
+TEST(ProjectFile, service_defaults_apply_where_a_service_says_nothing_and_has_no_fixed_port) {
+  using namespace std::chrono_literals;
+  const ProjectFile project = parse_project_file(R"(
+service_defaults: {restart_order: start_first, unresponsive_timeout: 1m}
+services:
+  - {name: a, command: a}
+  - {name: b, command: b, port: 3000, unresponsive_timeout: 0, drain_timeout: 5s}
+  - {name: c, command: c, sidecar: {call_timeout: 40s, request_timeout: 50s, stop_timeout: 20s}}
+triggers: [{name: t, topic: t, service: b, timeout: 2m}]
+)")
+                                  .value();
+  const auto of = [&](std::size_t index) { return supervision_of(project, project.services[index]); };
+  EXPECT_EQ(std::tuple(of(0).starts_first, of(0).unresponsive_timeout, of(0).longest_call),
+            std::tuple(true, 1min, 40s));
+  EXPECT_EQ(std::tuple(of(1).starts_first, of(1).unresponsive_timeout, of(1).longest_call),
+            std::tuple(false, 0s, 2min));
+  EXPECT_FALSE(of(0).drain_timeout);
+  EXPECT_EQ(of(1).drain_timeout, 5s);
+  EXPECT_EQ(std::tuple(of(2).longest_call, of(2).sidecar_stop_timeout), std::tuple(50s, 20s));
+}
+
+TEST(ProjectFile, refuses_supervision_that_cannot_take_effect) {
+  for (const auto& [keys, problem] : {std::pair("restart_order: first", "restart_order: expected start_first"),
+                                      std::pair("restart_order: start_first, port: 80", "cannot share a fixed port"),
+                                      std::pair("drain_timeout: 5", "drain_timeout: expected 0 or a duration"),
+                                      std::pair("unresponsive_timeout: 2h", "unresponsive_timeout: expected 0")}) {
+    const std::string message = problem_with(fmt::format("services: [{{name: a, command: a, {}}}]", keys));
+    EXPECT_TRUE(message.contains(problem)) << message;
+  }
+  EXPECT_TRUE(problem_with("service_defaults: {instances: 2}").contains("service_defaults.instances: unknown field"));
+}
+
+TEST(ProjectFile, the_subscriptions_of_a_sidecar_wake_a_service_that_can_sleep) {
+  ProjectFile project = parse_project_file(R"(
+services:
+  - {name: a, command: a, scale: {min: 0}, sidecar: {subscribe: [{topic: x, path: /}, {topic: y, path: /}]}}
+  - {name: b, command: b, scale: {lag: {topic: y}}, sidecar: {subscribe: "x=/,y=/"}}
+  - {name: c, command: c, scale: {min: 1}, sidecar: {subscribe: x=/}}
+  - {name: d, command: d, scale: {min: 0}, sidecar: true}
+)")
+                            .value();
+  for (ServiceEntry& service : project.services) wake_for_subscriptions(service);
+  EXPECT_EQ(project.services[0].scale->lag.value().group, "a");
+  EXPECT_EQ(project.services[0].scale->lag.value().topics, (std::vector<std::string>{"x", "y"}));
+  EXPECT_EQ(project.services[1].scale->lag.value().topics, (std::vector<std::string>{"y", "x"}));
+  EXPECT_FALSE(project.services[2].scale->lag);
+  EXPECT_FALSE(project.services[3].scale->lag);
 }
 
 TEST(ProjectFile, reads_commands_dependencies_and_scaling) {

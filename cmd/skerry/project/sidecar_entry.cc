@@ -6,9 +6,12 @@
 
 #include <algorithm>
 #include <array>
+#include <sstream>
 
 #include "cmd/skerry/project/project_file.h"
 #include "cmd/skerry/project/triggers.h"
+
+#include "skerry/config/yaml.h"
 
 namespace skerry::cmd {
 namespace {
@@ -64,6 +67,45 @@ std::vector<std::string> sidecar_arguments(const ServiceEntry& service) {
   arguments.emplace_back("--");
   arguments.insert(arguments.end(), service.command.begin(), service.command.end());
   return arguments;
+}
+
+std::string sidecar_option(const ServiceEntry& service, std::string_view option) {
+  if (!service.sidecar) return {};
+  const std::string prefix = fmt::format("{}=", option);
+  for (const std::string& word : *service.sidecar) {
+    if (word.starts_with(prefix)) return word.substr(prefix.size());
+  }
+  return {};
+}
+
+Result<boost::json::value> parse_subscription_list(const std::string& text) {
+  if (text.starts_with('[')) return config::parse_yaml_as_strings(text);
+  boost::json::array list;
+  std::istringstream entries(text);
+  for (std::string entry; std::getline(entries >> std::ws, entry, ',');) {
+    const std::size_t equals = std::min(entry.find('='), entry.size());
+    boost::json::object subscription;
+    subscription["topic"] = entry.substr(0, equals);
+    subscription["path"] = entry.substr(std::min(equals + 1, entry.size()));
+    list.push_back(std::move(subscription));
+  }
+  return boost::json::value(std::move(list));
+}
+
+std::vector<events::internal::Trigger> sidecar_subscriptions(const ServiceEntry& service) {
+  const Result<boost::json::value> list = parse_subscription_list(sidecar_option(service, "--subscribe"));
+  if (!list) return {};
+  return read_subscriptions(*list, {}, service.name).value_or(std::vector<events::internal::Trigger>());
+}
+
+void wake_for_subscriptions(ServiceEntry& service) {
+  if (!service.scale || service.scale->min > 0) return;
+  std::optional<LagEntry>& lag = service.scale->lag;
+  for (const events::internal::Trigger& subscription : sidecar_subscriptions(service)) {
+    if (!lag) lag = LagEntry{.topics = {}, .group = subscription.group};
+    const bool is_missing = std::ranges::count(lag->topics, subscription.topic) == 0;
+    if (is_missing && lag->group == subscription.group) lag->topics.push_back(subscription.topic);
+  }
 }
 
 }  // namespace skerry::cmd

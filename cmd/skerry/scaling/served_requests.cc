@@ -11,6 +11,7 @@ namespace {
 constexpr std::string_view kHttpDurations = "http_server_request_duration_seconds_";
 constexpr std::string_view kGrpcDurations = "grpc_server_handling_seconds_";
 constexpr std::string_view kSidecarDurations = "skerry_sidecar_request_duration_seconds_";
+constexpr std::string_view kActiveRequests = "http_server_active_requests ";
 constexpr double kMaxServedValue = 1e15;
 
 bool is_about_probes(std::string_view line) {
@@ -37,15 +38,19 @@ void add_served(ServedRequests& served, std::string_view histogram, std::string_
 ServedRequests read_served_requests(std::string_view metrics) {
   ServedRequests served;
   ServedRequests relayed;
+  bool is_any_in_flight = false;
   while (!metrics.empty()) {
     const std::string_view line = metrics.substr(0, metrics.find('\n'));
     metrics.remove_prefix(std::min(line.size() + 1, metrics.size()));
+    if (line.starts_with(kActiveRequests)) is_any_in_flight = line.substr(kActiveRequests.size()) != "0";
     add_served(served, kHttpDurations, line);
     add_served(served, kGrpcDurations, line);
     if (line.contains(R"(direction="in")")) add_served(relayed, kSidecarDurations, line);
   }
   // A sidecar's own metric covers both protocols.
-  return relayed.count > 0 ? relayed : served;
+  if (relayed.count > 0) served = relayed;
+  served.is_any_in_flight = is_any_in_flight;
+  return served;
 }
 
 }  // namespace skerry::cmd

@@ -19,6 +19,12 @@ http_server_request_duration_seconds_count{http_route="/b"} 4)");
   EXPECT_EQ(served.seconds, 1.5);
 }
 
+TEST(ServedRequests, notices_a_request_that_has_not_ended) {
+  EXPECT_TRUE(read_served_requests("http_server_active_requests 10\n").is_any_in_flight);
+  EXPECT_FALSE(read_served_requests("# TYPE http_server_active_requests gauge\nhttp_server_active_requests 0\n")
+                   .is_any_in_flight);
+}
+
 TEST(ServedRequests, counts_grpc_calls_except_health_checks) {
   const ServedRequests served = read_served_requests(R"(
 http_server_request_duration_seconds_count{http_route="/a"} 1

@@ -3,14 +3,12 @@
 
 #include <boost/json/value.hpp>
 
-#include <algorithm>
-#include <sstream>
 #include <utility>
 
 #include "cmd/skerry/mtls/mtls_settings.h"
+#include "cmd/skerry/project/sidecar_entry.h"
 #include "cmd/skerry/project/triggers.h"
 
-#include "skerry/config/yaml.h"
 #include "skerry/discovery/instance_traits.h"
 #include "skerry/service/service.h"
 
@@ -35,21 +33,6 @@ Result<discovery::HealthCheck> parse_program_check(const std::string& text) {
   return fail(Error::invalid_argument(
       R"(--health-check: expected tcp, /PATH, grpc, grpc:SERVICE or an object such as {{"kind": "tcp"}}, got '{}')",
       text));
-}
-
-// Reads "TOPIC=PATH,TOPIC=PATH" or a YAML list.
-Result<boost::json::value> parse_subscription_list(const std::string& text) {
-  if (text.starts_with('[')) return config::parse_yaml_as_strings(text);
-  boost::json::array list;
-  std::istringstream entries(text);
-  for (std::string entry; std::getline(entries >> std::ws, entry, ',');) {
-    const std::size_t equals = std::min(entry.find('='), entry.size());
-    boost::json::object subscription;
-    subscription["topic"] = entry.substr(0, equals);
-    subscription["path"] = entry.substr(std::min(equals + 1, entry.size()));
-    list.push_back(std::move(subscription));
-  }
-  return boost::json::value(std::move(list));
 }
 
 }  // namespace

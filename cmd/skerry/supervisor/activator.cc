@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/net/listener.h"
@@ -13,6 +15,8 @@ namespace skerry::cmd {
 namespace {
 
 constexpr std::chrono::milliseconds kReconnectInterval{200};
+constexpr std::chrono::seconds kLastBytesTimeout{2};
+constexpr std::chrono::milliseconds kLastBytesInterval{5};
 constexpr std::size_t kRelayBufferBytes = 16 * 1024;
 
 }  // namespace
@@ -39,6 +43,17 @@ Task<> Activator::run(std::string service) {
   });
 }
 
+RelayedCalls Activator::relayed_calls() const {
+  RelayedCalls calls;
+  for (const auto& [port, state] : relayed_) calls[port] = *state;
+  return calls;
+}
+
+Task<> Activator::finish() {
+  const auto deadline = steady_now() + kLastBytesTimeout;
+  while (!relayed_.empty() && steady_now() < deadline) co_await sleep(kLastBytesInterval);
+}
+
 void Activator::set_target(std::string address, bool has_failed) {
   Target next{std::move(address), has_failed};
   if (*target_.get() != next) target_.set(std::move(next));
@@ -54,9 +69,13 @@ Task<> Activator::serve(std::unique_ptr<net::Stream> caller) {
 
 Task<> Activator::relay(net::Stream* caller) {
   const std::unique_ptr<net::Stream> instance = co_await with_timeout(policy_.start_timeout, connect_to_instance());
+  const std::uint16_t port = instance->local_address().port();
+  CallState state = CallState::kAnswered;
+  const auto entry = relayed_.emplace(port, &state);
+  const Defer forget([this, entry] { relayed_.erase(entry); });
   co_await with_scope([&](Scope& scope) -> Task<> {
-    scope.go([&] { return copy(caller, instance.get()); });
-    co_await copy(instance.get(), caller);
+    scope.go([&] { return copy(caller, instance.get(), &state, CallState::kUnanswered); });
+    co_await copy(instance.get(), caller, &state, CallState::kAnswered);
     // A caller that keeps its side open would keep the connection for ever.
     scope.cancel();
   });
@@ -79,11 +98,12 @@ Task<std::unique_ptr<net::Stream>> Activator::connect_to_instance() {
   }
 }
 
-Task<> Activator::copy(net::Stream* from, net::Stream* to) {
+Task<> Activator::copy(net::Stream* from, net::Stream* to, CallState* state, CallState after_data) {
   std::string buffer(kRelayBufferBytes, '\0');
   for (;;) {
     const std::size_t size = co_await net::read_some(*from, buffer);
     if (size == 0) break;
+    *state = after_data;
     co_await net::write_all(*to, std::string_view(buffer).substr(0, size));
   }
   to->shutdown_write();

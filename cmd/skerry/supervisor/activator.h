@@ -5,12 +5,15 @@
 // then relayed byte by byte, which works for HTTP/1.1, HTTP/2, gRPC and TLS alike.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 
 #include "cmd/skerry/scaling/scale_policy.h"
+#include "cmd/skerry/supervisor/direct_calls.h"
 #include "cmd/skerry/supervisor/listing.h"
 
 #include "platform/gateway/request_gate.h"
@@ -28,9 +31,12 @@ class Activator {
 
   /// Serves until cancelled. Fails if it cannot listen.
   Task<> run(std::string service);
+  /// Lets the last responses of instances that have ended reach their callers.
+  Task<> finish();
   Listing& listing() { return listing_; }
   /// The address of a ready instance. Connections wait while it is empty, unless `has_failed`.
   void set_target(std::string address, bool has_failed);
+  RelayedCalls relayed_calls() const;
 
  private:
   struct Target {
@@ -42,13 +48,15 @@ class Activator {
   Task<> serve(std::unique_ptr<net::Stream> caller);
   Task<> relay(net::Stream* caller);
   Task<std::unique_ptr<net::Stream>> connect_to_instance();
-  static Task<> copy(net::Stream* from, net::Stream* to);
+  static Task<> copy(net::Stream* from, net::Stream* to, CallState* state, CallState after_data);
 
   const ScalePolicy policy_;
   const std::shared_ptr<platform::gateway::RequestGate> gate_;
   Listing listing_;
   const Live<Target> target_{Target{{}, false}};
   std::size_t connections_ = 0;
+  /// By the local port of each connection to an instance.
+  std::multimap<std::uint16_t, const CallState*> relayed_;
 };
 
 }  // namespace skerry::cmd

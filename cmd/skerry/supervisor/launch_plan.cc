@@ -46,6 +46,13 @@ void plan_command(const ServiceEntry& service, const Endpoints& endpoints, Insta
 
 bool registers_itself(const ServiceEntry& service) { return service.command.empty() || service.sidecar.has_value(); }
 
+bool speaks_http1(const ServiceEntry& service) {
+  if (!service.protocol.empty()) return service.protocol == "http1";
+  const auto probed = discovery::parse_traits({.check = service.health_check});
+  const bool is_grpc = probed && probed->check && probed->check->kind == discovery::CheckKind::kGrpc;
+  return !registers_itself(service) && !is_grpc;
+}
+
 Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints) {
   const Result<std::string> folder = working_directory_of(service, settings.project_file);
   if (!folder) return fail(folder.error());
@@ -54,7 +61,8 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
   if (!path) return fail(std::move(path));
 
   LaunchPlan plan{.instance = {.label = {}, .service = service.name, .program = {}},
-                  .registers_itself = registers_itself(service)};
+                  .registers_itself = registers_itself(service),
+                  .speaks_http1 = speaks_http1(service)};
   ProcessOptions& process = plan.instance.program;
   process = service_environment(settings, service, endpoints);
   process.program = *std::move(path);

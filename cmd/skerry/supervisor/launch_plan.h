@@ -23,11 +23,16 @@ struct LaunchPlan {
   std::optional<discovery::HealthCheck> health_check = {};
   /// What the supervisor registers.
   discovery::InstanceTraits traits = {};
+  /// See speaks_http1().
+  bool speaks_http1 = false;
 };
 
 /// Whether the service's processes register under SKERRY_INSTANCE, serve HTTP/2 and have an admin listener, as those
 /// that use the Skerry library do. The supervisor registers the others.
 bool registers_itself(const ServiceEntry& service);
+
+/// Whether the gateway calls the service over HTTP/1.1.
+bool speaks_http1(const ServiceEntry& service);
 
 /// NOT_FOUND if the program or the working directory does not exist.
 Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints);

@@ -5,7 +5,10 @@
 #include <fstream>
 #include <utility>
 
+#include "cmd/skerry/scaling/autoscaler.h"
+
 #include "platform/dashboard/api_group.h"
+#include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -19,8 +22,12 @@ namespace {
 
 using platform::dashboard::format_time;
 
-// Longer than the time for which a service waits for its in-flight requests.
+// From SIGTERM to SIGKILL, for a process that has no requests left.
 constexpr std::chrono::seconds kInstanceStopGrace{15};
+// What a program needs after its requests, for its hooks and its last telemetry.
+constexpr std::chrono::seconds kTimeAfterDrain{5};
+constexpr std::chrono::milliseconds kDirectCallPollInterval{50};
+constexpr std::chrono::milliseconds kHangPollInterval{250};
 // The time for callers to notice that an entry has left the registry.
 constexpr std::chrono::milliseconds kWithdrawalDelay{100};
 constexpr std::chrono::milliseconds kDrainPollInterval{5};
@@ -39,9 +46,12 @@ constexpr int kCrashLoopExits = 3;
 // After a crash loop, a process must last this long to count as recovered.
 constexpr std::chrono::seconds kRecoveryTime{10};
 
-InstanceOptions numbered_instance(const LaunchPlan& plan, std::uint32_t number) {
+InstanceOptions numbered_instance(const LaunchPlan& plan, const MonitoringOptions& monitoring) {
   InstanceOptions options = plan.instance;
-  options.label = fmt::format("{}-{}", options.service, number);
+  options.label = fmt::format("{}-{}", options.service, monitoring.number);
+  if (plan.registers_itself) {
+    options.program.environment["SKERRY_DRAIN_TIMEOUT"] = fmt::format("{}ms", monitoring.drain_timeout().count());
+  }
   return options;
 }
 
@@ -55,12 +65,15 @@ std::string last_error_in(const std::vector<std::string>& lines) {
   return fmt::format(", after \"{}\"", quoted);
 }
 
-bool is_suspended(pid_t pid) {
+// 'T' for a process that a signal has stopped, and 't' if it was a debugger.
+char kernel_state_of(pid_t pid) {
   std::string stat;
   std::getline(std::ifstream(fmt::format("/proc/{}/stat", pid)), stat);
   const std::string_view after_name = std::string_view(stat).substr(stat.rfind(')') + 1);
-  return after_name.starts_with(" T") || after_name.starts_with(" t");
+  return after_name.size() > 1 ? after_name[1] : '?';
 }
+
+bool is_suspended(pid_t pid) { return std::string_view("Tt").contains(kernel_state_of(pid)); }
 
 }  // namespace
 
@@ -68,7 +81,7 @@ MonitoredInstance::MonitoredInstance(SupervisorContext& context, const LaunchPla
     : context_(context),
       plan_(plan),
       options_(std::move(options)),
-      process_(numbered_instance(plan, options_.number), context.terminal,
+      process_(numbered_instance(plan, options_), context.terminal,
                {.while_running = [this] { return watch_process(); },
                 .on_exit = [this](const std::string& cause) { record_exit(cause); }}),
       listing_(context, [] {}),
@@ -80,8 +93,13 @@ Task<> MonitoredInstance::run() {
     scope.go([this] { return process_.run(); });
     scope.go([this] { return race(report_slow_start(), wait_for_event(&retiring_)); });
     co_await retiring_.wait();
-    (void)co_await with_timeout(kInstanceStopGrace, drain()).result();
-    co_await process_.stop(kInstanceStopGrace);
+    const std::chrono::milliseconds limit = options_.drain_timeout();
+    co_await drain(limit);
+    // A program that registers itself finishes its requests after SIGTERM.
+    const bool drains_itself = plan_.registers_itself && step_ == Step::kRunning && !is_unresponsive();
+    const auto needed = limit + options_.supervision.sidecar_stop_timeout + kTimeAfterDrain;
+    co_await process_.stop(
+        std::max<std::chrono::milliseconds>(kInstanceStopGrace, drains_itself ? needed : kInstanceStopGrace));
   });
   has_ended_ = true;
   options_.on_change();
@@ -93,17 +111,50 @@ void MonitoredInstance::retire() {
 }
 
 // Many programs exit at once on SIGTERM.
-Task<> MonitoredInstance::drain() {
+Task<> MonitoredInstance::drain(std::chrono::milliseconds limit) {
   if (step_ != Step::kRunning) co_return;
-  if (!plan_.registers_itself && plan_.health_check) {
-    co_await listing_.withdrawn();
+  if (!plan_.registers_itself) {
+    if (!plan_.health_check) co_return;
+    (void)co_await with_timeout(kInstanceStopGrace, listing_.withdrawn()).result();
     co_await sleep(kWithdrawalDelay);
   }
-  if (options_.gate == nullptr) co_return;
+  const std::string& label = process_.options().label;
   const auto withdrawn = steady_now();
-  while (step_ == Step::kRunning && !probe_failure_ && options_.gate->has_requests_from_before(withdrawn)) {
-    co_await sleep(kDrainPollInterval);
+  // A program with one thread fails its probes while it serves a long request. A suspended one serves nothing.
+  for (bool is_first = true; step_ == Step::kRunning && !is_suspended(process_.pid()); is_first = false) {
+    const bool is_at_gateway = options_.gate != nullptr && options_.gate->has_requests_from_before(withdrawn);
+    if (!is_at_gateway && !co_await has_direct_call(may_carry_a_call)) co_return;
+    if (steady_now() - withdrawn >= limit) {
+      context_.terminal->note(
+          label,
+          fmt::format("still has requests after {}; stopping it anyway (see drain_timeout)", seconds_text(limit)),
+          Tone::kWarning);
+      co_return;
+    }
+    if (is_first) context_.terminal->note(label, "waiting up to " + seconds_text(limit) + " for its requests");
+    co_await sleep(is_at_gateway ? kDrainPollInterval : kDirectCallPollInterval);
   }
+}
+
+Task<bool> MonitoredInstance::has_direct_call(CallTest is_call) {
+  if (plan_.registers_itself || !plan_.health_check || !can_list_connections_) co_return false;
+  RelayedCalls relayed;
+  if (options_.activator != nullptr) relayed = options_.activator->relayed_calls();
+  const auto list = [port = process_.port(), relayed = std::move(relayed)] { return connections_to(port, relayed); };
+  const Result<std::vector<CallerConnection>> connections = co_await blocking(list).result();
+  if (!connections) {
+    can_list_connections_ = false;
+    context_.terminal->note(
+        process_.options().label,
+        fmt::format("warning: {}, so a stop may cut calls that bypass the gateway; give the service a sidecar",
+                    connections.error().message()),
+        Tone::kWarning);
+    co_return false;
+  }
+  const CallRules rules{.is_http2 = !plan_.speaks_http1,
+                        .has_fixed_port = plan_.instance.port != 0,
+                        .longest_call = options_.drain_timeout()};
+  co_return std::ranges::any_of(*connections, [&](const CallerConnection& one) { return is_call(one, rules); });
 }
 
 Task<> MonitoredInstance::watch_process() {
@@ -118,6 +169,13 @@ Task<> MonitoredInstance::watch_process() {
     listing_.set_wanted(false);
     options_.on_change();
   });
+  co_await with_scope([this](Scope& scope) -> Task<> {
+    if (options_.supervision.unresponsive_timeout.count() > 0) scope.go([this] { return restart_when_hung(); });
+    co_await watch_health();
+  });
+}
+
+Task<> MonitoredInstance::watch_health() {
   if (plan_.registers_itself) {
     co_await watch_own_registration();
   } else if (plan_.health_check) {
@@ -127,6 +185,24 @@ Task<> MonitoredInstance::watch_process() {
   }
   Event never;
   co_await never.wait();
+}
+
+bool MonitoredInstance::is_unresponsive() const {
+  return probe_failure_ && probe_failure_->code() != Code::kFailedPrecondition;
+}
+
+// A process that answers, if only that it is not ready, is not hung: restarting it would not bring its database back.
+Task<> MonitoredInstance::restart_when_hung() {
+  const std::chrono::milliseconds timeout = options_.supervision.unresponsive_timeout;
+  for (answered_at_ = launched_at_; !is_retiring(); co_await sleep(kHangPollInterval)) {
+    if (kernel_state_of(process_.pid()) == 't') answered_at_ = steady_now();
+    const bool is_silent = steady_now() - answered_at_ >= timeout;
+    const bool is_stuck = step_ != Step::kRunning && steady_now() - launched_at_ >= options_.start_timeout + timeout;
+    if (!is_silent || !(is_stuck || is_unresponsive())) continue;
+    process_.kill(
+        fmt::format("was killed after {} without a response (see unresponsive_timeout)", seconds_text(timeout)));
+    co_return;
+  }
 }
 
 Task<> MonitoredInstance::watch_own_registration() {
@@ -195,6 +271,7 @@ Task<> MonitoredInstance::probe(discovery::HealthCheck check, std::string addres
   probe_ = {probed.has_value(),
             probed ? what + " passed" : readable_line(what + " failed: " + probed.error().message()),
             format_time(system_now())};
+  if (probed || probed.error().code() == Code::kFailedPrecondition) answered_at_ = steady_now();
   co_await std::move(probed);
 }
 
@@ -297,13 +374,18 @@ bool MonitoredInstance::hangs_at_start() const {
 }
 
 Task<ServedRequests> MonitoredInstance::take_served_requests() {
-  if (!is_serving() || admin_address_.empty()) co_return ServedRequests();
+  if (!is_serving()) co_return ServedRequests();
+  if (admin_address_.empty()) {
+    const bool has_call = co_await has_direct_call(carries_a_call);
+    co_return ServedRequests{.is_any_in_flight = has_call};
+  }
   const Result<std::string> metrics =
       co_await context_.prober.read(admin_address_, "/metrics", kMetricsReadTimeout).result();
-  if (!metrics) co_return ServedRequests();
+  // It may be too busy to answer. If it hangs, its probes will say so.
+  if (!metrics) co_return ServedRequests{.is_any_in_flight = true};
   const ServedRequests before = std::exchange(served_, read_served_requests(*metrics));
-  co_return ServedRequests{std::max(served_.count - before.count, 0.0),
-                           std::max(served_.seconds - before.seconds, 0.0)};
+  co_return ServedRequests{std::max(served_.count - before.count, 0.0), std::max(served_.seconds - before.seconds, 0.0),
+                           served_.is_any_in_flight};
 }
 
 ProcessStatus MonitoredInstance::status(bool with_lines) const {
@@ -347,8 +429,7 @@ void MonitoredInstance::describe(ProcessStatus& status) const {
 void MonitoredInstance::describe_running(ProcessStatus& status) const {
   status.state = RunState::kReady;
   if (probe_failure_) {
-    const bool has_answered = probe_failure_->code() == Code::kFailedPrecondition;
-    status.state = has_answered ? RunState::kUnready : RunState::kUnresponsive;
+    status.state = is_unresponsive() ? RunState::kUnresponsive : RunState::kUnready;
     status.reason = is_suspended(process_.pid()) ? "is suspended by a signal or a debugger" : probe_->result;
     status.since = format_time(failing_since_);
   } else if (plan_.registers_itself && !find_registration(registered_as_)) {

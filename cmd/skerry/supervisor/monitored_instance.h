@@ -12,7 +12,10 @@
 #include <string>
 
 #include "cmd/skerry/dev/supervised_instance.h"
+#include "cmd/skerry/project/supervision.h"
 #include "cmd/skerry/scaling/served_requests.h"
+#include "cmd/skerry/supervisor/activator.h"
+#include "cmd/skerry/supervisor/direct_calls.h"
 #include "cmd/skerry/supervisor/launch_plan.h"
 #include "cmd/skerry/supervisor/listing.h"
 #include "cmd/skerry/supervisor/service_status.h"
@@ -26,8 +29,13 @@ struct MonitoringOptions {
   /// Counts from 1 within the service.
   std::uint32_t number = 1;
   std::chrono::milliseconds start_timeout{60'000};
-  /// Null unless the service is scaled on demand.
+  Supervision supervision = {};
+  /// Required. It changes with the gateway's routes.
+  std::function<std::chrono::milliseconds()> drain_timeout = {};
+  /// If set, the gateway's requests end before the process gets SIGTERM.
   std::shared_ptr<platform::gateway::RequestGate> gate = nullptr;
+  /// Null unless the service can sleep. Must outlive the instance.
+  const Activator* activator = nullptr;
   std::function<void()> on_change = {};
   std::function<void(ExitStatus)> on_exit = {};
 };
@@ -56,7 +64,7 @@ class MonitoredInstance {
   const SupervisedInstance& process() const { return process_; }
   /// Where the latest process serves requests. May be empty.
   const std::string& address() const { return address_; }
-  /// What it has served since the previous call; nothing if it has no admin listener or does not answer.
+  /// What it has served since the previous call. Without an admin listener, only whether it is serving a call.
   Task<ServedRequests> take_served_requests();
   /// Without the registration.
   ProcessStatus status(bool with_lines) const;
@@ -66,9 +74,11 @@ class MonitoredInstance {
 
  private:
   using Clock = std::chrono::system_clock;
+  using CallTest = bool (*)(const CallerConnection&, const CallRules&);
   enum class Step : std::uint8_t { kNotRunning, kRegistering, kProbing, kRunning };
 
   Task<> watch_process();
+  Task<> watch_health();
   Task<> watch_own_registration();
   Task<> register_and_watch();
   Task<> wait_for_registration();
@@ -78,7 +88,10 @@ class MonitoredInstance {
   void mark_ready();
   void record_exit(const std::string& cause);
   Task<> report_slow_start();
-  Task<> drain();
+  Task<> restart_when_hung();
+  bool is_unresponsive() const;
+  Task<> drain(std::chrono::milliseconds limit);
+  Task<bool> has_direct_call(CallTest is_call);
   std::string_view awaited_step() const;
   std::optional<discovery::Instance> find_registration(const std::string& service) const;
   void describe(ProcessStatus& status) const;
@@ -94,6 +107,7 @@ class MonitoredInstance {
   Event started_;
   bool has_timed_out_ = false;
   bool has_ended_ = false;
+  bool can_list_connections_ = true;
 
   // About the current process.
   Step step_ = Step::kNotRunning;
@@ -106,6 +120,7 @@ class MonitoredInstance {
   /// Set while too many probes in a row have failed.
   std::optional<Error> probe_failure_;
   Clock::time_point failing_since_;
+  std::chrono::steady_clock::time_point answered_at_;
   ServedRequests served_;
 
   /// Exits in a row after short runs, the time of the first, and the cause of the last.

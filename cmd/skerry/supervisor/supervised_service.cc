@@ -2,6 +2,7 @@
 #include "cmd/skerry/supervisor/supervised_service.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "platform/dashboard/api_group.h"
@@ -9,6 +10,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::cmd {
 namespace {
@@ -16,19 +18,27 @@ namespace {
 constexpr std::size_t kMaxKeptExits = 10;
 constexpr std::size_t kMaxRecentExits = 1'000;
 constexpr std::chrono::minutes kRecentExitsWindow{10};
+constexpr std::size_t kUnlimitedCapacity = std::numeric_limits<std::size_t>::max();
 
 }  // namespace
 
 SupervisedService::SupervisedService(SupervisorContext& context, const ServiceEntry& entry,
-                                     std::chrono::milliseconds start_timeout)
+                                     const Supervision& supervision, std::chrono::milliseconds start_timeout)
     : context_(context),
       entry_(entry),
+      supervision_(supervision),
       policy_(entry.scale ? entry.scale->policy() : ScalePolicy()),
       start_timeout_(entry.scale ? policy_.start_timeout : start_timeout),
+      gate_(std::make_shared<platform::gateway::RequestGate>(
+          platform::gateway::RequestGateOptions{.service = entry.name,
+                                                .max_waiting = policy_.max_waiting,
+                                                .wait_timeout = start_timeout_,
+                                                .counts_streams = entry.scale.has_value()})),
       desired_since_(system_now()) {
-  if (!entry.scale) return;
-  gate_ = std::make_shared<platform::gateway::RequestGate>(platform::gateway::RequestGateOptions{
-      .service = entry.name, .max_waiting = policy_.max_waiting, .wait_timeout = policy_.start_timeout});
+  if (!entry.scale) {
+    gate_->set_capacity(kUnlimitedCapacity);
+    return;
+  }
   autoscaler_.emplace(policy_, steady_now());
   if (policy_.min == 0 && entry.health_check != kNoHealthCheck) {
     activator_ = std::make_unique<Activator>(context, policy_, gate_, [this] { changed_.set(); });
@@ -42,9 +52,11 @@ SupervisedService::SupervisedService(SupervisorContext& context, const ServiceEn
 Task<> SupervisedService::run(LaunchPlan plan, kafka::ConnectionOptions broker) {
   plan_ = std::move(plan);
   const Defer announce([this] { ended_.set(); });
+  // The activator relays calls for as long as an instance may be serving them.
+  Event drained;
   co_await with_scope([&](Scope& scope) -> Task<> {
     if (autoscaler_) scope.go([this] { return race(keep_scaling(), wait_for_event(&shutting_down_)); });
-    if (activator_) scope.go([this] { return race(activator_->run(entry_.name), wait_for_event(&shutting_down_)); });
+    if (activator_) scope.go([this, &drained] { return race(activator_->run(entry_.name), wait_for_event(&drained)); });
     if (lag_watcher_) scope.go([this, &broker] { return lag_watcher_->run(broker, &shutting_down_); });
     for (;;) {
       changed_.reset();
@@ -53,7 +65,16 @@ Task<> SupervisedService::run(LaunchPlan plan, kafka::ConnectionOptions broker) 
       if (shutting_down_.is_set() && instances_.empty()) break;
       co_await changed_.wait();
     }
+    if (activator_) co_await activator_->finish();
+    drained.set();
   });
+}
+
+std::chrono::milliseconds SupervisedService::drain_timeout() const {
+  if (supervision_.drain_timeout) return *supervision_.drain_timeout;
+  // Any route may lead to the service, through other services.
+  const std::chrono::milliseconds needed = std::max(context_.gateway_drain_timeout(), supervision_.longest_call);
+  return std::min<std::chrono::milliseconds>(needed, kMaxDrainDelay);
 }
 
 std::uint32_t SupervisedService::desired() const {
@@ -83,17 +104,24 @@ void SupervisedService::reconcile(Scope& scope) {
   std::erase_if(instances_, [](const auto& instance) { return instance->has_ended(); });
   const bool any_serving = std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
   if (any_serving) wake_failure_.clear();
-  if (activator_) activator_->listing().set_wanted(!is_stopped_ && (desired() == 0 || !any_serving));
-  retire_excess();
+  const bool can_wake = !is_stopped_ && !shutting_down_.is_set();
+  if (activator_) activator_->listing().set_wanted(can_wake && (desired() == 0 || !any_serving));
+  const bool has_outdated = std::ranges::any_of(active(), &MonitoredInstance::is_outdated);
+  const std::uint32_t surge = supervision_.starts_first && has_outdated && desired() > 0 ? 1 : 0;
+  retire_excess(surge);
   // Instances that are stopping count too: they may hold a port or a lock that their successor needs.
-  const std::uint32_t limit = std::max(desired(), autoscaler_ ? policy_.max : 0);
-  while (!is_held() && active().size() < desired() && instances_.size() < limit) add_instance(scope);
+  const std::uint32_t limit = std::max(desired(), autoscaler_ ? policy_.max : 0) + surge;
+  while (!is_held() && active().size() < desired() + surge && instances_.size() < limit) add_instance(scope);
   replace_outdated();
-  if (gate_) direct_requests();
+  if (autoscaler_) {
+    direct_requests();
+  } else {
+    hold_requests_during_restart();
+  }
 }
 
-void SupervisedService::retire_excess() {
-  const std::uint32_t kept = desired() == 0 && !can_sleep() ? 1 : desired();
+void SupervisedService::retire_excess(std::uint32_t surge) {
+  const std::uint32_t kept = desired() == 0 && !can_sleep() ? 1 : desired() + surge;
   Instances running = active();
   // Those that do not serve go first, and then those with the highest numbers.
   std::ranges::sort(running, {}, [](const auto& one) { return std::pair(!one->is_serving(), one->number()); });
@@ -112,7 +140,10 @@ void SupervisedService::add_instance(Scope& scope) {
       context_, plan_,
       MonitoringOptions{.number = static_cast<std::uint32_t>(index + 1),
                         .start_timeout = start_timeout_,
-                        .gate = gate_,
+                        .supervision = supervision_,
+                        .drain_timeout = [this] { return drain_timeout(); },
+                        .gate = autoscaler_ || !plan_.registers_itself ? gate_ : nullptr,
+                        .activator = activator_.get(),
                         .on_change = [this] { changed_.set(); },
                         .on_exit = [this](ExitStatus exit) { record_exit(std::move(exit)); }});
   instances_.insert(instances_.begin() + static_cast<std::ptrdiff_t>(index), instance);
@@ -159,6 +190,16 @@ void SupervisedService::direct_requests() {
   }
 }
 
+// At other times requests pass, also to instances that were started elsewhere, and fail at once if there is none.
+void SupervisedService::hold_requests_during_restart() {
+  const Instances running = active();
+  const bool is_serving = std::ranges::any_of(running, &MonitoredInstance::is_serving);
+  const bool is_replaced = is_serving && std::ranges::none_of(running, &MonitoredInstance::is_outdated);
+  const bool has_failed = std::ranges::any_of(running, &MonitoredInstance::has_failed_to_start);
+  if (is_replaced || has_failed || desired() == 0) is_restarting_ = false;
+  gate_->set_capacity(is_restarting_ && !is_serving ? 0 : kUnlimitedCapacity);
+}
+
 Task<> SupervisedService::keep_scaling() {
   for (auto measured_at = steady_now();;) {
     const std::uint32_t before = autoscaler_->decision().instances;
@@ -180,7 +221,7 @@ Task<> SupervisedService::keep_scaling() {
   }
 }
 
-// The instances count the gateway's requests too, but only when they end, and never those that wait.
+// The instances count the gateway's requests too, but never those that wait.
 Task<ServiceLoad> SupervisedService::measure_load(std::chrono::nanoseconds elapsed) {
   ServedRequests served;
   const Instances running = active();
@@ -188,6 +229,7 @@ Task<ServiceLoad> SupervisedService::measure_load(std::chrono::nanoseconds elaps
     const ServedRequests part = co_await instance->take_served_requests();
     served.count += part.count;
     served.seconds += part.seconds;
+    served.is_any_in_flight = served.is_any_in_flight || part.is_any_in_flight;
   }
   // A long request that has just ended was still only one.
   const double direct = std::min(served.count, served.seconds / std::chrono::duration<double>(elapsed).count());
@@ -195,7 +237,7 @@ Task<ServiceLoad> SupervisedService::measure_load(std::chrono::nanoseconds elaps
   // The idle timeout does not run while an instance starts.
   const bool is_launching = std::ranges::any_of(running, &MonitoredInstance::is_starting);
   co_return ServiceLoad{.concurrency = std::max(demand.concurrency, direct),
-                        .is_active = demand.is_active || served.count > 0 || is_launching,
+                        .is_active = demand.is_active || served.count > 0 || served.is_any_in_flight || is_launching,
                         .lag = lag_watcher_ ? lag_watcher_->lag() : ConsumerLag()};
 }
 
@@ -226,6 +268,7 @@ void SupervisedService::command(std::string_view text) {
 }
 
 void SupervisedService::restart() {
+  is_restarting_ = is_restarting_ || std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
   for (const auto& instance : instances_) {
     instance->is_outdated = true;
     if (!instance->is_serving()) instance->retire();
@@ -260,7 +303,7 @@ Result<> SupervisedService::scale(std::optional<std::uint32_t> instances) {
   }
   pinned_ = instances;
   is_stopped_ = false;
-  if (gate_) gate_->wanted().set();
+  gate_->wanted().set();
   command(instances ? fmt::format("scaling to {} on request", *instances) : "scaling as the project file says");
   return {};
 }

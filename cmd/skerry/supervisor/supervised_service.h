@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "cmd/skerry/project/project_file.h"
+#include "cmd/skerry/project/supervision.h"
 #include "cmd/skerry/scaling/autoscaler.h"
 #include "cmd/skerry/supervisor/activator.h"
 #include "cmd/skerry/supervisor/lag_watcher.h"
@@ -26,7 +27,8 @@ class SupervisedService {
   using Instances = std::vector<std::shared_ptr<MonitoredInstance>>;
 
   /// `entry` must outlive the service. `start_timeout` applies unless the service has a `scale`.
-  SupervisedService(SupervisorContext& context, const ServiceEntry& entry, std::chrono::milliseconds start_timeout);
+  SupervisedService(SupervisorContext& context, const ServiceEntry& entry, const Supervision& supervision,
+                    std::chrono::milliseconds start_timeout);
 
   /// Runs until shut_down() has ended all instances. `broker` is for a service that is scaled by lag.
   Task<> run(LaunchPlan plan, kafka::ConnectionOptions broker);
@@ -48,7 +50,9 @@ class SupervisedService {
   void set_build_failure(std::optional<BuildFailure> failure) { build_failure_ = std::move(failure); }
 
   const ServiceEntry& entry() const { return entry_; }
-  /// Null unless the service has a `scale`.
+  /// How long an instance that stops may take to finish its requests.
+  std::chrono::milliseconds drain_timeout() const;
+  /// Without a `scale`, it holds requests only while a restart leaves no instance to serve them.
   const std::shared_ptr<platform::gateway::RequestGate>& gate() const { return gate_; }
   /// By number.
   const Instances& instances() const { return instances_; }
@@ -65,12 +69,13 @@ class SupervisedService {
   Instances active() const;
   bool can_sleep() const;
   void reconcile(Scope& scope);
-  void retire_excess();
+  void retire_excess(std::uint32_t surge);
   void retire(MonitoredInstance& instance);
   void add_instance(Scope& scope);
   void replace_outdated();
   void replace_hanging();
   void direct_requests();
+  void hold_requests_during_restart();
   Task<> keep_scaling();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);
   void record_exit(ExitStatus exit);
@@ -79,22 +84,25 @@ class SupervisedService {
 
   SupervisorContext& context_;
   const ServiceEntry& entry_;
+  const Supervision supervision_;
   const ScalePolicy policy_;
   const std::chrono::milliseconds start_timeout_;
   LaunchPlan plan_;
   Instances instances_;
+  const std::shared_ptr<platform::gateway::RequestGate> gate_;
   Event changed_;
   Event shutting_down_;
   Event ended_;
 
   std::string hold_reason_ = "the platform is starting";
   bool is_stopped_ = false;
+  /// From restart() until the new instances serve, or have failed to.
+  bool is_restarting_ = false;
   std::optional<std::uint32_t> pinned_;
   /// When the desired number of instances last changed.
   std::chrono::system_clock::time_point desired_since_;
 
   // For a service with a `scale`; the last two only if it has a minimum of zero, and a `lag`.
-  std::shared_ptr<platform::gateway::RequestGate> gate_;
   std::optional<Autoscaler> autoscaler_;
   std::unique_ptr<Activator> activator_;
   std::unique_ptr<LagWatcher> lag_watcher_;

@@ -41,13 +41,6 @@ RegistrationStatus registration_status(const discovery::Instance& entry) {
   return status;
 }
 
-bool speaks_http1(const ServiceEntry& service) {
-  if (!service.protocol.empty()) return service.protocol == "http1";
-  const auto probed = discovery::parse_traits({.check = service.health_check});
-  const bool is_grpc = probed && probed->check && probed->check->kind == discovery::CheckKind::kGrpc;
-  return !registers_itself(service) && !is_grpc;
-}
-
 }  // namespace
 
 Supervisor::Supervisor(const DevSettings& settings, std::shared_ptr<Terminal> terminal)
@@ -60,7 +53,8 @@ void Supervisor::add_in_order(const ServiceEntry& entry) {
   for (const std::string& name : entry.depends_on) {
     add_in_order(*std::ranges::find(settings_.project.services, name, &ServiceEntry::name));
   }
-  services_.push_back(std::make_unique<SupervisedService>(context_, entry, settings_.start_timeout));
+  services_.push_back(std::make_unique<SupervisedService>(context_, entry, supervision_of(settings_.project, entry),
+                                                          settings_.start_timeout));
 }
 
 SupervisedService* Supervisor::find(std::string_view name) const {
@@ -73,10 +67,26 @@ SupervisedService* Supervisor::find(std::string_view name) const {
 platform::gateway::SupervisedServices Supervisor::gateway_settings() const {
   platform::gateway::SupervisedServices supervised;
   for (const auto& service : services_) {
-    if (service->gate()) supervised.gates.emplace(service->entry().name, service->gate());
+    supervised.gates.emplace(service->entry().name, service->gate());
     if (speaks_http1(service->entry())) supervised.http1.insert(service->entry().name);
   }
   return supervised;
+}
+
+void Supervisor::follow(discovery::Directory& directory, std::function<std::chrono::milliseconds()> drain_timeout) {
+  context_.directory = &directory;
+  context_.gateway_drain_timeout = std::move(drain_timeout);
+}
+
+// A request's deadline starts when it has passed the gate.
+std::chrono::milliseconds Supervisor::gateway_drain_timeout() const {
+  std::chrono::milliseconds longest = context_.gateway_drain_timeout();
+  for (const auto& service : services_) {
+    const platform::gateway::RequestGate& gate = *service->gate();
+    if (gate.waiting() > 0) longest = std::max(longest, gate.options().wait_timeout + service->drain_timeout());
+    if (gate.in_flight() > 0) longest = std::max(longest, service->drain_timeout());
+  }
+  return longest;
 }
 
 Result<> Supervisor::plan(const Endpoints& endpoints) {

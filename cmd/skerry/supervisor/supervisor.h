@@ -4,6 +4,8 @@
 // before them. Construct it before the platform, which needs its gates and its routes.
 #pragma once
 
+#include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -35,8 +37,10 @@ class Supervisor {
 
   /// For the gateway's options.
   platform::gateway::SupervisedServices gateway_settings() const;
-  /// `directory` must outlive all other calls.
-  void follow(discovery::Directory& directory) { context_.directory = &directory; }
+  /// `directory` must outlive all other calls. `drain_timeout` returns what the gateway's current routes need.
+  void follow(discovery::Directory& directory, std::function<std::chrono::milliseconds()> drain_timeout);
+  /// How long the gateway should wait for the requests that it has now. Precondition: follow() has been called.
+  std::chrono::milliseconds gateway_drain_timeout() const;
   /// Finds the programs. NOT_FOUND says which one is missing.
   Result<> plan(const Endpoints& endpoints);
   /// Runs the services until stop(). Precondition: follow() and plan() have been called.

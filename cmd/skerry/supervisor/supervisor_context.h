@@ -3,6 +3,8 @@
 // What the parts of the supervisor share. It outlives them, and all of them run on one worker.
 #pragma once
 
+#include <chrono>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -18,6 +20,8 @@ struct SupervisorContext {
   std::shared_ptr<Terminal> terminal;
   /// Null until the platform has started.
   discovery::Directory* directory = nullptr;
+  /// How long the requests that the gateway has just sent may take. Set together with `directory`.
+  std::function<std::chrono::milliseconds()> gateway_drain_timeout = {};
   Prober prober = {};
   /// The admin address of the entries that the supervisor registers. Scrapes and readiness probes go there, so they
   /// neither wake a service nor reach a program that does not expect them.

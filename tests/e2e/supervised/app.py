@@ -3,7 +3,7 @@
 
 Files in its working directory, named after the service, change what it does: with NAME.crash it exits at its start,
 with NAME.crash-once it does so once, with NAME.hang it does not listen, with NAME.sick /health fails, and with
-NAME.hold requests to paths that end in /hold wait.
+NAME.hold requests to paths that end in /hold wait. It prints when such a request, or a POST, has arrived.
 """
 
 import http.server
@@ -30,6 +30,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         if self.path.endswith("/hold"):
+            print(f"holding {self.path}")
             wait_while("hold")
         sick = self.path == "/health" and flag("sick").exists()
         body = b"no database" if sick else json.dumps({"pid": os.getpid(), "folder": os.getcwd()}).encode()
@@ -37,6 +38,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("content-length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
+
+    def do_POST(self) -> None:
+        print(f"got {self.rfile.read(int(self.headers['content-length'])).decode()}")
+        self.send_response(204)
+        self.end_headers()
 
     def log_message(self, *_: object) -> None:
         pass

@@ -1,0 +1,186 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Planned stops cut no request, whatever the kind of service and the reason; and hung services are restarted."""
+
+import concurrent.futures
+import json
+import os
+import pathlib
+import re
+import signal
+import socket
+import urllib.parse
+
+from running import LIMIT_SECONDS, Answer, is_alive, main, request, wait_until
+from standalone import Standalone, binary
+from supervision import Supervised, app
+
+QUICK = {"idle_timeout": "300ms", "window": "1s"}
+QUICK_CHECK = {"kind": "http", "path": "/health", "interval_ms": 100, "timeout_ms": 1000, "failures": 2}
+
+
+class Stops(Supervised):
+    def setUp(self) -> None:
+        self.pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(4))
+
+    def wait_for_output(self, pattern: str) -> None:
+        wait_until(pattern, lambda: re.search(pattern, self.dev.output()))
+
+    def address(self, name: str) -> str:
+        """Where a caller finds the service: an instance, or the activator."""
+        return str(next(iter(wait_until("it is registered", lambda: self.dev.instances(name)).values()))["address"])
+
+    def held(self, name: str, base: str, mark: str) -> concurrent.futures.Future[Answer]:
+        """A request that has reached the service."""
+        answer = self.pool.submit(request, base, "GET", f"/{name}/{mark}/hold")
+        self.wait_for_output(f"holding /{name}/{mark}/hold")
+        return answer
+
+    def pids(self, name: str) -> set[int]:
+        return {instance["pid"] for instance in self.service(name)["instances"] if "pid" in instance}
+
+
+class Idle(Stops):
+    SERVICES = [app("plain", scale=QUICK), app("beside", scale=QUICK, sidecar={"request_timeout": "2m"}),
+                {"name": "relay", "program": "e2e-relay", "scale": QUICK, "drain_timeout": "100ms"},
+                app("clock", scale={"idle_timeout": "1s", "window": "1s"}),
+                app("mailer", scale=QUICK, sidecar={"subscribe": [{"topic": "signups", "path": "/events"}]})]
+    ROUTES = [{"path": "/signups", "publish": {"topic": "signups", "type": "user.created"}}]
+
+    def test_a_direct_call_in_flight_keeps_every_kind_of_service_awake(self) -> None:
+        names = ("plain", "beside", "relay")
+        holds = [self.flag(f"{name}.hold") for name in ("plain", "beside")]
+        # Until the calls have arrived.
+        for name in names:
+            self.post(name, "scale", {"instances": 1})
+        urls = {name: "http://" + self.wait_for(name, state="ready")["instances"][0]["registration"]["address"]
+                for name in names}
+        calls = [self.held(name, urls[name], "idle") for name in ("plain", "beside")]
+        relay = urllib.parse.urlsplit(urls["relay"])
+        with socket.create_connection((relay.hostname, relay.port), LIMIT_SECONDS) as late:
+            late.sendall(b"GET /api/late HTTP/1.1\r\nhost: relay\r\n\r\n")
+            # A longer idle timeout than theirs passes.
+            self.assertEqual(self.dev.request("GET", "/clock/a").status, 200)
+            self.wait_for("clock", desired=0)
+            for name in names:
+                self.post(name, "scale", {"reset": True})
+                self.wait_for(name, desired=1, state="ready")
+        for hold in holds:
+            hold.unlink()
+        self.assertEqual([call.result().status for call in calls], [200, 200])
+        for name in ("plain", "beside"):
+            self.wait_for(name, desired=0)
+
+    def test_an_event_wakes_a_sidecar_that_subscribes_to_it(self) -> None:
+        self.assertEqual(self.dev.request("POST", "/signups", "ada").status, 202)
+        self.wait_for_output(r"mailer-1 +got ada")
+
+
+class Restarts(Stops):
+    SERVICES = [app("pair", instances=2), app("single"), app("called"), app("brief", drain_timeout="200ms"),
+                app("overlap", restart_order="start_first"), {"name": "hello", "program": "hello"},
+                app("frozen", health_check=QUICK_CHECK, unresponsive_timeout="300ms")]
+    ROUTES = [{"path_prefix": "/pair", "service": "pair", "deadline_ms": 60_000}]
+
+    def test_a_command_finishes_the_requests_of_the_gateway_within_their_deadline(self) -> None:
+        hold, before = self.flag("pair.hold"), self.pids("pair")
+        answers = [self.held("pair", self.dev.endpoints["gateway"], mark) for mark in "abcd"]
+        self.post("pair", "restart")
+        self.wait_for_output(r"pair-1 +waiting up to 61s for its requests")
+        hold.unlink()
+        self.assertEqual([answer.result().status for answer in answers], [200] * 4)
+        self.wait_for("pair", ready=2, changing=False)
+        self.assertFalse(any(map(is_alive, before)))
+
+    def test_a_command_finishes_a_call_that_bypasses_the_gateway(self) -> None:
+        hold = self.flag("called.hold")
+        answer = self.held("called", "http://" + self.address("called"), "direct")
+        self.post("called", "stop")
+        self.wait_for_output(r"called-1 +waiting up to")
+        hold.unlink()
+        self.assertEqual(answer.result().status, 200)
+        self.wait_for("called", state="stopped")
+
+    def test_a_program_is_given_the_time_that_the_routes_need(self) -> None:
+        (pid,) = self.pids("hello")
+        self.assertIn(b"SKERRY_DRAIN_TIMEOUT=61000ms", pathlib.Path(f"/proc/{pid}/environ").read_bytes().split(b"\0"))
+
+    def test_the_drain_timeout_ends_the_wait_and_says_so(self) -> None:
+        self.flag("brief.hold")
+        answer = self.held("brief", self.dev.endpoints["gateway"], "cut")
+        self.ctl("stop", "brief")
+        self.wait_for_output(r"brief-1 +still has requests after 200ms")
+        self.assertGreaterEqual(answer.result().status, 500)
+
+    def test_requests_wait_while_the_only_instance_is_replaced(self) -> None:
+        hang, (old,) = self.flag("single.hang"), self.pids("single")
+        self.post("single", "restart")
+        wait_until("the old process has ended", lambda: not is_alive(old))
+        answer = self.pool.submit(self.dev.request, "GET", "/single/a")
+        wait_until("the request is at the gateway", lambda: answer.done()
+                   or b"\ngateway_requests_in_flight 1\n" in self.dev.request("GET", "/metrics", to="admin").body)
+        hang.unlink()
+        self.assertEqual(answer.result().status, 200)
+
+    def test_with_start_first_a_broken_version_leaves_the_old_one_serving(self) -> None:
+        crash, (old,) = self.flag("overlap.crash"), self.pids("overlap")
+        self.assertIn("the disk is on fire", self.ctl("restart", "overlap", code=1))
+        self.assertEqual(self.dev.request("GET", "/overlap/a").json["pid"], old)
+        crash.unlink()
+        self.assertRegex(self.ctl("restart", "overlap"), r"overlap +ready +1/1")
+        self.assertFalse(is_alive(old))
+        self.assertEqual(self.dev.request("GET", "/overlap/a").status, 200)
+
+    def test_a_process_that_does_not_respond_is_restarted(self) -> None:
+        pid = self.wait_for("frozen", state="ready")["instances"][0]["pid"]
+        os.kill(pid, signal.SIGSTOP)
+        wait_until("it is killed", lambda: not is_alive(pid))
+        self.assertIn("300ms without a response", self.wait_for("frozen", state="ready")["exits"][0]["cause"])
+
+
+class HungAtStart(Stops):
+    SERVICES = [app("slow", unresponsive_timeout="100ms")]
+    FILES = ["slow.hang"]
+    ENVIRONMENT = {"SKERRY_DEV_START_TIMEOUT": "1"}
+    UNTIL = "running without"
+
+    def test_a_process_that_never_listens_is_restarted(self) -> None:
+        self.wait_for_output(r"slow-1 +was killed after 100ms without a response")
+
+
+class Shutdown(Stops):
+    SERVICES = [app("woken", scale={"idle_timeout": "1h"}, drain_timeout="2m"), app("routed")]
+    ROUTES = [{"path_prefix": "/routed", "service": "routed", "deadline_ms": 120_000}]
+
+    def test_calls_through_the_gateway_and_the_activator_end_normally(self) -> None:
+        holds = [self.flag("routed.hold"), self.flag("woken.hold")]
+        routed = self.held("routed", self.dev.endpoints["gateway"], "last")
+        relayed = self.held("woken", "http://" + self.address("woken"), "last")
+        self.dev.process.terminate()
+        self.wait_for_output("stopping")
+        holds[0].unlink()
+        self.assertEqual(routed.result().status, 200)
+        self.wait_for_output(r"woken-1 +waiting up to")
+        holds[1].unlink()
+        self.assertEqual(relayed.result().status, 200)
+        self.assertEqual(self.dev.process.wait(LIMIT_SECONDS), 0)
+
+
+class WithoutSupervisor(Standalone):
+    def test_a_gateway_waits_for_the_longest_deadline_unless_told_otherwise(self) -> None:
+        project = self.folder / "skerry.yaml"
+        project.write_text(json.dumps({"gateway": {"routes": [{"path": "/a", "service": "a", "deadline_ms": 40_000}]}}))
+        etcd = self.server("etcd")
+        for options, expected in ((), 41_000), (("--drain-timeout", "2s"), 2000):
+            gateway = self.server("gateway", str(project), "--etcd", etcd.url, *options)
+            self.assertEqual(gateway.stop(), 0)
+            self.assertIn(f'"drain_timeout_ms":{expected}', gateway.output())
+
+    def test_an_invalid_drain_timeout_is_refused(self) -> None:
+        for command in [binary("e2e-lazy")], [binary("skerry"), "gateway", self.project(), "--listen", "127.0.0.1:0"]:
+            program = self.start(*command, SKERRY_DRAIN_TIMEOUT="soon")
+            self.assertEqual(program.wait(), 2)
+            self.assertIn("expected a duration such as 30s", program.output())
+
+
+if __name__ == "__main__":
+    main()
