@@ -4,5 +4,7 @@ gateway:
   defaults: {preserve_host: true}
   routes:
     - {path_prefix: /hello, methods: [GET], service: hello}
+# A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
+service_defaults: {restart_order: start_first, unresponsive_timeout: 2m}
 services:
   - {name: hello, program: hello}

@@ -15,6 +15,8 @@ gateway:
     - {path_prefix: /api/reviews, methods: [GET], service: risk}
     - {path_prefix: /api/reports, methods: [GET], service: reports}
 
+# A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
+service_defaults: {restart_order: start_first, unresponsive_timeout: 2m}
 services:
   - {name: user, program: shop-user}
   - {name: inventory, program: shop-inventory}

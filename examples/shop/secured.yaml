@@ -53,6 +53,8 @@ gateway:
       auth: {any_of: [users, partners]}
       allow: [{roles: [admin]}, {scopes: ["products:write"]}]
 
+# A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
+service_defaults: {restart_order: start_first, unresponsive_timeout: 2m}
 services:
   - name: user
     program: shop-user

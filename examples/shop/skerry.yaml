@@ -17,6 +17,8 @@ gateway:
     - {path_prefix: /api/points, methods: [GET, POST], service: points}
     - {path_prefix: /api/shipments, methods: [GET, POST], service: logistics}
 
+# A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
+service_defaults: {restart_order: start_first, unresponsive_timeout: 2m}
 services:
   - {name: user, program: shop-user}
   # Both instances share one database.
