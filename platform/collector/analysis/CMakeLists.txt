@@ -23,7 +23,7 @@ skerry_library(collector_analysis
     span_tree.cc
     analysis.cc
   DEPS skerry::collector_anomalies skerry::collector_jaeger skerry::collector_metrics skerry::collector_promql
-       skerry::collector_traces skerry::http
+       skerry::collector_requests skerry::collector_traces skerry::http
   TESTS critical_path_test.cc endpoints_test.cc release_comparison_test.cc span_metrics_test.cc)
 
 skerry_fuzzer(log_patterns SRC log_patterns_fuzzer.cc DEPS skerry::collector_anomalies

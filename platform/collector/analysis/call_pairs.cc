@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <utility>
 
+#include "platform/collector/requests/request_summary.h"
 #include "skerry/telemetry/attribute.h"
 
 namespace skerry::platform::collector {
@@ -32,11 +33,19 @@ std::string peer_named_by(const OtlpSpan& span) {
   return method.contains('/') ? method.substr(0, method.find('/')) : std::string();
 }
 
+// OpenTelemetry's conventions fail a client span also when the server has said no, or the caller has lost interest.
+bool was_refused_or_cancelled(const OtlpSpan& span) {
+  const std::string type = first_attribute(span, {"error.type"});
+  return status_of_span(span).value_or(0) / 100 == 4 || type == "CANCELLED" || type == "cancelled";
+}
+
 }  // namespace
 
 void CallPairs::add(const std::string& service, const OtlpSpan& span, const MeasuredSpan& measured, Timestamp now) {
   if (span.kind() == OtlpSpan::SPAN_KIND_CLIENT || span.kind() == OtlpSpan::SPAN_KIND_PRODUCER) {
-    add_client(service, span, measured, now);
+    MeasuredSpan call = measured;
+    call.failed = measured.failed && !was_refused_or_cancelled(span);
+    add_client(service, span, call, now);
   } else if (span.kind() == OtlpSpan::SPAN_KIND_SERVER || span.kind() == OtlpSpan::SPAN_KIND_CONSUMER) {
     add_server(service, span, measured, now);
   }
@@ -63,6 +72,8 @@ void CallPairs::add_server(const std::string& service, const OtlpSpan& span, con
                            Timestamp now) {
   const bool is_consumer = span.kind() == OtlpSpan::SPAN_KIND_CONSUMER;
   const bool is_root = !telemetry::SpanId::from_bytes(span.parent_span_id());
+  const bool is_probe = !is_consumer && is_probe_span(span);
+  if (is_root && is_probe) return;
   if (is_root && !is_consumer) return on_call_({"user", service, "virtual_node", nullptr, &measured});
   // A consumer that starts a new trace links to its producer.
   const bool by_link = is_root && span.links_size() > 0;
@@ -70,6 +81,7 @@ void CallPairs::add_server(const std::string& service, const OtlpSpan& span, con
                                     : pair_key(span.trace_id(), span.parent_span_id());
   Waiting& waiting = waiting_[key];
   waiting.servers.push_back({service, measured});
+  waiting.is_probe = is_probe;
   pair_up(key, waiting, now);
 }
 
@@ -78,6 +90,7 @@ void CallPairs::pair_up(std::uint64_t key, Waiting& waiting, Timestamp now) {
     deadlines_.push_back({key, now + kMaxPairDelay.count()});
     return;
   }
+  if (waiting.is_probe) waiting.servers.clear();
   for (const Side& server : waiting.servers) {
     on_call_({waiting.client->service, server.service, waiting.is_message ? "messaging_system" : "",
               &waiting.client->span, &server.span});

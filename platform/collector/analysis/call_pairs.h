@@ -67,6 +67,8 @@ class CallPairs {
     std::string peer;
     bool is_message = false;
     bool is_paired = false;
+    /// A health check or the like, which is no call of the graph.
+    bool is_probe = false;
   };
   struct Deadline {
     std::uint64_t key;

@@ -121,6 +121,29 @@ TEST_F(SpanMetricsTest, pairs_clients_with_servers_in_either_order) {
   EXPECT_EQ(metrics_.statistics().unpaired, 0U);
 }
 
+TEST_F(SpanMetricsTest, a_call_that_is_refused_or_cancelled_has_not_failed) {
+  const std::pair<std::string, std::string> outcomes[] = {{"http.response.status_code", "409"},
+                                                          {"rpc.response.status_code", "FAILED_PRECONDITION"},
+                                                          {"error.type", "CANCELLED"},
+                                                          {"rpc.response.status_code", "UNAVAILABLE"},
+                                                          {"http.response.status_code", "503"}};
+  for (std::uint64_t trace = 1; const auto& outcome : outcomes) {
+    add("order", {{.trace = trace, .kind = kClient, .failed = true, .attributes = {outcome}}});
+    add("points", {{.trace = trace++, .span = 2, .parent = 1}});
+  }
+  collect();
+  EXPECT_EQ(edges(), Rows{"order points 5"});
+  EXPECT_EQ(query("traces_service_graph_request_failed_total"), Rows{"order points 2"});
+}
+
+TEST_F(SpanMetricsTest, health_checks_and_look_ups_of_the_api_are_no_calls) {
+  add("reports", {{.trace = 1, .attributes = {{"url.path", "/ready"}}},
+                  {.trace = 2, .span = 2, .parent = 1, .attributes = {{"url.path", "/openapi.json"}}}});
+  add("gateway", {{.trace = 2, .kind = kClient, .attributes = {{"server.address", "reports"}}}});
+  collect();
+  EXPECT_EQ(edges(), Rows{});
+}
+
 TEST_F(SpanMetricsTest, a_message_is_a_call_to_each_consumer) {
   constexpr auto kConsumer = OtlpSpan::SPAN_KIND_CONSUMER;
   add("mail", {{.span = 2, .parent = 1, .kind = kConsumer}});

@@ -126,9 +126,7 @@ class Summarizer {
     summary_.path = path_of(entry);
     summary_.status = status_of_span(entry);
     summary_.grpc_status = grpc_status_of(entry);
-    const bool is_probe = std::ranges::find(kProbePaths, summary_.path) != kProbePaths.end() ||
-                          entry.name().contains("grpc.health.") || entry.name().contains("grpc.reflection.");
-    summary_.internal = entry.kind() != OtlpSpan::SPAN_KIND_SERVER || is_probe;
+    summary_.internal = entry.kind() != OtlpSpan::SPAN_KIND_SERVER || is_probe_span(entry);
     if (summary_.path.empty()) return;
     for (const StoredSpan& stored : trace_.spans) {
       if (&stored == entry_ || stored.span.kind() != OtlpSpan::SPAN_KIND_SERVER) continue;
@@ -237,6 +235,11 @@ std::optional<int> status_of_span(const OtlpSpan& span) {
     if (code_name(code_from_number(number)) == name) return http_status(code_from_number(number));
   }
   return name == "OK" ? 200 : number_in(span_text(span, "http.response.status_code", "http.status_code"));
+}
+
+bool is_probe_span(const OtlpSpan& span) {
+  return std::ranges::find(kProbePaths, path_of(span)) != kProbePaths.end() || span.name().contains("grpc.health.") ||
+         span.name().contains("grpc.reflection.");
 }
 
 bool is_failed_span(const OtlpSpan& span) { return has_failed(span) || span_text(span, "error") == "true"; }

@@ -82,6 +82,8 @@ RequestSummary summarize_request(const StoredTrace& trace);
 
 /// The HTTP status that the span records, also by way of a gRPC code.
 std::optional<int> status_of_span(const OtlpSpan& span);
+/// Whether the request is a health check, a scrape, or a look-up of the service's API.
+bool is_probe_span(const OtlpSpan& span);
 /// By its status, or by OpenTracing's attribute.
 bool is_failed_span(const OtlpSpan& span);
 std::uint64_t duration_of_span(const OtlpSpan& span);
