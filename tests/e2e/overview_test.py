@@ -7,7 +7,7 @@ import signal
 import tempfile
 
 from console import QUICK_TELEMETRY, Json, ctl, export_calls
-from running import EndToEnd, Running, main, wait_until
+from running import EndToEnd, Running, main, request, wait_until
 from standalone import Standalone, binary
 
 
@@ -76,6 +76,13 @@ class Overview(Standalone):
         self.assertIn("error: POST /pay of till fails for 50 % of requests\n  POST /pay in bank: the vault", text)
         self.assertNotIn("\x1b", text)
         self.assertIn(problem["id"], [one["id"] for one in json.loads(self.ctl("status", "--json"))["problems"]])
+
+    def test_a_service_that_fails_without_sending_spans_is_not_healthy(self) -> None:
+        # It calls the service "relay", which does not exist.
+        mute = self.start(binary("e2e-relay"), SKERRY_ETCD=self.dev.endpoints["etcd"], SKERRY_REGISTER_AS="mute")
+        address = mute.wait_for(r'"address":"([^"]+)"')[1]
+        self.assertEqual(request("http://" + address, "GET", "/api/ask").status, 503)
+        wait_until("the problem", lambda: self.problems("mute fails 100 % of its requests"))
 
     def test_a_firing_alert_is_a_problem_until_it_is_silenced(self) -> None:
         alert = {"labels": {"alertname": "DiskFull"}, "annotations": {"summary": "The disk is full"}}

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "platform/dashboard/overview/metric_query.h"
@@ -117,6 +118,29 @@ Task<std::vector<FailingOperation>> read_failing_operations(QueryProxy* query) {
   co_return operations;
 }
 
+// Tracing may be off, sampled or sent elsewhere. Unlike rate(), a difference also sees a counter's first value.
+Task<std::map<std::string, double>> read_counted_failures(QueryProxy* query) {
+  const auto count = [](std::string_view http_matcher, std::string_view grpc_matcher) {
+    const auto growth = [](const std::string& counter) {
+      return fmt::format("{0} - last_over_time({0}[10m] offset {1}s) >= 0 or {0} + 0", counter, kFailureWindow.count());
+    };
+    return fmt::format(
+        "sum by (service) ({} or {})",
+        growth(fmt::format(R"(http_server_request_duration_seconds_count{{http_route!~"/metrics|/health|/ready"{}}})",
+                           http_matcher)),
+        growth(fmt::format(R"(grpc_server_handled_total{{grpc_service!~"grpc[.].+"{}}})", grpc_matcher)));
+  };
+  const std::string failures =
+      count(R"(, http_response_status_code=~"5..")",
+            R"(, grpc_code=~"Unknown|DeadlineExceeded|Unimplemented|Internal|Unavailable|DataLoss")");
+  const std::vector<MetricSeries> found =
+      co_await query_now(query, fmt::format("{} / {} >= {}", failures, count("", ""), kMinFailingShare));
+  std::map<std::string, double> shares;
+  for (const MetricSeries& series : found) shares[series.label("service")] = series.last();
+  shares.erase("");
+  co_return shares;
+}
+
 }  // namespace
 
 std::optional<FailureOrigin> origin_in(std::string_view traces, const FailingOperation& failing) {
@@ -163,6 +187,44 @@ std::vector<Problem> problems_of(const std::vector<FailingOperation>& operations
   return problems;
 }
 
+std::vector<Problem> further_problems_of(const std::vector<FailingOperation>& operations, const ServiceMap& map,
+                                         const std::map<std::string, double>& counted) {
+  std::set<std::string> reported;
+  for (const FailingOperation& failing : operations) reported.insert(failing.service);
+  std::vector<Problem> problems;
+  for (const auto& [service, share] : counted) {
+    if (!reported.insert(service).second) continue;
+    problems.push_back({.id = "requests/" + service,
+                        .severity = Severity::kError,
+                        .title = fmt::format("{} fails {} of its requests", service, percent_text(share)),
+                        .cause = "its metrics count server errors in the last minute",
+                        .link = "#/logs?service=" + http::percent_encode(service),
+                        .link_text = "Show its log",
+                        .service = service});
+  }
+  std::map<std::string, const MapNode*> nodes;
+  for (const MapNode& node : map.nodes) nodes[node.id] = &node;
+  for (const MapEdge& edge : map.edges) {
+    const MapNode& from = *nodes.at(edge.from);
+    const MapNode& to = *nodes.at(edge.to);
+    const bool is_explained = reported.contains(to.name) || (!edge.events && reported.contains(from.name));
+    const double share = edge.error_rate / edge.rate;
+    if (from.kind != NodeKind::kService || to.kind != NodeKind::kService || is_explained || share < kMinFailingShare)
+      continue;
+    const std::string_view what = edge.events ? "events" : "calls";
+    problems.push_back(
+        {.id = fmt::format("{}/{}/{}", what, from.name, to.name),
+         // Events are delivered again.
+         .severity = edge.events ? Severity::kWarning : Severity::kError,
+         .title = fmt::format("{} fails {} of the {} from {}", to.name, percent_text(share), what, from.name),
+         .cause = fmt::format("the spans of the last minute show failed {}", edge.events ? "deliveries" : "calls"),
+         .link = fmt::format("#/traces?service={}&errors=1", http::percent_encode(edge.events ? to.name : from.name)),
+         .link_text = "Show traces",
+         .service = to.name});
+  }
+  return problems;
+}
+
 Task<std::vector<Problem>> find_failing_requests(QueryProxy* query) {
   std::vector<FailingOperation> operations = co_await read_failing_operations(query);
   const auto start = std::chrono::floor<std::chrono::microseconds>(system_now() - 2 * kFailureWindow);
@@ -175,7 +237,11 @@ Task<std::vector<Problem>> find_failing_requests(QueryProxy* query) {
     const Result<std::string> traces = co_await query->get_text(target).result();
     if (traces) failing.origin = origin_in(*traces, failing);
   }
-  co_return problems_of(operations);
+  const ServiceMap map = co_await read_service_map(query, kFailureWindow);
+  const std::map<std::string, double> counted = co_await read_counted_failures(query);
+  std::vector<Problem> problems = problems_of(operations);
+  for (Problem& problem : further_problems_of(operations, map, counted)) problems.push_back(std::move(problem));
+  co_return problems;
 }
 
 }  // namespace skerry::platform::dashboard

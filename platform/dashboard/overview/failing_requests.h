@@ -2,11 +2,12 @@
 //
 // Finds the operations whose requests fail, from span metrics, and the cause of each in its latest failed trace. One
 // fault makes all callers above it fail too, so operations with the same cause become one problem, named after the
-// outermost.
+// outermost. The service graph and the servers' own counters add the services that fail without a failed request span.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 
 #include "platform/dashboard/api/query_proxy.h"
 #include "platform/dashboard/api_group.h"
+#include "platform/dashboard/overview/service_map.h"
 
 namespace skerry::platform::dashboard {
 
@@ -50,6 +52,10 @@ struct FailingOperation {
 std::optional<FailureOrigin> origin_in(std::string_view traces, const FailingOperation& failing);
 /// Pure.
 std::vector<Problem> problems_of(const std::vector<FailingOperation>& operations);
+/// The services that fail although `operations` does not explain it. `counted` has the share of failed requests by
+/// service, from their metrics. Pure.
+std::vector<Problem> further_problems_of(const std::vector<FailingOperation>& operations, const ServiceMap& map,
+                                         const std::map<std::string, double>& counted);
 
 Task<std::vector<Problem>> find_failing_requests(QueryProxy* query);
 

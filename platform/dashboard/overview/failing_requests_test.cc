@@ -46,6 +46,22 @@ TEST(FailingRequests, links_to_the_search_when_there_is_no_trace) {
   EXPECT_EQ(problems.at(0).link, "#/traces?service=order&errors=1");
 }
 
+TEST(FailingRequests, reports_a_service_that_fails_without_a_failed_request_span_once) {
+  const ServiceMap map{{{"o", "order"}, {"p", "points"}, {"m", "mail"}, {"b", "bank", NodeKind::kExternal}},
+                       {{"o", "p", false, 4, 1}, {"o", "m", true, 2, 2}, {"o", "b", false, 1, 1}}};
+  const auto titles = [&map](const std::vector<FailingOperation>& operations,
+                             const std::map<std::string, double>& counted) {
+    std::vector<std::string> found;
+    for (const Problem& problem : further_problems_of(operations, map, counted)) found.push_back(problem.title);
+    return found;
+  };
+  using Titles = std::vector<std::string>;
+  const std::string mail = "mail fails 100 % of the events from order";
+  EXPECT_EQ(titles({}, {}), (Titles{"points fails 25 % of the calls from order", mail}));
+  EXPECT_EQ(titles({}, {{"points", 0.5}}), (Titles{"points fails 50 % of its requests", mail}));
+  EXPECT_EQ(titles({{"order", "Place", 1}}, {{"order", 1}}), Titles{mail});
+}
+
 TEST(FailingRequests, ends_on_spans_that_are_their_own_ancestors) {
   const std::string trace =
       trace_json(span_json("1", "2", "o", "Place", "one") + "," + span_json("2", "1", "p", "Charge", "two"));

@@ -3,6 +3,7 @@
 
 #include <boost/json/value.hpp>
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <utility>
@@ -89,6 +90,22 @@ Task<SeriesOnsets> query_onsets(QueryProxy* query, std::string expression) {
     if (last_without < to) onsets[series.labels] = format_time(last_without);
   }
   co_return onsets;
+}
+
+Task<SeriesStarts> query_starts(QueryProxy* query, std::string expression, std::chrono::seconds length) {
+  constexpr int kSteps = 100;
+  const MetricRange range = MetricRange::last(length, std::max(length / kSteps, std::chrono::seconds(1)));
+  const std::vector<MetricSeries> found = co_await query_range(query, std::move(expression), range);
+  SeriesStarts starts;
+  for (const MetricSeries& series : found) starts[series.labels] = series.values.begin()->first - range.step;
+  co_return starts;
+}
+
+double rate_while_measured(double rate, std::chrono::seconds window, std::chrono::seconds age) {
+  // Over a shorter time, a single request would look like a flood.
+  constexpr std::chrono::seconds kShortest{10};
+  return rate * static_cast<double>(window.count()) /
+         static_cast<double>(std::min(std::max(age, kShortest), window).count());
 }
 
 std::string promql_literal(std::string_view text) {

@@ -39,6 +39,13 @@ struct MetricRange {
 Task<std::vector<MetricSeries>> query_range(QueryProxy* query, std::string expression, MetricRange range);
 Task<std::vector<MetricSeries>> query_now(QueryProxy* query, std::string expression);
 
+/// When each series of `expression` began, by its labels. A series that is older than `length` seems to begin there.
+using SeriesStarts = std::map<std::map<std::string, std::string>, std::chrono::sys_seconds>;
+Task<SeriesStarts> query_starts(QueryProxy* query, std::string expression, std::chrono::seconds length);
+
+/// PromQL's rate() divides by its whole window, even if the series is younger. This corrects its result.
+double rate_while_measured(double rate, std::chrono::seconds window, std::chrono::seconds age);
+
 /// A PromQL string literal.
 std::string promql_literal(std::string_view text);
 

@@ -31,6 +31,14 @@ MapNode callee_of(const MetricSeries& edge, const KnownServices& known) {
   return {"external/" + name, name, NodeKind::kExternal};
 }
 
+// The library's calls to the registry, and the questions that tools ask of any gRPC server.
+bool is_housekeeping(const MetricSeries& edge) {
+  const std::string server = edge.label("server");
+  return edge.label("connection_type") == "virtual_node" &&
+         (server.starts_with("etcdserverpb.") || server.starts_with("grpc.health.") ||
+          server.starts_with("grpc.reflection."));
+}
+
 void mark_cycles(std::vector<MapEdge>& edges) {
   std::map<std::string_view, std::vector<std::string_view>> callees;
   for (const MapEdge& edge : edges) {
@@ -53,6 +61,19 @@ void mark_cycles(std::vector<MapEdge>& edges) {
   }
 }
 
+Task<KnownServices> read_known_services(QueryProxy* query) {
+  const std::vector<MetricSeries> found = co_await query_now(
+      query, R"(group by (service) (up) or group by (service, span_name) (last_over_time()"
+             R"(traces_spanmetrics_calls_total{span_kind="SPAN_KIND_SERVER", span_name=~"[^ /]+/.+"}[1h])))");
+  KnownServices known;
+  for (const MetricSeries& series : found) {
+    const std::string service = series.label("service");
+    const std::string method = series.label("span_name");
+    known[method.empty() ? service : method.substr(0, method.find('/'))] = service;
+  }
+  co_return known;
+}
+
 }  // namespace
 
 ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<MetricSeries>& failures,
@@ -69,7 +90,7 @@ ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<Metr
   std::map<std::string, MapNode> nodes;
   std::map<std::tuple<std::string, std::string, bool>, MapEdge> edges;
   for (const MetricSeries& series : calls) {
-    if (series.last() <= 0) continue;
+    if (series.last() <= 0 || is_housekeeping(series)) continue;
     const MapNode from = caller_of(series);
     const MapNode to = callee_of(series, known);
     const bool events = series.label("connection_type") == "messaging_system";
@@ -87,6 +108,27 @@ ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<Metr
   for (auto& entry : edges) map.edges.push_back(std::move(entry.second));
   mark_cycles(map.edges);
   return map;
+}
+
+Task<ServiceMap> read_service_map(QueryProxy* query, std::chrono::seconds window) {
+  constexpr std::string_view kByEdge = "sum by (client, server, connection_type, virtual_node)";
+  const auto rates = [&](std::string_view metric) {
+    return query_now(query, fmt::format("{} (rate({}[{}s])) > 0", kByEdge, metric, window.count()));
+  };
+  std::vector<MetricSeries> calls = co_await rates("traces_service_graph_request_total");
+  std::vector<MetricSeries> failures = co_await rates("traces_service_graph_request_failed_total");
+  const SeriesStarts starts =
+      co_await query_starts(query, fmt::format("{} (traces_service_graph_request_total)", kByEdge), window);
+  for (std::vector<MetricSeries>* list : {&calls, &failures}) {
+    for (MetricSeries& edge : *list) {
+      auto& [time, rate] = *edge.values.rbegin();
+      if (const auto start = starts.find(edge.labels); start != starts.end()) {
+        rate = rate_while_measured(rate, window, time - start->second);
+      }
+    }
+  }
+  KnownServices known = co_await read_known_services(query);
+  co_return map_of(calls, failures, std::move(known));
 }
 
 }  // namespace skerry::platform::dashboard

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The response body of GET /api/map: who calls whom, from the collector's service graph. Pure.
+// The response body of GET /api/map: who calls whom, from the collector's service graph.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -58,5 +59,8 @@ using KnownServices = std::map<std::string, std::string>;
 /// span, and lead to an external peer unless it is `known`.
 ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<MetricSeries>& failures,
                   KnownServices known);
+
+/// The calls of the last `window`.
+Task<ServiceMap> read_service_map(QueryProxy* query, std::chrono::seconds window);
 
 }  // namespace skerry::platform::dashboard

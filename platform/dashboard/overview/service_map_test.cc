@@ -46,6 +46,20 @@ TEST(ServiceMap, adds_unanswered_calls_to_the_edge_of_a_known_service) {
   EXPECT_EQ(edge_texts(by_rpc), EdgeTexts{"service/order service/points"});
 }
 
+TEST(ServiceMap, leaves_out_the_calls_to_the_registry) {
+  const MetricSeries lease = graph_edge("risk", "etcdserverpb.Lease", 1, "virtual_node");
+  const ServiceMap map = map_of({graph_edge("gateway", "order"), lease}, {lease}, {});
+  EXPECT_EQ(edge_texts(map), EdgeTexts{"service/gateway service/order"});
+  EXPECT_EQ(map.nodes.size(), 2U);
+}
+
+TEST(ServiceMap, a_rate_is_divided_by_the_time_that_has_data) {
+  using namespace std::chrono_literals;
+  EXPECT_EQ(rate_while_measured(0.5, 5min, 1min), 2.5);
+  EXPECT_EQ(rate_while_measured(0.5, 5min, 1h), 0.5);
+  EXPECT_EQ(rate_while_measured(0.5, 5min, 0s), 15);
+}
+
 TEST(ServiceMap, marks_exactly_the_calls_that_form_cycles) {
   const ServiceMap map =
       map_of({graph_edge("in", "a"), graph_edge("a", "b"), graph_edge("b", "c"), graph_edge("c", "a"),

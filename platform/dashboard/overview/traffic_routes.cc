@@ -53,6 +53,12 @@ struct TrafficColumn {
   std::string expression;
 };
 
+// The gateway also runs the triggers, whose deliveries are no requests that enter the system.
+std::string traffic_spans(const std::string& service) {
+  if (service.empty()) return R"(service="gateway", span_kind="SPAN_KIND_SERVER")";
+  return "service=" + promql_literal(service) + R"(, span_kind=~"SPAN_KIND_SERVER|SPAN_KIND_CONSUMER")";
+}
+
 // Spans are counted from a series' first request and come from any SDK, but are sampled under load. The servers' own
 // counters miss the requests before their first scrape, but none after it. The larger of the two rates is the truer.
 std::vector<TrafficColumn> traffic_columns(const std::string& service, std::chrono::seconds window) {
@@ -63,7 +69,7 @@ std::vector<TrafficColumn> traffic_columns(const std::string& service, std::chro
     return fmt::format("({0} + {1} or {0} or {1})", one, other);
   };
   const std::string name = promql_literal(service.empty() ? "gateway" : service);
-  const std::string spans = "service=" + name + R"(, span_kind=~"SPAN_KIND_SERVER|SPAN_KIND_CONSUMER")";
+  const std::string spans = traffic_spans(service);
   const std::string sampled = rate("traces_spanmetrics_calls_total", spans);
   const std::string counted =
       total(rate("http_server_request_duration_seconds_count",
@@ -94,7 +100,8 @@ Task<TrafficHistory> read_traffic(QueryProxy* query, TrafficFilter filter) {
   const MetricRange range = MetricRange::last(length, length / kSamplesPerChart);
   std::map<std::chrono::sys_seconds, TrafficSample> samples;
   for (auto time = range.from; time <= range.to; time += range.step) samples[time].time = format_time(time);
-  const std::vector<TrafficColumn> columns = traffic_columns(filter.service, std::max(range.step, kMinRateWindow));
+  const std::chrono::seconds window = std::max(range.step, kMinRateWindow);
+  const std::vector<TrafficColumn> columns = traffic_columns(filter.service, window);
   for (const TrafficColumn& column : columns) {
     const std::vector<MetricSeries> found = co_await query_range(query, column.expression, range);
     if (found.empty()) continue;
@@ -103,37 +110,24 @@ Task<TrafficHistory> read_traffic(QueryProxy* query, TrafficFilter filter) {
     }
   }
   TrafficHistory history{format_time(range.from), format_time(range.to)};
-  for (auto& entry : samples) {
-    TrafficSample& sample = entry.second;
-    if (sample.rate) sample.error_rate = std::min(sample.error_rate.value_or(0), *sample.rate);
+  const SeriesStarts starts = co_await query_starts(
+      query, fmt::format("count(traces_spanmetrics_calls_total{{{}}})", traffic_spans(filter.service)),
+      length + window);
+  for (auto& [time, sample] : samples) {
+    if (sample.rate) {
+      const bool has_spans = !starts.empty() && time >= starts.begin()->second;
+      const std::chrono::seconds age = has_spans ? time - starts.begin()->second : window;
+      sample.error_rate = rate_while_measured(std::min(sample.error_rate.value_or(0), *sample.rate), window, age);
+      sample.rate = rate_while_measured(*sample.rate, window, age);
+    }
     history.samples.push_back(std::move(sample));
   }
   co_return history;
 }
 
-Task<KnownServices> read_known_services(QueryProxy* query) {
-  const std::vector<MetricSeries> found = co_await query_now(
-      query, R"(group by (service) (up) or group by (service, span_name) (last_over_time()"
-             R"(traces_spanmetrics_calls_total{span_kind="SPAN_KIND_SERVER", span_name=~"[^ /]+/.+"}[1h])))");
-  KnownServices known;
-  for (const MetricSeries& series : found) {
-    const std::string service = series.label("service");
-    const std::string method = series.label("span_name");
-    known[method.empty() ? service : method.substr(0, method.find('/'))] = service;
-  }
-  co_return known;
-}
-
 Task<ServiceMap> read_map(QueryProxy* query, MapFilter filter) {
   co_await check_minutes(filter.minutes);
-  const auto edges = [&](std::string_view metric) {
-    return query_now(query, fmt::format("sum by (client, server, connection_type, virtual_node) (rate({}[{}m])) > 0",
-                                        metric, filter.minutes));
-  };
-  const std::vector<MetricSeries> calls = co_await edges("traces_service_graph_request_total");
-  const std::vector<MetricSeries> failures = co_await edges("traces_service_graph_request_failed_total");
-  KnownServices known = co_await read_known_services(query);
-  co_return map_of(calls, failures, std::move(known));
+  co_return co_await read_service_map(query, std::chrono::minutes(filter.minutes));
 }
 
 }  // namespace
