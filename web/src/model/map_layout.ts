@@ -47,14 +47,10 @@ interface Slot {
   y: number;
 }
 
-/** Each node's column: one beyond its furthest caller. Edges that close a loop do not count; events give way to calls. */
-export function columnsOf({ nodes, edges }: ServiceMap): Map<string, number> {
-  const outgoing = new Map(nodes.map(({ id }) => [id, [] as string[]]));
-  const called = new Set<string>();
-  for (const edge of [...edges].sort((a, b) => Number(a.events) - Number(b.events))) {
-    outgoing.get(edge.from)?.push(edge.to);
-    called.add(edge.to);
-  }
+type Arrows = Map<string, string[]>;
+
+/** The nodes that arrows lead to from `starts`, each before those that it leads to, except around a loop. */
+function inOrder(outgoing: Arrows, starts: string[]): string[] {
   const finished: string[] = [];
   const seen = new Set<string>();
   const visit = (id: string) => {
@@ -63,14 +59,32 @@ export function columnsOf({ nodes, edges }: ServiceMap): Map<string, number> {
     outgoing.get(id)?.forEach(visit);
     finished.push(id);
   };
-  for (const { id } of nodes) if (!called.has(id)) visit(id);
-  for (const { id } of nodes) visit(id);
-  const rank = new Map(finished.reverse().map((id, index) => [id, index]));
-  const columns = new Map(finished.map((id) => [id, 0]));
-  for (const id of finished) {
-    for (const to of outgoing.get(id) ?? []) {
-      if (rank.get(to)! > rank.get(id)!) columns.set(to, Math.max(columns.get(to)!, columns.get(id)! + 1));
-    }
+  starts.forEach(visit);
+  return finished.reverse();
+}
+
+/** The arrows that point to the right: all but those that close a loop. Events give way to calls. */
+function forwardArrows({ nodes, edges }: ServiceMap): Arrows {
+  const ids = nodes.map(({ id }) => id);
+  const arrows = (events: boolean): Arrows =>
+    new Map(ids.map((id) => [id, edges.filter((edge) => edge.from === id && edge.events === events).map(({ to }) => to)]));
+  const [forward, events] = [arrows(false), arrows(true)];
+  const called = new Set([...forward.values()].flat());
+  const rank = new Map(inOrder(forward, [...ids.filter((id) => !called.has(id)), ...ids]).map((id, index) => [id, index]));
+  for (const [id, callees] of forward) forward.set(id, callees.filter((to) => rank.get(to)! > rank.get(id)!));
+  // Where events go both ways, the service with the most receivers is the one that leads.
+  for (const [id, receivers] of [...events].sort(([, a], [, b]) => b.length - a.length)) {
+    for (const to of receivers) if (!inOrder(forward, [to]).includes(id)) forward.get(id)!.push(to);
+  }
+  return forward;
+}
+
+/** Each node's column: one beyond the furthest of those whose arrows point right to it. */
+export function columnsOf(map: ServiceMap): Map<string, number> {
+  const forward = forwardArrows(map);
+  const columns = new Map(map.nodes.map(({ id }) => [id, 0]));
+  for (const id of inOrder(forward, [...forward.keys()])) {
+    for (const to of forward.get(id)!) columns.set(to, Math.max(columns.get(to)!, columns.get(id)! + 1));
   }
   return columns;
 }

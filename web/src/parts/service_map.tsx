@@ -41,7 +41,7 @@ export function ServiceMapView({ map, overview }: { map: ServiceMap; overview: O
             role="group"
             aria-label="Service map"
             viewBox={`0 0 ${layout.width} ${layout.height}`}
-            style={{ maxWidth: layout.width, minWidth: 0.75 * layout.width }}
+            style={{ maxWidth: layout.width, minWidth: 0.66 * layout.width }}
           >
             <marker id="map-arrow" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="8" markerHeight="8" markerUnits="userSpaceOnUse" orient="auto">
               <path d="M0 0 8 4 0 8z" />
