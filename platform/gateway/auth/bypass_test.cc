@@ -175,6 +175,7 @@ TEST(GatewayBypass, a_value_that_came_out_empty_gets_a_warning) {
       {"routes: [{path: /, allow: {scopes: [a], roles: }}]", "allow.roles: the key has no value"},
       {"routes: [{path: /, rate_limit: }]", "rate_limit: the key has no value"},
       {"default_access: ", "default_access: the key has no value"},
+      {"tls: {cert: a.crt, key: a.key, client_ca: ''}", "client_ca is empty"},
       {"routes: [{path: /, hosts: []}]", "hosts is empty"},
       {"routes: [{path: /, match_headers: {}}]", "match_headers is empty"},
       {"auth: {a: {introspection: {url: 'http://a', client_id: a, client_secret: a, audience: ''}}}",

@@ -29,7 +29,10 @@ struct ListenerTlsSettings {
     first.declare(fields);
     fields.add("certificates", certificates,
                "Further certificates, chosen by the name that the client asks for (SNI).");
-    fields.add("client_ca", client_ca, "If set, clients must present a certificate signed by these CAs.");
+    if (fields.add("client_ca", client_ca, "If set, clients must present a certificate signed by these CAs.") &&
+        client_ca.value.empty()) {
+      fields.warn("client_ca is empty, so clients need no certificate; give it a value or remove it");
+    }
     fields.add("client_cert_optional", client_cert_optional, "Also admits clients without a certificate.");
   }
   Result<> validate() const {
