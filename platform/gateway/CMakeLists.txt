@@ -22,7 +22,7 @@ skerry_library(platform_gateway
        routing/advertised_routes.cc routing/target_template.cc routing/upstream.cc
        settings/documents.cc settings/fields.cc
        request_gate.cc activation/activation_stage.cc
-       routing/publish.cc forwarding/forwarding_headers.cc forwarding/grpc_body.cc
+       routing/publish.cc forwarding/forwarding_headers.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::grpc skerry::grpc_services skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc

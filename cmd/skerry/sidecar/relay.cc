@@ -12,9 +12,11 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/grpc/content_type.h"
+#include "skerry/grpc/internal/limited_messages.h"
 #include "skerry/grpc/status.h"
 #include "skerry/grpc/timeout.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/server.h"
 #include "skerry/http/tunnel.h"
 #include "skerry/http/websocket.h"
 #include "skerry/telemetry/telemetry.h"
@@ -148,8 +150,10 @@ Task<http::Response> Relay::send(http::Request request, std::optional<net::HostP
     http::RequestHead& head = request;
     co_return co_await open_websocket(std::move(head), std::move(endpoint));
   }
-  if (is_grpc) {
-    request.body.lift_limits();
+  if (is_grpc && request.method == "POST") {
+    if (!request.body.is_complete()) {
+      request.body = grpc::internal::limit_each_message(std::move(request.body), http::ServerOptions().max_body_bytes);
+    }
   } else if (!request.body.is_complete() && request.body.size() && *request.body.size() <= kMaxBufferedBodyBytes) {
     std::string bytes = co_await request.body.read_all(kMaxBufferedBodyBytes);
     request.body = http::Body(std::move(bytes));

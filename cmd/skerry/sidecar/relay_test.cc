@@ -93,6 +93,18 @@ class SidecarRelay : public ::testing::Test {
   http::Routes routes_;
 };
 
+TEST_F(SidecarRelay, a_grpc_content_type_lifts_no_limit_for_other_bytes) {
+  run([this]() -> Task<> {
+    http::Client client({.protocol = http::Protocol::kHttp2});
+    http::RequestHead head{.method = "POST", .target = "/a.B/C", .authority = "echo"};
+    head.headers.add_validated("content-type", "application/grpc");
+    const http::Response response =
+        co_await client.send(http::Request(std::move(head), http::Body(std::string(1'000'000, 'x'))), api_address_);
+    const std::string_view message = response.headers.get("grpc-message").value_or("");
+    EXPECT_TRUE(message.contains("its body is not")) << message;
+  });
+}
+
 TEST_F(SidecarRelay, passes_grpc_calls_and_their_errors) {
   run([this]() -> Task<> {
     const auto echo = client_of("echo");

@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "platform/gateway/forwarding/effective_status.h"
-#include "platform/gateway/forwarding/grpc_body.h"
 #include "platform/gateway/forwarding/upstream_body.h"
 #include "platform/gateway/load_balancing/upstream_client.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/grpc/internal/limited_messages.h"
 #include "skerry/grpc/timeout.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
@@ -98,7 +98,7 @@ void Forwarder::take_body() {
     trailers_ = body.take_trailers();
     return;
   }
-  if (may_stream_) body = limit_each_message(std::move(body), plan_.max_message_bytes);
+  if (may_stream_) body = grpc::internal::limit_each_message(std::move(body), plan_.max_message_bytes);
   awaits_first_byte_ = first_byte_timeout_ && (!total_timeout_ || *first_byte_timeout_ < *total_timeout_);
   pump_ = std::make_shared<RequestPump>(std::move(body), awaits_first_byte_ ? first_byte_timeout_ : total_timeout_,
                                         idle_timeout_);

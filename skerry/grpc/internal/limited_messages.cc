@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/forwarding/grpc_body.h"
+#include "skerry/grpc/internal/limited_messages.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -12,7 +12,7 @@
 #include "skerry/grpc/framing.h"
 #include "skerry/http/limit.h"
 
-namespace skerry::platform::gateway {
+namespace skerry::grpc::internal {
 namespace {
 
 class GrpcMessageReader final : public http::BodyReader {
@@ -34,7 +34,7 @@ class GrpcMessageReader final : public http::BodyReader {
  private:
   Result<> follow(std::string_view bytes) {
     while (!bytes.empty()) {
-      if (prefix_bytes_ < grpc::kMessagePrefixBytes) {
+      if (prefix_bytes_ < kMessagePrefixBytes) {
         if (Result<> valid = take_prefix_byte(static_cast<unsigned char>(bytes.front())); !valid) return valid;
         bytes.remove_prefix(1);
       } else {
@@ -42,7 +42,7 @@ class GrpcMessageReader final : public http::BodyReader {
         length_ -= skipped;
         bytes.remove_prefix(skipped);
       }
-      if (prefix_bytes_ == grpc::kMessagePrefixBytes && length_ == 0) prefix_bytes_ = 0;
+      if (prefix_bytes_ == kMessagePrefixBytes && length_ == 0) prefix_bytes_ = 0;
     }
     return {};
   }
@@ -74,4 +74,4 @@ http::Body limit_each_message(http::Body body, std::uint64_t max_message_bytes) 
   return http::Body(std::make_unique<GrpcMessageReader>(std::move(body), max_message_bytes), size);
 }
 
-}  // namespace skerry::platform::gateway
+}  // namespace skerry::grpc::internal

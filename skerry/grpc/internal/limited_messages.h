@@ -8,10 +8,10 @@
 
 #include "skerry/http/body.h"
 
-namespace skerry::platform::gateway {
+namespace skerry::grpc::internal {
 
 /// Lifts the limits of a streamed body. Reading fails with status 400 for bytes that are not gRPC messages, and with
 /// 413 for a message beyond `max_message_bytes`. Buffers nothing.
 http::Body limit_each_message(http::Body body, std::uint64_t max_message_bytes);
 
-}  // namespace skerry::platform::gateway
+}  // namespace skerry::grpc::internal
