@@ -16,6 +16,7 @@
 #include "skerry/grpc/status.h"
 #include "skerry/grpc/timeout.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/server.h"
 #include "skerry/http/tunnel.h"
 #include "skerry/http/websocket.h"
@@ -28,6 +29,8 @@ namespace {
 constexpr std::size_t kMaxBufferedBodyBytes = 64 * 1024;
 // Streams keep their connection after they have stopped counting as a waiting request.
 constexpr std::size_t kMaxRelayConnections = 10'000;
+constexpr std::size_t kMaxUnreachedPeers = 16;
+constexpr std::string_view kOtherPeers = "_OTHER";
 constexpr std::chrono::hours kMaxRelayedGrpcTimeout{24 * 365};
 
 /// The body of a response to HEAD, which has a size and no bytes.
@@ -115,6 +118,19 @@ Relay::Relay(http::ClientOptions options, telemetry::Telemetry& telemetry, telem
       http1_(relay_client_options(options, http::Protocol::kHttp1)),
       http2_(relay_client_options(std::move(options), http::Protocol::kHttp2)) {}
 
+// A program may call any number of names that do not exist, which must not use up the series of those that do.
+bool Relay::has_own_series(const std::string& peer, bool has_answered) {
+  const std::lock_guard lock(mutex_);
+  if (labelled_peers_.contains(peer)) return true;
+  if (labelled_peers_.size() >= telemetry::kMaxSeriesPerMetric) return false;
+  if (!has_answered) {
+    if (unreached_peers_ == kMaxUnreachedPeers) return false;
+    ++unreached_peers_;
+  }
+  labelled_peers_.insert(peer);
+  return true;
+}
+
 Task<http::Response> Relay::observe(http::Request request, std::string peer, Forward forward) {
   const bool is_grpc = is_grpc_request(request);
   const bool is_incoming = kind_ == telemetry::SpanKind::kServer;
@@ -130,12 +146,13 @@ Task<http::Response> Relay::observe(http::Request request, std::string peer, For
   }
   Result<http::Response> response = co_await forward(std::move(request)).result();
   const int status = outcome_status(response);
+  if (!is_incoming && !has_own_series(peer, response.has_value())) peer = kOtherPeers;
   durations_.with({is_incoming ? "in" : "out", peer, std::to_string(status)}).observe(steady_now() - start);
   if (span && status >= (is_incoming ? 500 : 400)) {
     span->fail(std::to_string(status), response ? response->headers.get("grpc-message").value_or("")
                                                 : std::string_view(response.error().message()));
   }
-  if (!response && is_grpc) co_return grpc_error_response(response.error());
+  if (!response && is_grpc) co_return grpc_error_response(http::internal::error_for_client(response.error()));
   co_return co_await std::move(response);
 }
 

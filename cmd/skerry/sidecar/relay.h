@@ -4,8 +4,11 @@
 // streams both bodies, and measures the time until the response starts.
 #pragma once
 
+#include <cstddef>
 #include <functional>
+#include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -50,12 +53,17 @@ class Relay {
   http::Client& http2() { return http2_; }
 
  private:
+  bool has_own_series(const std::string& peer, bool has_answered);
   Task<http::Response> open_websocket(http::RequestHead head, std::optional<net::HostPort> endpoint);
 
   const telemetry::SpanKind kind_;
   const telemetry::HistogramFamily durations_;
   http::Client http1_;
   http::Client http2_;
+  std::mutex mutex_;
+  std::set<std::string> labelled_peers_;
+  /// How many of those had not answered when they got their label.
+  std::size_t unreached_peers_ = 0;
 };
 
 }  // namespace skerry::cmd

@@ -152,6 +152,24 @@ TEST_F(SidecarRelay, passes_on_a_grpc_deadline_and_cancellation) {
   });
 }
 
+TEST(SidecarMetrics, names_that_never_answer_share_their_series) {
+  telemetry::Telemetry telemetry({.service = "sidecar"});
+  Runtime runtime({.workers = 1});
+  const Result<> outcome = runtime.run([&]() -> Task<> {
+    Relay relay({}, telemetry, telemetry::SpanKind::kClient);
+    const Relay::Forward absent = [](http::Request) -> Task<http::Response> { co_return Error::unavailable("absent"); };
+    const Relay::Forward present = [](http::Request) -> Task<http::Response> { co_return http::Response(200); };
+    for (int i = 0; i < 100; ++i) (void)co_await relay.observe({}, fmt::format("typo-{}", i), absent).result();
+    (void)co_await relay.observe({}, "real", present);
+    (void)co_await relay.observe({}, "real", absent).result();
+  });
+  ASSERT_TRUE(outcome);
+  const std::string metrics = telemetry.metrics().text();
+  EXPECT_TRUE(metrics.contains("typo-15") && metrics.contains("_OTHER"));
+  EXPECT_FALSE(metrics.contains("typo-16"));
+  EXPECT_TRUE(metrics.contains(R"(peer="real",status="503")")) << metrics;
+}
+
 TEST_F(SidecarRelay, passes_websockets) {
   run([this]() -> Task<> {
     http::WebSocket socket = co_await http::WebSocket::connect("ws://" + api_address_.to_string() + "/call/echo/chat");
