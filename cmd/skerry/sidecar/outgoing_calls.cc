@@ -8,6 +8,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/limit.h"
 
 namespace skerry::cmd {
@@ -66,6 +67,8 @@ Task<http::Response> OutgoingCalls::call_protected(http::Request request) {
   auto outcome = CircuitBreaker::Outcome::kUnknown;
   const Defer report([&] { guards->breaker.ended(*permit, outcome, steady_now()); });
   Result<http::Response> response = co_await relay_.send(std::move(request), std::nullopt).result();
+  // The caller is the sidecar's own program.
+  if (!response) response = fail(http::internal::with_message_shown(response.error()));
   const int status = outcome_status(response);
   // 501 is the caller's mistake.
   outcome = status >= 500 && status != 501 ? CircuitBreaker::Outcome::kFailed : CircuitBreaker::Outcome::kSucceeded;

@@ -228,9 +228,10 @@ Task<http::Response> SidecarProgram::explain(Error error) {
     co_return Error::deadline_exceeded("the program of {} did not respond in time", settings_.service);
   }
   (void)co_await with_timeout(kExitNoticeTimeout, exited_.wait()).result();
-  const std::string problem = exited_.is_set() ? *problem_.get() : "failed: " + error.message();
-  co_return http::with_status(Error::unavailable("the program of {} {}", settings_.service, problem),
-                              http::is_retry_safe(error) ? 503 : 502);
+  const std::string problem = exited_.is_set() ? *problem_.get() : "did not respond";
+  const int status = http::is_retry_safe(error) ? 503 : 502;
+  co_return http::with_status(
+      Error::unavailable("the program of {} {}", settings_.service, problem).caused_by(std::move(error)), status);
 }
 
 }  // namespace skerry::cmd

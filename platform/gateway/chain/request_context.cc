@@ -4,6 +4,7 @@
 #include "platform/gateway/routing/header_spelling.h"
 #include "skerry/grpc/status.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/client_error.h"
 
 namespace skerry::platform::gateway {
 
@@ -24,6 +25,7 @@ std::optional<std::string_view> RequestContext::header(std::string_view name) co
 }
 
 http::Response RequestContext::error_response(const Error& error) {
+  if (error.has_private_message()) return error_response(http::internal::error_for_client(error).caused_by(error));
   last_error = error;
   error_status = http::status_of(error);
   if (!is_grpc) return http::error_response(error);

@@ -23,7 +23,8 @@ Error with_delivery_status(const Error& error, const RetryPolicy& retry) {
   const bool is_permanent = std::ranges::find(retry.permanent, error.code()) != retry.permanent.end() ||
                             !error.detail(kUndecodableDetail).empty();
   const int status = is_permanent ? kNotRetried : error.code() == Code::kUnavailable ? 503 : 500;
-  return http::with_status(Error(error.code(), error.message()), status);
+  Error told = http::with_status(Error(error.code(), error.message()), status);
+  return error.has_private_message() ? std::move(told).with_private_message() : told;
 }
 
 // Counts as handled, so that its aggregate's order advances.

@@ -55,7 +55,8 @@ Result<> complete_envelope(Envelope& event) {
 // The cause names brokers, so it is only logged.
 Error publish_failure(const std::string& topic, const Error& cause) {
   log::warning("cannot publish an event", {{"topic", topic}, {"error", cause.to_string()}});
-  if (cause.code() == Code::kResourceExhausted) return http::http_error(413, "the event is too large for {}", topic);
+  if (cause.code() == Code::kResourceExhausted && !cause.is_server_fault())
+    return http::http_error(413, "the event is too large for {}", topic);
   if (cause.code() == Code::kNotFound) return Error::not_found("the topic {} does not exist; create it", topic);
   return retry_after(std::chrono::seconds(1),
                      Error::unavailable("the event broker did not confirm the write to {} ({}); retry with the same id",

@@ -101,8 +101,7 @@ Error restated(const Error& error, std::string message) {
 Task<Response> with_private_messages_shown(Task<Response> handled) {
   Result<Response> response = co_await handled.result();
   if (response) co_return *std::move(response);
-  const Error& error = response.error();
-  co_return error.has_private_message() ? restated(error, error.message()) : error;
+  co_return with_message_shown(response.error());
 }
 
 }  // namespace
@@ -125,8 +124,8 @@ Error error_for_client(const Error& error) {
   return error.has_private_message() ? restated(error, std::string(general_message(code_for_client(error)))) : error;
 }
 
-Error without_private_message(const Error& error) {
-  return error.has_private_message() ? error_for_client(error) : error;
+Error with_message_shown(const Error& error) {
+  return error.has_private_message() ? restated(error, error.message()) : error;
 }
 
 Middleware show_private_messages() {

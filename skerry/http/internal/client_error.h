@@ -17,8 +17,9 @@ void log_failure(const Error& error);
 /// gets a code that does not blame the client. The details remain, for the service's own error format.
 Error error_for_client(const Error& error);
 
-/// Returns error_for_client(error) if the message is private, and otherwise the error itself, without logging it.
-Error without_private_message(const Error& error);
+/// For a client that may know the cause: returns the error with its message made public. A server's fault still gets a
+/// code that does not blame the client.
+Error with_message_shown(const Error& error);
 
 /// For routes whose callers are operators, who need the cause: keeps private messages in the response.
 Middleware show_private_messages();

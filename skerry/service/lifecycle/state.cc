@@ -17,6 +17,7 @@
 #include "skerry/etcd/connect.h"
 #include "skerry/grpc/openapi.h"
 #include "skerry/grpc/reflection.h"
+#include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/service_tls_client.h"
@@ -77,7 +78,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       embedding_(std::move(embedding)),
       name_(std::move(service)),
       started_(readiness_.add("started")),
-      admin_server_(admin_routes_.handler()) {
+      admin_server_(http::wrap(http::internal::show_private_messages(), admin_routes_.handler())) {
   read_options(arguments);
   telemetry::TelemetryOptions telemetry{.service = otlp_.service_name.value_or(name_), .instance = options_.instance};
   telemetry.version = options_.traits.version;
