@@ -35,6 +35,16 @@ IoResult failed_attempt(int error) {
   return {IoResult::State::kFailed, 0, error};
 }
 
+// A client that only waits for a reply would never notice that its server's host has vanished. With these probes, it
+// does within a minute. The calls fail harmlessly on a Unix domain socket.
+void probe_when_idle(int fd) {
+  const auto set = [fd](int level, int option, int value) { ::setsockopt(fd, level, option, &value, sizeof value); };
+  set(IPPROTO_TCP, TCP_KEEPIDLE, 30);
+  set(IPPROTO_TCP, TCP_KEEPINTVL, 10);
+  set(IPPROTO_TCP, TCP_KEEPCNT, 3);
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);
+}
+
 Address name_of(int fd, int (*get)(int, sockaddr*, socklen_t*)) {
   sockaddr_storage storage{};
   socklen_t size = sizeof storage;
@@ -137,6 +147,7 @@ Task<std::unique_ptr<Stream>> connect(Address address) {
   UniqueFd fd(::socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd) co_return system_error(errno, "socket");
   const int raw = fd.get();
+  probe_when_idle(raw);
   auto stream = std::make_unique<TcpStream>(std::move(fd));
   const bool pending = ::connect(raw, address.data(), address.size()) != 0;
   const int error = pending ? errno : 0;
