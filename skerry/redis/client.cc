@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/redis/client.h"
 
+#include <algorithm>
+
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/redis/client/dispatcher.h"
@@ -63,12 +65,16 @@ Task<std::vector<Reply>> run_pipeline(Dispatchers& dispatchers, std::vector<Comm
   if (dispatcher.is_cluster() && !request.needs_dedicated_connection) {
     // Parts that waited for the slot map one by one would overtake each other.
     if (!dispatcher.topology().is_known()) co_await dispatcher.discover();
-    co_await with_scope([&](Scope& scope) -> Task<> {
-      for (std::size_t i = 0; i < commands.size(); ++i) {
-        scope.go(run_pipeline_part, &dispatcher, internal::Batch{{&commands[i], 1}, {&replies[i], 1}});
-      }
-      co_return;
-    });
+    // Each part is a pending call, and the calls of other tasks need room too.
+    const std::size_t slice = std::max<std::size_t>(dispatcher.options().max_pending_calls / 4, 1);
+    for (std::size_t start = 0; start < commands.size(); start += slice) {
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        for (std::size_t i = start; i < std::min(start + slice, commands.size()); ++i) {
+          scope.go(run_pipeline_part, &dispatcher, internal::Batch{{&commands[i], 1}, {&replies[i], 1}});
+        }
+        co_return;
+      });
+    }
   } else if (!commands.empty()) {
     co_await dispatcher.execute(request);
     if (request.lease) request.lease->mark_reusable();
@@ -119,7 +125,8 @@ Task<std::vector<Reply>> run_watched(Dispatchers& dispatchers, Command watch,
         reply || (reply.error().code() == Code::kUnavailable && !internal::may_have_run(reply.error()));
     if (!may_repeat || attempt == kMaxWatchAttempts) {
       co_await std::move(reply);
-      co_return Error::aborted("the watched keys changed in each of {} attempts; consider a script", attempt);
+      co_return Error::aborted("the watched keys changed in each of {} attempts; consider a script", attempt)
+          .with_private_message();
     }
     co_await sleep(backoff_delay(kWatchBackoff, attempt));
   }
@@ -158,10 +165,10 @@ Task<> scan_primaries(Dispatchers& dispatchers, std::string pattern,
 
 Result<Client> Client::make(ClientOptions options) {
   Result<std::shared_ptr<internal::Settings>> settings = internal::parse_settings(std::move(options));
-  if (!settings) return fail(std::move(settings));
+  if (!settings) return fail(std::move(settings).error().as_server_fault());
   if ((*settings)->uses_tls) {
     Result<std::shared_ptr<net::TlsClient>> tls = net::TlsClient::make((*settings)->options.tls);
-    if (!tls) return fail(std::move(tls));
+    if (!tls) return fail(std::move(tls).error().as_server_fault());
     (*settings)->tls = *std::move(tls);
   }
   return Client(std::make_shared<Dispatchers>(*std::move(settings)));

@@ -46,6 +46,47 @@ TEST(ReplyParser, reads_every_type) {
   for (const char* null : {"_\r\n", "$-1\r\n", "*-1\r\n"}) EXPECT_TRUE(parsed(null).is_null());
 }
 
+TEST(Reply, gives_the_same_number_in_both_protocols) {
+  for (const char* bytes : {":42\r\n", ",42\r\n", "$2\r\n42\r\n"}) {
+    const Reply reply = parsed(bytes);
+    EXPECT_EQ(reply.integer(), 42) << bytes;
+    EXPECT_EQ(reply.to_integer().value(), 42) << bytes;
+    EXPECT_EQ(reply.to_real().value(), 42) << bytes;
+    EXPECT_EQ(reply.text(), "42") << bytes;
+  }
+  EXPECT_EQ(parsed(",1.5e+18\r\n").integer(), 1'500'000'000'000'000'000);
+}
+
+TEST(Reply, refuses_to_convert_what_is_not_a_number_of_that_kind) {
+  for (const char* bytes : {"+12.50\r\n", ",0.5\r\n", ",1e+19\r\n", ",inf\r\n", "+\r\n", "*1\r\n:1\r\n"}) {
+    EXPECT_EQ(parsed(bytes).to_integer().error().code(), Code::kFailedPrecondition) << bytes;
+  }
+  EXPECT_EQ(parsed("+12.50\r\n").to_real().value(), 12.5);
+  EXPECT_EQ(parsed("+many\r\n").to_real().error().code(), Code::kFailedPrecondition);
+  EXPECT_EQ(parsed("_\r\n").to_integer().error().code(), Code::kNotFound);
+  EXPECT_EQ(parsed("-OOM full\r\n").to_integer().error().code(), Code::kResourceExhausted);
+}
+
+TEST(Reply, reads_pairs_in_every_shape) {
+  for (const char* bytes : {"*4\r\n+a\r\n+1\r\n+b\r\n+2\r\n", "%2\r\n+a\r\n:1\r\n+b\r\n:2\r\n",
+                            "*2\r\n*2\r\n+a\r\n,1\r\n*2\r\n+b\r\n,2\r\n"}) {
+    const Reply reply = parsed(bytes);
+    std::string entries;
+    for (const auto& [key, value] : reply.pairs()) entries += key.text() + value.text();
+    EXPECT_EQ(entries, "a1b2") << bytes;
+    EXPECT_EQ(reply.field("b").integer(), 2) << bytes;
+    EXPECT_TRUE(reply.field("c").is_null()) << bytes;
+  }
+}
+
+TEST(Reply, errors_are_private_and_tell_the_servers_trouble_from_that_of_the_data) {
+  for (const char* bytes : {"-NOAUTH\r\n", "-NOPERM key\r\n", "-OOM\r\n", "-ERR max number of clients\r\n"}) {
+    EXPECT_TRUE(parsed(bytes).error().is_server_fault()) << bytes;
+  }
+  const Error wrong_type = parsed("-WRONGTYPE\r\n").error();
+  EXPECT_TRUE(wrong_type.has_private_message() && !wrong_type.is_server_fault());
+}
+
 TEST(ReplyParser, skips_attributes_at_any_depth) {
   EXPECT_EQ(parsed("|1\r\n+a\r\n*1\r\n:1\r\n*2\r\n|0\r\n:2\r\n|1\r\n+b\r\n_\r\n:3\r\n"), parsed("*2\r\n:2\r\n:3\r\n"));
 }

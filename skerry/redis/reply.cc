@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/redis/reply.h"
 
+#include <cmath>
+#include <optional>
+
 #include "skerry/redis/protocol/number.h"
 
 namespace skerry::redis {
@@ -45,21 +48,66 @@ constexpr KnownError kKnownErrors[] = {
     {"", Code::kUnknown},
 };
 
-}  // namespace
-
-std::int64_t Reply::integer() const {
-  return type_ == Type::kString ? internal::parse_number<std::int64_t>(text_).value_or(0) : integer_;
+// Whether the keys and values of a command can cause the error, as opposed to the state or set-up of the server.
+bool is_about_data(Code code) {
+  return code == Code::kInvalidArgument || code == Code::kFailedPrecondition || code == Code::kAlreadyExists ||
+         code == Code::kNotFound || code == Code::kAborted;
 }
 
-double Reply::real() const { return internal::parse_number<double>(text_).value_or(static_cast<double>(integer_)); }
+std::optional<std::int64_t> whole_number(std::string_view text) {
+  if (!text.contains("e+")) return internal::parse_number<std::int64_t>(text);
+  // Redis writes a large score with an exponent.
+  const std::optional<double> value = internal::parse_number<double>(text);
+  if (!value || std::abs(*value) >= 0x1p63 || std::trunc(*value) != *value) return std::nullopt;
+  return static_cast<std::int64_t>(*value);
+}
+
+// The value is not quoted, because it may be secret.
+Error unexpected_reply(const Reply& reply, std::string_view expected) {
+  if (reply.is_error()) return reply.error();
+  if (reply.is_null()) return Error::not_found("the Redis reply is null, not {}", expected).with_private_message();
+  return Error::failed_precondition("the Redis reply is not {}; read it with text()", expected).as_server_fault();
+}
+
+bool holds_pairs(const Reply& reply) { return reply.type() != Reply::Type::kMap && reply[0].elements().size() == 2; }
+
+}  // namespace
+
+Result<std::int64_t> Reply::to_integer() const {
+  if (const std::optional<std::int64_t> value = whole_number(text_); value && !is_error()) return *value;
+  return fail(unexpected_reply(*this, "an integer"));
+}
+
+Result<double> Reply::to_real() const {
+  if (const std::optional<double> value = internal::parse_number<double>(text_); value && !is_error()) return *value;
+  return fail(unexpected_reply(*this, "a number"));
+}
+
+std::int64_t Reply::integer() const { return is_error() ? 0 : whole_number(text_).value_or(0); }
+
+double Reply::real() const { return is_error() ? 0 : internal::parse_number<double>(text_).value_or(0); }
 
 const Reply& Reply::operator[](std::size_t index) const {
   static const Reply kNull;
   return index < elements_.size() ? elements_[index] : kNull;
 }
 
+std::vector<std::pair<Reply, Reply>> Reply::pairs() const {
+  std::vector<std::pair<Reply, Reply>> found;
+  if (holds_pairs(*this)) {
+    for (const Reply& pair : elements_) found.emplace_back(pair[0], pair[1]);
+  } else {
+    for (std::size_t i = 0; i < elements_.size(); i += 2) found.emplace_back(elements_[i], (*this)[i + 1]);
+  }
+  return found;
+}
+
 const Reply& Reply::field(std::string_view key) const {
   std::size_t index = 0;
+  if (holds_pairs(*this)) {
+    while (index < elements_.size() && elements_[index][0].text_ != key) ++index;
+    return (*this)[index][1];
+  }
   while (index < elements_.size() && elements_[index].text_ != key) index += 2;
   return (*this)[index + 1];
 }
@@ -74,7 +122,8 @@ Error Reply::error() const {
   // The server quotes the arguments of an unknown command, which may be secret.
   std::string message = "Redis: " + text_.substr(0, text_.find(", with args beginning"));
   if (!known->advice.empty()) message += fmt::format(" ({})", known->advice);
-  return Error(known->code, std::move(message)).with_detail("redis_error", std::string(error_prefix()));
+  Error error = Error(known->code, std::move(message)).with_detail("redis_error", std::string(error_prefix()));
+  return is_about_data(known->code) ? std::move(error).with_private_message() : std::move(error).as_server_fault();
 }
 
 bool Reply::operator==(const Reply& other) const = default;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A reply of a Redis server. The accessors work for RESP2 and RESP3 alike, and return an empty value for another type.
+// To compute with a stored number, use to_integer() or to_real(), which fail instead.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "skerry/base/error.h"
+#include "skerry/base/result.h"
 
 namespace skerry::redis {
 
@@ -26,12 +28,16 @@ class Reply {
   bool is_null() const { return type_ == Type::kNull; }
   bool is_error() const { return type_ == Type::kError; }
 
-  /// The bytes of a string, an error or a double.
+  /// The bytes of a string or an error, or the digits of a number. A boolean is "1" or "0".
   const std::string& text() const& { return text_; }
   std::string text() && { return std::move(text_); }
-  /// The value of an integer, a boolean, or a string that holds an integer.
+  /// The value of an integer or a boolean, or of a double or string that holds an integer. Fails with NOT_FOUND for a
+  /// null reply, with error() for an error reply, and with FAILED_PRECONDITION for any other value, such as "12.50".
+  Result<std::int64_t> to_integer() const;
+  /// The value of a number, a boolean, or a string that holds a number. Fails like to_integer().
+  Result<double> to_real() const;
+  /// Like to_integer() and to_real(), but return 0 where those fail.
   std::int64_t integer() const;
-  /// The value of a double, an integer, or a string that holds a number.
   double real() const;
 
   /// The elements of an aggregate. In a map, keys and values alternate.
@@ -39,7 +45,10 @@ class Reply {
   std::vector<Reply> elements() && { return std::move(elements_); }
   /// Returns a null reply if the index is out of range.
   const Reply& operator[](std::size_t index) const;
-  /// Looks up a key in a map, or in an array of alternating keys and values. Returns a null reply if it is missing.
+  /// The entries of a map, of an array of alternating keys and values, or of an array of pairs. Commands such as ZRANGE
+  /// WITHSCORES and XREAD use one of these shapes in RESP2 and another in RESP3.
+  std::vector<std::pair<Reply, Reply>> pairs() const;
+  /// Looks up a key among the pairs(). Returns a null reply if it is missing.
   const Reply& field(std::string_view key) const;
 
   /// The first word of an error, such as "WRONGTYPE".
@@ -53,7 +62,6 @@ class Reply {
   friend class internal::ReplyParser;
 
   Type type_ = Type::kNull;
-  std::int64_t integer_ = 0;
   std::string text_;
   std::vector<Reply> elements_;
 };

@@ -186,14 +186,18 @@ Task<Reply> Connection::next_message() {
 
 void Connection::close(Error reason) {
   if (error_) return;
-  error_ = std::move(reason).annotate("connection to Redis at " + address_.to_string());
+  error_ = std::move(reason).annotate("connection to Redis at " + address_.to_string()).as_server_fault();
   closed_at_ = steady_now();
   unsent_.clear();
-  const Error lost =
-      Error(error_->code(), error_->message() + "; the command may have run").with_detail("outcome", "unknown");
+  // A reply that is too large concerns only the oldest call. The others have lost their connection, and may be
+  // repeated.
+  const Code others = was_ready_ && error_->code() == Code::kResourceExhausted ? Code::kUnavailable : error_->code();
+  Code next = error_->code();
   for (const Pending& pending : std::exchange(pending_, {})) {
+    const Code code = std::exchange(next, others);
     if (pending.exchange == nullptr) continue;
-    pending.exchange->result_ = fail(lost);
+    pending.exchange->result_ =
+        fail(Error(code, error_->message() + "; the command may have run").with_detail("outcome", "unknown"));
     pending.exchange->wake();
   }
   ready_or_closed_.set();

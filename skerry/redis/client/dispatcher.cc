@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
@@ -15,8 +16,7 @@ namespace {
 
 constexpr BackoffPolicy kFailoverBackoff{.first = std::chrono::milliseconds(10), .max = std::chrono::milliseconds(250)};
 
-Task<> send_dedicated(Request& request) {
-  if (!request.lease) request.lease = co_await request.node->lease();
+Task<> exchange_on_lease(Request& request) {
   Result<> exchanged = co_await request.lease->connection().exchange(request.batch);
   co_await std::move(exchanged);
 }
@@ -31,7 +31,12 @@ Error counted_error(Error error) {
         .counter("redis_client_errors_total", "Failed Redis calls", {{"code", code_name(error.code())}})
         .increment();
   }
-  return error;
+  // Reply::error() marks the error replies.
+  return error.has_private_message() ? std::move(error) : std::move(error).as_server_fault();
+}
+
+Result<> misuse(std::string message) {
+  return fail(Error(Code::kInvalidArgument, std::move(message)).as_server_fault());
 }
 
 }  // namespace
@@ -51,13 +56,11 @@ const Dispatcher::KnownCommand& Dispatcher::known(std::string_view name) {
 Result<> Dispatcher::classify(Request& request, std::span<const Command> commands) {
   for (const Command& command : commands) {
     const std::string_view name = command[0];
-    if (name.contains(' ')) {
-      return fail(Error::invalid_argument("pass each word of a Redis command as a separate argument"));
-    }
+    if (name.contains(' ')) return misuse("pass each word of a Redis command as a separate argument");
     const auto& [traits, duration] = known(name);
     if (name == request.operation) request.duration = duration;
     if (traits.changes_connection(command)) {
-      return fail(Error::invalid_argument(
+      return misuse(fmt::format(
           "{} would change a shared Redis connection; use transaction(), watch(), subscribe() or the client's options",
           upper_case(name)));
     }
@@ -65,7 +68,7 @@ Result<> Dispatcher::classify(Request& request, std::span<const Command> command
     if (const std::uint16_t slot = is_cluster() ? traits.slot(command) : 0; slot != 0) {
       // The nodes would redirect such a transaction back and forth.
       if (request.is_atomic && request.slot != 0 && request.slot != slot) {
-        return fail(Error::invalid_argument("the keys of a transaction in a Redis cluster need the same {{hash tag}}"));
+        return misuse("the keys of a transaction in a Redis cluster need the same {hash tag}");
       }
       request.slot = slot;
     }
@@ -116,6 +119,7 @@ Task<> Dispatcher::deliver(Request& request) {
   const Defer observe([&] { duration.observe(worker.turn_time() - start); });
   const bool is_pinned = request.lease || request.node;
   if (!topology_->is_known()) co_await discover();
+  if (topology_->is_outdated()) co_await topology_->catch_up();
   if (!request.node) request.node = topology_->node_for(request.slot);
 
   for (std::uint32_t attempt = 1;; ++attempt) {
@@ -147,6 +151,15 @@ Task<> Dispatcher::deliver(Request& request) {
     request.node = topology_->node_for(request.slot);
     request.batch.asking = false;
   }
+}
+
+Task<> Dispatcher::send_dedicated(Request& request) {
+  if (!request.lease) request.lease = co_await request.node->lease();
+  // A frozen primary says nothing when it is replaced, and this worker may make no other call that would find out.
+  const bool needs_watching = request.batch.block_time.count() > 0 && settings_->deployment != Deployment::kStandalone;
+  Task<> sent = exchange_on_lease(request);
+  if (needs_watching) sent = race(std::move(sent), topology_->keep_current());
+  co_await std::move(sent);
 }
 
 Dispatcher::Remedy Dispatcher::remedy_for_failure(const Request& request, const Error& error,

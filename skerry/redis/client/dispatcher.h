@@ -45,6 +45,7 @@ class Dispatcher {
   explicit Dispatcher(std::shared_ptr<const Settings> settings);
 
   bool is_cluster() const { return settings_->deployment == Deployment::kCluster; }
+  const ClientOptions& options() const { return settings_->options; }
   Topology& topology() { return *topology_; }
 
   /// Sets the request's slot and properties from the caller's commands, or rejects one of them.
@@ -67,6 +68,7 @@ class Dispatcher {
   const KnownCommand& known(std::string_view name);
   Task<> deliver_in_span(Request& request);
   Task<> deliver(Request& request);
+  Task<> send_dedicated(Request& request);
   Remedy remedy_for_failure(const Request& request, const Error& error, std::uint32_t attempt) const;
   Remedy remedy_for_refusal(Request& request, const Reply& refusal, std::uint32_t attempt);
 

@@ -11,9 +11,17 @@ namespace {
 // How long other calls wait for the attempt that probes a server that was down.
 constexpr std::chrono::milliseconds kProbeGrace{50};
 
+Error replaced_error() { return Error::unavailable("the server is no longer a primary"); }
+
 }  // namespace
 
+Node::Lease::Lease(std::shared_ptr<Node> node, std::shared_ptr<Connection> connection)
+    : node_(std::move(node)), connection_(std::move(connection)) {
+  node_->leased_.insert(connection_);
+}
+
 Node::Lease::~Lease() {
+  node_->leased_.erase(connection_);
   if (reusable_) {
     node_->idle_.push_back(connection_);
   } else {
@@ -48,11 +56,16 @@ Task<> Node::send(Batch batch) {
 }
 
 Task<std::unique_ptr<Node::Lease>> Node::lease() {
+  const std::uint64_t abandoned_before = times_abandoned_;
   const Result<> acquired = co_await with_timeout(settings_->options.timeout, free_leases_.acquire()).result();
   if (!acquired) {
     co_return Error::resource_exhausted(
         "all {} dedicated connections to Redis at {} are in use; raise max_dedicated_connections",
         settings_->options.max_dedicated_connections, address_.to_string());
+  }
+  if (times_abandoned_ != abandoned_before) {
+    free_leases_.release();
+    co_return replaced_error();
   }
   std::erase_if(idle_, [](const std::shared_ptr<Connection>& connection) { return !connection->is_ready(); });
   if (idle_.empty()) idle_.push_back(Connection::open(settings_, address_, role_));
@@ -66,6 +79,13 @@ void Node::reconnect() {
   note_closure();
   if (ready_connection() != nullptr) std::exchange(shared_, nullptr)->retire();
   for (const std::shared_ptr<Connection>& connection : std::exchange(idle_, {})) connection->retire();
+}
+
+void Node::abandon() {
+  ++times_abandoned_;
+  reconnect();
+  if (shared_) std::exchange(shared_, nullptr)->close(replaced_error());
+  for (const std::shared_ptr<Connection>& connection : std::exchange(leased_, {})) connection->close(replaced_error());
 }
 
 void Node::note_closure() {

@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "skerry/redis/client/connection.h"
@@ -18,8 +19,7 @@ class Node : public std::enable_shared_from_this<Node> {
   /// The exclusive use of a dedicated connection.
   class Lease {
    public:
-    Lease(std::shared_ptr<Node> node, std::shared_ptr<Connection> connection)
-        : node_(std::move(node)), connection_(std::move(connection)) {}
+    Lease(std::shared_ptr<Node> node, std::shared_ptr<Connection> connection);
     /// Closes the connection unless it was marked as reusable. Closing also ends a blocking command on the server.
     ~Lease();
     Lease(const Lease&) = delete;
@@ -45,6 +45,9 @@ class Node : public std::enable_shared_from_this<Node> {
   Task<std::unique_ptr<Lease>> lease();
   /// Makes later calls use new connections.
   void reconnect();
+  /// For a server that is no longer a primary: closes the dedicated connections, and fails the calls that have not been
+  /// sent yet, so that they can go to its successor.
+  void abandon();
 
  private:
   /// Forgets a closed shared connection, and records what it says about the server.
@@ -60,7 +63,9 @@ class Node : public std::enable_shared_from_this<Node> {
   Connection::TimePoint next_attempt_;
   Backoff backoff_;
   std::vector<std::shared_ptr<Connection>> idle_;
+  std::set<std::shared_ptr<Connection>> leased_;
   Semaphore free_leases_;
+  std::uint64_t times_abandoned_ = 0;
 };
 
 }  // namespace skerry::redis::internal

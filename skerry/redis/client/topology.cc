@@ -5,6 +5,8 @@
 #include <set>
 
 #include "skerry/async/go.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/redis/protocol/command_traits.h"
@@ -26,6 +28,12 @@ Topology::Topology(std::shared_ptr<const Settings> settings) : settings_(std::mo
   } else {
     informants_.assign(settings_->seeds.begin(), settings_->seeds.end());
   }
+}
+
+// The view does not age during a round, so that a slow sentinel does not stall a client that is in constant use.
+bool Topology::is_outdated() const {
+  return settings_->deployment == Deployment::kSentinel &&
+         asking_since_.value_or(Worker::current()->turn_time()) - refreshed_at_ > kMaxSentinelViewAge;
 }
 
 const std::shared_ptr<Node>& Topology::node_for(std::uint16_t slot) {
@@ -60,6 +68,8 @@ Task<> Topology::refresh() {
   const std::uint64_t rounds_before = rounds_;
   const Mutex::Guard guard = co_await refreshing_.lock();
   if (rounds_ == rounds_before) {
+    asking_since_ = steady_now();
+    const Defer done([this] { asking_since_.reset(); });
     for (std::size_t left = informants_.size(); left > 0; --left) {
       // Rotating first keeps a caller with a short deadline from asking the same silent server every time.
       const net::HostPort informant = informants_.front();
@@ -74,7 +84,7 @@ Task<> Topology::refresh() {
     refreshed_at_ = steady_now();
   }
   // Without the details, which describe the question and not the caller's command.
-  if (!last_round_) co_await Error(last_round_.error().code(), last_round_.error().message());
+  if (!last_round_) co_await Error(last_round_.error().code(), last_round_.error().message()).as_server_fault();
 }
 
 void Topology::refresh_in_background() {
@@ -86,6 +96,21 @@ void Topology::refresh_in_background() {
   });
 }
 
+Task<> Topology::catch_up() {
+  // The round goes on if this caller leaves.
+  refresh_in_background();
+  // Sentinels that are known to be down get only a moment, because the primary may well be healthy.
+  Task<> refreshed = last_round_ ? refresh() : with_timeout(kSentinelPollInterval, refresh());
+  (void)co_await refreshed.result();
+}
+
+Task<> Topology::keep_current() {
+  for (;;) {
+    co_await sleep(kBlockedPollInterval);
+    if (steady_now() - refreshed_at_ >= kBlockedPollInterval) refresh_in_background();
+  }
+}
+
 Task<> Topology::ask(net::HostPort informant) {
   const bool is_cluster = settings_->deployment == Deployment::kCluster;
   const Command question = is_cluster ? Command("CLUSTER", "SLOTS")
@@ -95,8 +120,17 @@ Task<> Topology::ask(net::HostPort informant) {
   co_await node->send({.commands = {&question, 1}, .replies = {&reply, 1}});
   if (reply.is_error())
     co_await reply.error().annotate("cannot discover the Redis servers through " + informant.to_string());
+  const std::vector<std::shared_ptr<Node>> previous = primaries();
   Result<> applied = is_cluster ? apply_slots(reply, informant) : apply_primary(reply);
   co_await std::move(applied);
+  abandon_replaced(previous);
+}
+
+void Topology::abandon_replaced(const std::vector<std::shared_ptr<Node>>& previous_primaries) const {
+  const std::vector<std::shared_ptr<Node>> current = primaries();
+  for (const std::shared_ptr<Node>& node : previous_primaries) {
+    if (std::ranges::find(current, node) == current.end()) node->abandon();
+  }
 }
 
 Result<> Topology::apply_primary(const Reply& reply) {

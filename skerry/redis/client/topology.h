@@ -7,6 +7,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "skerry/redis/client/node.h"
@@ -17,6 +18,10 @@ namespace skerry::redis::internal {
 inline constexpr std::size_t kMaxKnownNodes = 1000;
 /// A client in use asks the sentinels this often. After a planned failover, the old primary accepts writes for a while.
 inline constexpr std::chrono::milliseconds kSentinelPollInterval{250};
+/// A call waits for the sentinels if the client has not asked them for this long.
+inline constexpr std::chrono::milliseconds kMaxSentinelViewAge{500};
+/// How often the topology is loaded while a command blocks.
+inline constexpr std::chrono::seconds kBlockedPollInterval{1};
 
 class Topology : public std::enable_shared_from_this<Topology> {
  public:
@@ -24,6 +29,8 @@ class Topology : public std::enable_shared_from_this<Topology> {
 
   /// Call refresh() first if this is false.
   bool is_known() const { return !ranges_.empty(); }
+  /// Call catch_up() first if this is true: the client has been quiet, and may have missed a failover.
+  bool is_outdated() const;
   const std::shared_ptr<Node>& node_for(std::uint16_t slot);
   std::vector<std::shared_ptr<Node>> primaries() const;
   /// Returns the target of a MOVED or ASK reply of `sender`, or null if the reply is malformed.
@@ -31,11 +38,16 @@ class Topology : public std::enable_shared_from_this<Topology> {
   /// Asks the sentinels or the cluster's nodes in turn until one answers. Concurrent calls share one round.
   Task<> refresh();
   void refresh_in_background();
+  /// Waits for a refresh. If that fails, the previous view stays in use.
+  Task<> catch_up();
+  /// Refreshes the view until it is cancelled.
+  Task<> keep_current();
 
  private:
   Task<> ask(net::HostPort informant);
   Result<> apply_primary(const Reply& reply);
   Result<> apply_slots(const Reply& reply, const net::HostPort& informant);
+  void abandon_replaced(const std::vector<std::shared_ptr<Node>>& previous_primaries) const;
   std::shared_ptr<Node> node_at(const net::HostPort& address, ServerRole role = ServerRole::kData);
 
   const std::shared_ptr<const Settings> settings_;
@@ -48,6 +60,8 @@ class Topology : public std::enable_shared_from_this<Topology> {
   std::uint64_t rounds_ = 0;
   Result<> last_round_;
   Connection::TimePoint refreshed_at_;
+  /// When the running round began.
+  std::optional<Connection::TimePoint> asking_since_;
   bool refreshes_in_background_ = false;
 };
 

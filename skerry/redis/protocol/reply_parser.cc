@@ -41,7 +41,6 @@ ReplyParser::Step ReplyParser::read_line(std::string_view& input) {
 
   Reply& reply = *current_;
   reply.type_ = Reply::Type::kNull;
-  reply.integer_ = 0;
   reply.text_.clear();
   reply.elements_.clear();
   switch (marker) {
@@ -63,14 +62,15 @@ ReplyParser::Step ReplyParser::read_line(std::string_view& input) {
       reply.text_.append(line);
       return charge(line.size()) ? Step::kValueComplete : Step::kTooLarge;
     case ':': {
-      const auto value = parse_number<std::int64_t>(line.substr(line.starts_with('+') ? 1 : 0));
+      const std::string_view digits = line.substr(line.starts_with('+') ? 1 : 0);
+      if (!parse_number<std::int64_t>(digits)) return Step::kMalformed;
       reply.type_ = Reply::Type::kInteger;
-      reply.integer_ = value.value_or(0);
-      return value ? Step::kValueComplete : Step::kMalformed;
+      reply.text_.append(digits);
+      return charge(digits.size()) ? Step::kValueComplete : Step::kTooLarge;
     }
     case '#':
       reply.type_ = Reply::Type::kBoolean;
-      reply.integer_ = line == "t" ? 1 : 0;
+      reply.text_.push_back(line == "t" ? '1' : '0');
       return line == "t" || line == "f" ? Step::kValueComplete : Step::kMalformed;
     case '_':
       return line.empty() ? Step::kValueComplete : Step::kMalformed;

@@ -29,6 +29,8 @@ TEST_P(RedisProtocol, shares_data_with_redis_cli) {
     EXPECT_EQ(name, "user-1");
     EXPECT_EQ(user.type(), GetParam() ? Reply::Type::kMap : Reply::Type::kArray);
     EXPECT_EQ((co_await client.call("ZSCORE", "scores", "a")).real(), 1.5);
+    EXPECT_EQ((co_await client.call("ZINCRBY", "scores", 40.5, "a")).integer(), 42);
+    EXPECT_EQ((co_await client.call("ZRANGE", "scores", 0, -1, "WITHSCORES")).field("a").integer(), 42);
     EXPECT_EQ(co_await client.get("missing"), std::nullopt);
     EXPECT_CONTAINS(co_await outcome_of(client.get("scores")), "FAILED_PRECONDITION: Redis: WRONGTYPE");
     const std::string binary = std::string(5'000'000, '\0') + "\r\n$";
@@ -60,8 +62,9 @@ TEST_P(RedisProtocol, subscribes_and_resumes_after_a_restart) {
 
 Task<> double_balance(Client client) {
   co_await client.watch({"balance"}, [&]() -> Task<std::vector<redis::Command>> {
-    const redis::Reply balance = co_await client.call("GET", "balance");
-    co_return std::vector{redis::Command("SET", "balance", balance.integer() * 2)};
+    const redis::Reply reply = co_await client.call("GET", "balance");
+    const std::int64_t balance = co_await reply.to_integer();
+    co_return std::vector{redis::Command("SET", "balance", balance * 2)};
   });
 }
 
@@ -71,6 +74,9 @@ TEST_P(RedisProtocol, repeats_a_watched_transaction_after_a_conflict) {
     co_await client.set("balance", "1");
     co_await concurrently(10, [&](int) { return double_balance(client); });
     EXPECT_EQ(server.cli({"GET", "balance"}), "1024");
+    co_await client.set("balance", "12.50");
+    EXPECT_CONTAINS(co_await outcome_of(double_balance(client)), "not an integer");
+    EXPECT_EQ(server.cli({"GET", "balance"}), "12.50");
 
     const std::string failed = co_await outcome_of(
         client.watch({"balance"}, []() -> Task<std::vector<Command>> { co_return Error::aborted("by the caller"); }));

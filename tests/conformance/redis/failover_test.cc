@@ -7,7 +7,9 @@
 #include "tests/conformance/redis/fixture.h"
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
 #include "skerry/cache/cache.h"
+#include "skerry/redis/client/topology.h"
 #include "skerry/redis/protocol/command_traits.h"
 
 namespace skerry::redis {
@@ -19,8 +21,8 @@ class RedisCluster : public RedisFixture {
   Task<Client> start() {
     for (int i = 0; i < 4; ++i) {
       const std::string bus_port = std::to_string(conformance::free_port());
-      TestServer& node =
-          nodes.emplace_back("cluster-enabled yes\ncluster-replica-validity-factor 0\ncluster-port " + bus_port);
+      TestServer& node = nodes.emplace_back(fmt::format(
+          "cluster-enabled yes\ncluster-replica-validity-factor 0\ncluster-port {}\n{}", bus_port, kCacheUser));
       ids.push_back(node.cli({"CLUSTER", "MYID"}));
       node.cli({"CLUSTER", "SET-CONFIG-EPOCH", std::to_string(i + 1)});
       const std::string last_slot = std::to_string(std::min(i * 5500 + 5499, 16383));
@@ -62,7 +64,7 @@ TEST_F(RedisCluster, routes_every_kind_of_call_without_redirections) {
     nodes[1].cli({"PUBLISH", "a", "hello"});
     EXPECT_EQ((co_await news.next()).payload, "hello");
 
-    const auto values = co_await cache::Cache<std::string>::make({.name = "v", .redis = {url}});
+    const auto values = co_await cache::Cache<std::string>::make({.name = "v", .redis = {.url = url, .user = "cache"}});
     for (int key = 0; key < 10; ++key) co_await values.get(key, []() -> Task<std::string> { co_return "value"; });
     co_await values.invalidate(0);
     co_await values.clear();
@@ -73,6 +75,8 @@ TEST_F(RedisCluster, routes_every_kind_of_call_without_redirections) {
     // A new client has yet to find the node and to connect to it.
     const std::vector<Reply> counts = co_await client_for(url).pipeline(std::vector(10'000, Command("INCR", "a")));
     EXPECT_TRUE(std::ranges::is_sorted(counts, {}, &Reply::integer));
+    const Client narrow = co_await Client::make({.url = url, .timeout = kPatience, .max_pending_calls = 8});
+    EXPECT_EQ((co_await narrow.pipeline(std::vector(101, Command("INCR", "{a}n")))).back().integer(), 101);
 
     const std::vector<Command> scattered{Command("INCR", "a"), Command("INCR", "b")};
     EXPECT_CONTAINS(co_await outcome_of(client.transaction(scattered)), "hash tag");
@@ -183,6 +187,37 @@ TEST_F(RedisSentinel, leaves_a_running_primary_after_a_planned_failover) {
     });
     sentinel.reset();
     EXPECT_EQ((co_await client.call("INCR", "n")).integer(), 2);
+  });
+}
+
+TEST_F(RedisSentinel, a_quiet_client_writes_nothing_to_a_primary_that_was_replaced) {
+  run([&]() -> Task<> {
+    const Client client = co_await start();
+    server.cli({"ACL", "SETUSER", "default", "-slaveof", "-replicaof"});
+    co_await until_reported(*sentinel, {"SENTINEL", "FAILOVER", "main"}, "OK");
+    co_await until_reported(*sentinel, {"SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main"}, std::to_string(replica.port()));
+    co_await sleep(internal::kMaxSentinelViewAge);
+    co_await concurrently(20, [&](int) -> Task<> { co_await client.call("INCR", "n"); });
+    EXPECT_EQ(replica.cli({"GET", "n"}), "21");
+    EXPECT_EQ(server.cli({"GET", "n"}), "1");
+  });
+}
+
+TEST_F(RedisSentinel, ends_a_blocking_call_when_its_frozen_primary_is_replaced) {
+  run([&]() -> Task<> {
+    const Client client = co_await start();
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&]() -> Task<> {
+        EXPECT_CONTAINS(co_await outcome_of(with_timeout(kPatience, client.call("BLPOP", "jobs", 0))),
+                        "no longer a primary");
+      });
+      co_await until_reported(server, {"INFO", "clients"}, "blocked_clients:1");
+      server.process().freeze();
+      co_await until_reported(*sentinel, {"SENTINEL", "FAILOVER", "main"}, "OK");
+    });
+    replica.cli({"RPUSH", "jobs", "job"});
+    EXPECT_EQ((co_await client.call("BLPOP", "jobs", 0))[1].text(), "job");
+    server.process().thaw();
   });
 }
 

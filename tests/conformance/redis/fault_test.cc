@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // One server that fails, fills up or turns the client away.
+#include <netinet/in.h>
+#include <sys/socket.h>
+
 #include <numeric>
 
 #include "tests/conformance/redis/fixture.h"
@@ -99,6 +102,45 @@ TEST_F(RedisFaults, names_the_limit_that_is_exhausted) {
     EXPECT_CONTAINS(co_await outcome_of(second.get("key")), "raise maxclients");
     co_await client.call("CONFIG", "SET", "maxclients", 10);
     co_await until_reachable(second);
+  });
+}
+
+TEST_F(RedisFaults, a_reply_that_is_too_large_fails_no_other_read) {
+  run([&]() -> Task<> {
+    const Client client = co_await Client::make({.url = server.url(), .timeout = kPatience, .max_reply_bytes = 10'000});
+    co_await client.set("large", std::string(20'000, 'x'));
+    const auto [large, small] = co_await all(outcome_of(client.get("large")), outcome_of(client.get("small")));
+    EXPECT_CONTAINS(large, "RESOURCE_EXHAUSTED");
+    EXPECT_EQ(small, "ok");
+  });
+}
+
+TEST_F(RedisFaults, reports_its_own_trouble_as_the_servers_fault) {
+  run([&]() -> Task<> {
+    for (const ClientOptions& options :
+         std::vector<ClientOptions>{{.url = server.url() + "/99", .timeout = kPatience},
+                                    {.url = server.url(), .timeout = kPatience, .user = "nobody", .password = "x"},
+                                    {.url = server.url(), .timeout = kPatience, .max_pending_calls = 0}}) {
+      const Client client = co_await Client::make(options);
+      const Error error = (co_await client.get("key").result()).error();
+      EXPECT_TRUE(error.is_server_fault()) << error.to_string();
+    }
+  });
+}
+
+TEST_F(RedisFaults, probes_a_connection_on_which_it_only_waits) {
+  run([&]() -> Task<> {
+    const Client client = client_for(server.url());
+    co_await client.call("BLPOP", "jobs", 0.01);
+    int probed = 0;
+    for (int fd = 0; fd < 1024; ++fd) {
+      sockaddr_in peer{};
+      socklen_t size = sizeof peer;
+      if (::getpeername(fd, reinterpret_cast<sockaddr*>(&peer), &size) != 0) continue;
+      size = sizeof probed;
+      if (ntohs(peer.sin_port) == server.port()) ::getsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &probed, &size);
+    }
+    EXPECT_EQ(probed, 1);
   });
 }
 
