@@ -26,6 +26,8 @@ constexpr milliseconds kMaxCacheDuration = std::chrono::years(10);
 constexpr BackoffPolicy kLeasePolling{.first = milliseconds(2), .max = milliseconds(50)};
 constexpr int kMaxInvalidationAttempts = 3;
 constexpr std::chrono::minutes kWarningInterval{1};
+// Stored among the details of an error whose message is private.
+constexpr const char* kPrivateMark = "skerry_private_message";
 
 Result<> check_cache_options(const Options& options, const ValueType& type) {
   const auto invalid = [&](std::string_view problem) {
@@ -45,7 +47,10 @@ Result<> check_cache_options(const Options& options, const ValueType& type) {
 }
 
 // Whether the source has answered, with a value or with NOT_FOUND.
-bool is_answer(const Entry& entry) { return entry.outcome || entry.outcome.error().code() == Code::kNotFound; }
+bool is_answer(const Entry& entry) {
+  if (entry.outcome) return true;
+  return entry.outcome.error().code() == Code::kNotFound && !entry.outcome.error().is_server_fault();
+}
 
 // A stale value must not hide a refusal such as PERMISSION_DENIED.
 bool is_outage(const Error& error) {
@@ -128,7 +133,9 @@ Task<> UntypedCache::invalidate(std::string key) {
     if (removed) co_return;
     note_shared_failure(removed.error());
     if (attempt == kMaxInvalidationAttempts || removed.error().code() != Code::kUnavailable) {
-      co_await Error(removed.error()).annotate("cache " + options_.name + " may hold the old value until it expires");
+      co_await Error(removed.error())
+          .annotate("cache " + options_.name + " may hold the old value until it expires")
+          .as_server_fault();
     }
   }
 }
@@ -251,6 +258,7 @@ SharedEntry UntypedCache::encode(const Entry& entry) const {
   if (entry.outcome) return {type_.encode(*entry.outcome), false, time_until(entry.fresh_until)};
   std::vector<std::string> words{entry.outcome.error().message()};
   for (const auto& [name, value] : entry.outcome.error().details()) words.insert(words.end(), {name, value});
+  if (entry.outcome.error().has_private_message()) words.insert(words.end(), {kPrivateMark, "true"});
   return {to_json(words), true, time_until(entry.fresh_until)};
 }
 
@@ -260,8 +268,10 @@ std::optional<Entry> UntypedCache::decode(const SharedEntry& stored) const {
     const auto words = parse_json<std::vector<std::string>>(stored.bytes);
     if (!words || words->size() % 2 == 0) return std::nullopt;
     Error error(Code::kNotFound, words->front());
-    for (std::size_t i = 1; i < words->size(); i += 2)
-      error = std::move(error).with_detail((*words)[i], (*words)[i + 1]);
+    for (std::size_t i = 1; i < words->size(); i += 2) {
+      error = (*words)[i] == kPrivateMark ? std::move(error).with_private_message()
+                                          : std::move(error).with_detail((*words)[i], (*words)[i + 1]);
+    }
     entry.outcome = fail(std::move(error));
   } else {
     entry.outcome = type_.decode(stored.bytes);

@@ -61,8 +61,7 @@ class RedisCache : public RedisFixture {
         {.timeout = 50s});
   }
 
-  // The user has only the permissions that the guide lists.
-  TestServer server{"user cache on nopass ~cache:* &cache:* +@read +@write +@scripting +@pubsub +time"};
+  TestServer server{kCacheUser};
   Result<User> source = User{"old"};
   std::atomic<int> loads = 0;
 };
@@ -196,6 +195,28 @@ TEST_F(RedisCache, falls_back_to_the_source_when_redis_cannot_help) {
     server.process().freeze();
     const Users impatient = co_await Users::make({.name = "users", .redis = {server.url(), 1h}, .redis_timeout = 10ms});
     EXPECT_EQ(co_await name_in(impatient), "new");
+  });
+}
+
+TEST_F(RedisCache, works_in_another_database) {
+  run([&]() -> Task<> {
+    const redis::ClientOptions second{.url = server.url() + "/2", .timeout = kPatience, .user = "cache"};
+    const Users users = co_await Users::make({.name = "users", .redis = second});
+    co_await users.invalidate(1);
+  });
+}
+
+TEST_F(RedisCache, keeps_the_message_of_a_shared_error_private_and_stores_no_fault_of_the_server) {
+  run([&]() -> Task<> {
+    const cache::Options options{.negative_ttl = 1h, .max_entries = 0};
+    source = fail(Error::not_found("no file users.db").as_server_fault());
+    EXPECT_CONTAINS(co_await outcome_of(name_in(instance(options))), "users.db");
+    source = fail(Error::not_found("no row in users").with_private_message());
+    EXPECT_CONTAINS(co_await outcome_of(name_in(instance(options))), "no row");
+    const Error shared = (co_await name_in(instance(options)).result()).error();
+    EXPECT_EQ(loads, 2);
+    EXPECT_EQ(shared, source.error());
+    EXPECT_TRUE(shared.has_private_message());
   });
 }
 
