@@ -3,12 +3,16 @@
 
 #include "skerry/amqp/connection/link.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/sync.h"
+#include "skerry/base/defer.h"
 
 namespace skerry::amqp {
 
 using internal::Link;
 
 namespace {
+
+constexpr std::size_t kMaxSeparateChannels = 32;
 
 // Repeats the request on a new connection if the old one breaks.
 Task<std::string> call_idempotent(Link& link, internal::Request request) {
@@ -25,14 +29,28 @@ Task<std::string> call_once(Link& link, internal::Request request) {
   co_return co_await connection->call(std::move(request));
 }
 
-Task<> publish_confirmed(Link& link, const Message* message, PublishOptions options) {
+// On a channel of its own, a message gets its own verdict and endangers no other.
+Task<> publish_separately(internal::Connection& connection, Semaphore& channels, const Message* message,
+                          bool mandatory) {
+  co_await channels.acquire();
+  const Defer release([&] { channels.release(); });
+  const std::shared_ptr<internal::Session> session = co_await connection.open_session();
+  const Defer close([&] { session->close(); });
+  co_await session->publish(message, mandatory);
+}
+
+Task<> publish_confirmed(Link& link, Semaphore& separate_channels, const Message* message, PublishOptions options) {
   for (Backoff backoff(internal::kReconnectBackoff);;) {
     std::shared_ptr<internal::Connection> connection = link.current();
     if (!connection) connection = co_await link.connection();
     // The broker reports a missing or forbidden exchange by closing the channel, so each exchange has its own.
     const std::shared_ptr<internal::Session> session = co_await connection->shared_session(message->exchange);
     Result<> confirmed = co_await session->publish(message, options.mandatory).result();
+    if (!confirmed && options.resend && internal::may_be_refused(confirmed.error())) {
+      confirmed = co_await publish_separately(*connection, separate_channels, message, options.mandatory).result();
+    }
     if (confirmed) co_return;
+    if (internal::was_not_sent(confirmed.error())) continue;
     if (!options.resend || confirmed.error().code() != Code::kUnavailable) co_await confirmed.error();
     co_await sleep(backoff.next());
   }
@@ -66,17 +84,18 @@ struct Client::State {
   std::shared_ptr<internal::Declarations> declarations = std::make_shared<internal::Declarations>();
   std::shared_ptr<Link> main;
   std::shared_ptr<Link> publishing;
+  Semaphore separate_channels{kMaxSeparateChannels};
 };
 
 Result<Client> Client::make(ClientOptions options) {
   Result<internal::Settings> settings = internal::parse_url(options.url);
-  if (!settings) return fail(std::move(settings));
+  if (!settings) return fail(std::move(settings).error().as_server_fault());
   settings->name = std::move(options.name);
   settings->timeout = options.timeout;
   std::shared_ptr<net::TlsClient> tls;
   if (settings->tls) {
     auto made = net::TlsClient::make(*settings->tls);
-    if (!made) return fail(std::move(made));
+    if (!made) return fail(std::move(made).error().as_server_fault());
     tls = *std::move(made);
   }
   auto state = std::make_shared<State>();
@@ -92,8 +111,10 @@ Task<> Client::declare_exchange(ExchangeSpec spec) const {
 
 Task<QueueStatus> Client::declare_queue(QueueSpec spec) const {
   if (spec.name.empty()) co_return Error::invalid_argument("a queue needs a name; use random_id() for a temporary one");
-  co_return parse_queue_status(co_await state_->declare(
-      {.subject = {.queue = spec.name}, .request = internal::queue_declare(spec), .exclusive = spec.exclusive}));
+  co_return parse_queue_status(co_await state_->declare({.subject = {.queue = spec.name},
+                                                         .request = internal::queue_declare(spec),
+                                                         .exclusive = spec.exclusive,
+                                                         .auto_delete = spec.auto_delete}));
 }
 
 Task<> Client::bind(Binding binding) const {
@@ -128,7 +149,8 @@ Task<> Client::publish(Message message, PublishOptions options) const {
     co_await Error::resource_exhausted("the message has {} bytes, but max_message_bytes is {}", message.body.size(),
                                        state_->max_message_bytes);
   }
-  co_await state_->publishing->bounded(publish_confirmed(*state_->publishing, &message, options));
+  co_await state_->publishing->bounded(
+      publish_confirmed(*state_->publishing, state_->separate_channels, &message, options));
 }
 
 Task<Consumer> Client::consume(std::string queue, ConsumeOptions options) const {

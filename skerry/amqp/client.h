@@ -42,8 +42,8 @@ struct ClientOptions {
 struct PublishOptions {
   /// Fails with NOT_FOUND if no queue takes the message. If false, the broker drops such a message.
   bool mandatory = true;
-  /// Sends the message again if the connection breaks before the confirm, which can create a duplicate. If false, the
-  /// call fails with UNAVAILABLE instead.
+  /// Sends the message again if the connection breaks before the confirm, or if the broker refuses one of several
+  /// messages without saying which. This can create a duplicate. If false, the call fails with UNAVAILABLE instead.
   bool resend = true;
 };
 

@@ -20,7 +20,8 @@ class Link;
 struct ConsumeOptions {
   /// The maximum number of unsettled deliveries; at least 1.
   std::uint16_t prefetch = 100;
-  /// Subscribes again after a lost connection. If false, receive() fails with UNAVAILABLE instead.
+  /// Subscribes again after a lost connection. If false, receive() fails with UNAVAILABLE instead. A consumer of a
+  /// stream that has the argument "x-stream-offset" continues after the last message that it has received.
   bool resubscribe = true;
   /// Further arguments, such as {"x-priority", 10}.
   Table arguments = {};
@@ -47,6 +48,7 @@ class Consumer {
   Consumer(std::shared_ptr<internal::Link> link, std::string queue, ConsumeOptions options);
   Task<> subscribe();
   Task<> resubscribe();
+  void note_stream_offset(const Message& received);
 
   std::shared_ptr<internal::Link> link_;
   std::string queue_;

@@ -28,7 +28,7 @@ struct QueueSpec {
   bool durable = true;
   /// Only this client may consume from the queue, and its messages are lost with the connection.
   bool exclusive = false;
-  /// Deletes the queue when its last consumer leaves.
+  /// Deletes the queue when its last consumer leaves. The client then no longer restores the queue or its bindings.
   bool auto_delete = false;
   /// The highest Message::priority; 0 turns priorities off. Not for quorum queues.
   std::uint8_t max_priority = 0;

@@ -4,7 +4,9 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <mutex>
+#include <string>
 #include <vector>
 
 #include "skerry/amqp/protocol/methods.h"
@@ -20,6 +22,8 @@ struct Declaration {
   Request request;
   /// An exclusive queue or one of its bindings, which only the consuming connection may declare.
   bool exclusive = false;
+  /// A queue that the broker deletes when its last consumer leaves.
+  bool auto_delete = false;
 };
 
 /// Thread-safe.
@@ -28,12 +32,17 @@ class Declarations {
   /// Replaces an earlier declaration of the same subject.
   Result<> add(Declaration declaration);
   void remove(const std::function<bool(const Binding& subject)>& matches);
+  void add_consumer(const std::string& queue);
+  /// Forgets an auto-delete queue and its bindings with its last consumer, unless the caller `keeps_queue`.
+  void remove_consumer(const std::string& queue, bool keeps_queue);
   /// In the order of their first declaration.
   std::vector<Declaration> list() const;
 
  private:
   mutable std::mutex mutex_;
   std::vector<Declaration> declarations_;
+  /// The number of consumers of each queue that has any.
+  std::map<std::string, std::size_t> consumers_;
 };
 
 }  // namespace skerry::amqp::internal

@@ -29,11 +29,12 @@ class Link : public std::enable_shared_from_this<Link> {
   std::shared_ptr<Connection> current() const;
   /// Waits for an open connection. Fails only for reasons that waiting does not cure.
   Task<std::shared_ptr<Connection>> connection();
-  /// Applies the client's timeout, and reports what the task was waiting for.
+  Declarations& declarations() const { return *declarations_; }
+  /// Applies the client's timeout, reports what the task was waiting for, and keeps its error from a service's clients.
   template <class T>
   Task<T> bounded(Task<T> task) {
     Result<T> result = co_await with_timeout(settings_.timeout, std::move(task)).result();
-    if (!result && result.error().code() == Code::kDeadlineExceeded) co_await timeout_error();
+    if (!result) co_await error_for_caller(result.error());
     co_return co_await std::move(result);
   }
   Task<> close();
@@ -49,6 +50,7 @@ class Link : public std::enable_shared_from_this<Link> {
   static Task<> run_attempt(std::shared_ptr<Link> self, std::shared_ptr<Attempt> attempt);
   Task<> connect_to(net::HostPort host);
   Task<> restore_declarations(Connection& connection);
+  Error error_for_caller(Error error) const;
   Error timeout_error() const;
 
   const Settings settings_;

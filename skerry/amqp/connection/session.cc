@@ -7,6 +7,21 @@
 #include "skerry/base/defer.h"
 
 namespace skerry::amqp::internal {
+namespace {
+
+// Such as a size, a property or a forbidden routing key. A missing or forbidden exchange concerns every message.
+bool refuses_one_message(const Error& error) {
+  if (error.detail("reply_code").empty()) return false;
+  return error.code() == Code::kFailedPrecondition ||
+         (error.code() == Code::kPermissionDenied && error.message().contains("topic"));
+}
+
+Error shared_refusal(const Error& refusal, bool was_sent) {
+  return Error::unavailable("the channel was closed over one of several messages: {}", refusal.message())
+      .with_detail("refused", was_sent ? "possibly" : "no");
+}
+
+}  // namespace
 
 Session::Session(std::shared_ptr<Output> output, std::uint16_t channel)
     : output_(std::move(output)), channel_(channel) {
@@ -62,7 +77,7 @@ Task<std::optional<Delivery>> Session::get(std::string queue) {
 
 Result<bool> Session::try_publish(Confirm& confirm) {
   const std::lock_guard lock(output_->mutex);
-  if (!open_) return fail(*error_);
+  if (!open_) return fail(refuses_one_message(*error_) ? shared_refusal(*error_, false) : *error_);
   if (!output_->has_room()) {
     output_->room_changed.reset();
     return false;
@@ -133,9 +148,12 @@ void Session::end(const Error& error) {
     reply->done.set();
   }
   output_->unconfirmed -= published_.size();
+  const bool is_ambiguous =
+      refuses_one_message(error) && std::ranges::count(published_, false, &Published::answered) > 1;
+  const Error outcome = is_ambiguous ? shared_refusal(error, true) : error;
   for (const Published& published : std::exchange(published_, {})) {
     if (published.waiter == nullptr) continue;
-    published.waiter->outcome = fail(error);
+    published.waiter->outcome = fail(outcome);
     published.waiter->done.set();
   }
   deliveries_.clear();

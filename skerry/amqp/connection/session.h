@@ -19,6 +19,12 @@ namespace skerry::amqp::internal {
 /// The largest possible prefetch count.
 inline constexpr std::size_t kMaxBufferedDeliveries = 65'535;
 
+/// The broker refuses a message by closing its channel, and does not say which message it means. Session::publish then
+/// fails with UNAVAILABLE, unless no other message was unconfirmed. These functions recognise such errors.
+inline bool may_be_refused(const Error& error) { return error.detail("refused") == "possibly"; }
+/// The channel was closed before the message was sent.
+inline bool was_not_sent(const Error& error) { return error.detail("refused") == "no"; }
+
 /// Thread-safe. Must outlive its tasks.
 class Session : public std::enable_shared_from_this<Session> {
  public:

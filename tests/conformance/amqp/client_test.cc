@@ -161,6 +161,76 @@ TEST_F(AmqpClient, a_refusal_fails_only_its_own_call) {
   });
 }
 
+TEST_F(AmqpClient, a_message_that_closes_its_channel_fails_no_other) {
+  with_client([&](Client client) -> Task<> {
+    co_await client.declare_queue({.name = queue_});
+    const amqp::Message bad{.routing_key = queue_, .user_id = "somebody else"};
+    co_await expect_error(client.publish(bad, {.resend = false}), Code::kFailedPrecondition, "user_id");
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (int i = 0; i < 50; ++i) {
+        if (i == 10) scope.go([&] { return expect_error(client.publish(bad), Code::kFailedPrecondition, "user_id"); });
+        scope.go([&, i] { return client.publish(message(std::to_string(i))); });
+      }
+      scope.go([&] { return expect_error(client.publish(message(""), {.resend = false}), Code::kUnavailable); });
+      co_return;
+    });
+    Consumer consumer = co_await client.consume(queue_);
+    for (std::set<std::string> seen; seen.size() < 50;) {
+      std::optional<Delivery> delivery = co_await with_timeout(100s, consumer.receive());
+      seen.insert(delivery.value().message().body);
+      delivery->ack();
+    }
+  });
+}
+
+TEST_F(AmqpClient, reports_the_brokers_refusals_as_the_servers_fault) {
+  with_client([&](Client client) -> Task<> {
+    EXPECT_TRUE((co_await client.publish(message("")).result()).error().is_server_fault());
+    EXPECT_TRUE((co_await client.consume(queue_).result()).error().is_server_fault());
+    const Error too_long = (co_await client.queue_status(std::string(256, 'q')).result()).error();
+    EXPECT_TRUE(too_long.has_private_message() && !too_long.is_server_fault());
+  });
+}
+
+TEST_F(AmqpClient, restores_an_auto_delete_queue_only_while_it_has_a_consumer) {
+  with_client([&](Client client) -> Task<> {
+    const std::string left = queue_ + ".left";
+    const std::string cancelled = queue_ + ".cancelled";
+    for (const std::string& name : {queue_, left, cancelled}) {
+      co_await client.declare_queue({.name = name, .auto_delete = true});
+      co_await client.bind({.queue = name, .exchange = "amq.direct", .routing_key = name});
+    }
+    Consumer staying = co_await client.consume(queue_);
+    Consumer cancelling = co_await client.consume(cancelled);
+    cancelling.cancel();
+    for (const std::string& name : {queue_, left}) co_await client.consume(name);
+    const auto until_deleted = [](Client asking, std::string name) {
+      return times_out_with(Code::kNotFound, name, [=]() -> Task<> { co_await asking.queue_status(name); });
+    };
+    for (const std::string& name : {left, cancelled}) co_await until_deleted(client, name);
+    proxy_.cut();
+    co_await until_deleted(client_of(rabbitmq().url()), queue_);
+    co_await client.publish({.exchange = "amq.direct", .routing_key = queue_, .body = "back"});
+    co_await expect_next(staying, "back");
+    for (const std::string& name : {left, cancelled}) co_await expect_error(client.queue_status(name), Code::kNotFound);
+  });
+}
+
+TEST_F(AmqpClient, a_consumer_of_a_stream_continues_where_it_was) {
+  with_client([&](Client client) -> Task<> {
+    const amqp::Table stream{{"x-queue-type", "stream"}};
+    const amqp::Table from_the_start{{"x-stream-offset", "first"}};
+    const Client writer = client_of(rabbitmq().url());
+    co_await writer.declare_queue({.name = queue_, .arguments = stream});
+    co_await writer.publish(message("old"));
+    Consumer consumer = co_await client.consume(queue_, {.arguments = from_the_start});
+    (co_await expect_next(consumer, "old")).ack();
+    proxy_.cut();
+    co_await writer.publish(message("new"));
+    co_await expect_next(consumer, "new");
+  });
+}
+
 TEST_F(AmqpClient, publishers_on_several_workers_lose_nothing_when_connections_are_cut) {
   with_client([&](Client client) -> Task<> {
     co_await client.declare_queue({.name = queue_, .quorum = true});
