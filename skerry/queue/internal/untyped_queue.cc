@@ -6,8 +6,10 @@
 
 #include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
+#include "skerry/queue/internal/layout.h"
 #include "skerry/queue/worker/queue_worker.h"
 #include "skerry/queue/worker/span.h"
+#include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::queue::internal {
@@ -18,16 +20,33 @@ bool is_queue_name(std::string_view name) {
   return !name.empty() && name.size() <= kMaxNameBytes && std::ranges::all_of(name, allowed);
 }
 
+// Such a queue works as long as the other one does not exist, which only the operator can know.
+void warn_of_shared_lane(const std::string& name) {
+  const std::string other = name.substr(0, name.rfind('.'));
+  const std::vector<NamedLane> lanes = lanes_of(other);
+  if (other == name || std::ranges::find(lanes, name, &NamedLane::name) == lanes.end()) return;
+  log::warning("this queue's name is that of a part of another queue, which would share its tasks; rename it",
+               {{"queue", name}, {"other_queue", other}});
+}
+
+// A broker's errors name its hosts and queues, and are never the fault of a service's client.
+Task<> as_broker_call(Task<> call) {
+  Result<> done = co_await call.result();
+  if (!done) co_await std::move(done).error().as_server_fault();
+}
+
 }  // namespace
 
 UntypedQueue::UntypedQueue(std::shared_ptr<Broker> broker, std::string name, QueueOptions options)
     : broker_(std::move(broker)), name_(std::move(name)), span_name_("send " + name_) {
   if (!broker_) {
-    usable_ = fail(Error::failed_precondition("queue {} has no broker", name_));
+    usable_ = fail(Error::failed_precondition("queue {} has no broker", name_).as_server_fault());
   } else if (!is_queue_name(name_)) {
     usable_ = fail(Error::invalid_argument("invalid queue name \"{}\": use 1 to {} letters, digits, '.', '_' or '-'",
-                                           name_, kMaxNameBytes));
+                                           name_, kMaxNameBytes)
+                       .with_private_message());
   } else {
+    warn_of_shared_lane(name_);
     storage_ = broker_->storage(name_, options);
   }
 }
@@ -61,7 +80,7 @@ Task<std::string> UntypedQueue::push(std::string body, const char* content_type,
   const Result<> stored = co_await storage_->put(lane, std::move(task)).result();
   if (!stored) {
     span.fail(stored.error());
-    co_return stored.error();
+    co_return Error(stored.error()).as_server_fault();
   }
   telemetry::current()
       .metrics()
@@ -93,17 +112,17 @@ Task<std::vector<DeadTask>> UntypedQueue::dead_tasks(std::size_t limit) {
 
 Task<> UntypedQueue::visit_dead(std::size_t limit, std::function<void(DeadTask)> visit) {
   co_await usable_;
-  co_await storage_->sweep_dead(std::min(limit, kMaxDeadTasks), [&](Envelope task) -> Task<bool> {
+  co_await as_broker_call(storage_->sweep_dead(std::min(limit, kMaxDeadTasks), [&](Envelope task) -> Task<bool> {
     visit({std::move(task.id), std::move(task.body), task.attempts, std::move(task.error), std::move(task.content_type),
            std::move(task.traceparent)});
     co_return false;
-  });
+  }));
 }
 
 Task<std::size_t> UntypedQueue::take_dead(std::optional<std::string> id, bool redrive) {
   co_await usable_;
   std::size_t taken = 0;
-  co_await storage_->sweep_dead(kMaxDeadTasks, [&](Envelope task) -> Task<bool> {
+  co_await as_broker_call(storage_->sweep_dead(kMaxDeadTasks, [&](Envelope task) -> Task<bool> {
     if (id && task.id != *id) co_return false;
     if (redrive) {
       task.attempts = 0;
@@ -114,7 +133,7 @@ Task<std::size_t> UntypedQueue::take_dead(std::optional<std::string> id, bool re
     }
     ++taken;
     co_return true;
-  });
+  }));
   co_return taken;
 }
 

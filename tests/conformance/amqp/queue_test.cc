@@ -281,9 +281,27 @@ TEST_F(WorkQueue, misuse_and_an_absent_broker_are_reported) {
     const Jobs unreachable(co_await queue::Broker::make(absent), jobs.name());
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&] { return expect_error(unreachable.push({}), Code::kUnavailable); });
+      scope.go([&]() -> Task<> { EXPECT_TRUE((co_await unreachable.push({}).result()).error().is_server_fault()); });
       co_await expect_error(with_timeout(300ms, unreachable.work(record())), Code::kDeadlineExceeded);
     });
   });
+}
+
+TEST_F(WorkQueue, a_name_that_is_part_of_another_queue_gets_a_warning) {
+  struct Lines final : telemetry::LogSink {
+    explicit Lines(std::string& into) : text(into) {}
+    void write(std::string_view line) override { text += line; }
+    std::string& text;
+  };
+  std::string logged;
+  telemetry::Telemetry observed({.log = {.sink = std::make_unique<Lines>(logged)}});
+  with_queue([&](Jobs) -> Task<> {
+    const telemetry::AttachTelemetry attached(observed);
+    for (const char* name : {"mail.highest", "high", "mail.high", "sms.delay-1s"}) const Jobs named(broker_, name);
+    co_return;
+  });
+  EXPECT_TRUE(logged.contains(R"("mail.high")") && logged.contains(R"("sms.delay-1s")")) << logged;
+  EXPECT_FALSE(logged.contains("highest") || logged.contains(R"("high")")) << logged;
 }
 
 TEST_F(WorkQueue, a_task_that_crashes_its_worker_is_set_aside_and_its_neighbour_is_not) {
