@@ -22,6 +22,7 @@ skerry_library(platform_collector
     parts/background_tasks.cc
     telemetry_settings.cc
     alerts/stored_evidence.cc
+    otlp/otlp_records.cc
   DEPS skerry::telemetry skerry::http skerry::grpc skerry::proto_otlp
     skerry::collector_analysis
     skerry::collector_alerts

@@ -5,12 +5,18 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/util/json_util.h>
+#include <google/protobuf/util/type_resolver_util.h>
 #include <opentelemetry/proto/collector/logs/v1/logs_service.pb.h>
 #include <opentelemetry/proto/collector/metrics/v1/metrics_service.pb.h>
 
+#include <memory>
+#include <utility>
+
+#include "platform/collector/otlp/otlp_records.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/json_writer.h"
+#include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -72,31 +78,73 @@ void repair_ids(OtlpMetricsRequest& request) {
   }
 }
 
+Result<std::string> json_to_protobuf(std::string_view json, const google::protobuf::Descriptor& type) {
+  constexpr std::size_t kMaxProblemBytes = 300;
+  static const std::unique_ptr<google::protobuf::util::TypeResolver> kResolver(
+      google::protobuf::util::NewTypeResolverForDescriptorPool("", google::protobuf::DescriptorPool::generated_pool()));
+  google::protobuf::util::JsonParseOptions options;
+  options.ignore_unknown_fields = true;
+  std::string bytes;
+  const auto status = google::protobuf::util::JsonToBinaryString(
+      kResolver.get(), "/" + type.full_name(), google::protobuf::StringPiece(json.data(), json.size()), &bytes,
+      options);
+  if (status.ok()) return bytes;
+  std::string problem;
+  append_valid_utf8(problem,
+                    std::string_view(status.message().data(), status.message().size()).substr(0, kMaxProblemBytes));
+  return fail(Error::invalid_argument("not a valid JSON {}: {}", type.name(), problem));
+}
+
+Result<std::string> json_export_to_protobuf(std::string_view json, const google::protobuf::Descriptor& type,
+                                            AppendOutcome& skipped) {
+  Result<std::string> bytes = json_to_protobuf(json, type);
+  if (bytes) return bytes;
+  const RepairedExport repaired =
+      repair_json_export(json, type, [&skipped](std::string_view record, const google::protobuf::Descriptor& of) {
+        const Result<std::string> converted = json_to_protobuf(record, of);
+        if (!converted && skipped.message.empty()) skipped.message = "a record is " + converted.error().message();
+        return converted.has_value();
+      });
+  skipped.rejected += repaired.dropped_records;
+  bytes = json_to_protobuf(repaired.bytes, type);
+  if (bytes) return bytes;
+  return fail(Error::invalid_argument("the request body is {}", bytes.error().message()));
+}
+
+Result<> parse_export(std::string_view bytes, google::protobuf::Message& request, AppendOutcome& skipped) {
+  // Up to this size, no request can reach kMaxDecodedExportBytes.
+  constexpr std::size_t kHarmlessBytes = 1024 * 1024;
+  if (bytes.size() <= kHarmlessBytes && request.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return {};
+  const google::protobuf::Descriptor& type = *request.GetDescriptor();
+  Result<RepairedExport> repaired = repair_protobuf_export(bytes, type, kMaxDecodedExportBytes);
+  if (!repaired) return fail(std::move(repaired));
+  skipped.rejected += repaired->dropped_records;
+  if (repaired->dropped_records > 0 && skipped.message.empty()) {
+    skipped.message = "a record is not valid protobuf, or is nested too deeply";
+  }
+  if (request.ParseFromString(repaired->bytes)) return {};
+  return fail(Error::invalid_argument("the request body is not a valid protobuf {}", type.name()));
+}
+
 template <class Request>
-Result<Request> decode_export_request(std::string_view body, OtlpEncoding encoding) {
+Result<Request> decode_export_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped) {
   // Keep protobuf from logging malformed client input to stderr.
   const google::protobuf::LogSilencer silencer;
-  Request request;
   if (body.size() > kMaxExportBytes) {
     return fail(Error::invalid_argument("the request exceeds {} bytes; send smaller batches", kMaxExportBytes));
   }
-  if (encoding == OtlpEncoding::kProtobuf) {
-    if (!request.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
-      return fail(
-          Error::invalid_argument("the request body is not a valid protobuf {}", Request::descriptor()->name()));
-    }
-    return request;
+  AppendOutcome malformed;
+  Result<std::string> converted;
+  if (encoding == OtlpEncoding::kJson) {
+    converted = json_export_to_protobuf(without_bom(body), *Request::descriptor(), malformed);
+    if (!converted) return fail(std::move(converted));
+    body = *converted;
   }
-  body = without_bom(body);
-  google::protobuf::util::JsonParseOptions options;
-  options.ignore_unknown_fields = true;
-  const auto status = google::protobuf::util::JsonStringToMessage(
-      google::protobuf::StringPiece(body.data(), body.size()), &request, options);
-  if (!status.ok()) {
-    return fail(Error::invalid_argument("the request body is not a valid JSON {}: {}", Request::descriptor()->name(),
-                                        std::string(status.message().data(), status.message().size())));
-  }
-  repair_ids(request);
+  Request request;
+  if (Result<> parsed = parse_export(body, request, malformed); !parsed) return fail(std::move(parsed));
+  if (skipped == nullptr && malformed.rejected > 0) return fail(Error(Code::kInvalidArgument, malformed.message));
+  if (skipped != nullptr) *skipped = std::move(malformed);
+  if (encoding == OtlpEncoding::kJson) repair_ids(request);
   return request;
 }
 
@@ -112,16 +160,26 @@ std::string protobuf_export_response(const AppendOutcome& outcome) {
 
 }  // namespace
 
-Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding) {
-  return decode_export_request<OtlpTraceRequest>(body, encoding);
+Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped) {
+  Result<OtlpTraceRequest> request = decode_export_request<OtlpTraceRequest>(body, encoding, skipped);
+  if (!request) return request;
+  std::size_t repeated_bytes = 0;
+  for (const auto& spans : request->resource_spans()) {
+    repeated_bytes += spans.resource().ByteSizeLong() * static_cast<std::size_t>(spans.scope_spans_size());
+  }
+  if (repeated_bytes <= kMaxRepeatedResourceBytes) return request;
+  return fail(Error::resource_exhausted(
+      "the resources exceed {} bytes, counted once for each of their scopes; send smaller batches",
+      kMaxRepeatedResourceBytes));
 }
 
-Result<OtlpMetricsRequest> decode_metrics_request(std::string_view body, OtlpEncoding encoding) {
-  return decode_export_request<OtlpMetricsRequest>(body, encoding);
+Result<OtlpMetricsRequest> decode_metrics_request(std::string_view body, OtlpEncoding encoding,
+                                                  AppendOutcome* skipped) {
+  return decode_export_request<OtlpMetricsRequest>(body, encoding, skipped);
 }
 
-Result<OtlpLogsRequest> decode_logs_request(std::string_view body, OtlpEncoding encoding) {
-  return decode_export_request<OtlpLogsRequest>(body, encoding);
+Result<OtlpLogsRequest> decode_logs_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped) {
+  return decode_export_request<OtlpLogsRequest>(body, encoding, skipped);
 }
 
 std::string encode_export_response(const AppendOutcome& outcome, OtlpEncoding encoding, std::string_view rejected_key) {

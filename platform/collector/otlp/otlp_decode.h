@@ -28,15 +28,24 @@ using OtlpMetricsRequest = opentelemetry::proto::collector::metrics::v1::ExportM
 
 /// Maximum size of an export request after decompression.
 inline constexpr std::size_t kMaxExportBytes = 16 * 1024 * 1024;
+/// The memory that a decoded request may take. An empty span has two bytes in a request, and a hundred times as many
+/// once it is decoded.
+inline constexpr std::size_t kMaxDecodedExportBytes = 200 * 1024 * 1024;
+/// The trace store keeps a copy of the resource for each of its scopes. This limits the sum of a request's copies.
+inline constexpr std::size_t kMaxRepeatedResourceBytes = 2 * kMaxExportBytes;
 
 enum class OtlpEncoding : std::uint8_t { kProtobuf, kJson };
 
-/// Returns INVALID_ARGUMENT for a malformed request. Skips unknown fields. In JSON, an ID that is not hex of the right
-/// length decodes as empty, so the store rejects only that span. If the ID is not valid base64 either, the whole
-/// request is rejected.
-Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding);
-Result<OtlpMetricsRequest> decode_metrics_request(std::string_view body, OtlpEncoding encoding);
-Result<OtlpLogsRequest> decode_logs_request(std::string_view body, OtlpEncoding encoding);
+/// Returns INVALID_ARGUMENT for a malformed request, and RESOURCE_EXHAUSTED for one that needs too much memory. Skips
+/// unknown fields, and replaces invalid UTF-8 with U+FFFD. In JSON, an ID that is not hex of the right length decodes
+/// as empty, so the store rejects only that span. A malformed span, log record or data point is left out and counted in
+/// `skipped`; if that is null, it fails the request.
+Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding,
+                                              AppendOutcome* skipped = nullptr);
+Result<OtlpMetricsRequest> decode_metrics_request(std::string_view body, OtlpEncoding encoding,
+                                                  AppendOutcome* skipped = nullptr);
+Result<OtlpLogsRequest> decode_logs_request(std::string_view body, OtlpEncoding encoding,
+                                            AppendOutcome* skipped = nullptr);
 
 /// Builds the response of any signal: empty if everything was stored, otherwise with `partial_success`.
 /// `rejected_key` is the JSON name of the count, such as "rejectedSpans".

@@ -3,6 +3,7 @@
 
 #include <google/protobuf/util/json_util.h>
 #include <gtest/gtest.h>
+#include <opentelemetry/proto/collector/metrics/v1/metrics_service.pb.h>
 
 #include "platform/collector/testing/spans.h"
 #include "skerry/base/encoding.h"
@@ -93,6 +94,74 @@ TEST(OtlpDecode, rejects_malformed_requests) {
   EXPECT_FALSE(decode_trace_request("\x0A\x05short", OtlpEncoding::kProtobuf).has_value() &&
                decode_trace_request("\x0A\xFF", OtlpEncoding::kProtobuf).has_value());
   EXPECT_TRUE(decode_trace_request("", OtlpEncoding::kProtobuf).has_value()) << "an empty request is one";
+}
+
+std::string json_with_spans(std::string_view spans) {
+  return R"({"resourceSpans":[{"scopeSpans":[{"scope":{"name":"spans"},"spans":[)" + std::string(spans) + "]}]}]}";
+}
+
+std::string span_names_in(const OtlpTraceRequest& request) {
+  std::string names;
+  for (const OtlpSpan& span : request.resource_spans(0).scope_spans(0).spans()) names += span.name() + ";";
+  return names;
+}
+
+TEST(OtlpDecode, repairs_broken_characters) {
+  const std::string json =
+      json_with_spans(R"({"name":"a\ud83d"},{"name":"\ude00\ud83d\ude00"},{"name":"\\ud83d"},{"name":"caf)"
+                      "\xe9"
+                      R"("})");
+  OtlpTraceRequest request = decode_trace_request(json, OtlpEncoding::kJson).value();
+  EXPECT_EQ(span_names_in(request), "a\uFFFD;\uFFFD\U0001F600;\\ud83d;caf\uFFFD;");
+
+  request = decode_trace_request(json_with_spans(R"({"name":"caf?"},{"name":"b"})"), OtlpEncoding::kJson).value();
+  std::string bytes = request.SerializeAsString();
+  bytes[bytes.find('?')] = '\xe9';
+  EXPECT_EQ(span_names_in(decode_trace_request(bytes, OtlpEncoding::kProtobuf).value()), "caf\uFFFD;b;");
+}
+
+TEST(OtlpDecode, keeps_an_integer_beyond_64_bits_as_a_double) {
+  const std::string json = json_with_spans(R"({"attributes":[{"value":{"intValue":18446744073709552000}},
+    {"value":{"intValue" : "9223372036854775807"}},{"value":{"intValue":-1e+30}}]})");
+  const OtlpTraceRequest request = decode_trace_request(json, OtlpEncoding::kJson).value();
+  const OtlpSpan& span = request.resource_spans(0).scope_spans(0).spans(0);
+  EXPECT_EQ(span.attributes(0).value().double_value(), 0x1p64);
+  EXPECT_EQ(span.attributes(1).value().int_value(), INT64_MAX);
+  EXPECT_EQ(span.attributes(2).value().double_value(), -1e30);
+}
+
+TEST(OtlpDecode, a_malformed_json_record_costs_only_itself) {
+  AppendOutcome skipped;
+  const std::string json = json_with_spans(
+      R"({"traceId":"xyz"}, {"name":"a}\"{"}, {"kind":[]}, {"name":"b"}, {"status":7} , {"endTimeUnixNano":"-1"})");
+  EXPECT_EQ(span_names_in(decode_trace_request(json, OtlpEncoding::kJson, &skipped).value()), "a}\"{;b;");
+  EXPECT_EQ(skipped.rejected, 4U);
+  EXPECT_TRUE(skipped.message.contains("xyz")) << skipped.message;
+
+  const std::string_view points = R"({"resource_metrics":[{"scopeMetrics":[{"metrics":[
+    {"sum":{"dataPoints":[{"asInt":"x"},{"asInt":1}]}},{"histogram":{"data_points":[{"count":1.5}]}}]}]}]})";
+  const OtlpMetricsRequest metrics = decode_metrics_request(points, OtlpEncoding::kJson, &skipped).value();
+  EXPECT_EQ(metrics.resource_metrics(0).scope_metrics(0).metrics(0).sum().data_points_size(), 1);
+  EXPECT_EQ(skipped.rejected, 2U);
+}
+
+TEST(OtlpDecode, a_protobuf_record_that_is_nested_too_deeply_costs_only_itself) {
+  OtlpTraceRequest request;
+  auto* spans = request.add_resource_spans()->add_scope_spans();
+  OtlpValue* inner = spans->add_spans()->add_attributes()->mutable_value();
+  for (int i = 0; i < 60; ++i) inner = inner->mutable_array_value()->add_values();
+  spans->add_spans()->set_name("flat");
+  AppendOutcome skipped;
+  EXPECT_EQ(span_names_in(decode_trace_request(request.SerializeAsString(), OtlpEncoding::kProtobuf, &skipped).value()),
+            "flat;");
+  EXPECT_EQ(skipped.rejected, 1U);
+}
+
+TEST(OtlpDecode, a_large_request_decodes_unchanged) {
+  OtlpTraceRequest request = decode_trace_request(kJsonRequest, OtlpEncoding::kJson).value();
+  request.mutable_resource_spans(0)->set_schema_url(std::string(2 * 1024 * 1024, 'x'));
+  const std::string bytes = request.SerializeAsString();
+  EXPECT_TRUE(decode_trace_request(bytes, OtlpEncoding::kProtobuf).value().SerializeAsString() == bytes);
 }
 
 TEST(OtlpDecode, rejects_excessive_nesting) {

@@ -52,7 +52,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size == 0) return 0;
   const std::string_view body(reinterpret_cast<const char*>(data) + 1, size - 1);
   const OtlpEncoding encoding = data[0] == 'J' ? OtlpEncoding::kJson : OtlpEncoding::kProtobuf;
-  const auto request = decode_trace_request(body, encoding);
+  AppendOutcome skipped;
+  const auto request = decode_trace_request(body, encoding, &skipped);
   if (request) otlp_fuzzer::check_request(*request);
   return 0;
 }

@@ -61,6 +61,16 @@ TEST_F(OtlpGrpcTest, reports_permanently_rejected_spans) {
   });
 }
 
+TEST_F(OtlpGrpcTest, a_broken_character_loses_no_span) {
+  run([this]() -> Task<> {
+    const auto traces = client_of<TraceService>(endpoints_.otlp_grpc);
+    const auto response = co_await traces->Export(
+        make_request("order", {{.trace = 1}, {.trace = 1, .span = 2, .attributes = {{"a", "caf\xe9"}}}}));
+    EXPECT_FALSE(response.has_partial_success());
+    co_await expect_spans(1, 2);
+  });
+}
+
 TEST_F(OtlpGrpcTest, rejects_oversized_message_and_accepts_the_next) {
   run([this]() -> Task<> {
     const auto traces = client_of<TraceService>(endpoints_.otlp_grpc);

@@ -128,6 +128,17 @@ TEST_F(OtlpHttpTest, spans_that_can_never_be_stored_are_a_partial_success) {
   });
 }
 
+TEST_F(OtlpHttpTest, a_malformed_record_is_a_partial_success) {
+  run([this]() -> Task<> {
+    std::string body(kJsonExport);
+    body.insert(body.find(R"("spans":[)") + 9, R"({"traceId":"xyz"},)");
+    const Answer answer = co_await post(body, kJson);
+    EXPECT_EQ(answer.status, 200);
+    EXPECT_TRUE(answer.body.contains(R"("rejectedSpans":"1")") && answer.body.contains("xyz")) << answer.body;
+    co_await expect_spans(1, 1);
+  });
+}
+
 TEST_F(OtlpHttpTest, a_batch_of_many_spans_is_stored_whole) {
   run([this]() -> Task<> {
     std::vector<fixtures::SpanSpec> specs;

@@ -21,6 +21,8 @@ namespace trace_v1 = opentelemetry::proto::collector::trace::v1;
 
 /// Retry-After value for requests over the concurrency limit.
 constexpr std::string_view kRetryAfterSeconds = "1";
+/// The gRPC server parses JSON before the receiver sees it, so only its size limits the memory.
+constexpr std::size_t kMaxGrpcJsonBytes = 1024 * 1024;
 
 // The media type without its parameters, in lower case.
 std::string media_type(const http::Headers& headers) {
@@ -48,6 +50,11 @@ http::Response otlp_answer(int status, OtlpEncoding encoding, std::string body) 
 
 http::Response otlp_failure(const Error& error, OtlpEncoding encoding) {
   return otlp_answer(http::status_of(error), encoding, encode_otlp_error(error, encoding));
+}
+
+// RESOURCE_EXHAUSTED alone becomes the status 429, after which the sender would repeat the same request.
+Error as_size_error(const Error& error) {
+  return error.code() == Code::kResourceExhausted ? http::http_error(413, "{}", error.message()) : error;
 }
 
 Result<std::string> decoded_body(std::string body, std::string_view content_encoding) {
@@ -88,35 +95,65 @@ class OtlpReceiver::Slot {
 template <class Service, class Request, class Response>
 class OtlpReceiver::GrpcSignal final : public Service {
  public:
-  GrpcSignal(OtlpReceiver& receiver, Sink<Request> sink) : receiver_(receiver), sink_(std::move(sink)) {}
+  GrpcSignal(OtlpReceiver& receiver, Store store) : receiver_(receiver), store_(std::move(store)) {}
 
-  Task<Response> Export(Request request) override {
+  /// The service, with an entry point that gets the bytes of a request. The generated one would parse them first, with
+  /// no limit on the memory, and would refuse all records because of one.
+  static grpc::ServiceDefinition definition(std::shared_ptr<GrpcSignal> signal) {
+    grpc::ServiceDefinition service = grpc::ServiceTraits<Service>::definition(std::move(signal));
+    const_cast<grpc::MethodDefinition&>(service.methods().front()).serve_unary = serve_bytes;
+    return service;
+  }
+
+  Task<Response> Export(Request request) override { return export_bytes(request.SerializeAsString()); }
+
+ private:
+  static Task<> serve_bytes(void* service, std::string_view request, std::string& frame) {
+    std::string bytes(request);
+    frame = std::string();
+    const Response response =
+        co_await static_cast<GrpcSignal*>(static_cast<Service*>(service))->export_bytes(std::move(bytes));
+    co_await grpc::append_message_frame(frame, response);
+  }
+
+  Task<Response> export_bytes(std::string bytes) {
     const Slot slot(receiver_);
     if (!slot) co_return Error::unavailable("the collector is busy; retry later");
-    const AppendOutcome outcome = co_await blocking([this, request = std::move(request)] { return sink_(request); });
+    const AppendOutcome outcome = co_await blocking([&] { return store_(bytes, OtlpEncoding::kProtobuf); });
     Response response;
     response.ParseFromString(encode_export_response(outcome, OtlpEncoding::kProtobuf, {}));
     co_return std::move(response);
   }
 
- private:
   OtlpReceiver& receiver_;
-  const Sink<Request> sink_;
+  const Store store_;
 };
 
 OtlpReceiver::OtlpReceiver(OtlpReceiverOptions options)
     : slots_(options.max_exports_in_progress),
-      grpc_(grpc::ServerOptions{.receive_message_bytes_max = kMaxExportBytes}) {}
+      grpc_(grpc::ServerOptions{.receive_message_bytes_max = kMaxExportBytes}),
+      grpc_as_json_(grpc::ServerOptions{.receive_message_bytes_max = kMaxGrpcJsonBytes}) {}
 
 template <class Service, class Response, class Request>
 void OtlpReceiver::accept(std::string path, std::string_view rejected_key,
-                          Result<Request> (*decode)(std::string_view, OtlpEncoding), Sink<Request> sink) {
-  grpc_.serve<Service>(std::make_shared<GrpcSignal<Service, Request, Response>>(*this, sink));
-  auto store = [decode, sink = std::move(sink)](std::string_view body, OtlpEncoding encoding) -> Result<AppendOutcome> {
-    Result<Request> request = decode(body, encoding);
-    if (!request) return fail(std::move(request));
-    return sink(*request);
+                          Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*),
+                          Sink<Request> sink) {
+  Store store = [decode, sink = std::move(sink)](std::string_view body,
+                                                 OtlpEncoding encoding) -> Result<AppendOutcome> {
+    AppendOutcome skipped;
+    const Result<Request> request = decode(body, encoding, &skipped);
+    if (!request) return fail(as_size_error(request.error()));
+    Result<AppendOutcome> outcome = sink(*request);
+    if (outcome && skipped.rejected > 0) {
+      outcome->rejected += skipped.rejected;
+      outcome->message = std::move(skipped.message);
+    }
+    return outcome;
   };
+  using Signal = GrpcSignal<Service, Request, Response>;
+  for (grpc::Server* server : {&grpc_, &grpc_as_json_}) {
+    server->add(Signal::definition(std::make_shared<Signal>(*this, store)));
+  }
   signals_.emplace(std::move(path), HttpSignal{std::move(store), rejected_key});
 }
 
@@ -136,8 +173,9 @@ void OtlpReceiver::accept_logs(Sink<OtlpLogsRequest> sink) {
 }
 
 Task<http::Response> OtlpReceiver::handle(http::Request request) {
-  if (grpc_.accepts(request)) return grpc_.handle(std::move(request));
-  return handle_http(std::move(request));
+  if (!grpc_.accepts(request)) return handle_http(std::move(request));
+  grpc::Server& server = media_type(request.headers).contains("json") ? grpc_as_json_ : grpc_;
+  return server.handle(std::move(request));
 }
 
 Task<http::Response> OtlpReceiver::handle_http(http::Request request) {

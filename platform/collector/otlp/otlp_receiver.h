@@ -45,14 +45,15 @@ class OtlpReceiver {
   class Slot;
   template <class Service, class Request, class Response>
   class GrpcSignal;
+  /// Decodes and stores a decompressed body.
+  using Store = std::function<Result<AppendOutcome>(std::string_view, OtlpEncoding)>;
   struct HttpSignal {
-    /// Decodes and stores a decompressed body.
-    std::function<Result<AppendOutcome>(std::string_view, OtlpEncoding)> store;
+    Store store;
     std::string_view rejected_key;
   };
   template <class Service, class Response, class Request>
   void accept(std::string path, std::string_view rejected_key,
-              Result<Request> (*decode)(std::string_view, OtlpEncoding), Sink<Request> sink);
+              Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*), Sink<Request> sink);
   Task<http::Response> handle_http(http::Request request);
   static Task<http::Response> receive(http::Request request, const HttpSignal* signal, OtlpEncoding encoding);
 
@@ -61,6 +62,8 @@ class OtlpReceiver {
   Semaphore slots_;
   std::atomic<std::uint64_t> refused_{0};
   grpc::Server grpc_;
+  /// Serves the gRPC methods to callers that send protobuf's JSON, with a lower limit on the size.
+  grpc::Server grpc_as_json_;
 };
 
 }  // namespace skerry::platform::collector
