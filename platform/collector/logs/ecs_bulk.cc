@@ -81,16 +81,26 @@ std::string_view bulk_text(const boost::json::value* value) {
   return value != nullptr && value->is_string() ? std::string_view(value->get_string()) : std::string_view();
 }
 
+// The cluster also answers 400 if it cannot take any document: its shards are used up, or the index is closed, has an
+// invalid name, is an alias without a write index, or lacks its pipeline.
+bool is_fault_of_cluster(std::string_view type, std::string_view reason) {
+  if (type != "illegal_argument_exception") {
+    return type == "validation_exception" || type == "index_closed_exception" || type == "invalid_index_name_exception";
+  }
+  return reason.starts_with("Validation Failed") || reason.starts_with("no write index") ||
+         reason.starts_with("pipeline with id");
+}
+
 BulkItemResult bulk_item_result(std::int64_t status, const boost::json::value* error) {
   using enum BulkItemResult::Outcome;
   // A conflict means that an earlier attempt stored the document.
   if (status / 100 == 2 || status == 409) return {kStored};
   const std::string_view type = bulk_text(bulk_member(error, "type"));
-  // Only a fault of the document is final. An operator can repair a missing permission, or a missing or closed index.
-  const bool is_final = (status == 400 && type != "index_closed_exception") || status == 413;
+  const std::string_view reason = bulk_text(bulk_member(error, "reason"));
+  // Only a fault of the document is final. An operator can repair anything else.
+  const bool is_final = (status == 400 && !is_fault_of_cluster(type, reason)) || status == 413;
   return {is_final ? kRejected : kRetry,
-          fmt::format("status {}, {:.100}: {}", status, type,
-                      bulk_text(bulk_member(error, "reason")).substr(0, kMaxBulkProblemBytes))};
+          fmt::format("status {}, {:.100}: {}", status, type, reason.substr(0, kMaxBulkProblemBytes))};
 }
 
 }  // namespace

@@ -61,6 +61,25 @@ TEST_F(LogApiTest, shows_every_part_of_an_otlp_record) {
     "list":[true,null],"http.status":200,"event.name":"stock","otel.scope.name":"app"}})"));
 }
 
+TEST_F(LogApiTest, takes_a_missing_severity_from_the_attributes_or_the_body) {
+  export_logs(R"(resource_logs { scope_logs {
+    log_records { body { string_value: '{"log":{"level":"ERROR"}}' } }
+    log_records { body { string_value: 'at=1 level=warn' } }
+    log_records { body { string_value: 'level=error' } attributes { key: "level" value { string_value: "debug" } } }
+    log_records { body { string_value: 'level=error' } severity_number: 9 }
+    log_records { body { string_value: 'the error level is high' } } } })");
+  Texts levels;
+  const boost::json::value page = get("/api/logs?order=oldest");
+  for (const boost::json::value& one : page.at("lines").as_array()) levels.push_back(text_at(one, "level"));
+  EXPECT_EQ(levels, (Texts{"error", "warning", "debug", "info", "unknown"}));
+}
+
+TEST_F(LogApiTest, marks_a_resource_whose_attributes_were_left_out) {
+  export_logs(R"(resource_logs { resource { attributes { key: "huge" value { string_value: ")" +
+              std::string(kMaxLogSourceBytes, 'x') + R"(" } } } scope_logs { log_records {} } })");
+  EXPECT_EQ(get("/api/logs").at("lines").at(0).at("resource"), boost::json::parse(R"({"log.truncated":true})"));
+}
+
 TEST_F(LogApiTest, accepts_records_that_lack_almost_everything) {
   EXPECT_EQ(export_logs(R"(resource_logs { scope_logs { log_records { trace_id: "short" }
     log_records { severity_text: "SEVERE" body { kvlist_value { values { key: "msg" value { string_value: "map" } }

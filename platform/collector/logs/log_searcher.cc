@@ -29,10 +29,7 @@ Task<std::string> LogSearcher::run(Work work) {
 Task<LogPage> LogSearcher::search(LogQuery query, LogPaging paging) {
   co_await slots_.acquire();
   const Defer release([this] { slots_.release(); });
-  query.deadline = steady_now() + kLogQueryTimeout;
-  LogPage page = co_await blocking([&] { return store_.search(query, paging); });
-  if (page.cost.timed_out) co_return log_query_timeout();
-  co_return std::move(page);
+  co_return co_await blocking([&] { return search_in_time(store_, std::move(query), paging); });
 }
 
 Task<LogPage> LogSearcher::follow(LogQuery query, std::size_t limit, std::chrono::nanoseconds wait) {
@@ -46,6 +43,13 @@ Task<LogPage> LogSearcher::follow(LogQuery query, std::size_t limit, std::chrono
       co_await sleep(kFollowInterval);
     } while (store_.last_sequence() == query.after_sequence);
   }
+}
+
+Result<LogPage> search_in_time(const LogStore& store, LogQuery query, const LogPaging& paging) {
+  query.deadline = std::min<std::chrono::steady_clock::time_point>(query.deadline, steady_now() + kLogQueryTimeout);
+  LogPage page = store.search(query, paging);
+  if (page.cost.timed_out) return fail(log_query_timeout());
+  return page;
 }
 
 Result<> scan_in_time(const LogStore& store, LogQuery query, const LogStore::Visitor& visit) {

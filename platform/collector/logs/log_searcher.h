@@ -41,7 +41,8 @@ class LogSearcher {
   Event stopping_;
 };
 
-/// Like LogStore::scan, but fails with DEADLINE_EXCEEDED after kLogQueryTimeout.
+/// Like LogStore::search and LogStore::scan, but fail with DEADLINE_EXCEEDED after kLogQueryTimeout.
+Result<LogPage> search_in_time(const LogStore& store, LogQuery query, const LogPaging& paging);
 Result<> scan_in_time(const LogStore& store, LogQuery query, const LogStore::Visitor& visit);
 
 }  // namespace skerry::platform::collector

@@ -108,6 +108,21 @@ TEST_F(LogShipperTest, retries_or_drops_each_item_by_its_status) {
   EXPECT_EQ(authorization_, "ApiKey a2V5");
 }
 
+TEST(BulkResponse, an_item_is_retried_if_the_cluster_could_take_no_document) {
+  using enum BulkItemResult::Outcome;
+  const auto outcome = [](std::string_view type, std::string_view reason) {
+    const std::string error = fmt::format(R"({{"type":"{}","reason":"{}"}})", type, reason);
+    return read_bulk_response(R"({"items":[{"create":{"status":400,"error":)" + error + "}}]}", 1).value()[0].outcome;
+  };
+  EXPECT_EQ(outcome("validation_exception", "Validation Failed: 1: this action would add [2] shards"), kRetry);
+  EXPECT_EQ(outcome("illegal_argument_exception", "Validation Failed: 1: this action would add [2] shards"), kRetry);
+  EXPECT_EQ(outcome("illegal_argument_exception", "pipeline with id [p] does not exist"), kRetry);
+  EXPECT_EQ(outcome("illegal_argument_exception", "no write index is defined for alias [logs]"), kRetry);
+  EXPECT_EQ(outcome("invalid_index_name_exception", "Invalid index name [_logs]"), kRetry);
+  EXPECT_EQ(outcome("illegal_argument_exception", "Limit of total fields [1000] has been exceeded"), kRejected);
+  EXPECT_EQ(outcome("mapper_parsing_exception", "Validation Failed"), kRejected);
+}
+
 TEST_F(LogShipperTest, lost_answers_and_restarts_make_no_duplicates) {
   settings_.username = "user";
   settings_.password.value = "pass";

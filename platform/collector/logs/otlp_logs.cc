@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/collector/logs/loki/line_labels.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/json_writer.h"
 
@@ -90,16 +91,18 @@ std::string take_log_field(std::vector<LogField>& fields, std::string_view key) 
 std::shared_ptr<const LogSource> log_source_of(const OtlpLogAttributes& attributes) {
   LogSource source;
   add_log_fields(source.attributes, "", attributes);
+  const bool has_too_many = source.attributes.size() > kMaxFieldsPerLogLine;
   // The store compares the name for each line. One that is cut here is still long enough for it to reject.
   source.service = take_log_field(source.attributes, "service.name").substr(0, kMaxLogNameBytes);
   if (source.service.empty()) source.service = "unknown_service";
   source.instance = take_log_field(source.attributes, "service.instance.id").substr(0, kMaxLogNameBytes);
   std::size_t bytes = 0;
-  std::erase_if(source.attributes, [&bytes](const LogField& attribute) {
+  const std::size_t left_out = std::erase_if(source.attributes, [&bytes](const LogField& attribute) {
     const std::size_t with_it = bytes + attribute.key.size() + attribute.value.size();
     if (with_it <= kMaxLogSourceBytes) bytes = with_it;
     return with_it > kMaxLogSourceBytes;
   });
+  if (has_too_many || left_out > 0) source.attributes.push_back({std::string(kTruncatedField), "true", true});
   return std::make_shared<const LogSource>(std::move(source));
 }
 
@@ -107,6 +110,28 @@ Severity severity_of(const LogRecord& record) {
   const int number = record.severity_number();
   if (number >= 1 && number <= 24) return static_cast<Severity>((number + 3) / 4);
   return parse_severity(record.severity_text()).value_or(Severity::kUnknown);
+}
+
+// A line that was read from a file has no severity, but often names its level in an attribute, in JSON or in logfmt.
+Severity severity_named_in(const LogLine& line) {
+  LineLabels labels(line);
+  const auto named = [&labels] {
+    for (const std::string_view name : {"level", "log_level", "severity", "levelname", "lvl"}) {
+      const Severity severity = parse_severity(labels.get(name)).value_or(Severity::kUnknown);
+      if (severity != Severity::kUnknown) return severity;
+    }
+    return Severity::kUnknown;
+  };
+  const Severity in_attributes = named();
+  const std::string& text = line.message;
+  const bool may_name_it = text.contains("level") || text.contains("severity") || text.contains("lvl");
+  if (in_attributes != Severity::kUnknown || !may_name_it || text.size() > kMaxLogLineBytes) return in_attributes;
+  if (text.starts_with('{')) {
+    labels.parse_json();
+  } else {
+    labels.parse_logfmt();
+  }
+  return named();
 }
 
 LogLine log_line_of(const LogRecord& record, const std::shared_ptr<const LogSource>& source, const std::string& scope) {
@@ -123,6 +148,7 @@ LogLine log_line_of(const LogRecord& record, const std::shared_ptr<const LogSour
     line.message = log_field_of("", record.body()).value;
   }
   add_log_fields(line.fields, "", record.attributes());
+  if (line.severity == Severity::kUnknown) line.severity = severity_named_in(line);
   const auto add_name = [&line](std::string_view key, const std::string& name) {
     if (name.empty() || line.find(key) != nullptr) return;
     line.fields.push_back({std::string(key), name.substr(0, kMaxLogNameBytes)});

@@ -15,7 +15,7 @@ class ExportLogsServiceRequest;
 namespace skerry::platform::collector {
 
 inline constexpr std::string_view kScopeNameField = "otel.scope.name";
-/// Resource attributes beyond this size are dropped.
+/// Resource attributes beyond this size are dropped, and the source gets the attribute kTruncatedField.
 inline constexpr std::size_t kMaxLogSourceBytes = 32 * 1024;
 
 /// Blocks on file I/O.

@@ -7,11 +7,26 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <cctype>
 
 namespace skerry::platform::collector {
 namespace {
 
 constexpr std::size_t kMaxParsedNameBytes = 256;
+constexpr std::size_t kMaxLevelBytes = 64;
+
+std::string in_capitals(std::string text) {
+  std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+  return text;
+}
+
+// The store keeps only the range of a severity, which these labels give as OpenTelemetry names and numbers it.
+std::string severity_label(std::string_view name, Severity severity) {
+  if (severity == Severity::kUnknown) return {};
+  if (name == "severity_number") return std::to_string(4 * static_cast<int>(severity) - 3);
+  if (name != "severity_text") return {};
+  return severity == Severity::kWarning ? "WARN" : in_capitals(std::string(severity_name(severity)));
+}
 
 char label_character(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ? c : '_';
@@ -69,9 +84,19 @@ bool LineLabels::is_hidden(std::string_view name) const {
 std::string LineLabels::own_value(std::string_view name) const {
   if (name == "service_name") return line_.source->service;
   if (name == "service_instance_id") return line_.source->instance;
+  if (name == "level" && line_.severity == Severity::kUnknown) {
+    const auto parsed = parsed_.find("level_extracted");
+    std::string level = field_value(name);
+    if (level.empty() && parsed != parsed_.end()) level = parsed->second;
+    if (!level.empty() && level.size() <= kMaxLevelBytes) return level;
+  }
   if (name == "level" || name == "detected_level") return std::string(severity_name(line_.severity));
   if (name == "trace_id" && line_.trace_id.valid()) return line_.trace_id.to_hex();
   if (name == "span_id" && line_.span_id.valid()) return line_.span_id.to_hex();
+  return field_value(name);
+}
+
+std::string LineLabels::field_value(std::string_view name) const {
   for (const std::vector<LogField>* fields : {&line_.fields, &line_.source->attributes}) {
     for (const LogField& field : *fields) {
       if (std::ranges::equal(field.key, name, {}, label_character)) return field.value;
@@ -83,7 +108,23 @@ std::string LineLabels::own_value(std::string_view name) const {
 std::string LineLabels::get(std::string_view name) const {
   if (is_hidden(name)) return {};
   const auto parsed = parsed_.find(name);
-  return parsed == parsed_.end() ? own_value(name) : parsed->second;
+  if (parsed != parsed_.end()) return parsed->second;
+  std::string value = own_value(name);
+  if (value.empty()) value = severity_label(name, line_.severity);
+  return value;
+}
+
+std::vector<std::string> LineLabels::level_spellings(std::string_view name) const {
+  if (name != "level" && name != "detected_level" && name != "severity_text") return {};
+  const Severity severity = parse_severity(get(name)).value_or(Severity::kUnknown);
+  if (severity == Severity::kUnknown) return {};
+  std::vector<std::string> spellings{std::string(severity_name(severity))};
+  if (severity == Severity::kWarning) spellings.emplace_back("warn");
+  for (std::size_t i = spellings.size(); i > 0; --i) spellings.push_back(in_capitals(spellings[i - 1]));
+  for (const std::string& written : {field_value("level"), get("level_extracted")}) {
+    if (parse_severity(written) == severity) spellings.push_back(written);
+  }
+  return spellings;
 }
 
 LokiLabels LineLabels::of_kind(Kind kind) const {

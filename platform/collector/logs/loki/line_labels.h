@@ -3,6 +3,7 @@
 // LineLabels shows a log line as Loki shows an OTLP record. The stream labels are service_name, service_instance_id and
 // level. The fields, resource attributes, trace_id, span_id and detected_level are structured metadata. Pipeline stages
 // add parsed labels, and hide labels. In names, every character but letters and digits becomes an underscore.
+// The level of a line without a severity is that of its field or parsed label `level`, if it has one.
 #pragma once
 
 #include <array>
@@ -31,6 +32,9 @@ class LineLabels {
 
   /// Returns the value, or an empty string.
   std::string get(std::string_view name) const;
+  /// For a label that names a level, the ways in which the line and common libraries write it, such as "warning",
+  /// "warn" and "WARN". For any other label, none.
+  std::vector<std::string> level_spellings(std::string_view name) const;
   LokiLabels of_kind(Kind kind) const;
   LokiLabels all() const;
 
@@ -43,6 +47,7 @@ class LineLabels {
 
  private:
   bool is_hidden(std::string_view name) const;
+  std::string field_value(std::string_view name) const;
   std::string own_value(std::string_view name) const;
   void add_parsed(std::string_view key, std::string value);
 

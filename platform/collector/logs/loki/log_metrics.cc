@@ -38,8 +38,20 @@ std::size_t steps_before(const LogSteps& steps, std::int64_t time) {
              : std::min(steps.count, static_cast<std::size_t>((time - steps.start - 1) / steps.step + 1));
 }
 
+// Operators and aggregations hold further copies of a series' labels, but at most one of its values.
+std::size_t memory_of_series(const LokiLabels& labels, const LogSteps& steps) {
+  constexpr std::size_t kLabelCopies = 4;
+  constexpr std::size_t kLabelOverheadBytes = 128;
+  std::size_t bytes = steps.count * sizeof(double);
+  for (const auto& [name, value] : labels) bytes += kLabelCopies * (kLabelOverheadBytes + name.size() + value.size());
+  return bytes;
+}
+
+Result<LogSeries> evaluate_logql(const LogStore& store, const Logql& query, const LogSteps& steps, std::size_t& bytes);
+
 // A sum directly around the function is applied during the scan, because nearly every line has its own set of labels.
-Result<LogSeries> evaluate_range(const LogStore& store, const Logql& range, const Logql* sum, const LogSteps& steps) {
+Result<LogSeries> evaluate_range(const LogStore& store, const Logql& range, const Logql* sum, const LogSteps& steps,
+                                 std::size_t& bytes) {
   const bool counts_bytes = range.name.starts_with("bytes");
   LogSeries series;
   const LogQuery query = range.pipeline.candidates(steps.start - range.offset - range.range + 1,
@@ -50,17 +62,22 @@ Result<LogSeries> evaluate_range(const LogStore& store, const Logql& range, cons
     const std::size_t end = steps_before(steps, line.time + range.offset + range.range);
     LineLabels labels(line);
     if (first == end || !range.pipeline.run(line, labels)) return true;
-    std::vector<double>& changes = series[series_of(labels, sum)];
-    changes.resize(steps.count + 1);
+    const auto [entry, is_new] = series.try_emplace(series_of(labels, sum), steps.count + 1);
+    if (is_new) bytes += memory_of_series(entry->first, steps);
+    std::vector<double>& changes = entry->second;
     const double weight = counts_bytes ? static_cast<double>(line.message.size()) : 1;
     changes[first] += weight;
     changes[end] -= weight;
-    return series.size() <= kMaxLogSeries;
+    return series.size() <= kMaxLogSeries && bytes <= kMaxLogSeriesBytes;
   });
   if (!scanned) return fail(std::move(scanned));
   if (series.size() > kMaxLogSeries) {
     return fail(
         Error::invalid_argument("the query has more than {} series; aggregate it with sum by (...)", kMaxLogSeries));
+  }
+  if (bytes > kMaxLogSeriesBytes) {
+    return fail(Error::invalid_argument(
+        "the query's series exceed {} bytes; use a longer step, or aggregate with sum by (...)", kMaxLogSeriesBytes));
   }
   const double divisor = range.name.ends_with("rate") ? static_cast<double>(range.range) / kLogTicksPerSecond : 1;
   for (auto& [labels, values] : series) {
@@ -120,10 +137,11 @@ double apply_log_operator(char name, double left, double right) {
   return right == 0 ? kNoLogValue : left / right;
 }
 
-Result<LogSeries> evaluate_binary(const LogStore& store, const Logql& query, const LogSteps& steps) {
-  Result<LogSeries> left = evaluate_log_metrics(store, query.operands[0], steps);
+Result<LogSeries> evaluate_binary(const LogStore& store, const Logql& query, const LogSteps& steps,
+                                  std::size_t& bytes) {
+  Result<LogSeries> left = evaluate_logql(store, query.operands[0], steps, bytes);
   if (!left) return left;
-  Result<LogSeries> right = evaluate_log_metrics(store, query.operands[1], steps);
+  Result<LogSeries> right = evaluate_logql(store, query.operands[1], steps, bytes);
   if (!right) return right;
   const bool left_is_scalar = is_log_scalar(query.operands[0]);
   const bool right_is_scalar = is_log_scalar(query.operands[1]);
@@ -133,6 +151,7 @@ Result<LogSeries> evaluate_binary(const LogStore& store, const Logql& query, con
     const auto b = right_is_scalar ? right->begin() : right->find(labels);
     if (b == right->end()) continue;
     std::vector<double>& values = output[labels];
+    values.reserve(steps.count);
     for (std::size_t step = 0; step < steps.count; ++step) {
       values.push_back(apply_log_operator(query.name[0], a->second[step], b->second[step]));
     }
@@ -140,19 +159,26 @@ Result<LogSeries> evaluate_binary(const LogStore& store, const Logql& query, con
   return output;
 }
 
-}  // namespace
-
-Result<LogSeries> evaluate_log_metrics(const LogStore& store, const Logql& query, const LogSteps& steps) {
-  if (query.kind == Logql::Kind::kRange) return evaluate_range(store, query, nullptr, steps);
-  if (query.kind == Logql::Kind::kBinary) return evaluate_binary(store, query, steps);
+// `bytes` adds up the memory of the series that the range functions have produced so far.
+Result<LogSeries> evaluate_logql(const LogStore& store, const Logql& query, const LogSteps& steps, std::size_t& bytes) {
+  if (query.kind == Logql::Kind::kRange) return evaluate_range(store, query, nullptr, steps, bytes);
+  if (query.kind == Logql::Kind::kBinary) return evaluate_binary(store, query, steps, bytes);
   if (query.kind != Logql::Kind::kAggregation) {
     return LogSeries{{LokiLabels(), std::vector<double>(steps.count, query.number)}};
   }
   const Logql& operand = query.operands.front();
-  if (query.name == "sum" && operand.kind == Logql::Kind::kRange) return evaluate_range(store, operand, &query, steps);
-  Result<LogSeries> input = evaluate_log_metrics(store, operand, steps);
+  if (query.name == "sum" && operand.kind == Logql::Kind::kRange)
+    return evaluate_range(store, operand, &query, steps, bytes);
+  Result<LogSeries> input = evaluate_logql(store, operand, steps, bytes);
   if (!input) return input;
   return aggregate_series(*std::move(input), query, steps.count);
+}
+
+}  // namespace
+
+Result<LogSeries> evaluate_log_metrics(const LogStore& store, const Logql& query, const LogSteps& steps) {
+  std::size_t bytes = 0;
+  return evaluate_logql(store, query, steps, bytes);
 }
 
 }  // namespace skerry::platform::collector

@@ -15,6 +15,8 @@ namespace skerry::platform::collector {
 /// Loki's default limits.
 inline constexpr std::size_t kMaxLogSteps = 11'000;
 inline constexpr std::size_t kMaxLogSeries = 500;
+/// The memory for the series of all range functions of a query.
+inline constexpr std::size_t kMaxLogSeriesBytes = 128 * 1024 * 1024;
 
 /// The times start, start + step, ...; `count` of them, from 1 to kMaxLogSteps + 1.
 struct LogSteps {
@@ -28,7 +30,8 @@ struct LogSteps {
 /// A value for each step, which is NaN where the series has none.
 using LogSeries = std::map<LokiLabels, std::vector<double>>;
 
-/// Fails with INVALID_ARGUMENT beyond kMaxLogSeries series. Blocks. Precondition: the query is not a log query.
+/// Fails with INVALID_ARGUMENT beyond kMaxLogSeries or kMaxLogSeriesBytes. Blocks. Precondition: the query is not a log
+/// query.
 Result<LogSeries> evaluate_log_metrics(const LogStore& store, const Logql& query, const LogSteps& steps);
 
 }  // namespace skerry::platform::collector

@@ -31,6 +31,20 @@ std::vector<std::string> literal_alternatives(const Matcher& matcher) {
   return alternatives;
 }
 
+// A level matches if any of its spellings does, and differs only if all do.
+bool label_matches(const Matcher& matcher, const LineLabels& labels) {
+  const bool is_positive = matcher.type() == Matcher::Type::kEqual || matcher.type() == Matcher::Type::kRegex;
+  const auto is_hit = [&](const std::string& value) { return matcher.matches(value) == is_positive; };
+  if (is_hit(labels.get(matcher.name()))) return is_positive;
+  std::vector<std::string> spellings = labels.level_spellings(matcher.name());
+  // The store does not keep the sender's own word, such as "Information".
+  if (matcher.name() == "severity_text" && !spellings.empty() &&
+      parse_severity(matcher.value()) == parse_severity(spellings.front())) {
+    spellings.push_back(matcher.value());
+  }
+  return std::ranges::any_of(spellings, is_hit) == is_positive;
+}
+
 void narrow_query(LogQuery& query, const LabelCondition& condition) {
   if (condition.kind == LabelCondition::Kind::kAll) {
     for (const LabelCondition& operand : condition.operands) narrow_query(query, operand);
@@ -48,7 +62,7 @@ void narrow_query(LogQuery& query, const LabelCondition& condition) {
     query.trace_id = telemetry::TraceId::from_hex(value).value_or(telemetry::TraceId());
   } else if (!name.contains('_')) {
     query.fields.emplace_back(name, value);
-  } else if (name != "service_name" && name != "span_id") {
+  } else if (name != "service_name" && name != "span_id" && !name.starts_with("severity_")) {
     // An underscore may stand for another character of the key, so the filter is asked for the value alone.
     query.indexed_texts.push_back(value);
   }
@@ -60,7 +74,7 @@ bool LabelCondition::holds(const LineLabels& labels) const {
   const auto operand_holds = [&labels](const LabelCondition& operand) { return operand.holds(labels); };
   switch (kind) {
     case Kind::kMatcher:
-      return matcher->matches(labels.get(matcher->name()));
+      return label_matches(*matcher, labels);
     case Kind::kNumber: {
       const std::optional<double> value = parse_log_number(labels.get(name));
       return value && compares(*value, comparison, number);

@@ -35,6 +35,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   LineLabels labels(line);
   const LogPage page = store->search(query->pipeline.selection(0, line.time + 1), {});
   SKERRY_CHECK(query->pipeline.run(line, labels) != page.lines.empty(), "the indexes change no result");
-  (void)loki_streams_json(page.lines, query->pipeline, true);
+  LokiStreams streams(query->pipeline, true);
+  for (const LogLine& found : page.lines) streams.add(found);
+  (void)streams.query_json({});
   return 0;
 }

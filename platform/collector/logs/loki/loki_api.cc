@@ -65,6 +65,35 @@ Task<std::string> loki_evaluate(LogSearcher* searcher, Logql query, LogSteps ste
   });
 }
 
+// Clients take fewer lines than their limit as the end of the results, so this goes on where the store ends a page.
+Result<std::string> loki_select_lines(const LogStore& store, const LogPipeline& pipeline, const LokiCall& call,
+                                      LogPaging paging) {
+  LogQuery query = pipeline.selection(call.start, call.end);
+  query.deadline = steady_now() + kLogQueryTimeout;
+  LokiStreams streams(pipeline, call.categorized);
+  do {
+    Result<LogPage> page = search_in_time(store, query, paging);
+    if (!page) return fail(std::move(page));
+    for (const LogLine& line : page->lines) {
+      if (streams.bytes() >= kMaxLokiStreamsBytes) {
+        return streams.query_json(
+            fmt::format("the response ends after {} lines, because it has reached {} bytes; narrow the query",
+                        streams.lines(), kMaxLokiStreamsBytes));
+      }
+      streams.add(line);
+    }
+    paging.limit -= page->lines.size();
+    paging.after = page->next;
+  } while (paging.after && paging.limit > 0);
+  return streams.query_json({});
+}
+
+std::string loki_list_warning(bool is_incomplete) {
+  if (!is_incomplete) return {};
+  return fmt::format("the list is incomplete: it holds at most {} entries of up to {} bytes; narrow the query",
+                     kMaxLokiListed, kMaxLokiListedBytes);
+}
+
 Task<std::string> loki_instant_query(LokiCall call) {
   const std::int64_t time = call.parameters.time("time", log_clock_now());
   co_await call.parameters.check();
@@ -95,8 +124,8 @@ Task<std::string> loki_range_query(LokiCall call) {
   const LogPaging paging{.limit = call.parameters.limit(kLokiDefaultLimit),
                          .order = forward ? LogOrder::kOldestFirst : LogOrder::kNewestFirst};
   co_await call.parameters.check();
-  const LogPage page = co_await call.searcher->search(query.pipeline.selection(call.start, call.end), paging);
-  co_return loki_streams_json(page.lines, query.pipeline, call.categorized);
+  co_return co_await call.searcher->run(
+      [&](const LogStore& store) { return loki_select_lines(store, query.pipeline, call, paging); });
 }
 
 Task<std::string> loki_labels(LokiCall call) {
@@ -114,14 +143,21 @@ Task<std::string> loki_label_values(LokiCall call) {
       for (ServiceLogUsage& usage : store.services(call.start, call.end)) values.insert(std::move(usage.service));
       return loki_list_json(values);
     }
+    bool is_incomplete = false;
     Result<> scanned = scan_in_time(store, pipeline.candidates(call.start, call.end), [&](const LogLine& line) {
       LineLabels labels(line);
       std::string value = pipeline.run(line, labels) ? labels.get(call.name) : std::string();
-      if (!value.empty() && value.size() <= kMaxLokiListedBytes) values.insert(std::move(value));
-      return values.size() < kMaxLokiListed;
+      if (value.empty() || values.contains(value)) return true;
+      const bool is_full = values.size() == kMaxLokiListed;
+      if (is_full || value.size() > kMaxLokiListedBytes) {
+        is_incomplete = true;
+      } else {
+        values.insert(std::move(value));
+      }
+      return !is_full;
     });
     if (!scanned) return fail(std::move(scanned));
-    return loki_list_json(values);
+    return loki_list_json(values, loki_list_warning(is_incomplete));
   });
 }
 
@@ -136,18 +172,21 @@ Task<std::string> loki_series(LokiCall call) {
   co_return co_await call.searcher->run([&](const LogStore& store) -> Result<std::string> {
     const auto deadline = steady_now() + kLogQueryTimeout;
     std::set<LokiLabels> streams;
+    bool is_incomplete = false;
     for (const std::string& selector : selectors) {
       Result<LogPipeline> pipeline = loki_pipeline_of(selector);
       if (!pipeline) return fail(std::move(pipeline));
       LogQuery query = pipeline->selection(call.start, call.end);
       query.deadline = deadline;
       Result<> scanned = scan_in_time(store, std::move(query), [&](const LogLine& line) {
-        streams.insert(LineLabels(line).of_kind(LineLabels::Kind::kStream));
-        return streams.size() < kMaxLokiListed;
+        LokiLabels stream = LineLabels(line).of_kind(LineLabels::Kind::kStream);
+        is_incomplete = is_incomplete || (streams.size() == kMaxLokiListed && !streams.contains(stream));
+        if (!is_incomplete) streams.insert(std::move(stream));
+        return !is_incomplete;
       });
       if (!scanned) return fail(std::move(scanned));
     }
-    return loki_series_json(streams);
+    return loki_series_json(streams, loki_list_warning(is_incomplete));
   });
 }
 
@@ -200,8 +239,14 @@ Task<> send_loki_tail(http::WebSocket* socket, LokiCall call) {
   LogPage page = co_await call.searcher->search(query, {.limit = limit});
   std::ranges::reverse(page.lines);
   query.after_sequence = page.last_sequence;
+  LokiStreams streams(pipeline, false);
   while (!call.searcher->is_stopping()) {
-    if (!page.lines.empty()) co_await socket->send(loki_tail_json(page.lines, pipeline));
+    for (const LogLine& line : page.lines) {
+      streams.add(line);
+      // Parsed labels can make the message many times larger than the page.
+      if (&line == &page.lines.back() || streams.bytes() >= kMaxLogPageBytes)
+        co_await socket->send(streams.take_tail_json());
+    }
     page = co_await call.searcher->follow(query, kLokiSampleLines, kLokiTailWait);
     query.after_sequence = page.resume_after();
   }

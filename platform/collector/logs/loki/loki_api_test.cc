@@ -129,6 +129,55 @@ TEST_F(LokiApiTest, selects_lines) {
   EXPECT_EQ(letters("{}", "&limit=2&direction=FORWARD"), "AB");
 }
 
+TEST_F(LokiApiTest, finds_a_level_under_its_usual_names) {
+  LogLine warning = line("sdk", 1, R"({"A":1,"level":"Warn"})");
+  warning.severity = Severity::kWarning;
+  LogLine failure = line("sdk", 2, "B");
+  failure.severity = Severity::kError;
+  store_->append({warning, failure, line("sdk", 3, "C")});
+  const std::pair<std::string, std::string> cases[] = {
+      {R"(detected_level="warn")", "A"},  {R"(level="warning")", "A"},
+      {R"(level=~"WARN|ERROR")", "AB"},   {R"(level!="warn")", "BC"},
+      {R"(json | level="Warn")", "A"},    {R"(severity_text="ERROR")", "B"},
+      {R"(severity_number >= 13)", "AB"}, {R"(severity_text="Information")", "C"},
+      {R"(severity_number="17")", "B"},   {R"(drop level | level="warn")", ""}};
+  for (const auto& [filter, expected] : cases) {
+    EXPECT_EQ(letters(R"({service_name="sdk"} | )" + filter), expected) << filter;
+  }
+}
+
+TEST_F(LokiApiTest, a_line_without_a_severity_has_the_level_that_it_names) {
+  std::vector<LogLine> lines{line("file", 1, R"({"A":1,"level":50})"), line("file", 2, "B level=error"),
+                             line("file", 3, "C", {{"level", "audit"}}), line("file", 4, "D")};
+  for (LogLine& one : lines) one.severity = Severity::kUnknown;
+  store_->append(std::move(lines));
+  EXPECT_EQ(letters(R"({service_name="file"} | json | level >= 50)"), "A");
+  EXPECT_EQ(letters(R"({service_name="file"} | logfmt | level="error" | level_extracted="error")"), "B");
+  EXPECT_EQ(letters(R"({level="audit"})"), "C");
+  EXPECT_EQ(matrix(R"(sum by (level) (count_over_time({service_name="file"} | logfmt [1m])))"),
+            R"({"level":"audit"} 1=1{"level":"error"} 1=1{"level":"unknown"} 1=2)");
+}
+
+TEST_F(LokiApiTest, returns_as_many_lines_as_the_limit_even_if_they_exceed_a_page) {
+  store_->append(std::vector(60, line("big", 5, "A" + std::string(200'000, 'x'))));
+  EXPECT_EQ(letters(R"({service_name="big"})", "&limit=50").size(), 50U);
+  EXPECT_EQ(letters(R"({service_name="big"})", "&limit=100&direction=forward").size(), 60U);
+}
+
+TEST_F(LokiApiTest, warns_that_a_list_is_incomplete) {
+  EXPECT_FALSE(get("label/user/values", "{}").as_object().contains("warnings"));
+  store_->append({line("order", 5, "long", {{"user", std::string(5000, 'u')}})});
+  EXPECT_TRUE(get("label/user/values", "{}").as_object().contains("warnings"));
+  std::vector<LogLine> lines(10'001, line("many", 5, "x"));
+  for (LogLine& one : lines) one.source = std::make_shared<const LogSource>(LogSource{"many", random_id()});
+  store_->append(std::move(lines));
+  for (const char* path : {"label/service_instance_id/values", "series"}) {
+    const boost::json::value body = get(path, "");
+    EXPECT_EQ(body.at("data").as_array().size(), 10'000U);
+    EXPECT_TRUE(body.as_object().contains("warnings"));
+  }
+}
+
 TEST_F(LokiApiTest, counts_lines_for_the_volume_bars_and_panels) {
   EXPECT_EQ(matrix(R"(sum by (level, detected_level) (count_over_time({service_name=~".+"} | drop __error__[1m])))"),
             R"({"detected_level":"error","level":"error"} 2=1{"detected_level":"info","level":"info"} 1=1 2=2)");

@@ -35,26 +35,11 @@ std::string loki_entry(const LogLine& line, const LineLabels& labels, bool categ
   return std::move(json).text();
 }
 
-void write_loki_streams(JsonWriter& json, const std::vector<LogLine>& lines, const LogPipeline& pipeline,
-                        bool categorized) {
-  std::map<LokiLabels, std::vector<std::string>> streams;
-  for (const LogLine& line : lines) {
-    LineLabels labels(line);
-    pipeline.run(line, labels);
-    std::vector<std::string>& entries = streams[categorized ? labels.of_kind(LineLabels::Kind::kStream) : labels.all()];
-    entries.push_back(loki_entry(line, labels, categorized));
-  }
-  json.begin_array();
-  for (const auto& [labels, entries] : streams) {
-    write_loki_labels(json.begin_object().key("stream"), labels);
-    json.key("values").begin_array();
-    for (const std::string& entry : entries) json.raw(entry);
-    json.end_array().end_object();
-  }
-  json.end_array();
+JsonWriter& begin_loki_data(JsonWriter& json, std::string_view warning = {}) {
+  json.begin_object().key("status").value("success");
+  if (!warning.empty()) json.key("warnings").begin_array().value(warning).end_array();
+  return json.key("data");
 }
-
-JsonWriter& begin_loki_data(JsonWriter& json) { return json.begin_object().key("status").value("success").key("data"); }
 
 void write_loki_sample(JsonWriter& json, std::int64_t time, double value) {
   json.begin_array().raw(fmt::format("{}.{:03}", time / kLogTicksPerSecond, time % kLogTicksPerSecond / 1'000'000));
@@ -71,24 +56,49 @@ std::string_view detected_type(const std::set<std::string>& values) {
 
 }  // namespace
 
-std::string loki_streams_json(const std::vector<LogLine>& lines, const LogPipeline& pipeline, bool categorized) {
+void LokiStreams::add(const LogLine& line) {
+  LineLabels labels(line);
+  pipeline_.run(line, labels);
+  JsonWriter name;
+  write_loki_labels(name, categorized_ ? labels.of_kind(LineLabels::Kind::kStream) : labels.all());
+  const auto [stream, is_new] = streams_.try_emplace(std::move(name).text());
+  if (is_new) bytes_ += stream->first.size();
+  std::string& entry = stream->second.emplace_back(loki_entry(line, labels, categorized_));
+  entry.shrink_to_fit();
+  bytes_ += entry.size();
+  ++lines_;
+}
+
+void LokiStreams::write(JsonWriter& json) const {
+  json.begin_array();
+  for (const auto& [labels, entries] : streams_) {
+    json.begin_object().key("stream").raw(labels).key("values").begin_array();
+    for (const std::string& entry : entries) json.raw(entry);
+    json.end_array().end_object();
+  }
+  json.end_array();
+}
+
+std::string LokiStreams::query_json(std::string_view warning) const {
   JsonWriter json;
-  begin_loki_data(json).begin_object().key("resultType").value("streams");
+  begin_loki_data(json, warning).begin_object().key("resultType").value("streams");
   // Grafana reads the body as a stream, so the flags must come before the result.
-  if (categorized) json.key("encodingFlags").raw(R"(["categorize-labels"])");
-  write_loki_streams(json.key("result"), lines, pipeline, categorized);
+  if (categorized_) json.key("encodingFlags").raw(R"(["categorize-labels"])");
+  write(json.key("result"));
   json.end_object().end_object();
   return std::move(json).text();
 }
 
-std::string loki_tail_json(const std::vector<LogLine>& lines, const LogPipeline& pipeline) {
+std::string LokiStreams::take_tail_json() {
   JsonWriter json;
-  write_loki_streams(json.begin_object().key("streams"), lines, pipeline, false);
+  write(json.begin_object().key("streams"));
   json.end_object();
+  streams_.clear();
+  lines_ = bytes_ = 0;
   return std::move(json).text();
 }
 
-std::string loki_metrics_json(const LogSeries& series, const LogSteps& steps, bool instant) {
+Result<std::string> loki_metrics_json(const LogSeries& series, const LogSteps& steps, bool instant) {
   JsonWriter json;
   begin_loki_data(json).begin_object().key("resultType").value(instant ? "vector" : "matrix");
   json.key("result").begin_array();
@@ -102,22 +112,26 @@ std::string loki_metrics_json(const LogSeries& series, const LogSteps& steps, bo
     }
     if (!instant) json.end_array();
     json.end_object();
+    if (json.size() > kMaxLokiMetricsBytes) {
+      return fail(Error::invalid_argument(
+          "the response exceeds {} bytes; use a longer step, or aggregate with sum by (...)", kMaxLokiMetricsBytes));
+    }
   }
   json.end_array().end_object().end_object();
   return std::move(json).text();
 }
 
-std::string loki_list_json(const std::set<std::string>& texts) {
+std::string loki_list_json(const std::set<std::string>& texts, std::string_view warning) {
   JsonWriter json;
-  begin_loki_data(json).begin_array();
+  begin_loki_data(json, warning).begin_array();
   for (const std::string& text : texts) json.value(text);
   json.end_array().end_object();
   return std::move(json).text();
 }
 
-std::string loki_series_json(const std::set<LokiLabels>& streams) {
+std::string loki_series_json(const std::set<LokiLabels>& streams, std::string_view warning) {
   JsonWriter json;
-  begin_loki_data(json).begin_array();
+  begin_loki_data(json, warning).begin_array();
   for (const LokiLabels& labels : streams) write_loki_labels(json, labels);
   json.end_array().end_object();
   return std::move(json).text();
