@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <utility>
 #include <vector>
 
@@ -57,8 +58,8 @@ std::string alert_paragraph(const Alert& alert, const AlertContext* context) {
   return text + sections;
 }
 
-// Labels and log lines are outside input, and must not be able to mention anybody.
-std::string without_markup(std::string_view text, std::string_view line_break = "\n", bool ampersands = false) {
+// Labels and log lines are outside input. They must not mention anybody, nor become a link, an image or a heading.
+std::string without_tags(std::string_view text, std::string_view line_break, bool ampersands = false) {
   std::string escaped;
   for (const char character : text) {
     std::string_view replacement(&character, 1);
@@ -69,6 +70,44 @@ std::string without_markup(std::string_view text, std::string_view line_break = 
     escaped += replacement;
   }
   return escaped;
+}
+
+std::string without_markdown(std::string_view text, std::string_view line_break) {
+  const auto is_word = [text](std::size_t at) {
+    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+  };
+  std::string escaped;
+  bool starts_line = true;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char character = text[at] == '\r' || text[at] == '\t' ? ' ' : text[at];
+    // The parenthesis keeps a link broken even in a chat that knows no escapes. Within a word, "_" means nothing.
+    const bool is_special = std::string_view("\\`*~[]").contains(character) ||
+                            (character == '(' && escaped.ends_with(']')) ||
+                            (character == '_' && !(is_word(at - 1) && is_word(at + 1))) ||
+                            (starts_line && std::string_view("#-+=|").contains(character));
+    if (is_special) escaped += '\\';
+    escaped += character;
+    starts_line = character == '\n' || (starts_line && character == ' ');
+  }
+  return without_tags(escaped, line_break);
+}
+
+std::string markdown_message(const Notification& notification, std::string_view line_break) {
+  const std::string title = notification_title(notification);
+  // The status, such as "[FIRING:1]", is not from outside.
+  const std::size_t status = title.find(']') + 1;
+  return "### " + title.substr(0, status) +
+         without_markdown(title.substr(status) + "\n" + notification_text(notification), line_break);
+}
+
+// WeCom's plain text has no escapes, but it knows <@user> and <a href>.
+std::string without_wecom_tags(std::string_view text) {
+  std::string plain;
+  for (const char character : text) {
+    if (plain.ends_with('<') && (character == '@' || character == 'a' || character == 'A')) plain += ' ';
+    plain += character;
+  }
+  return plain;
 }
 
 std::string_view status_of(bool firing) { return firing ? "firing" : "resolved"; }
@@ -86,8 +125,7 @@ std::string_view pagerduty_severity(const Notification& notification) {
 
 JsonPost dingtalk_post(const ChatBotSettings& settings, const Notification& notification, Timestamp now) {
   const std::string title = notification_title(notification);
-  std::string text =
-      shortened(without_markup("### " + title + "\n" + notification_text(notification), "  \n"), kMaxChatTextBytes);
+  std::string text = shortened(markdown_message(notification, "  \n"), kMaxChatTextBytes);
   JsonWriter json;
   json.begin_object().key("msgtype").value("markdown").key("at").begin_object().key("atMobiles").begin_array();
   for (const std::string& mobile : settings.mention) {
@@ -128,16 +166,16 @@ JsonPost feishu_post(const ChatBotSettings& settings, const Notification& notifi
 }
 
 JsonPost wecom_post(const ChatBotSettings& settings, const Notification& notification) {
-  const std::string text = notification_title(notification) + "\n" + notification_text(notification);
   JsonWriter json;
   json.begin_object().key("msgtype");
   if (settings.mention.empty()) {
     json.value("markdown").key("markdown").begin_object();
-    json.key("content").value(shortened("### " + without_markup(text), kMaxWeComTextBytes));
+    json.key("content").value(shortened(markdown_message(notification, "\n"), kMaxWeComTextBytes));
   } else {
     // Only plain text, which has half the limit, can mention everybody.
+    const std::string text = notification_title(notification) + "\n" + notification_text(notification);
     json.value("text").key("text").begin_object();
-    json.key("content").value(shortened(without_markup(text), kMaxWeComTextBytes / 2));
+    json.key("content").value(shortened(without_wecom_tags(text), kMaxWeComTextBytes / 2));
     json.key("mentioned_list").begin_array();
     for (const std::string& user : settings.mention) json.value(user == "all" ? "@all" : user);
     json.end_array();
@@ -203,9 +241,9 @@ JsonPost slack_post(const SlackSettings& settings, const Notification& notificat
   JsonWriter json;
   json.begin_object();
   if (!settings.channel.empty()) json.key("channel").value(settings.channel);
-  json.key("text").value(without_markup(notification_title(notification), "\n", true));
+  json.key("text").value(without_tags(notification_title(notification), "\n", true));
   json.key("attachments").begin_array().begin_object().key("color").value(notification.is_firing() ? "danger" : "good");
-  json.key("text").value(shortened(without_markup(notification_text(notification), "\n", true), kMaxChatTextBytes));
+  json.key("text").value(shortened(without_tags(notification_text(notification), "\n", true), kMaxChatTextBytes));
   json.end_object().end_array().end_object();
   return {settings.api_url.value, std::move(json).text()};
 }

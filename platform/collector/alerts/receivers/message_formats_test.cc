@@ -34,6 +34,23 @@ TEST(MessageFormats, text_from_outside_mentions_nobody) {
   EXPECT_THAT(slack_post({}, notification_about("<!channel> & co")).body, HasSubstr("&lt;!channel&gt; &amp; co"));
 }
 
+TEST(MessageFormats, text_from_outside_is_not_markdown) {
+  const Notification notification = notification_about("![a](b) *c* _d_ order_id `e` \\ <@f>\n # g (h)");
+  for (const auto& [bot, key] : {std::pair(ChatBot::kDingTalk, "text"), std::pair(ChatBot::kWeCom, "content")}) {
+    const JsonPost post = chat_bot_post(bot, {}, notification, 0);
+    const std::string text = Document::from_json(post.body, 1 << 20).value().root()["markdown"][key].text();
+    EXPECT_TRUE(text.starts_with("### [FIRING:1] A")) << text;
+    EXPECT_THAT(text, HasSubstr(R"(!\[a\]\(b) \*c\* \_d\_ order_id \`e\` \\ &lt;@f&gt;)"));
+    EXPECT_THAT(text, HasSubstr("\n \\# g (h)"));
+  }
+}
+
+TEST(MessageFormats, plain_text_is_not_escaped_but_has_no_mention_or_link) {
+  const JsonPost post =
+      chat_bot_post(ChatBot::kWeCom, {.mention = {"all"}}, notification_about("p99 > 1s <@boss> <a href=x>"), 0);
+  EXPECT_THAT(post.body, HasSubstr("p99 > 1s < @boss> < a href=x>"));
+}
+
 TEST(MessageFormats, reads_errors_inside_responses) {
   const auto code = [](ChatBot bot, std::string_view body) {
     return check_chat_bot_response(bot, body).error().code();
