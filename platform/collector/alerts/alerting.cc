@@ -28,7 +28,8 @@ Task<std::unique_ptr<Alerting>> Alerting::open(AlertingOptions options) {
   auto alerting = std::make_unique<Alerting>(std::move(options), std::move(destinations), std::move(silences));
   co_await blocking([&] { return alerting->open_forwarders(); });
   co_await alerting->rules_.load();
-  const Result<> restored = co_await blocking([&] { return alerting->notifier_.restore(); }).result();
+  const ReportDelay delay_of = [&](std::string_view name) { return alerting->rules_.report_delay(name); };
+  const Result<> restored = co_await blocking([&] { return alerting->notifier_.restore(delay_of); }).result();
   if (!restored) {
     log::warning("cannot read the record of notifications, so some may be repeated",
                  {{"error", restored.error().message()}});

@@ -52,6 +52,9 @@ bool Dispatcher::put(Alert alert, Timestamp now) {
   Entry& entry = found->second;
   const bool was_firing = entry.alert != nullptr && entry.alert->is_firing();
   if (was_firing) alert.starts_at = std::min(alert.starts_at, entry.alert->starts_at);
+  // A rule has no annotations for an alert that only keep_firing_for has held since a restart.
+  entry.is_restored = entry.is_restored && was_firing && alert.annotations.empty();
+  if (entry.is_restored) alert.annotations = entry.alert->annotations;
   entry.alert = std::make_shared<const Alert>(std::move(alert));
   if (!was_firing) join_groups(root_, fingerprint, entry, now);
   return true;
@@ -223,6 +226,7 @@ std::string Dispatcher::save() const {
         write_labels(json.begin_object(), "labels", alert.labels);
         write_labels(json, "annotations", alert.annotations);
         json.key("startsAt").value(rfc3339(alert.starts_at)).key("endsAt").value(rfc3339(alert.resolved_at));
+        if (alert.expires_at != 0) json.key("expiresAt").value(rfc3339(alert.expires_at));
         json.key("generatorURL").value(alert.generator_url).end_object();
       }
       json.end_array().end_object();
@@ -232,19 +236,22 @@ std::string Dispatcher::save() const {
   return std::move(json).text();
 }
 
-Result<> Dispatcher::restore(std::string_view saved, Timestamp now) {
+Result<> Dispatcher::restore(std::string_view saved, Timestamp now, const ReportDelay& delay_of) {
   const Result<Document> document = Document::from_json(saved, kMaxStateFileBytes);
   if (!document) return fail(document.error());
   for (const Field& record : document->root().elements()) {
     for (const Field& field : record["alerts"].elements()) {
-      const Alert alert{.labels = field["labels"].labels(),
+      const Labels labels = field["labels"].labels();
+      const Timestamp delay = delay_of ? span_of(delay_of(labels.get(kAlertNameLabel))) : 0;
+      const Timestamp timeout = std::max(span_of(kRestoredAlertTimeout), delay);
+      const Alert alert{.labels = labels,
                         .annotations = field["annotations"].labels(),
                         .starts_at = field["startsAt"].time(now),
                         .resolved_at = field["endsAt"].time(),
-                        .expires_at = now + span_of(kRestoredAlertTimeout),
+                        .expires_at = std::max(now + timeout, field["expiresAt"].time()),
                         .generator_url = field["generatorURL"].text()};
       if (Result<> valid = document->check(); !valid) return valid;
-      put(alert, now);
+      if (put(alert, now)) alerts_.at(fingerprint_of(labels)).is_restored = true;
       // The routes and receivers may have changed.
       const auto group = groups_.find(record["group"].text());
       if (group == groups_.end() || !group->second.members.contains(fingerprint_of(alert.labels))) continue;

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -27,8 +28,11 @@ inline constexpr std::size_t kMaxPendingNotifications = 100;
 /// How long a resolved alert is kept, and how long its resolution is tried at a destination that fails.
 inline constexpr std::chrono::minutes kResolvedRetention{15};
 inline constexpr std::chrono::hours kMaxResolvedDelay{24};
-/// After a restart, a notified alert counts as resolved unless its rule reports it within this time.
+/// After a restart, a notified alert counts as resolved unless its rule reports it within this time, or within its
+/// ReportDelay if that is longer.
 inline constexpr std::chrono::minutes kRestoredAlertTimeout{5};
+/// Returns how long the rule of an alert may take to report it after a restart, or 0 if no rule has that name.
+using ReportDelay = std::function<std::chrono::milliseconds(std::string_view alert_name)>;
 /// The receiver that is used if none is configured.
 inline constexpr std::string_view kLogReceiver = "log";
 
@@ -66,7 +70,7 @@ class Dispatcher {
 
   /// Returns what has been notified, as JSON for restore().
   std::string save() const;
-  Result<> restore(std::string_view saved, Timestamp now);
+  Result<> restore(std::string_view saved, Timestamp now, const ReportDelay& delay_of = nullptr);
 
  private:
   struct Route {
@@ -97,6 +101,8 @@ class Dispatcher {
   struct Entry {
     SharedAlert alert;
     std::set<std::string> groups = {};
+    /// The annotations are those from before a restart.
+    bool is_restored = false;
   };
 
   static Route make_route(const AlertRoute& settings, Route inherited);

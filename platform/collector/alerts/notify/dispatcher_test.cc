@@ -176,6 +176,32 @@ TEST_F(DispatcherTest, a_restart_repeats_nothing_and_resolves_what_has_ended) {
   EXPECT_FALSE(dispatcher_->restore("[{\"alerts\": 1}]", now_));
 }
 
+TEST_F(DispatcherTest, a_restart_resolves_no_alert_before_its_slow_rule_or_its_sender_would) {
+  start();
+  fire(a_);
+  dispatcher_->put({.labels = b_, .starts_at = now_, .expires_at = now_ + 7'200'000}, now_);
+  EXPECT_EQ(after(1min), "team: +A; team: +B");
+  const std::string saved = dispatcher_->save();
+  start();
+  ASSERT_TRUE(dispatcher_->restore(saved, now_, [](std::string_view name) { return name == "A" ? 50min : 0min; }));
+  EXPECT_EQ(after(49min), "");
+  EXPECT_EQ(after(10min), "team: -A");
+  EXPECT_EQ(after(70min), "team: -B");
+}
+
+TEST_F(DispatcherTest, a_restored_alert_keeps_its_annotations_until_its_rule_has_new_ones) {
+  start();
+  dispatcher_->put({.labels = a_, .annotations = {{"summary", "old"}}, .starts_at = now_}, now_);
+  EXPECT_EQ(after(1min), "team: +A");
+  const std::string saved = dispatcher_->save();
+  start();
+  ASSERT_TRUE(dispatcher_->restore(saved, now_));
+  fire(a_);
+  EXPECT_EQ(dispatcher_->alerts().at(0)->annotations.get("summary"), "old");
+  dispatcher_->put({.labels = a_, .annotations = {{"summary", "new"}}, .starts_at = now_}, now_);
+  EXPECT_EQ(dispatcher_->alerts().at(0)->annotations.get("summary"), "new");
+}
+
 TEST_F(DispatcherTest, bounds_alerts_and_pending_notifications) {
   start();
   for (std::size_t i = 0; i < kMaxAlerts; ++i) fire({{"alertname", std::to_string(i % 150)}, {"n", std::to_string(i)}});

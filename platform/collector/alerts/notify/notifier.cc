@@ -30,11 +30,11 @@ Notifier::Notifier(NotifierOptions options)
   }
 }
 
-Result<> Notifier::restore() {
+Result<> Notifier::restore(const ReportDelay& delay_of) {
   const Result<std::string> saved = options_.file.read();
   if (!saved) return fail(saved.error());
   const std::lock_guard lock(mutex_);
-  Result<> restored = saved->empty() ? Result<>() : dispatcher_.restore(*saved, current_timestamp());
+  Result<> restored = saved->empty() ? Result<>() : dispatcher_.restore(*saved, current_timestamp(), delay_of);
   if (!restored) return fail(std::move(restored).error().annotate(options_.file.path()));
   return {};
 }

@@ -45,7 +45,7 @@ class Notifier {
   explicit Notifier(NotifierOptions options);
 
   /// Reads what was notified before. Blocks.
-  Result<> restore();
+  Result<> restore(const ReportDelay& delay_of);
   /// Runs until it is cancelled.
   Task<> run(std::string external_url);
   /// Writes what has been notified, if that has changed.

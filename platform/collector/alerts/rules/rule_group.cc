@@ -56,6 +56,14 @@ void expand_into(Labels& labels, const RuleTemplates& templates, const TemplateD
   }
 }
 
+// Rules may share a name and differ in their labels, such as the severity.
+bool may_come_from(const Rule& rule, const Labels& labels) {
+  const auto agrees = [&](const auto& label) {
+    return label.second.text().contains("{{") || labels.get(label.first) == label.second.text();
+  };
+  return labels.get(kAlertNameLabel) == rule.name && std::ranges::all_of(rule.labels, agrees);
+}
+
 Error duplicate_labels(const Labels& labels) {
   return Error::failed_precondition("several results have the labels {} once the rule's labels are applied",
                                     labels.to_string());
@@ -100,6 +108,7 @@ struct RuleGroup::Evaluation {
 };
 
 void RuleGroup::redefine(RuleGroupDefinition definition) {
+  interval_ = definition.interval;
   query_offset_ = definition.query_offset;
   limit_ = definition.limit;
   std::vector<RuleState> old_rules = std::exchange(rules_, {});
@@ -121,7 +130,8 @@ void RuleGroup::redefine(RuleGroupDefinition definition) {
 }
 
 Result<> RuleGroup::restore(const SeriesStorage& storage, Timestamp now) {
-  const TimeRange range{now - std::chrono::milliseconds(kForOutageTolerance + query_offset_).count(), now};
+  // The last evaluation may be an interval before the outage, and this one an interval after it.
+  const TimeRange range{now - (kForOutageTolerance + 2 * interval_ + query_offset_).count(), now};
   const auto remember = [this](const Labels& series, std::span<const Sample> samples) -> Result<> {
     if (samples.empty()) return {};
     const Sample& last = samples.back();
@@ -132,13 +142,27 @@ Result<> RuleGroup::restore(const SeriesStorage& storage, Timestamp now) {
     interrupted_[labels] = {static_cast<Timestamp>(last.value) * 1000, last.time + query_offset_.count()};
     return {};
   };
-  for (const RuleState& state : rules_) {
+  for (RuleState& state : rules_) {
     if (!state.rule.is_alert) continue;
     const std::array matchers{Matcher::equal(std::string(kMetricNameLabel), std::string(kForStateMetric)),
                               Matcher::equal(std::string(kAlertNameLabel), state.rule.name)};
     if (Result<> selected = storage.select(matchers, range, remember); !selected) return selected;
+    if (state.rule.keep_firing_for.count() > 0) resume_firing(state);
   }
   return {};
+}
+
+// When the condition was last true is not stored, so keep_firing_for counts from the next evaluation.
+void RuleGroup::resume_firing(RuleState& state) {
+  std::erase_if(interrupted_, [&state](const auto& entry) {
+    const auto& [labels, before] = entry;
+    const Timestamp fired_at = before.active_at + state.rule.pending_for.count();
+    if (before.last_seen < fired_at || !may_come_from(state.rule, labels)) return false;
+    ActiveAlert& alert = state.alerts[labels];
+    alert.active_at = before.active_at;
+    alert.fired_at = fired_at;
+    return true;
+  });
 }
 
 std::vector<Alert> RuleGroup::evaluate(SeriesStorage& storage, Timestamp now, const RuleEnvironment& environment) {

@@ -60,7 +60,8 @@ class RuleGroup {
   /// Replaces the rules. A rule with the same name and labels keeps its alerts; the next evaluation resolves the
   /// alerts, and ends the series, of the others.
   void redefine(RuleGroupDefinition definition);
-  /// Reads ALERTS_FOR_STATE, so that alerts that were active before a restart do not wait for all of `for` again.
+  /// Reads ALERTS_FOR_STATE, so that alerts that were active before a restart do not wait for all of `for` again,
+  /// and those of a rule with keep_firing_for go on firing.
   Result<> restore(const SeriesStorage& storage, Timestamp now);
   /// Returns the alerts that fire, and those that this evaluation resolved. A rule that fails keeps its alerts.
   std::vector<Alert> evaluate(SeriesStorage& storage, Timestamp now, const RuleEnvironment& environment);
@@ -78,8 +79,10 @@ class RuleGroup {
   Result<> evaluate_rule(std::size_t index, Evaluation& evaluation);
   Result<Output> record(const Rule& rule, std::vector<promql::Series> result) const;
   Result<Output> update_alerts(RuleState& state, std::vector<promql::Series> result, Evaluation& evaluation);
+  void resume_firing(RuleState& state);
   Timestamp activation_time(const Rule& rule, const Labels& labels, Timestamp now);
 
+  std::chrono::milliseconds interval_{0};
   std::chrono::milliseconds query_offset_{0};
   std::size_t limit_ = 0;
   std::vector<RuleState> rules_;

@@ -4,8 +4,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <fstream>
+
+#include "platform/collector/alerts/rules/rule_manager.h"
 #include "platform/collector/alerts/rules/rule_unit_tests.h"
 #include "platform/collector/promql/memory_storage.h"
+#include "skerry/async/runtime.h"
+#include "skerry/disk/temporary_directory.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
@@ -114,6 +119,42 @@ TEST_F(RuleGroupTest, for_continues_after_a_restart_without_the_outage) {
   EXPECT_EQ(step(group, 40, 2), "firing");
   group = restarted(101);
   EXPECT_EQ(step(group, 101, 2), "") << "the outage was longer than an hour";
+}
+
+TEST_F(RuleGroupTest, a_long_interval_does_not_count_as_an_outage) {
+  const RuleGroupDefinition definition = group_of("interval: 2h, rules: [{alert: A, expr: load > 1, for: 1h}]");
+  RuleGroup before(definition);
+  EXPECT_EQ(step(before, 120, 2), "");
+  EXPECT_EQ(step(before, 240, 2), "firing");
+  RuleGroup after(definition);
+  EXPECT_TRUE(after.restore(storage_, 360 * kRuleMinute));
+  EXPECT_EQ(step(after, 360, 2), "firing");
+}
+
+TEST_F(RuleGroupTest, keep_firing_for_holds_an_alert_through_a_restart) {
+  const RuleGroupDefinition definition = group_of(
+      "rules: [{alert: A, expr: load > 9, keep_firing_for: 1m, labels: {severity: high}},"
+      " {alert: A, expr: load > 1, keep_firing_for: 10m, labels: {severity: low}},"
+      " {alert: Pending, expr: load >= 0 < 3, for: 1h, keep_firing_for: 10m}]");
+  RuleGroup before(definition);
+  EXPECT_EQ(step(before, 1, 2), "firing");
+  EXPECT_EQ(step(before, 2, 0), "firing");
+  RuleGroup after(definition);
+  EXPECT_TRUE(after.restore(storage_, 3 * kRuleMinute));
+  EXPECT_EQ(step(after, 3, 0), "firing");
+  EXPECT_EQ(step(after, 12, 0), "firing");
+  EXPECT_EQ(step(after, 13, 0), "resolved");
+}
+
+TEST_F(RuleGroupTest, the_report_delay_of_an_alert_covers_two_evaluations_of_its_group) {
+  const disk::TemporaryDirectory directory;
+  std::ofstream(directory.path("rules.yaml")) << "groups: [{name: g, interval: 20m, rules: [{alert: A, expr: load}]}]";
+  AlertSettings settings;
+  settings.rule_files = {{directory.path("rules.yaml")}};
+  RuleManager manager(settings, storage_, nullptr);
+  ASSERT_TRUE(Runtime({.workers = 1}).run([&] { return manager.load(); }));
+  EXPECT_GT(manager.report_delay("A"), std::chrono::minutes(40));
+  EXPECT_EQ(manager.report_delay("B").count(), 0);
 }
 
 TEST_F(RuleGroupTest, a_reload_keeps_the_alerts_of_edited_rules_and_ends_those_of_removed_ones) {

@@ -119,10 +119,10 @@ void RuleManager::define(const std::string& file, std::vector<RuleGroupDefinitio
   }
   for (RuleGroupDefinition& group : groups) {
     const GroupKey key{file, group.name};
+    if (group.interval.count() <= 0) group.interval = settings_.evaluation_interval;
     const auto [place, is_new] = slots_.try_emplace(key, Slot{.group = RuleGroup(group)});
     Slot& slot = place->second;
-    const auto interval = group.interval.count() > 0 ? group.interval : settings_.evaluation_interval;
-    slot.description = {file, group.name, std::max(interval, kMinGroupInterval), group.limit, {}};
+    slot.description = {file, group.name, std::max(group.interval, kMinGroupInterval), group.limit, {}};
     slot.removed = false;
     if (!is_new) {
       slot.update = std::move(group);
@@ -222,6 +222,18 @@ std::vector<std::shared_ptr<const RuleGroupStatus>> RuleManager::groups() const 
   std::vector<std::shared_ptr<const RuleGroupStatus>> all;
   for (const auto& entry : statuses_) all.push_back(entry.second);
   return all;
+}
+
+std::chrono::milliseconds RuleManager::report_delay(std::string_view alert_name) const {
+  std::chrono::milliseconds longest{0};
+  const auto has_the_name = [&](const RuleState& state) {
+    return state.rule.is_alert && state.rule.name == alert_name;
+  };
+  for (const std::shared_ptr<const RuleGroupStatus>& group : groups()) {
+    // The first evaluation may come before the samples that it needs, and the second takes time too.
+    if (std::ranges::any_of(group->rules, has_the_name)) longest = std::max(longest, group->interval * 5 / 2);
+  }
+  return longest;
 }
 
 std::vector<std::string> RuleManager::file_errors() const {

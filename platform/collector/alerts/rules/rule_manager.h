@@ -13,6 +13,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -52,6 +53,9 @@ class RuleManager {
   Task<> run(std::string external_url);
 
   std::vector<std::shared_ptr<const RuleGroupStatus>> groups() const;
+  /// How long after the start the rules with this name may take to report an alert that is true, or 0 without such a
+  /// rule.
+  std::chrono::milliseconds report_delay(std::string_view alert_name) const;
   /// Why files are refused at present.
   std::vector<std::string> file_errors() const;
 
