@@ -13,6 +13,9 @@
 
 namespace skerry::platform::collector {
 
+/// The default of telemetry.queries.max_memory. It leaves room below 512 MB for what the allocator adds.
+inline constexpr std::size_t kDefaultQueryBytes = 384 * 1024 * 1024;
+
 /// One service's exceptions from TraceStoreOptions.
 struct ServiceTraceOptions {
   std::optional<std::uint64_t> quota_bytes = {};
@@ -25,7 +28,7 @@ struct TraceStoreOptions {
   /// Disk quota for all services together. When it is exceeded, the largest service loses its oldest spans first.
   std::uint64_t total_quota_bytes = 8ULL * 1024 * 1024 * 1024;
   /// At this limit, a new service replaces the longest-idle service if that one has been idle for `stale_after`.
-  /// Otherwise the new service's spans are rejected.
+  /// Otherwise the new service's spans are rejected. Those in `services` always have a place, and keep it.
   std::size_t max_services = 256;
   std::chrono::seconds stale_after = std::chrono::hours(1);
   /// Counted from the arrival of a span, so a sender's clock does not matter.
@@ -33,6 +36,8 @@ struct TraceStoreOptions {
   /// While the disk has less free space, the store does not grow: new spans replace old ones.
   std::uint64_t min_free_bytes = 512 * 1024 * 1024;
   std::map<std::string, ServiceTraceOptions, std::less<>> services = {};
+  /// The memory for the spans of one query and their response. Further spans are left out, and the trace says so.
+  std::size_t max_query_bytes = kDefaultQueryBytes;
 };
 
 inline constexpr std::size_t kMaxExportsInProgress = 32;
