@@ -8,6 +8,7 @@
 
 #include <array>
 #include <chrono>
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
@@ -52,9 +53,13 @@ struct LogsSettings {
   ByteSize total_quota{2ULL * 1024 * 1024 * 1024};
   std::map<std::string, ServiceLogsLimits> services = {};
   std::optional<ElasticsearchSettings> elasticsearch = {};
+  /// The lines of further services are rejected, unless `services` names them.
+  std::size_t max_services = 1024;
+  /// From telemetry.min_free_space.
+  ByteSize min_free_space = {};
 
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(LogsSettings, (), (retention, quota, total_quota, services, elasticsearch))
+BOOST_DESCRIBE_STRUCT(LogsSettings, (), (retention, quota, total_quota, services, elasticsearch, max_services))
 
 }  // namespace skerry::platform::collector

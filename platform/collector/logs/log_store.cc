@@ -14,6 +14,8 @@
 namespace skerry::platform::collector {
 namespace {
 
+constexpr std::uint64_t kBytesBetweenSpaceChecks = 1024 * 1024;
+
 // Cuts between UTF-8 characters.
 void cut_text(std::string& text, std::size_t max_bytes) {
   if (text.size() <= max_bytes) return;
@@ -46,10 +48,22 @@ bool correct_time(LogLine& line, std::int64_t now, std::chrono::nanoseconds rete
   return true;
 }
 
+// Files that were written while the clock was ahead have no useful time, and expire with the first one after them.
+bool has_expired_lines(const ServiceLogs& service, std::int64_t now, std::chrono::nanoseconds retention) {
+  for (const LogFile* file : service.files()) {
+    const std::int64_t arrival = file->blocks().back().header.arrival_time;
+    if (arrival <= now) return arrival < now - retention.count();
+  }
+  return false;
+}
+
 }  // namespace
 
 LogStore::LogStore(disk::Disk& disk, std::string directory, LogStoreOptions options)
-    : disk_(disk), directory_(std::move(directory)), options_(std::move(options)) {}
+    : disk_(disk),
+      directory_(std::move(directory)),
+      options_(std::move(options)),
+      floor_(directory_, options_.min_free_bytes, options_.service_quota_bytes) {}
 LogStore::~LogStore() = default;
 
 Result<std::unique_ptr<LogStore>> LogStore::open(disk::Disk& disk, std::string directory, LogStoreOptions options) {
@@ -65,6 +79,7 @@ Result<> LogStore::load() {
   if (Result<> created = disk_.create_directories(directory_); !created) return created;
   Result<std::vector<std::string>> names = disk_.list(directory_);
   if (!names) return fail(std::move(names));
+  std::int64_t newest = 0;
   for (const std::string_view suffix : {kSegmentSuffix, kHeadSuffix}) {
     for (const std::string& name : *names) {
       if (!name.ends_with(suffix)) continue;
@@ -78,9 +93,11 @@ Result<> LogStore::load() {
         continue;
       }
       last_sequence_ = std::max(last_sequence_.load(), file.blocks().back().header.last_sequence);
+      newest = std::max(newest, file.blocks().back().header.arrival_time);
       service_named(service).adopt(std::move(file));
     }
   }
+  if (newest > 0) clock_.resume(RetentionClock::Time(std::chrono::nanoseconds(newest)), options_.retention);
   return {};
 }
 
@@ -109,6 +126,7 @@ LogAppendOutcome LogStore::append(std::vector<LogLine> lines) {
   LogAppendOutcome outcome;
   const std::lock_guard lock(mutex_);
   for (auto& [name, batch] : by_service) append_to(name, batch, now, outcome);
+  if (counters_.stored_bytes >= checked_bytes_ + kBytesBetweenSpaceChecks) check_free_space();
   enforce_total_quota();
   counters_.accepted_lines += outcome.accepted;
   counters_.truncated_lines += truncated;
@@ -128,9 +146,13 @@ void LogStore::append_to(const std::string& name, std::span<LogLine> lines, std:
     reject(counters_.rejected_lines, fmt::format("service.name must have 1 to {} bytes", kMaxLogServiceNameBytes));
     return;
   }
-  if (services_.size() >= options_.max_services && !services_.contains(name)) {
-    reject(counters_.rejected_lines,
-           fmt::format("the log store already has {} services; keep IDs out of service.name", services_.size()));
+  if (services_.size() >= options_.max_services && !services_.contains(name) &&
+      !options_.service_quotas.contains(name)) {
+    reject(
+        counters_.rejected_lines,
+        fmt::format(
+            "the log store already has {} services; keep IDs out of service.name, or raise telemetry.logs.max_services",
+            services_.size()));
     return;
   }
   ServiceLogs& service = service_named(name);
@@ -161,6 +183,13 @@ void LogStore::append_to(const std::string& name, std::span<LogLine> lines, std:
   }
 }
 
+void LogStore::check_free_space() {
+  checked_bytes_ = 0;
+  for (const auto& [name, service] : services_) checked_bytes_ += service->bytes();
+  floor_.check(checked_bytes_);
+  counters_.disk_low = floor_.is_reached();
+}
+
 void LogStore::enforce_total_quota() {
   for (;;) {
     std::uint64_t total = 0;
@@ -169,7 +198,7 @@ void LogStore::enforce_total_quota() {
       total += service->bytes();
       if (largest == nullptr || service->bytes() > largest->bytes()) largest = service.get();
     }
-    if (total <= options_.total_quota_bytes) break;
+    if (total <= floor_.limit(options_.total_quota_bytes)) break;
     const Result<std::uint64_t> dropped = largest->drop_oldest();
     if (!dropped) break;
     counters_.evicted_lines += *dropped;
@@ -178,18 +207,21 @@ void LogStore::enforce_total_quota() {
 }
 
 void LogStore::maintain() {
-  const std::int64_t now = log_clock_now();
+  const std::int64_t now = std::chrono::nanoseconds(clock_.read().time_since_epoch()).count();
   const std::lock_guard lock(mutex_);
   for (const auto& [name, service] : services_) {
     service->seal_if_old(now);
     // The quota may have been lowered since the last run.
-    while (service->has_expired_file(now) || service->over_quota()) {
-      std::uint64_t& counter = service->has_expired_file(now) ? counters_.expired_lines : counters_.evicted_lines;
+    for (;;) {
+      const bool has_expired = has_expired_lines(*service, now, options_.retention);
+      if (!has_expired && !service->over_quota()) break;
+      std::uint64_t& counter = has_expired ? counters_.expired_lines : counters_.evicted_lines;
       const Result<std::uint64_t> dropped = service->drop_oldest();
       if (!dropped) break;
       counter += *dropped;
     }
   }
+  check_free_space();
   enforce_total_quota();
   publish_statistics();
 }

@@ -23,6 +23,8 @@
 #include <vector>
 
 #include "platform/collector/logs/log_query.h"
+#include "platform/collector/storage/clock_jumps.h"
+#include "platform/collector/storage/space_floor.h"
 #include "skerry/base/result.h"
 #include "skerry/disk/disk.h"
 
@@ -52,8 +54,10 @@ struct LogStoreOptions {
   std::map<std::string, std::uint64_t> service_quotas = {};
   /// Disk quota for all services together. When it is exceeded, the largest service loses its oldest lines first.
   std::uint64_t total_quota_bytes = std::uint64_t{2} * 1024 * 1024 * 1024;
-  /// The lines of further services are rejected.
+  /// The lines of further services are rejected, unless they are in `service_quotas`.
   std::size_t max_services = 1024;
+  /// While the disk has less free space, the store does not grow: new lines replace old ones.
+  std::uint64_t min_free_bytes = 0;
 };
 
 struct LogAppendOutcome {
@@ -80,6 +84,8 @@ struct LogStoreStatistics {
   std::uint64_t damaged_blocks = 0;
   std::uint64_t stored_lines = 0;
   std::uint64_t stored_bytes = 0;
+  /// Whether the store has stopped growing for lack of free space.
+  bool disk_low = false;
 };
 
 /// What the store holds of one service.
@@ -123,6 +129,7 @@ class LogStore {
   Result<> load();
   ServiceLogs& service_named(const std::string& name);
   void append_to(const std::string& name, std::span<LogLine> lines, std::int64_t now, LogAppendOutcome& outcome);
+  void check_free_space();
   void enforce_total_quota();
   void publish_statistics();
   std::vector<BlockRun> plan(const LogQuery& query, std::uint64_t& last_sequence) const;
@@ -135,11 +142,15 @@ class LogStore {
   const LogStoreOptions options_;
   std::atomic<std::uint64_t> last_sequence_{0};
   mutable std::atomic<std::uint64_t> damaged_blocks_{0};
+  RetentionClock clock_;
 
-  /// Held during writes to the disk. Guards the next two members.
+  /// Held during writes to the disk. Guards the next four members.
   mutable std::mutex mutex_;
   std::map<std::string, std::unique_ptr<ServiceLogs>, std::less<>> services_;
   LogStoreStatistics counters_;
+  SpaceFloor floor_;
+  /// The size of the store at the last look at the free space.
+  std::uint64_t checked_bytes_ = 0;
 
   mutable std::mutex published_mutex_;
   LogStoreStatistics published_;

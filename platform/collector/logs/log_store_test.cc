@@ -171,15 +171,57 @@ TEST_F(LogStoreTest, lines_expire_by_their_arrival) {
   const Defer restore([previous] { skerry::internal::set_thread_clock(previous); });
   fill("order", 0, 10);
   clock.system += std::chrono::days(4);
+  clock.steady += std::chrono::days(4);
   store_->maintain();
   fill("order", 10, 10);
   clock.system += std::chrono::days(4);
+  clock.steady += std::chrono::days(4);
   store_->maintain();
   EXPECT_EQ(all(), numbered(10, 10));
   clock.system += std::chrono::days(4);
+  clock.steady += std::chrono::days(4);
   store_->maintain();
   EXPECT_EQ(store_->statistics().expired_lines, 20U);
   EXPECT_EQ(disk_.used_bytes(), 0U);
+}
+
+TEST_F(LogStoreTest, a_clock_that_was_ahead_neither_deletes_lines_nor_keeps_them_for_ever) {
+  skerry::internal::SimulatedClock clock{steady_now(), system_now()};
+  const auto* previous = skerry::internal::set_thread_clock(&clock);
+  const Defer restore([previous] { skerry::internal::set_thread_clock(previous); });
+  use_small_quota();
+  fill("order", 0, 10);
+  clock.system += std::chrono::days(365);
+  store_->maintain();
+  reopen();
+  fill("order", 10, 300);
+  clock.system -= std::chrono::days(365);
+  fill("order", 310, 300);
+  store_->maintain();
+  EXPECT_EQ(all().size(), 610U);
+  clock.system += std::chrono::days(8);
+  clock.steady += std::chrono::days(8);
+  store_->maintain();
+  EXPECT_EQ(all().size(), 0U);
+}
+
+TEST_F(LogStoreTest, stops_growing_while_the_disk_is_low_on_space) {
+  options_.service_quota_bytes = 128 * 1024;
+  options_.min_free_bytes = UINT64_MAX;
+  // The floor looks at the file system of the directory, so it must exist outside the in-memory disk too.
+  store_ = LogStore::open(disk_, "/tmp", options_).value();
+  for (int service = 0; service < 100; ++service) ASSERT_EQ(fill(std::to_string(service), 0, 60), 60U);
+  EXPECT_TRUE(store_->statistics().disk_low);
+  EXPECT_GT(store_->statistics().evicted_lines, 0U);
+  EXPECT_LE(disk_.used_bytes(), 128U * 1024);
+}
+
+TEST_F(LogStoreTest, a_named_service_always_has_a_place) {
+  options_.max_services = 1;
+  options_.service_quotas["order"] = 1 << 20;
+  reopen();
+  EXPECT_EQ(fill("other", 0, 1) + fill("order", 0, 1), 2U);
+  EXPECT_TRUE(store_->append({line("third", 0, "x")}).message.contains("telemetry.logs.max_services"));
 }
 
 TEST_F(LogStoreTest, a_wrong_clock_is_replaced_and_recorded) {

@@ -29,7 +29,9 @@ Task<std::unique_ptr<LogsPart>> LogsPart::open(std::filesystem::path directory, 
 Result<> LogsPart::open_files(const std::string& directory, const LogsSettings& settings) {
   LogStoreOptions options{.retention = std::chrono::ceil<std::chrono::seconds>(settings.retention),
                           .service_quota_bytes = settings.quota.value,
-                          .total_quota_bytes = settings.total_quota.value};
+                          .total_quota_bytes = settings.total_quota.value,
+                          .max_services = settings.max_services,
+                          .min_free_bytes = settings.min_free_space.value};
   for (const auto& [name, limits] : settings.services) options.service_quotas[name] = limits.quota.value;
   Result<std::unique_ptr<LogStore>> store = LogStore::open(disk_, directory, std::move(options));
   if (!store) return fail(std::move(store));

@@ -127,12 +127,6 @@ Result<std::uint64_t> ServiceLogs::drop_oldest() {
   return dropped;
 }
 
-bool ServiceLogs::has_expired_file(std::int64_t now) const {
-  if (empty()) return false;
-  const LogFile& oldest = segments_.empty() ? *head_ : segments_.front();
-  return oldest.blocks().back().header.arrival_time < now - retention_;
-}
-
 void ServiceLogs::count_segments() {
   segment_bytes_ = segment_lines_ = 0;
   for (const LogFile& segment : segments_) {

@@ -49,8 +49,6 @@ class ServiceLogs {
   void seal_if_old(std::int64_t now);
   /// Deletes the oldest file and returns its number of lines. Precondition: !empty().
   Result<std::uint64_t> drop_oldest();
-  /// Whether all lines of the oldest file are past the retention.
-  bool has_expired_file(std::int64_t now) const;
   bool over_quota() const { return bytes() > quota_bytes_; }
 
   /// Adds the blocks whose headers admit the query.

@@ -12,7 +12,7 @@ skerry_library(collector_traces
     trace_search.cc
     trace_store.cc
     trace_upkeep.cc
-  DEPS skerry::telemetry skerry::proto_otlp
+  DEPS skerry::collector_storage skerry::telemetry skerry::proto_otlp
   TESTS
     segment_format_test.cc
     segment_test.cc

@@ -33,9 +33,10 @@ ServiceSpans::Time ServiceSpans::last_written() const {
   return sealed_.empty() ? Time() : sealed_.back().written;
 }
 
-std::optional<ServiceSpans::Time> ServiceSpans::oldest_sealed() const {
-  if (sealed_.empty()) return std::nullopt;
-  return sealed_.front().written;
+std::optional<ServiceSpans::Time> ServiceSpans::oldest_sealed(Time now) const {
+  const auto dated = std::ranges::find_if(sealed_, [now](const Sealed& segment) { return segment.written <= now; });
+  if (dated == sealed_.end()) return std::nullopt;
+  return dated->written;
 }
 
 void ServiceSpans::add_sealed(std::uint64_t number, const StoredSummary& stored) {

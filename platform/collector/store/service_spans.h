@@ -52,8 +52,9 @@ class ServiceSpans {
   /// Null if all segments are sealed.
   const Segment* active() const { return active_.get(); }
   Time active_since() const { return active_since_; }
-  /// When the oldest sealed segment was last written.
-  std::optional<Time> oldest_sealed() const;
+  /// When the oldest sealed segment was last written. Those that were written while the clock was ahead of `now` have
+  /// no useful time, and count as written with the first one after them.
+  std::optional<Time> oldest_sealed(Time now) const;
 
   /// These two add the newest segment, and first seal the active one.
   void add_sealed(std::uint64_t number, const StoredSummary& stored);

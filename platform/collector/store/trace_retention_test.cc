@@ -14,6 +14,7 @@
 #include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/spans.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -246,6 +247,55 @@ TEST_F(TraceRetentionTest, the_dependency_graph_covers_the_same_latest_period_of
   for (const auto& path : files(".spans")) counter.add(*Segment::open(path, 1).value());
   EXPECT_TRUE(counter.is_complete(60'000'000));
   EXPECT_EQ(std::move(counter).calls(), (std::vector<ServiceCall>{{"gateway", "order", 4}}));
+}
+
+TEST_F(TraceRetentionTest, a_clock_that_was_ahead_neither_deletes_spans_nor_keeps_them_for_ever) {
+  skerry::internal::SimulatedClock clock{steady_now(), system_now()};
+  const auto* previous = skerry::internal::set_thread_clock(&clock);
+  const Defer restore([previous] { skerry::internal::set_thread_clock(previous); });
+  open();
+  fill("order", 1, 50);
+  clock.system += 9000h;
+  store_->maintain();
+  fill("order", 51, 50);
+  EXPECT_TRUE(has(1));
+  clock.system -= 9000h;
+  store_->maintain();
+  fill("order", 101, 1);
+  EXPECT_EQ(store_->statistics().stored_spans, 101U);
+  clock.system += options_.retention + 1h;
+  clock.steady += options_.retention + 1h;
+  store_->maintain();
+  EXPECT_EQ(store_->statistics().stored_spans, 0U);
+}
+
+TEST_F(TraceRetentionTest, a_named_service_always_has_a_place_and_keeps_it) {
+  options_.max_services = 1;
+  options_.services["order"];
+  open();
+  append("other", {{.trace = 1}});
+  append("order", {{.trace = 2}});
+  EXPECT_TRUE(has(1) && has(2));
+  options_.stale_after = 0s;
+  open();
+  for (const char* name : {"a", "b", "c"}) append(name, {{.trace = 3}});
+  EXPECT_TRUE(has(2));
+}
+
+TEST_F(TraceRetentionTest, the_traces_of_a_response_are_truncated_at_the_memory_limit) {
+  options_.max_query_bytes = 1024 * 1024;
+  open();
+  for (std::uint64_t i = 0; i < 90; ++i) {
+    append("order", {{.trace = 1 + i / 30, .span = 1 + i, .attributes = {{"pad", std::string(4000, 'p')}}}});
+  }
+  const std::vector<StoredTrace> traces = store_->search({.service = "order"});
+  ASSERT_EQ(traces.size(), 3U);
+  std::size_t spans = 0;
+  for (const StoredTrace& trace : traces) {
+    EXPECT_EQ(trace.truncated, trace.spans.size() < 30);
+    spans += trace.spans.size();
+  }
+  EXPECT_LT(spans, 40U);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include <set>
 #include <tuple>
 
+#include "platform/collector/storage/memory_budget.h"
 #include "platform/collector/store/call_counter.h"
 #include "platform/collector/store/sealed_segments.h"
 #include "platform/collector/store/segment.h"
@@ -38,30 +39,50 @@ std::uint64_t segment_bytes_for(std::uint64_t quota_bytes) {
   return std::clamp(quota_bytes / kSegmentsPerQuota, kMinSegmentBytes, kMaxSegmentBytes);
 }
 
-std::uint64_t free_bytes_in(const std::filesystem::path& directory) {
-  std::error_code ignored;
-  // After an error, this is the largest number.
-  return std::filesystem::space(directory, ignored).available;
+// Estimates what a message takes once it is decoded and written as JSON. `parts` counts its nested messages.
+std::size_t response_bytes(const google::protobuf::MessageLite& message, int parts) {
+  return 8 * message.ByteSizeLong() + 256 * static_cast<std::size_t>(parts);
 }
+
+std::size_t response_bytes(const OtlpSpan& span) {
+  int parts = 2 + span.attributes_size() + span.links_size();
+  for (const auto& event : span.events()) parts += 1 + event.attributes_size();
+  return response_bytes(span, parts);
+}
+
+// What is left for the traces of one response.
+struct ResponseRoom {
+  std::size_t spans = kMaxSpansPerSearch;
+  MemoryBudget bytes;
+  /// Kept for the first span of each trace, so that a trace is shown as truncated instead of missing.
+  MemoryBudget first_spans;
+};
 
 // Gathers the spans of one trace from several segments.
 struct TraceParts {
   StoredTrace trace;
   /// A client that gets no response resends its spans, so deduplicate by span ID, kind and service.
   std::set<std::tuple<std::uint64_t, int, std::string_view>> seen = {};
+  std::set<const SpanOrigin*> origins = {};
 
-  /// Adds at most `room` spans, and deducts them.
-  void add_from(const Segment& segment, std::size_t& room) {
+  /// Adds the spans that have room, and deducts them.
+  void add_from(const Segment& segment, ResponseRoom& room) {
     segment.index().for_each_of_trace(trace.id, [&](const SpanIndex::Entry& entry) {
-      if (trace.spans.size() >= kMaxSpansPerTrace || room == 0) {
-        trace.truncated = true;
-        return;
-      }
+      if (!trace.spans.empty() && (trace.spans.size() >= kMaxSpansPerTrace || room.spans == 0)) trace.truncated = true;
+      if (trace.truncated) return;
       std::optional<StoredSpan> stored = segment.read(entry);
       if (!stored || stored->span.trace_id() != trace.id.bytes()) return;
-      if (!seen.emplace(entry.span, stored->span.kind(), stored->origin->service).second) return;
+      const SpanOrigin& origin = *stored->origin;
+      const std::tuple<std::uint64_t, int, std::string_view> key(entry.span, stored->span.kind(), origin.service);
+      if (seen.contains(key)) return;
+      // A response repeats the resource for each trace.
+      std::size_t bytes = response_bytes(stored->span);
+      if (origins.insert(&origin).second) bytes += response_bytes(origin.resource, origin.resource.attributes_size());
+      trace.truncated = !room.bytes.take(bytes) && !(trace.spans.empty() && room.first_spans.take(bytes));
+      if (trace.truncated) return;
+      seen.insert(key);
       trace.spans.push_back(*std::move(stored));
-      --room;
+      if (room.spans > 0) --room.spans;
     });
   }
 };
@@ -79,7 +100,8 @@ TraceStore::TraceStore(std::filesystem::path directory, TraceStoreOptions option
     : directory_(std::move(directory)),
       options_(std::move(options)),
       lock_(std::move(lock)),
-      sealed_(std::make_unique<SealedSegments>(directory_)) {}
+      sealed_(std::make_unique<SealedSegments>(directory_)),
+      floor_(directory_, options_.min_free_bytes, options_.service_quota_bytes) {}
 
 TraceStore::~TraceStore() = default;
 
@@ -110,6 +132,10 @@ Result<> TraceStore::load() {
   // The quotas may be smaller than when the files were written.
   keep_quotas();
   forget_empty_services();
+  RetentionClock::Time newest;
+  for (const auto& [name, service] : services_) newest = std::max(newest, service->last_written());
+  if (!services_.empty()) clock_.resume(newest, options_.retention);
+  publish_statistics();
   return {};
 }
 
@@ -183,7 +209,10 @@ Result<AppendOutcome> TraceStore::append(const OtlpTraceRequest& request) {
     ServiceSpans* service = service_for(name);
     if (service == nullptr) {
       outcome.rejected += items.size();
-      if (outcome.message.empty()) outcome.message = "too many services in the trace store";
+      if (outcome.message.empty())
+        outcome.message =
+            "too many services in the trace store; keep IDs out of service.name, or raise "
+            "telemetry.traces.max_services";
       continue;
     }
     appended = append_to(*service, batch);
@@ -193,8 +222,9 @@ Result<AppendOutcome> TraceStore::append(const OtlpTraceRequest& request) {
   forget_empty_services();
   statistics_.accepted_spans += outcome.accepted;
   statistics_.rejected_spans += outcome.rejected;
+  if (!appended) ++statistics_.failed_writes;
+  publish_statistics();
   if (appended) return outcome;
-  ++statistics_.failed_writes;
   if (appended.error().code() != Code::kResourceExhausted) return fail(std::move(appended));
   // OTLP clients retry UNAVAILABLE, but not RESOURCE_EXHAUSTED.
   return fail(Error::unavailable("the collector cannot store spans: {}", appended.error().message()));
@@ -212,16 +242,20 @@ ServiceSpans& TraceStore::add_service(const std::string& name) {
 
 // Null when there are too many services.
 ServiceSpans* TraceStore::service_for(const std::string& name) {
-  if (!services_.contains(name) && services_.size() >= options_.max_services && !make_room_for_service())
-    return nullptr;
-  return &add_service(name);
+  const bool has_place =
+      services_.contains(name) || services_.size() < options_.max_services || options_.services.contains(name);
+  return has_place || make_room_for_service() ? &add_service(name) : nullptr;
 }
 
 bool TraceStore::make_room_for_service() {
-  const auto silent_longest =
-      std::ranges::min_element(services_, {}, [](const auto& service) { return service.second->last_written(); });
+  auto silent_longest = services_.end();
+  auto silent_since = clock_.read() - options_.stale_after;
+  for (auto service = services_.begin(); service != services_.end(); ++service) {
+    if (options_.services.contains(service->first) || service->second->last_written() > silent_since) continue;
+    silent_since = service->second->last_written();
+    silent_longest = service;
+  }
   if (silent_longest == services_.end()) return false;
-  if (silent_longest->second->last_written() > system_now() - options_.stale_after) return false;
   while (!silent_longest->second->empty()) forget_oldest(*silent_longest->second);
   services_.erase(silent_longest);
   return true;
@@ -257,21 +291,12 @@ Result<> TraceStore::append_to(ServiceSpans& service, const Batch& batch) {
 Result<> TraceStore::prepare_segment(ServiceSpans& service, std::uint64_t more_bytes) {
   const Segment* active = service.active();
   if (active != nullptr && active->bytes() + more_bytes <= segment_bytes_for(service.quota_bytes())) return {};
-  check_free_space();
+  floor_.check(stored_bytes());
   const std::uint64_t number = next_number_++;
   Result<std::unique_ptr<Segment>> segment = Segment::create(sealed_->segment_path(number), number, service.name());
   if (!segment) return fail(std::move(segment));
   service.activate(*std::move(segment));
   return {};
-}
-
-void TraceStore::check_free_space() {
-  if (free_bytes_in(directory_) >= options_.min_free_bytes) {
-    low_disk_quota_.reset();
-  } else if (!low_disk_quota_) {
-    // A store that starts on a nearly full disk still keeps the latest traces.
-    low_disk_quota_ = std::max(stored_bytes(), kSegmentsPerQuota * segment_bytes_for(options_.service_quota_bytes));
-  }
 }
 
 std::uint64_t TraceStore::stored_bytes() const {
@@ -292,8 +317,7 @@ void TraceStore::keep_quotas() {
   for (const auto& [name, service] : services_) {
     while (service->bytes() > service->quota_bytes() && service->segment_count() > 1) forget_oldest(*service);
   }
-  const std::uint64_t total =
-      std::min(options_.total_quota_bytes, low_disk_quota_.value_or(options_.total_quota_bytes));
+  const std::uint64_t total = floor_.limit(options_.total_quota_bytes);
   while (stored_bytes() > total) {
     if (!evict_from_largest()) return;
   }
@@ -317,12 +341,15 @@ void TraceStore::expire(std::chrono::system_clock::time_point now) {
   for (const auto& [name, service] : services_) {
     const std::chrono::milliseconds max_age =
         std::min(kMaxSegmentAge, service->retention() / static_cast<int>(kSegmentsPerQuota));
-    if (service->active() != nullptr && age(service->active_since()) >= max_age) service->seal();
-    while (service->oldest_sealed() && age(*service->oldest_sealed()) > service->retention()) forget_oldest(*service);
+    const bool has_clock_gone_back = service->active_since() > system_now() + kMinClockJump;
+    if (service->active() != nullptr && (age(service->active_since()) >= max_age || has_clock_gone_back))
+      service->seal();
+    while (age(service->oldest_sealed(now).value_or(now)) > service->retention()) forget_oldest(*service);
   }
-  check_free_space();
+  floor_.check(stored_bytes());
   keep_quotas();
   forget_empty_services();
+  publish_statistics();
 }
 
 std::vector<SegmentRef> TraceStore::segments(std::string_view service, std::uint64_t from, std::uint64_t to) const {
@@ -357,7 +384,8 @@ std::vector<StoredTrace> TraceStore::find_all(std::span<const telemetry::TraceId
                                               std::uint64_t to) const {
   std::vector<TraceParts> parts;
   for (const telemetry::TraceId& id : ids) parts.push_back({.trace = {.id = id, .spans = {}}});
-  std::size_t room = kMaxSpansPerSearch;
+  const std::size_t eighth = options_.max_query_bytes / 8;
+  ResponseRoom room{.bytes = MemoryBudget(7 * eighth), .first_spans = MemoryBudget(eighth)};
   for (const SegmentRef& segment : segments("", from, to)) {
     if (segment.active == nullptr && !sealed_->may_hold_any(segment.number, ids)) continue;
     visit(segment, [&](const Segment& opened) {
@@ -365,7 +393,9 @@ std::vector<StoredTrace> TraceStore::find_all(std::span<const telemetry::TraceId
     });
   }
   std::vector<StoredTrace> traces;
+  bool has_missing_trace = false;
   for (TraceParts& part : parts) {
+    has_missing_trace = has_missing_trace || (part.trace.spans.empty() && part.trace.truncated);
     if (part.trace.spans.empty()) continue;
     // Among spans with the same start time, a root span comes first.
     std::ranges::sort(part.trace.spans, {}, [](const StoredSpan& stored) {
@@ -374,6 +404,8 @@ std::vector<StoredTrace> TraceStore::find_all(std::span<const telemetry::TraceId
     });
     traces.push_back(std::move(part.trace));
   }
+  // A trace without room for even one span cannot say so itself.
+  if (has_missing_trace && !traces.empty()) traces.back().truncated = true;
   return traces;
 }
 
@@ -464,14 +496,19 @@ std::vector<ServiceCall> TraceStore::service_calls(std::uint64_t from, std::uint
   return std::move(counter).calls();
 }
 
+void TraceStore::publish_statistics() {
+  statistics_.services = services_.size();
+  statistics_.stored_bytes = stored_bytes();
+  statistics_.disk_low = floor_.is_reached();
+  statistics_.stored_spans = 0;
+  for (const auto& [name, service] : services_) statistics_.stored_spans += service->spans();
+  const std::scoped_lock lock(published_mutex_);
+  published_ = statistics_;
+}
+
 TraceStoreStatistics TraceStore::statistics() const {
-  const std::shared_lock lock(mutex_);
-  TraceStoreStatistics statistics = statistics_;
-  statistics.services = services_.size();
-  statistics.stored_bytes = stored_bytes();
-  statistics.disk_low = low_disk_quota_.has_value();
-  for (const auto& [name, service] : services_) statistics.stored_spans += service->spans();
-  return statistics;
+  const std::scoped_lock lock(published_mutex_);
+  return published_;
 }
 
 }  // namespace skerry::platform::collector

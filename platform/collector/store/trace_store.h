@@ -11,7 +11,7 @@
 //   Result<AppendOutcome> outcome = store->append(request);   // an OTLP export request
 //   std::optional<StoredTrace> trace = store->find(id);
 //
-// Thread-safe. The member functions block on file I/O, so tasks must call them through blocking().
+// Thread-safe. Except for statistics(), the member functions block, so tasks must call them through blocking().
 #pragma once
 
 #include <chrono>
@@ -20,6 +20,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <shared_mutex>
 #include <span>
@@ -27,6 +28,8 @@
 #include <vector>
 
 #include "platform/collector/limits.h"
+#include "platform/collector/storage/clock_jumps.h"
+#include "platform/collector/storage/space_floor.h"
 #include "platform/collector/store/stored_span.h"
 #include "platform/collector/store/trace_query.h"
 #include "skerry/base/result.h"
@@ -103,6 +106,8 @@ class TraceStore {
   Result<AppendOutcome> append(const OtlpTraceRequest& request);
   /// Deletes the spans that are past their retention at `now`, and frees the memory of idle services and past queries.
   void expire(std::chrono::system_clock::time_point now);
+  /// Calls expire() with the present time, unless the clock has just jumped ahead. Call it about once a minute.
+  void maintain() { expire(clock_.read()); }
 
   std::optional<StoredTrace> find(const telemetry::TraceId& id) const;
   /// The traces with a span that the query matches, latest first.
@@ -131,12 +136,12 @@ class TraceStore {
   bool make_room_for_service();
   Result<> append_to(ServiceSpans& service, const Batch& batch);
   Result<> prepare_segment(ServiceSpans& service, std::uint64_t more_bytes);
-  void check_free_space();
   std::uint64_t stored_bytes() const;
   void keep_quotas();
   bool evict_from_largest();
   void forget_oldest(ServiceSpans& service);
   void forget_empty_services();
+  void publish_statistics();
 
   /// The segments with spans that may have started in [from, to], latest first. An empty `service` selects all.
   std::vector<SegmentRef> segments(std::string_view service, std::uint64_t from, std::uint64_t to) const;
@@ -151,12 +156,14 @@ class TraceStore {
   const TraceStoreOptions options_;
   const UniqueFd lock_;
   const std::unique_ptr<SealedSegments> sealed_;
+  RetentionClock clock_;
+  mutable std::mutex published_mutex_;
+  TraceStoreStatistics published_;
   mutable std::shared_mutex mutex_;
   // The rest is guarded by mutex_.
   std::map<std::string, std::unique_ptr<ServiceSpans>, std::less<>> services_;
   std::uint64_t next_number_ = 1;
-  /// Replaces the total quota while the disk is low on space.
-  std::optional<std::uint64_t> low_disk_quota_;
+  SpaceFloor floor_;
   TraceStoreStatistics statistics_;
 };
 

@@ -5,7 +5,6 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
-#include "skerry/base/clock.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform::collector {
@@ -15,12 +14,14 @@ Task<> keep_trace_store(TraceStore* store) {
   TraceStoreStatistics before;
   for (;;) {
     const TraceStoreStatistics after = co_await blocking([store] {
-      store->expire(system_now());
+      store->maintain();
       return store->statistics();
     });
     if (after.disk_low && !before.disk_low) {
-      log::warning("the disk is nearly full, so new spans replace old ones; see telemetry.traces.min_free_space",
-                   {{"stored_bytes", after.stored_bytes}});
+      log::warning(
+          "the disk is nearly full, so new spans replace old ones; see telemetry.min_free_space and "
+          "telemetry.traces.min_free_space",
+          {{"stored_bytes", after.stored_bytes}});
     }
     if (after.failed_writes > before.failed_writes) {
       log::error("cannot write spans to the disk; check its free space and permissions",
