@@ -154,11 +154,14 @@ Task<http::Response> QueryApi::traces(http::Request request) const {
 }
 
 Task<http::Response> QueryApi::services(http::Request) const {
-  co_return http::json(jaeger_services(store_.services()));
+  std::string body = co_await blocking([&store = store_] { return jaeger_services(store.services()); });
+  co_return http::json(std::move(body));
 }
 
 Task<http::Response> QueryApi::operation_names(http::Request request) const {
-  co_return http::json(jaeger_operation_names(store_.operations(request.param("service"))));
+  const std::string service = request.param("service");
+  std::string body = co_await blocking([&] { return jaeger_operation_names(store_.operations(service)); });
+  co_return http::json(std::move(body));
 }
 
 Task<http::Response> QueryApi::operations(http::Request request) const {
@@ -166,7 +169,9 @@ Task<http::Response> QueryApi::operations(http::Request request) const {
   if (!query) co_return answer_error(query.error());
   const std::string service(query->get("service").value_or(""));
   if (service.empty()) co_return answer_error(400, "parameter 'service': expected a service name");
-  co_return http::json(jaeger_operations(store_.operations(service), query->get("spanKind").value_or("")));
+  const std::string_view kind = query->get("spanKind").value_or("");
+  std::string body = co_await blocking([&] { return jaeger_operations(store_.operations(service), kind); });
+  co_return http::json(std::move(body));
 }
 
 Task<http::Response> QueryApi::dependencies(http::Request request) const {
@@ -178,14 +183,17 @@ Task<http::Response> QueryApi::dependencies(http::Request request) const {
 }
 
 Task<http::Response> QueryApi::services_v3(http::Request) const {
-  co_return http::json(v3_services(store_.services()));
+  std::string body = co_await blocking([&store = store_] { return v3_services(store.services()); });
+  co_return http::json(std::move(body));
 }
 
 Task<http::Response> QueryApi::operations_v3(http::Request request) const {
   const Result<http::Query> query = http::Query::parse(request.query());
   if (!query) co_return answer_v3_error(400, query.error().message());
   const std::string_view kind = query->get("spanKind").value_or(query->get("span_kind").value_or(""));
-  co_return http::json(v3_operations(store_.operations(query->get("service").value_or("")), kind));
+  const std::string_view service = query->get("service").value_or("");
+  std::string body = co_await blocking([&] { return v3_operations(store_.operations(service), kind); });
+  co_return http::json(std::move(body));
 }
 
 Task<http::Response> QueryApi::trace_v3(http::Request request) const {

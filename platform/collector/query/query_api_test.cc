@@ -3,7 +3,13 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
+
+#include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
+#include "skerry/async/blocking.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -126,6 +132,36 @@ TEST_F(QueryApiTest, rejects_other_paths_and_methods) {
     EXPECT_EQ(refused.status, 405);
     EXPECT_EQ(refused.headers.get("allow"), "GET, HEAD, OPTIONS");
   });
+}
+
+// An append holds the store's lock while it writes, so no route may take that lock on a worker.
+TEST_F(QueryApiTest, lists_services_and_operations_on_the_blocking_pool) {
+  const std::unique_ptr<TraceStore> store = TraceStore::open(options_.data, {}).value();
+  const QueryApi api(*store);
+  http::Routes routes;
+  api.add_routes(routes);
+  std::atomic<bool> is_released = false;
+  int answered = 0;
+  Runtime runtime({.workers = 1, .max_blocking_threads = 1});
+  EXPECT_TRUE(runtime.run([&] {
+    return with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&]() -> Task<> { co_await blocking([&] { is_released.wait(false); }); });
+      for (const char* target : {"/api/services", "/api/services/a/operations", "/api/operations?service=a",
+                                 "/api/v3/services", "/api/v3/operations?service=a"}) {
+        scope.go([&, target]() -> Task<> {
+          http::Request request;
+          request.target = target;
+          const http::Response response = co_await routes.handle(std::move(request));
+          EXPECT_TRUE(is_released) << target;
+          answered += response.status == 200 ? 1 : 0;
+        });
+      }
+      for (int turn = 0; turn < 10; ++turn) co_await yield();
+      is_released = true;
+      is_released.notify_all();
+    });
+  }));
+  EXPECT_EQ(answered, 5);
 }
 
 }  // namespace
