@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/collector.h"
 
+#include <algorithm>
+
 #include "platform/collector/alerts/alerting.h"
 #include "platform/collector/alerts/stored_evidence.h"
 #include "platform/collector/analysis/analysis.h"
@@ -8,6 +10,7 @@
 #include "platform/collector/logs/otlp_logs.h"
 #include "platform/collector/metrics/metrics_service.h"
 #include "platform/collector/metrics/otlp_metrics.h"
+#include "platform/collector/metrics/rule_storage.h"
 #include "platform/collector/otlp/otlp_decode.h"
 #include "platform/collector/otlp/otlp_receiver.h"
 #include "platform/collector/parts/background_tasks.h"
@@ -36,6 +39,37 @@ auth::internal::PortGuard query_guard(const CollectorOptions& options) {
   return auth::internal::PortGuard(options.query_token, std::move(hosts));
 }
 
+// The names under which the project's own programs send. Other senders cannot take their places in a store.
+std::vector<std::string> project_services(const TelemetrySettings& settings) {
+  std::vector<std::string> names;
+  for (const MonitoredService& service : settings.alerts.services) names.push_back(service.name);
+  if (!names.empty()) names.emplace_back("gateway");
+  return names;
+}
+
+TraceStoreOptions trace_store_options(const CollectorOptions& options) {
+  const TelemetrySettings& settings = options.settings;
+  TraceStoreOptions store = options.store;
+  if (settings.min_free_space) store.min_free_bytes = settings.min_free_space->value;
+  store.max_query_bytes = settings.queries.max_memory.value;
+  for (const std::string& name : project_services(settings)) store.services.try_emplace(name);
+  return settings.traces.applied_to(std::move(store));
+}
+
+LogsSettings log_store_settings(const TelemetrySettings& settings) {
+  LogsSettings logs = settings.logs;
+  logs.min_free_space = settings.min_free_space.value_or(ByteSize());
+  for (const std::string& name : project_services(settings))
+    logs.services.try_emplace(name, ServiceLogsLimits{logs.quota});
+  return logs;
+}
+
+AnalysisSettings analysis_settings(const TelemetrySettings& settings) {
+  AnalysisSettings analysis = settings.analysis;
+  for (const std::string& name : project_services(settings)) analysis.span_metrics.kept_services.insert(name);
+  return analysis;
+}
+
 }  // namespace
 
 // Everything besides the trace store. A part may use the parts above it.
@@ -43,6 +77,7 @@ struct Collector::Parts {
   std::unique_ptr<LogsPart> logs;
   /// Its store() is the SeriesStorage of the other parts.
   std::unique_ptr<MetricsService> metrics;
+  std::unique_ptr<RuleStorage> rule_storage;
   std::unique_ptr<Scraper> scraper;
   std::unique_ptr<promql::PrometheusApi> prometheus_api;
   std::unique_ptr<Analysis> analysis;
@@ -51,7 +86,7 @@ struct Collector::Parts {
 
 // Opens each part, and connects it to receiver_, query_routes_ and background_.
 Task<> Collector::open_parts() {
-  parts_->logs = co_await LogsPart::open(options_.data / "logs", options_.settings.logs);
+  parts_->logs = co_await LogsPart::open(options_.data / "logs", log_store_settings(options_.settings));
   receiver_->accept_logs([this](const OtlpLogsRequest& request) -> Result<AppendOutcome> {
     LogAppendOutcome outcome = append_otlp_logs(parts_->logs->store(), request);
     // Senders do not retry a partial success.
@@ -61,12 +96,16 @@ Task<> Collector::open_parts() {
   parts_->logs->add_routes(query_routes_);
   background_->add("log store", [this] { return parts_->logs->run(); });
 
-  parts_->metrics = co_await MetricsService::open(options_.data / "metrics", options_.settings.metrics);
+  const SeriesStoreOptions limits{.min_free_bytes = options_.settings.min_free_space.value_or(ByteSize()).value,
+                                  .max_query_bytes = options_.settings.queries.max_memory.value};
+  parts_->metrics = co_await MetricsService::open(options_.data / "metrics", options_.settings.metrics, limits);
+  register_disk_metrics(telemetry::current().metrics());
   parts_->metrics->add_routes(query_routes_);
   background_->add("series store", [this] { return parts_->metrics->run(); });
   background_->at_stop("series store", [this] { return parts_->metrics->close(); });
   receiver_->accept_metrics([&metrics = *parts_->metrics](const OtlpMetricsRequest& request) -> Result<AppendOutcome> {
-    Result<OtlpMetricsOutcome> outcome = store_otlp_metrics(metrics.store(), metrics.deltas(), request);
+    Result<OtlpMetricsOutcome> outcome =
+        store_otlp_metrics(metrics.store(), metrics.deltas(), metrics.instances(), request);
     if (!outcome) return fail(std::move(outcome));
     return AppendOutcome{outcome->accepted, outcome->rejected, std::move(outcome->message)};
   });
@@ -80,7 +119,7 @@ Task<> Collector::open_parts() {
   parts_->prometheus_api->add_routes(query_routes_);
 
   parts_->analysis = std::make_unique<Analysis>(
-      AnalysisStores{*store_, parts_->metrics->store(), &parts_->logs->store()}, options_.settings.analysis);
+      AnalysisStores{*store_, parts_->metrics->store(), &parts_->logs->store()}, analysis_settings(options_.settings));
   parts_->analysis->add_routes(query_routes_);
   receiver_->accept_traces([this](const OtlpTraceRequest& request) {
     Result<AppendOutcome> outcome = store_->append(request);
@@ -93,19 +132,18 @@ Task<> Collector::open_parts() {
   background_->at_stop("span metrics", [this] { return parts_->analysis->write_span_metrics(); });
   background_->add("anomalies", [this] { return parts_->analysis->keep_recording_anomalies(); });
 
+  parts_->rule_storage = std::make_unique<RuleStorage>(parts_->metrics->store());
   parts_->alerting = co_await alerts::open_alerting(
       options_.data / "alerts",
-      {options_.settings, parts_->metrics->store(), *store_, &parts_->logs->store(), options_.registry});
+      {options_.settings, *parts_->rule_storage, *store_, &parts_->logs->store(), options_.registry});
   parts_->alerting->add_routes(query_routes_);
   background_->add("alerts", [this] { return parts_->alerting->run(); });
   background_->at_stop("alerts", [this] { return parts_->alerting->save(); });
 }
 
 Task<std::unique_ptr<Collector>> Collector::open(CollectorOptions options) {
-  std::unique_ptr<TraceStore> store =
-      co_await blocking([data = options.data, limits = options.settings.traces.applied_to(options.store)] {
-        return TraceStore::open(data, limits);
-      });
+  std::unique_ptr<TraceStore> store = co_await blocking(
+      [data = options.data, limits = trace_store_options(options)] { return TraceStore::open(data, limits); });
   auto collector = std::make_unique<Collector>(std::move(store), std::move(options));
   co_await collector->open_parts();
   co_return std::move(collector);
@@ -148,6 +186,26 @@ Task<> Collector::stop(std::chrono::nanoseconds limit) {
   if (parts_->logs != nullptr) parts_->logs->stop_following();
   co_await query_server_.stop(limit);
   co_await background_->stop();
+}
+
+void Collector::register_disk_metrics(telemetry::Metrics& metrics) {
+  const auto failures = [&](std::string_view store, auto read) {
+    metrics_.push_back(
+        metrics.counter_callback("skerry_collector_failed_writes_total",
+                                 "Batches of samples or spans, and log lines, that did not reach the disk",
+                                 {{"store", store}}, [read] { return static_cast<double>(read()); }));
+  };
+  failures("metrics", [this] { return parts_->metrics->store().statistics().failed_writes; });
+  failures("logs", [this] { return parts_->logs->store().statistics().failed_lines; });
+  failures("traces", [this] { return store_->statistics().failed_writes; });
+  metrics_.push_back(metrics.gauge_callback(
+      "skerry_collector_disk_free_bytes", "Free space on the disk of the data directory, in bytes", {},
+      [this] { return static_cast<double>(parts_->metrics->store().statistics().free_bytes); }));
+  const std::uint64_t floor = std::max(trace_store_options(options_).min_free_bytes,
+                                       options_.settings.min_free_space.value_or(ByteSize()).value);
+  metrics_.push_back(metrics.gauge_callback("skerry_collector_min_free_bytes",
+                                            "The free space below which a store stops growing, in bytes", {},
+                                            [floor] { return static_cast<double>(floor); }));
 }
 
 void Collector::register_metrics(telemetry::Metrics& metrics) {

@@ -91,6 +91,7 @@ class Collector {
   struct Parts;
   Task<> open_parts();
   void register_metrics(telemetry::Metrics& metrics);
+  void register_disk_metrics(telemetry::Metrics& metrics);
 
   const CollectorOptions options_;
   const std::unique_ptr<TraceStore> store_;

@@ -63,6 +63,7 @@ Result<> MetricsSettings::validate() const {
   if (retention < std::chrono::minutes(1)) return fail(invalid_field("retention", "expected at least 1m"));
   if (max_series == 0) return fail(invalid_field("max_series", "expected at least 1"));
   if (max_total_series == 0) return fail(invalid_field("max_total_series", "expected at least 1"));
+  if (max_services == 0) return fail(invalid_field("max_services", "expected at least 1"));
   for (const auto& [name, limits] : services) {
     Result<> valid = check_metrics_quota("services." + name + ".quota", limits.quota.value_or(quota));
     if (limits.quota && !valid) return valid;

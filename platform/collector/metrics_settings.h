@@ -58,6 +58,18 @@ struct ScrapeSettings {
 BOOST_DESCRIBE_STRUCT(ScrapeSettings, (),
                       (enabled, interval, timeout, max_body_size, max_samples, keep_down_for, targets))
 
+/// Which of an OTLP sender's attributes become labels of its series.
+struct OtlpMetricsSettings {
+  /// A sender without service.instance.id gets its pod, container or host and its process as `instance`. If false, it
+  /// does so only while another sender of its job has the series without an instance.
+  bool derive_instance = false;
+  /// Keys of resource attributes, such as k8s.namespace.name.
+  std::vector<std::string> promote_resource_attributes = {};
+  /// Adds the label otel_scope_name.
+  bool promote_scope_name = false;
+};
+BOOST_DESCRIBE_STRUCT(OtlpMetricsSettings, (), (derive_instance, promote_resource_attributes, promote_scope_name))
+
 struct MetricsSettings {
   std::chrono::milliseconds retention = std::chrono::days(15);
   /// Disk quota per service. A service that exceeds it loses its own oldest samples.
@@ -69,12 +81,20 @@ struct MetricsSettings {
   std::size_t max_total_series = 500'000;
   std::map<std::string, ServiceMetricsLimits> services = {};
   ScrapeSettings scrape = {};
+  /// The services that have limits of their own. Further ones share the limits of one service.
+  std::size_t max_services = 256;
+  /// How much of the collector's own samples, compressed, waits in memory while the disk cannot be written.
+  ByteSize max_unsaved_size{128 * 1024 * 1024};
+  OtlpMetricsSettings otlp = {};
 
   ByteSize quota_of(const std::string& service) const;
   std::size_t max_series_of(const std::string& service) const;
+  /// The series that a service may have even if the others have used up max_total_series.
+  std::size_t guaranteed_series() const { return max_total_series / max_services; }
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(MetricsSettings, (),
-                      (retention, quota, total_quota, max_series, max_total_series, services, scrape))
+                      (retention, quota, total_quota, max_series, max_total_series, services, scrape, max_services,
+                       max_unsaved_size, otlp))
 
 }  // namespace skerry::platform::collector

@@ -8,6 +8,8 @@
 #include <chrono>
 #include <cstddef>
 
+#include "platform/collector/limits.h"
+#include "platform/collector/setting_types.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {
@@ -21,12 +23,17 @@ struct QuerySettings {
   std::size_t max_concurrent = 8;
   /// How many further queries may wait for their turn.
   std::size_t max_queued = 1000;
+  /// The memory of one query. Also applies to rules and to trace queries.
+  ByteSize max_memory{kDefaultQueryBytes};
 
   Result<> validate() const {
+    if (max_memory.value < 1024 * 1024) {
+      return fail(Error::invalid_argument("max_memory must be at least 1MiB; write the unit, as in 512MiB"));
+    }
     if (timeout.count() > 0 && lookback_delta.count() > 0 && max_samples > 0 && max_concurrent > 0) return {};
     return fail(Error::invalid_argument("timeout, lookback_delta, max_samples and max_concurrent must be above 0"));
   }
 };
-BOOST_DESCRIBE_STRUCT(QuerySettings, (), (timeout, lookback_delta, max_samples, max_concurrent, max_queued))
+BOOST_DESCRIBE_STRUCT(QuerySettings, (), (timeout, lookback_delta, max_samples, max_concurrent, max_queued, max_memory))
 
 }  // namespace skerry::platform::collector

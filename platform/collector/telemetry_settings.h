@@ -8,6 +8,7 @@
 #include <boost/json/fwd.hpp>
 
 #include <filesystem>
+#include <optional>
 
 #include "platform/collector/alert_settings.h"
 #include "platform/collector/logs_settings.h"
@@ -25,8 +26,10 @@ struct TelemetrySettings {
   TraceSettings traces = {};
   AnalysisSettings analysis = {};
   AlertSettings alerts = {};
+  /// While the disk has less free space, no store grows. If it is unset, only the trace store has such a floor.
+  std::optional<ByteSize> min_free_space = {};
 };
-BOOST_DESCRIBE_STRUCT(TelemetrySettings, (), (metrics, queries, logs, traces, analysis, alerts))
+BOOST_DESCRIBE_STRUCT(TelemetrySettings, (), (metrics, queries, logs, traces, analysis, alerts, min_free_space))
 
 /// Reads the section, in which every scalar is a string, and expands its references. Files are relative to `folder`.
 /// INVALID_ARGUMENT names the field; an unknown key is an error.

@@ -48,6 +48,8 @@ Result<> SpanMetricsSettings::validate() const {
     return fail(invalid_field("interval", "expected 100ms to 2m"));
   }
   if (max_operations == 0) return fail(invalid_field("max_operations", "expected at least 1"));
+  if (max_total_operations == 0) return fail(invalid_field("max_total_operations", "expected at least 1"));
+  if (max_edges == 0) return fail(invalid_field("max_edges", "expected at least 1"));
   return {};
 }
 

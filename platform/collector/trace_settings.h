@@ -8,8 +8,10 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "platform/collector/limits.h"
@@ -46,10 +48,15 @@ struct SpanMetricsSettings {
   std::chrono::milliseconds interval = std::chrono::seconds(15);
   /// Combinations of span name, kind and status per service. Further span names are counted as "other".
   std::size_t max_operations = 250;
+  /// Of all services, and the edges of the service graph. Beyond them, only `kept_services` get further ones.
+  std::size_t max_total_operations = 5'000;
+  std::size_t max_edges = 1'000;
+  /// From the `services` section.
+  std::set<std::string, std::less<>> kept_services = {};
 
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(SpanMetricsSettings, (), (enabled, interval, max_operations))
+BOOST_DESCRIBE_STRUCT(SpanMetricsSettings, (), (enabled, interval, max_operations, max_total_operations, max_edges))
 
 struct AnomalySettings {
   /// Whether the highest scores of each window are recorded as annotations.

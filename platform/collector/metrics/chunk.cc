@@ -219,9 +219,9 @@ void ChunkEncoder::copy_to(std::string& out) const {
   if (!empty()) out.append(bytes_, 0, open_at_).append(open_chunk_header()).append(bytes_, open_at_);
 }
 
-bool decode_chunks(std::string_view chunks, TimeRange range, std::vector<Sample>& out) {
+bool decode_chunks(std::string_view chunks, TimeRange range, std::vector<Sample>& out, std::size_t max_samples) {
   ByteReader reader(chunks);
-  while (!reader.empty()) {
+  while (!reader.empty() && out.size() <= max_samples) {
     const Timestamp first = unzigzag(reader.varint());
     const Timestamp last = wrapping_add(first, static_cast<std::int64_t>(reader.varint()));
     const std::uint64_t count = reader.varint();

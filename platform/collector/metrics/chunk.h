@@ -14,6 +14,7 @@
 // exponential Golomb code whose order follows the size of the recent numbers.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -65,6 +66,8 @@ class ChunkEncoder {
 };
 
 /// Appends the samples within `range` to `out`. Accepts arbitrary bytes, and returns false if they are malformed.
-bool decode_chunks(std::string_view chunks, TimeRange range, std::vector<Sample>& out);
+/// Stops early once `out` has more than `max_samples`.
+bool decode_chunks(std::string_view chunks, TimeRange range, std::vector<Sample>& out,
+                   std::size_t max_samples = SIZE_MAX);
 
 }  // namespace skerry::platform::collector::tsdb

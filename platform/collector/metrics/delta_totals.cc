@@ -1,41 +1,98 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/metrics/delta_totals.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "platform/collector/metrics/label_index.h"
 #include "platform/collector/metrics/write_report.h"
+#include "skerry/base/clock.h"
 
 namespace skerry::platform::collector {
+namespace {
 
-std::optional<DeltaTotals::Total> DeltaTotals::add(const std::string& service, const Labels& series, Sample delta) {
+/// Beyond this, a series forgets the stream that has been silent longest, and would not recognize its retry.
+constexpr std::size_t kMaxStreamsPerSeries = 64;
+/// Some SDKs begin a delta at the end of the previous one, however long ago that was. A delta that is longer than
+/// queries look back is taken to cover the SDKs' default export interval.
+constexpr Timestamp kMaxDeltaSpan = 5 * 60 * 1000;
+constexpr Timestamp kDefaultExportInterval = 60 * 1000;
+
+Timestamp delta_time(std::uint64_t nanoseconds) { return static_cast<Timestamp>(nanoseconds / 1'000'000); }
+
+// `previous` has the time 0 for a new series.
+DeltaTotals::Total total_after(Sample previous, const DeltaTotals::Delta& delta) {
+  // Another stream may have written this millisecond or a later one.
+  const Timestamp time = std::max(delta_time(delta.end), previous.time + 1);
+  // NaN or infinity would spoil the total for good.
+  DeltaTotals::Total total{.sample = {time, previous.value + (std::isfinite(delta.value) ? delta.value : 0)}};
+  Timestamp start = std::max(delta_time(delta.start), previous.time);
+  if (start == 0) return total;
+  if (time - start >= kMaxDeltaSpan) start = time - kDefaultExportInterval;
+  if (start > previous.time && start + 1 < time) total.before = Sample{start + 1, previous.value};
+  return total;
+}
+
+}  // namespace
+
+DeltaTotals::Entry* DeltaTotals::entry_for(const std::string& service, std::uint64_t series) {
+  const bool has_place =
+      services_.size() < settings_.max_services || services_.contains(service) || settings_.services.contains(service);
+  const std::string owner = has_place ? service : std::string(kOtherServices);
+  // A service that gets a place of its own takes its totals along.
+  const auto others = services_.find(std::string(kOtherServices));
+  auto& totals = services_[owner];
+  if (has_place && others != services_.end()) totals.insert(others->second.extract(series));
+  if (const auto found = totals.find(series); found != totals.end()) return &found->second;
+  if (totals.size() >= settings_.max_series_of(owner)) return nullptr;
+  if (size_ >= settings_.max_total_series && totals.size() >= settings_.guaranteed_series()) return nullptr;
+  ++size_;
+  return &totals[series];
+}
+
+DeltaTotals::Stream& DeltaTotals::stream_of(Entry& entry, std::uint64_t id) {
+  if (const auto known = std::ranges::find(entry.streams, id, &Stream::id); known != entry.streams.end()) return *known;
+  if (entry.streams.size() < kMaxStreamsPerSeries) return entry.streams.emplace_back(Stream{id});
+  return *std::ranges::min_element(entry.streams, {}, &Stream::end) = {id};
+}
+
+std::optional<DeltaTotals::Total> DeltaTotals::add(const std::string& service, const Labels& series, Delta delta) {
   const Timestamp now = sample_time_now();
-  // The store drops this sample. Its time must not make the following ones look like retries.
-  if (delta.time > now + kMaxSampleSkew) return Total{delta.value, false};
+  // The store drops such a sample. Its time must not make the following ones look like retries.
+  if (const Timestamp end = delta_time(delta.end);
+      end > now + kMaxSampleSkew || end < now - settings_.retention.count()) {
+    return Total{.sample = {end, delta.value}};
+  }
   const std::uint64_t hash = tsdb::series_hash(series);
   const std::scoped_lock lock(mutex_);
-  if (services_.size() >= kMaxMetricsServices && !services_.contains(service)) return std::nullopt;
-  auto& totals = services_[service];
-  auto found = totals.find(hash);
-  const bool is_first = found == totals.end();
+  Entry* const entry = entry_for(service, hash);
+  if (entry == nullptr) return std::nullopt;
+  entry->received = steady_now();
+  // The clock has been set back.
+  if (entry->last.sample.time > now + kMaxSampleSkew) {
+    entry->last.sample.time = 0;
+    entry->streams.clear();
+  }
+  const bool is_first = entry->streams.empty();
+  Stream& stream = stream_of(*entry, delta.stream);
+  if (delta.end == stream.end) return entry->last;
+  if (delta.end < stream.end) {
+    const bool repeats_first = delta.stream == entry->first_stream.id && delta.end == entry->first_stream.end;
+    return repeats_first ? entry->first : Total{.sample = {}, .is_outdated = true};
+  }
+  stream.end = delta.end;
+  const Total total = total_after(entry->last.sample, delta);
+  if (delta_time(delta.end) > entry->last.sample.time) entry->last.before = total.before;
+  entry->last.sample = total.sample;
   if (is_first) {
-    if (totals.size() >= settings_.max_series_of(service) || size_ >= settings_.max_total_series) return std::nullopt;
-    found = totals.emplace(hash, Entry{.total = {delta.time - 1, 0}}).first;
-    ++size_;
+    entry->first_stream = stream;
+    entry->first = total;
   }
-  Entry& entry = found->second;
-  entry.received = now;
-  if (delta.time > entry.total.time) {
-    // NaN or infinity would spoil the total for good.
-    entry.total = {delta.time, entry.total.value + (std::isfinite(delta.value) ? delta.value : 0)};
-  }
-  if (is_first) entry.first = entry.total;
-  if (delta.time == entry.first.time) return Total{.value = entry.first.value, .is_first = true};
-  return Total{.value = entry.total.value, .is_outdated = delta.time < entry.total.time};
+  return total;
 }
 
 void DeltaTotals::expire() {
-  const Timestamp oldest = sample_time_now() - kDeltaIdleTimeout;
+  const auto oldest = steady_now() - kDeltaIdleTimeout;
   const std::scoped_lock lock(mutex_);
   for (auto& [service, totals] : services_) {
     size_ -= std::erase_if(totals, [&](const auto& entry) { return entry.second.received < oldest; });

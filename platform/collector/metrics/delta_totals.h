@@ -4,6 +4,7 @@
 // only in memory: after a restart they begin at zero, which rate() treats as a counter reset.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -12,39 +13,61 @@
 #include <string>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "platform/collector/metrics/series_storage.h"
 #include "platform/collector/metrics_settings.h"
 
 namespace skerry::platform::collector {
 
-inline constexpr Timestamp kDeltaIdleTimeout = 60 * 60 * 1000;
+inline constexpr std::chrono::hours kDeltaIdleTimeout{1};
 
 /// Thread-safe.
 class DeltaTotals {
  public:
-  struct Total {
+  struct Delta {
+    /// Identifies the resource, scope and instrument. The deltas of several streams may add up in one series.
+    std::uint64_t stream = 0;
+    /// Nanoseconds since the Unix epoch. The start is 0 if it is unknown.
+    std::uint64_t start = 0;
+    std::uint64_t end = 0;
     double value = 0;
-    /// Also true for a retry of the first delta.
-    bool is_first = false;
-    /// A newer delta has been added, so the total at this time is unknown and `value` must not be stored.
+  };
+  struct Total {
+    Sample sample;
+    /// The total before the delta, if no recent sample shows it. Without it, rate() would miss the delta.
+    std::optional<Sample> before = {};
+    /// A newer delta has been added, so the total at this time is unknown and nothing must be stored.
     bool is_outdated = false;
   };
 
   /// Applies the same series limits as the store.
   explicit DeltaTotals(MetricsSettings settings) : settings_(std::move(settings)) {}
 
-  /// A delta that is not newer than the previous one is a retry, and is not added. Returns nullopt at a limit.
-  std::optional<Total> add(const std::string& service, const Labels& series, Sample delta);
+  /// A delta that is not newer than the previous one of its stream is a retry, and is not added. Returns nullopt at a
+  /// limit.
+  std::optional<Total> add(const std::string& service, const Labels& series, Delta delta);
   /// Forgets the series that have had no delta for kDeltaIdleTimeout.
   void expire();
 
  private:
-  struct Entry {
-    Sample total;
-    Timestamp received = 0;
-    Sample first = {};
+  struct Stream {
+    std::uint64_t id = 0;
+    /// The end of its newest delta.
+    std::uint64_t end = 0;
   };
+  struct Entry {
+    /// For a retry of a stream's newest delta. Its `before` is that of the first stream at that time.
+    Total last;
+    /// For a retry of the first delta.
+    Stream first_stream;
+    Total first;
+    std::vector<Stream> streams;
+    std::chrono::steady_clock::time_point received;
+  };
+
+  Entry* entry_for(const std::string& service, std::uint64_t series);
+  static Stream& stream_of(Entry& entry, std::uint64_t id);
 
   const MetricsSettings settings_;
   std::mutex mutex_;

@@ -33,6 +33,14 @@ std::optional<SampleDrop> check_order(const Head::Newest& newest, Sample sample)
   return std::bit_cast<std::uint64_t>(sample.value) == newest.bits ? SampleDrop::kDuplicate : SampleDrop::kConflict;
 }
 
+const Head::Room& room_for(const Labels& labels, const Head::Limits& limits) {
+  const std::string_view name = labels.get(kMetricNameLabel);
+  const bool is_request_metric = name.starts_with("http_server_request_duration_seconds_") ||
+                                 name.starts_with("grpc_server_handling_seconds_") ||
+                                 name == "grpc_server_handled_total" || name == "gateway_upstream_failures_total";
+  return is_request_metric ? limits.request_room : limits.room;
+}
+
 void extend(TimeRange& range, Timestamp time) { range = {std::min(range.from, time), std::max(range.to, time)}; }
 
 }  // namespace
@@ -57,6 +65,11 @@ void Head::adopt_indexed_series() {
   }
 }
 
+void Head::set_newest(SeriesId series, Newest newest) {
+  active_series_ += newest.is_active ? 1 : 0;
+  active_series_ -= std::exchange(series_[series].newest, newest).is_active ? 1 : 0;
+}
+
 // `series` comes in as the series of the previous sample. Senders keep their order, so the next one is a good guess.
 std::optional<SampleDrop> Head::find_or_add(const Labels& labels, const Limits& limits, SeriesId& series) {
   if (series + 1 < index_.size() && index_.equals(series + 1, labels)) {
@@ -65,8 +78,9 @@ std::optional<SampleDrop> Head::find_or_add(const Labels& labels, const Limits& 
     series = *found;
   } else if (labels.get(kMetricNameLabel).empty() || !labels_fit(labels, kMaxSeriesLabelBytes)) {
     return SampleDrop::kInvalidLabels;
-  } else if (index_.size() >= limits.max_series || index_.memory_bytes() >= limits.max_index_bytes) {
-    return SampleDrop::kSeriesLimit;
+  } else if (const Room& room = room_for(labels, limits);
+             active_series_ >= room.max_series || index_.memory_bytes() >= room.max_index_bytes) {
+    return limits.at_limit;
   } else {
     series = add(labels);
   }
@@ -91,11 +105,14 @@ std::string Head::encode_samples(std::span<const LabelledSample> samples, const 
       if (!drop) resolved = labels;
     }
     if (!drop) drop = check_order(series_[series].newest, sample);
+    const bool is_active = !is_stale_marker(sample.value);
+    const bool needs_room = !drop && is_active && !series_[series].newest.is_active;
+    if (needs_room && active_series_ >= room_for(*labels, limits).max_series) drop = limits.at_limit;
     if (drop) {
       report.drop(*drop, i, samples[i]);
       continue;
     }
-    Newest& newest = series_[series].newest;
+    const Newest& newest = series_[series].newest;
     const auto bits = std::bit_cast<std::uint64_t>(sample.value);
     const bool has_time = sample.time != previous_time;
     const bool has_value = !newest.here || bits != newest.bits;
@@ -104,7 +121,7 @@ std::string Head::encode_samples(std::span<const LabelledSample> samples, const 
     if (has_time) put_varint(out, zigzag(sample.time - previous_time));
     // The low bytes of an integer's double are zero.
     if (has_value) put_varint(out, std::byteswap(bits));
-    newest = {sample.time, bits, true};
+    set_newest(series, {sample.time, bits, true, is_active, true});
     previous_series = series;
     previous_time = sample.time;
     ++report.stored;
@@ -152,9 +169,23 @@ void Head::commit(const Prepared& prepared) {
   apply(samples, reader.text());
 }
 
-void Head::abandon(const Prepared& prepared) {
+void Head::abandon(const Prepared& prepared, Timestamp now) {
   for (auto step = prepared.undo.rbegin(); step != prepared.undo.rend(); ++step) {
-    series_[step->first].newest = step->second;
+    auto [series, before] = *step;
+    // The sender will retry, so the series keeps its place.
+    before.is_active = before.is_active || series_[series].newest.is_active;
+    before.is_recent = true;
+    set_newest(series, before);
+    series_[series].refused_at = now;
+  }
+  refused_at_ = std::max(refused_at_, now);
+}
+
+void Head::retire_idle_series() {
+  for (SeriesId series = 0; series < series_.size(); ++series) {
+    Newest newest = series_[series].newest;
+    if (!std::exchange(newest.is_recent, false)) newest.is_active = false;
+    set_newest(series, newest);
   }
 }
 
@@ -179,7 +210,8 @@ bool Head::apply(std::string_view samples, std::string_view exemplars) {
     if ((tag & kHasValue) != 0) series.stored_bits = std::byteswap(reader.varint());
     if (reader.failed() || time <= series.range.to || time < -kMaxLoggedTime || time > kMaxLoggedTime) return false;
     series.chunks.append({time, std::bit_cast<double>(series.stored_bits)});
-    series.newest = {time, series.stored_bits, true};
+    series.newest = {time, series.stored_bits, true, series.newest.is_active, series.newest.is_recent};
+    series.refused_at = kNever;
     extend(series.range, time);
     extend(range_, time);
     ++samples_;
@@ -189,16 +221,21 @@ bool Head::apply(std::string_view samples, std::string_view exemplars) {
   return true;
 }
 
-std::unique_ptr<Head> Head::successor(Timestamp since) const {
+std::unique_ptr<Head> Head::successor(Timestamp since, Timestamp until) const {
   auto next = std::make_unique<Head>();
+  next->refused_at_ = refused_at_;
   for (SeriesId id = 0; id < series_.size(); ++id) {
     const Series& series = series_[id];
     // A series with a single sample is typical of a label with unbounded values.
-    if (series.range.to < since || series.range.from == series.range.to) continue;
-    if (series.stored_bits == kStaleMarkerBits) continue;
-    Series& carried = next->series_[next->add(index_.labels(id))];
-    carried.newest = {series.range.to, series.stored_bits, false};
-    carried.exemplar_hash = series.exemplar_hash;
+    const bool continues = series.range.to >= since && series.range.from != series.range.to;
+    if (!series.newest.is_active || !(continues || series.refused_at >= since)) continue;
+    const SeriesId carried = next->add(index_.labels(id));
+    Newest newest = series.newest;
+    newest.here = false;
+    if (newest.time > until) newest.time = kNever;
+    next->set_newest(carried, newest);
+    next->series_[carried].exemplar_hash = series.exemplar_hash;
+    next->series_[carried].refused_at = series.refused_at;
   }
   return next;
 }

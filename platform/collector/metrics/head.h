@@ -30,10 +30,18 @@ inline bool overlap(TimeRange a, TimeRange b) { return a.from <= a.to && a.from 
 /// Not thread-safe.
 class Head {
  public:
-  struct Limits {
-    TimeRange times;
+  struct Room {
+    /// Counts active series.
     std::size_t max_series = 0;
     std::size_t max_index_bytes = 0;
+  };
+  struct Limits {
+    TimeRange times;
+    Room room;
+    /// For the metrics that objectives read.
+    Room request_room;
+    /// The reason for which a series without room is dropped.
+    SampleDrop at_limit = SampleDrop::kSeriesLimit;
   };
   /// The newest sample that prepare() has accepted for a series.
   struct Newest {
@@ -41,6 +49,10 @@ class Head {
     std::uint64_t bits = 0;
     /// False if an earlier head stored it.
     bool here = false;
+    /// Whether the series counts against the limit. It stops with a stale marker, and when it is idle.
+    bool is_active = false;
+    /// It has had a sample since the last call of retire_idle_series().
+    bool is_recent = false;
   };
   struct Prepared {
     /// Empty if there is nothing to store.
@@ -51,13 +63,16 @@ class Head {
   /// Call commit() or abandon() next.
   Prepared prepare(const SeriesWrite& write, const Limits& limits, WriteReport& report);
   void commit(const Prepared& prepared);
-  void abandon(const Prepared& prepared);
-  /// Applies a record of the log. Accepts arbitrary bytes, and returns false if they are malformed.
+  void abandon(const Prepared& prepared, Timestamp now);
+  /// Applies a record of the log. Its series are not active until their next sample, since their senders may be gone.
+  /// Accepts arbitrary bytes, and returns false if they are malformed.
   bool replay(std::string_view record);
+  /// The series without a sample since the last call stop being active.
+  void retire_idle_series();
 
   /// Returns a head without samples that knows the series which were still active at `since`. They keep their place
-  /// under the series limit, and their order of samples.
-  std::unique_ptr<Head> successor(Timestamp since) const;
+  /// under the series limit, and their order of samples unless their newest one is after `until`.
+  std::unique_ptr<Head> successor(Timestamp since, Timestamp until) const;
 
   const LabelIndex& index() const { return index_; }
   const ChunkEncoder& chunks(SeriesId series) const { return series_[series].chunks; }
@@ -65,19 +80,27 @@ class Head {
   const std::string& exemplars() const { return exemplars_; }
   TimeRange range() const { return range_; }
   std::uint64_t samples() const { return samples_; }
+  std::size_t active_series() const { return active_series_; }
+  /// When the latest write to the series was abandoned. The lowest time if that write was stored.
+  Timestamp refused_at(SeriesId series) const { return series_[series].refused_at; }
+  /// No series was refused later than this.
+  Timestamp refused_at() const { return refused_at_; }
 
  private:
+  static constexpr Timestamp kNever = std::numeric_limits<Timestamp>::min();
   struct Series {
     ChunkEncoder chunks;
     TimeRange range = kEmptyRange;
     std::uint64_t stored_bits = 0;
     Newest newest;
     std::uint64_t exemplar_hash = 0;
+    Timestamp refused_at = kNever;
   };
 
   std::optional<SeriesId> find(const Labels& labels) const;
   SeriesId add(const Labels& labels);
   void adopt_indexed_series();
+  void set_newest(SeriesId series, Newest newest);
   std::optional<SampleDrop> find_or_add(const Labels& labels, const Limits& limits, SeriesId& series);
   std::string encode_samples(std::span<const LabelledSample> samples, const Limits& limits, Prepared& prepared,
                              WriteReport& report);
@@ -92,6 +115,8 @@ class Head {
   std::string exemplars_;
   TimeRange range_ = kEmptyRange;
   std::uint64_t samples_ = 0;
+  std::size_t active_series_ = 0;
+  Timestamp refused_at_ = kNever;
 };
 
 }  // namespace skerry::platform::collector::tsdb

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/collector/storage/allocation.h"
+
 namespace skerry::platform::collector {
 
 Labels::Labels(std::vector<Label> labels) {
@@ -32,6 +34,15 @@ void Labels::set(std::string_view name, std::string_view value) {
   } else {
     place->value = value;
   }
+}
+
+std::size_t Labels::memory_bytes() const {
+  const auto heap_of = [](const std::string& text) {
+    return text.capacity() > std::string().capacity() ? allocated_bytes(text.capacity() + 1) : 0;
+  };
+  std::size_t bytes = allocated_bytes(labels_.capacity() * sizeof(Label));
+  for (const Label& label : labels_) bytes += heap_of(label.name) + heap_of(label.value);
+  return bytes;
 }
 
 std::string Labels::to_string() const {

@@ -47,6 +47,8 @@ class Labels {
   std::size_t size() const { return labels_.size(); }
   bool empty() const { return labels_.empty(); }
 
+  /// An estimate of what the labels take on the heap.
+  std::size_t memory_bytes() const;
   /// Returns `{a="1", b="2"}`.
   std::string to_string() const;
   friend std::strong_ordering operator<=>(const Labels&, const Labels&) = default;

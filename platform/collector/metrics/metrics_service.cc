@@ -41,11 +41,12 @@ Result<> check_remote_write_headers(const http::Headers& headers) {
 
 }  // namespace
 
-Task<std::unique_ptr<MetricsService>> MetricsService::open(std::filesystem::path directory, MetricsSettings settings) {
+Task<std::unique_ptr<MetricsService>> MetricsService::open(std::filesystem::path directory, MetricsSettings settings,
+                                                           SeriesStoreOptions options) {
   auto service = std::make_unique<MetricsService>();
   service->deltas_ = std::make_unique<DeltaTotals>(settings);
-  service->store_ =
-      co_await blocking([&] { return SeriesStore::open(service->disk_, directory.string(), std::move(settings)); });
+  service->store_ = co_await blocking(
+      [&] { return SeriesStore::open(service->disk_, directory.string(), std::move(settings), options); });
   service->register_metrics(telemetry::current().metrics());
   co_return std::move(service);
 }
@@ -68,8 +69,8 @@ void MetricsService::register_metrics(telemetry::Metrics& metrics) {
   metrics_.push_back(metrics.counter_callback("skerry_collector_damaged_series_files_total",
                                               "Files of the series store that failed a checksum", {},
                                               read(&SeriesStatistics::damaged_files)));
-  metrics_.push_back(metrics.gauge_callback("skerry_collector_active_series", "Series that are held in memory", {},
-                                            read(&SeriesStatistics::active_series)));
+  metrics_.push_back(metrics.gauge_callback("skerry_collector_active_series", "Series that count against the limits",
+                                            {}, read(&SeriesStatistics::active_series)));
   metrics_.push_back(metrics.gauge_callback("skerry_collector_series_bytes",
                                             "Size of the series store on disk, in bytes", {},
                                             read(&SeriesStatistics::bytes)));
@@ -128,6 +129,7 @@ Task<> MetricsService::run() {
     co_await blocking([this] {
       store_->maintain();
       deltas_->expire();
+      instances_.expire();
     });
     if (steady_now() >= quiet_until && log_problems()) quiet_until = steady_now() + kSeriesProblemLogInterval;
     co_await sleep(kSeriesMaintenanceInterval);

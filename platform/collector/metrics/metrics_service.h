@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "platform/collector/metrics/delta_totals.h"
+#include "platform/collector/metrics/sender_instances.h"
 #include "platform/collector/metrics/series_store.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
@@ -26,10 +27,12 @@ inline constexpr std::size_t kMaxRemoteWritesInProgress = 8;
 class MetricsService {
  public:
   /// Registers its metrics with the caller's telemetry.
-  static Task<std::unique_ptr<MetricsService>> open(std::filesystem::path directory, MetricsSettings settings);
+  static Task<std::unique_ptr<MetricsService>> open(std::filesystem::path directory, MetricsSettings settings,
+                                                    SeriesStoreOptions options);
 
   SeriesStore& store() { return *store_; }
   DeltaTotals& deltas() { return *deltas_; }
+  SenderInstances& instances() { return instances_; }
   /// This object must outlive the routes.
   void add_routes(http::Routes& routes);
   /// Maintains the store until cancelled.
@@ -46,6 +49,7 @@ class MetricsService {
   disk::PosixDisk disk_;
   std::unique_ptr<SeriesStore> store_;
   std::unique_ptr<DeltaTotals> deltas_;
+  SenderInstances instances_;
   Semaphore write_slots_{kMaxRemoteWritesInProgress};
   std::vector<telemetry::MetricCallback> metrics_;
 };

@@ -9,6 +9,7 @@
 #include <limits>
 #include <numbers>
 #include <optional>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -84,27 +85,62 @@ std::optional<ClassicBuckets> classic_buckets(const otlp_metrics::ExponentialHis
   return buckets;
 }
 
+// From the earliest start of the resource's points, or 0, to their latest end. Deltas add up in a shared series, so
+// they are left out.
+TimeRange cumulative_times(const otlp_metrics::ResourceMetrics& resource) {
+  TimeRange times;
+  const auto add = [&times](const auto& data) {
+    if constexpr (requires { data.aggregation_temporality(); }) {
+      if (data.aggregation_temporality() == otlp_metrics::AGGREGATION_TEMPORALITY_DELTA) return;
+    }
+    for (const auto& point : data.data_points()) {
+      const Timestamp start = milliseconds_of(point.start_time_unix_nano());
+      if (start > 0 && (times.from == 0 || start < times.from)) times.from = start;
+      times.to = std::max(times.to, milliseconds_of(point.time_unix_nano()));
+    }
+  };
+  for (const auto& scope : resource.scope_metrics()) {
+    for (const otlp_metrics::Metric& metric : scope.metrics()) {
+      add(metric.gauge());
+      add(metric.sum());
+      add(metric.histogram());
+      add(metric.exponential_histogram());
+      add(metric.summary());
+    }
+  }
+  return times;
+}
+
+std::uint64_t mixed_with(std::uint64_t hash, std::string_view text) {
+  return (hash + std::hash<std::string_view>()(text)) * 0x9E3779B97F4A7C15U;
+}
+
 class OtlpTranslator {
  public:
-  OtlpTranslator(SeriesStore& store, DeltaTotals& deltas) : store_(store), deltas_(deltas) {}
+  OtlpTranslator(SeriesStore& store, DeltaTotals& deltas, SenderInstances& instances)
+      : store_(store), settings_(store.settings().otlp), deltas_(deltas), instances_(instances) {}
 
   void add_resource(const otlp_metrics::ResourceMetrics& resource) {
     Labels info = prometheus_labels(resource.resource().attributes());
-    const std::string name(info.get("service_name").substr(0, kMaxOtlpNameBytes));
-    const std::string space(info.get("service_namespace").substr(0, kMaxOtlpNameBytes));
-    service_ = name.empty() ? "unknown_service" : name;
-    job_ = name.empty() || space.empty() ? name : space + "/" + name;
-    instance_ = info.get("service_instance_id").substr(0, kMaxOtlpNameBytes);
+    identify(resource, info);
     latest_ = 0;
+    const std::uint64_t resource_hash = HashLabels()(info);
     for (const auto& scope : resource.scope_metrics()) {
-      for (const otlp_metrics::Metric& metric : scope.metrics()) add_metric(metric);
+      const std::uint64_t scope_hash =
+          mixed_with(mixed_with(resource_hash, scope.scope().name()), scope.scope().version());
+      if (settings_.promote_scope_name) defaults_.set("otel_scope_name", scope.scope().name());
+      for (const otlp_metrics::Metric& metric : scope.metrics()) {
+        stream_ = mixed_with(scope_hash, metric.name());
+        add_metric(metric);
+      }
     }
+    defaults_.set("otel_scope_name", "");
     for (const char* identifying : {"service_name", "service_namespace", "service_instance_id"})
       info.set(identifying, "");
-    if (latest_ > 0 && !info.empty() && !(job_.empty() && instance_.empty())) {
-      point_ = {.labels = with_target(std::move(info)), .time = latest_};
+    if (latest_ > 0 && !info.empty() && !(job_.empty() && instance_.empty() && derived_instance_.empty())) {
       name_ = "target_info";
       is_delta_ = false;
+      point_ = {.labels = with_target(std::move(info)), .time = latest_};
       add_sample("", 1);
     }
     flush();
@@ -121,12 +157,41 @@ class OtlpTranslator {
     /// An index into rejected_. target_info is not a point.
     std::optional<std::size_t> number = {};
     Labels labels = {};
-    Timestamp start = 0;
     Timestamp time = 0;
+    /// In nanoseconds.
+    std::uint64_t start = 0;
+    std::uint64_t end = 0;
     bool is_stale = false;
   };
 
+  void identify(const otlp_metrics::ResourceMetrics& resource, const Labels& info) {
+    const std::string name(info.get("service_name").substr(0, kMaxOtlpNameBytes));
+    const std::string space(info.get("service_namespace").substr(0, kMaxOtlpNameBytes));
+    service_ = name.empty() ? "unknown_service" : name;
+    job_ = name.empty() || space.empty() ? name : space + "/" + name;
+    instance_ = info.get("service_instance_id").substr(0, kMaxOtlpNameBytes);
+    std::remove_cvref_t<decltype(resource.resource().attributes())> promoted;
+    for (const auto& attribute : resource.resource().attributes()) {
+      if (std::ranges::count(settings_.promote_resource_attributes, attribute.key()) > 0) *promoted.Add() = attribute;
+    }
+    defaults_ = prometheus_labels(promoted);
+    derived_instance_ = instance_.empty() ? derived_instance(info) : "";
+    if (derived_instance_.empty() || settings_.derive_instance) return;
+    Labels target = defaults_;
+    target.set("job", job_);
+    const TimeRange times = cumulative_times(resource);
+    // Without a job, resources are no senders, but things that an agent observes. Their series may well differ.
+    const bool is_watched = times.to > 0 && !job_.empty() && memory_of(target) <= kMaxSeriesLabelBytes;
+    if (!is_watched || !instances_.needs_label(store_, target, derived_instance_, times)) derived_instance_.clear();
+  }
+
   Labels with_target(Labels labels) const {
+    for (const Label& label : defaults_) {
+      if (labels.get(label.name).empty()) labels.set(label.name, label.value);
+    }
+    if (labels.get("instance").empty() && (!is_delta_ || settings_.derive_instance)) {
+      labels.set("instance", derived_instance_);
+    }
     if (!job_.empty()) labels.set("job", job_);
     if (!instance_.empty()) labels.set("instance", instance_);
     return labels;
@@ -173,8 +238,9 @@ class OtlpTranslator {
   bool begin_point(const Point& point) {
     point_ = {.number = rejected_.size(),
               .labels = with_target(prometheus_labels(point.attributes())),
-              .start = milliseconds_of(point.start_time_unix_nano()),
               .time = milliseconds_of(point.time_unix_nano()),
+              .start = point.start_time_unix_nano(),
+              .end = point.time_unix_nano(),
               .is_stale = (point.flags() & otlp_metrics::DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0};
     rejected_.push_back(false);
     if (name_.empty()) {
@@ -237,23 +303,22 @@ class OtlpTranslator {
     point_.labels.set(kMetricNameLabel, name_ + std::string(suffix));
     const Labels& series = series_.emplace_back(point_.labels);
     pending_bytes_ += memory_of(series);
-    if (point_.is_stale) {
-      value = stale_marker();
-    } else if (is_delta_) {
-      const std::optional<DeltaTotals::Total> total = deltas_.add(service_, series, {point_.time, value});
+    Sample sample{point_.time, point_.is_stale ? stale_marker() : value};
+    if (is_delta_ && !point_.is_stale) {
+      const std::optional<DeltaTotals::Total> total =
+          deltas_.add(service_, series, {stream_, point_.start, point_.end, value});
       if (!total || total->is_outdated) {
         const SampleDrop reason = total ? SampleDrop::kOutOfOrder : SampleDrop::kSeriesLimit;
         store_.count_drop(service_, reason);
         return reject(point_.number, drop_advice(reason));
       }
-      value = total->value;
-      // Without a zero before it, rate() would miss the first delta.
-      if (total->is_first && point_.start > 0 && point_.start + 1 < point_.time) {
-        samples_.push_back({&series, {point_.start + 1, 0}});
+      sample = total->sample;
+      if (total->before) {
+        samples_.push_back({&series, *total->before});
         points_.emplace_back();
       }
     }
-    samples_.push_back({&series, {point_.time, value}});
+    samples_.push_back({&series, sample});
     points_.push_back(point_.number);
   }
 
@@ -287,7 +352,9 @@ class OtlpTranslator {
   }
 
   SeriesStore& store_;
+  const OtlpMetricsSettings& settings_;
   DeltaTotals& deltas_;
+  SenderInstances& instances_;
   /// One for each point so far.
   std::vector<bool> rejected_;
   std::string message_;
@@ -297,6 +364,10 @@ class OtlpTranslator {
   std::string service_;
   std::string job_;
   std::string instance_;
+  std::string derived_instance_;
+  /// For the points that have no attribute of that name.
+  Labels defaults_;
+  std::uint64_t stream_ = 0;
   Timestamp latest_ = 0;
   std::string name_;
   bool is_delta_ = false;
@@ -314,9 +385,9 @@ class OtlpTranslator {
 }  // namespace
 
 Result<OtlpMetricsOutcome> store_otlp_metrics(
-    SeriesStore& store, DeltaTotals& deltas,
+    SeriesStore& store, DeltaTotals& deltas, SenderInstances& instances,
     const opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest& request) {
-  OtlpTranslator translator(store, deltas);
+  OtlpTranslator translator(store, deltas, instances);
   for (const otlp_metrics::ResourceMetrics& resource : request.resource_metrics()) translator.add_resource(resource);
   return std::move(translator).finish();
 }

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "platform/collector/metrics/delta_totals.h"
+#include "platform/collector/metrics/sender_instances.h"
 #include "platform/collector/metrics/series_store.h"
 
 namespace opentelemetry::proto::collector::metrics::v1 {
@@ -27,7 +28,7 @@ struct OtlpMetricsOutcome {
 
 /// Blocks. Fails with UNAVAILABLE if the store cannot be written.
 Result<OtlpMetricsOutcome> store_otlp_metrics(
-    SeriesStore& store, DeltaTotals& deltas,
+    SeriesStore& store, DeltaTotals& deltas, SenderInstances& instances,
     const opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest& request);
 
 }  // namespace skerry::platform::collector

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/metrics/otlp_metrics.h"
 
+#include <fmt/format.h>
 #include <google/protobuf/text_format.h>
 #include <opentelemetry/proto/collector/metrics/v1/metrics_service.pb.h>
+
+#include <optional>
 
 #include "platform/collector/metrics/otlp_names.h"
 #include "platform/collector/testing/series_store_fixture.h"
@@ -22,10 +25,31 @@ class OtlpMetricsTest : public fixtures::SeriesStoreFixture {
     for (std::size_t at = 0; (at = text.find("NOW")) != std::string::npos;) text.replace(at, 3, times);
     opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest request;
     EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(text, &request));
-    return store_otlp_metrics(*store_, deltas_, request);
+    return store_otlp_metrics(*store_, deltas_, *instances_, request);
+  }
+  /// One point of the counter `a`, which ends now.
+  static std::string counter(int temporality, Timestamp start, int value, const std::string& scope = "") {
+    return fmt::format(
+        "scope {{ name: '{}' }} metrics {{ name: 'a' sum {{ is_monotonic: true aggregation_temporality: {} "
+        "data_points {{ start_time_unix_nano: {} time_unix_nano: {} as_int: {} }} }} }}",
+        scope, temporality, start * 1'000'000, sample_time_now() * 1'000'000, value);
+  }
+  static std::string pod(const std::string& name) {
+    return "attributes { key: 'service.name' value { string_value: 'cart' } } "
+           "attributes { key: 'k8s.pod.name' value { string_value: '" +
+           name + "' } }";
+  }
+  std::vector<double> values_of(const std::string& series, Timestamp since = 0) const {
+    const std::vector<Sample> samples = select({}, {since, sample_time_now() + 1000})[series];
+    std::vector<double> values;
+    for (const Sample& sample : samples) values.push_back(sample.value);
+    return values;
   }
 
+  static constexpr int kDelta = 1;
+  static constexpr int kCumulative = 2;
   DeltaTotals deltas_{{.max_series = 3}};
+  std::optional<SenderInstances> instances_{std::in_place};
 };
 
 TEST(OtlpNames, follow_the_rules_of_prometheus) {
@@ -140,6 +164,70 @@ TEST_F(OtlpMetricsTest, a_bad_point_is_rejected_alone) {
   EXPECT_EQ(outcome->accepted, 1U);
   EXPECT_EQ(outcome->rejected, 4U);
   EXPECT_EQ(select().size(), 1U);
+}
+
+TEST_F(OtlpMetricsTest, a_delta_after_a_silence_comes_with_the_total_before_it) {
+  const std::string series = R"({__name__="a_total"})";
+  ASSERT_TRUE(send(counter(kDelta, sample_time_now() - 60'000, 5)));
+  double total = 5;
+  // SDKs begin such a delta at their last collection, at the end of the previous delta, or not at all.
+  for (const Timestamp length : {Timestamp{60'000}, Timestamp{600'000}, Timestamp{0}}) {
+    pass(std::chrono::minutes(10));
+    ASSERT_EQ(send(counter(kDelta, length > 0 ? sample_time_now() - length : 0, 5))->rejected, 0U);
+    EXPECT_EQ(values_of(series, sample_time_now() - 120'000), (std::vector{total, total + 5})) << length;
+    total += 5;
+  }
+  pass(std::chrono::minutes(1));
+  ASSERT_TRUE(send(counter(kDelta, sample_time_now() - 60'000, 5)));
+  EXPECT_EQ(values_of(series, sample_time_now() - 60'000), (std::vector{20.0, 25.0})) << "no gap, so nothing between";
+}
+
+TEST_F(OtlpMetricsTest, the_deltas_of_several_scopes_and_processes_add_up) {
+  for (int round = 1; round <= 2; ++round, pass(std::chrono::seconds(1))) {
+    for (int attempt = 0; attempt < 2; ++attempt) {
+      ASSERT_EQ(send(counter(kDelta, sample_time_now() - 1000, 1, "one"), pod("a"))->rejected, 0U);
+      ASSERT_EQ(send(counter(kDelta, sample_time_now() - 1000, 10, "two"), pod("a"))->rejected, 0U);
+      ASSERT_EQ(send(counter(kDelta, sample_time_now() - 1000, 100, "one"), pod("b"))->rejected, 0U);
+      EXPECT_EQ(newest("a_total"), (Values{{R"({job="cart"})", 111 * round}}));
+    }
+  }
+}
+
+TEST_F(OtlpMetricsTest, deltas_count_again_after_the_clock_was_ahead) {
+  clock_.system += std::chrono::days(3);
+  ASSERT_TRUE(send(counter(kDelta, sample_time_now() - 1000, 5)));
+  clock_.system -= std::chrono::days(3);
+  EXPECT_EQ(send(counter(kDelta, sample_time_now() - 1000, 5))->rejected, 0U);
+  EXPECT_EQ(values_of(R"({__name__="a_total"})"), (std::vector{5.0, 10.0}));
+}
+
+TEST_F(OtlpMetricsTest, a_second_sender_without_an_instance_id_gets_series_of_its_own) {
+  const Timestamp start = sample_time_now() - 5000;
+  const std::string bare = R"({__name__="a_total", job="cart"})";
+  for (int round = 0; round < 2; ++round, pass(std::chrono::seconds(1))) {
+    ASSERT_EQ(send(counter(kCumulative, start, 1000 + round), pod("a"))->rejected, 0U);
+    ASSERT_EQ(send(counter(kCumulative, start, 10 + round), pod("b"))->rejected, 0U);
+  }
+  // The collector restarts, and hears from them in the other order.
+  instances_.emplace();
+  ASSERT_EQ(send(counter(kCumulative, start, 12), pod("b"))->rejected, 0U);
+  ASSERT_EQ(send(counter(kCumulative, start, 1002), pod("a"))->rejected, 0U);
+  pass(std::chrono::seconds(2));
+  ASSERT_EQ(send(counter(kCumulative, sample_time_now() - 1000, 1), pod("replaces-a"))->rejected, 0U);
+  EXPECT_EQ(values_of(bare), (std::vector{1000.0, 1001.0, 1002.0, 1.0}));
+  EXPECT_EQ(values_of(R"({__name__="a_total", instance="b", job="cart"})"), (std::vector{10.0, 11.0, 12.0}));
+  EXPECT_EQ(newest("a_total").size(), 2U);
+}
+
+TEST_F(OtlpMetricsTest, settings_turn_resources_and_scopes_into_labels) {
+  settings_.otlp = {
+      .derive_instance = true, .promote_resource_attributes = {"k8s.pod.name"}, .promote_scope_name = true};
+  reopen();
+  ASSERT_TRUE(
+      send(counter(kCumulative, 0, 4, "lib"), pod("a") + "attributes { key: 'process.pid' value { int_value: 7 } }"));
+  EXPECT_EQ(newest("a_total"),
+            (Values{{R"({instance="a:7", job="cart", k8s_pod_name="a", otel_scope_name="lib"})", 4}}));
+  EXPECT_EQ(newest("target_info"), (Values{{R"({instance="a:7", job="cart", k8s_pod_name="a", process_pid="7"})", 1}}));
 }
 
 }  // namespace

@@ -12,13 +12,15 @@
 namespace skerry::platform::collector {
 namespace {
 
-/// The owner of metadata, and of series without a service or job.
+/// The owner of metadata, and of series without a job.
 constexpr std::string_view kRemoteWriteOwner = "remote-write";
 constexpr std::array<std::string_view, 6> kRemoteWriteTypes{"unknown",   "counter", "gauge",
                                                             "histogram", "unknown", "summary"};
 
 class RemoteWriteDecoder {
  public:
+  explicit RemoteWriteDecoder(const MetricsSettings& settings) : settings_(settings) {}
+
   Result<RemoteWrite> decode(std::string_view message) && {
     for_each_field(message, [this](const Field& field) {
       if (field.number == 1) read_series(field.bytes);
@@ -107,7 +109,8 @@ class RemoteWriteDecoder {
     if (!count_item()) return;
     const Labels& labels = write_.series.emplace_back(read_labels(message));
     std::string_view owner = labels.get("service");
-    if (owner.empty()) owner = labels.get("job");
+    // To Prometheus, `service` is an ordinary label, and one exporter may have thousands of its values.
+    if (settings_.services.empty() || !settings_.services.contains(std::string(owner))) owner = labels.get("job");
     RemoteWrite::Part& part = part_of(owner.empty() ? kRemoteWriteOwner : owner);
     for_each_field(message, [&](const Field& field) {
       if (field.number == 2 && count_item()) part.samples.push_back({&labels, read_sample(field.bytes, 1)});
@@ -129,6 +132,7 @@ class RemoteWriteDecoder {
     if (!metric.name.empty()) part_of(kRemoteWriteOwner).metadata.push_back(std::move(metric));
   }
 
+  const MetricsSettings& settings_;
   RemoteWrite write_;
   std::size_t items_ = 0;
   std::size_t typical_labels_ = 0;
@@ -137,7 +141,7 @@ class RemoteWriteDecoder {
 
 }  // namespace
 
-Result<RemoteWrite> decode_remote_write(std::string_view compressed) {
+Result<RemoteWrite> decode_remote_write(std::string_view compressed, const MetricsSettings& settings) {
   std::size_t size = 0;
   const bool has_size = snappy::GetUncompressedLength(compressed.data(), compressed.size(), &size);
   if (has_size && size > kMaxRemoteWriteBytes) {
@@ -148,11 +152,11 @@ Result<RemoteWrite> decode_remote_write(std::string_view compressed) {
   if (!has_size || !snappy::Uncompress(compressed.data(), compressed.size(), &message)) {
     return fail(Error::invalid_argument("the request body is not in snappy's block format"));
   }
-  return RemoteWriteDecoder().decode(message);
+  return RemoteWriteDecoder(settings).decode(message);
 }
 
 Result<> store_remote_write(SeriesStore& store, std::string_view compressed) {
-  Result<RemoteWrite> write = decode_remote_write(compressed);
+  Result<RemoteWrite> write = decode_remote_write(compressed, store.settings());
   if (!write) return fail(std::move(write));
   std::size_t rejected = write->native_histograms;
   std::string message = rejected > 0 ? "native histograms are not supported; send classic histograms" : "";

@@ -28,13 +28,13 @@ struct RemoteWrite {
   };
   /// What the samples and exemplars point to.
   std::deque<Labels> series;
-  /// By owner: the label `service`, or else `job`.
+  /// By owner: the label `job`, unless the label `service` names a service with limits of its own.
   std::map<std::string, Part, std::less<>> parts;
   std::size_t native_histograms = 0;
 };
 
 /// Fails with INVALID_ARGUMENT for a malformed or oversized body.
-Result<RemoteWrite> decode_remote_write(std::string_view compressed);
+Result<RemoteWrite> decode_remote_write(std::string_view compressed, const MetricsSettings& settings);
 
 /// Stores what it can. Fails with INVALID_ARGUMENT if a sample was rejected, which the sender must not retry, and with
 /// UNAVAILABLE if the sender should retry.

@@ -67,5 +67,21 @@ TEST_F(RemoteWriteTest, rejects_malformed_and_oversized_requests) {
   }
 }
 
+TEST_F(RemoteWriteTest, a_job_owns_its_series_unless_their_service_has_limits_of_its_own) {
+  settings_.services["svc-7"].max_series = 10;
+  reopen();
+  std::string request;
+  for (int i = 0; i < 300; ++i) {
+    request += message_field(1, label_field("__name__", "kube_service_info") + label_field("job", "kube") +
+                                    label_field("service", "svc-" + std::to_string(i)) +
+                                    message_field(2, sample_fields(1, 1, sample_time_now())));
+  }
+  ASSERT_TRUE(store_remote_write(*store_, with_snappy(request)));
+  EXPECT_EQ(newest("kube_service_info").size(), 300U);
+  std::vector<std::string> owners;
+  store_->for_each_head([&](const std::string& name, const tsdb::Head&) { owners.push_back(name); });
+  EXPECT_EQ(owners, (std::vector<std::string>{"kube", "svc-7"}));
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector

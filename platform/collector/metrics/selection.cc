@@ -2,10 +2,24 @@
 #include "platform/collector/metrics/selection.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "platform/collector/metrics/chunk.h"
+#include "platform/collector/storage/allocation.h"
 
 namespace skerry::platform::collector::tsdb {
+namespace {
+
+/// An entry and its node in the hash table.
+constexpr std::size_t kSelectedSeriesBytes = 128;
+/// A sample in a vector that has just grown, and in the visitor's working copies.
+constexpr std::size_t kDecodedSampleBytes = 4 * sizeof(Sample);
+
+}  // namespace
+
+Selection::~Selection() {
+  for (const Entry& entry : entries_) budget_.give_back(entry.bytes);
+}
 
 Selection::Entry& Selection::entry_for(const LabelIndex& index, SeriesId series) {
   const std::uint64_t hash = index.hash(series);
@@ -14,32 +28,51 @@ Selection::Entry& Selection::entry_for(const LabelIndex& index, SeriesId series)
   }
   by_hash_.emplace(hash, entries_.size());
   entries_.push_back({index.labels(series), {}});
-  for (const Label& label : entries_.back().labels) bytes_ += sizeof(Label) + label.value.size();
   return entries_.back();
+}
+
+Result<> Selection::charge(Entry& entry, std::size_t more_bytes) {
+  if (!budget_.take(more_bytes)) return fail(budget_.exceeded());
+  entry.bytes += more_bytes;
+  return {};
 }
 
 Result<> Selection::add(const LabelIndex& index, SeriesId series, std::string_view chunks) {
   if (chunks.empty()) return {};
-  entry_for(index, series).chunks.append(chunks);
-  bytes_ += chunks.size();
-  if (bytes_ <= kMaxSelectedBytes) return {};
-  return fail(Error::resource_exhausted("a selector matches more than {} MiB of series; narrow it or shorten the range",
-                                        kMaxSelectedBytes >> 20));
+  Entry& entry = entry_for(index, series);
+  const std::size_t fixed_bytes = entry.bytes == 0 ? kSelectedSeriesBytes + entry.labels.memory_bytes() : 0;
+  const std::size_t size = entry.chunks.size() + chunks.size();
+  if (size <= entry.chunks.capacity()) {
+    entry.chunks.append(chunks);
+    return charge(entry, fixed_bytes);
+  }
+  // A string that grows by itself doubles, which would waste up to half of the budget.
+  const std::size_t capacity = size + entry.chunks.size() / 4;
+  const std::size_t more_bytes = allocated_bytes(capacity) - allocated_bytes(entry.chunks.capacity());
+  if (Result<> charged = charge(entry, fixed_bytes + more_bytes); !charged) return charged;
+  std::string grown;
+  grown.reserve(capacity);
+  grown.append(entry.chunks).append(chunks);
+  entry.chunks.swap(grown);
+  return {};
 }
 
-Result<> Selection::visit(TimeRange range, const SeriesStorage::Visitor& visitor) const {
+Result<> Selection::visit(TimeRange range, const SeriesStorage::Visitor& visitor) && {
   std::vector<Sample> samples;
-  for (const Entry& entry : entries_) {
+  for (; !entries_.empty(); entries_.pop_front()) {
+    Entry& entry = entries_.front();
     samples.clear();
-    if (!decode_chunks(entry.chunks, range, samples)) {
+    if (!decode_chunks(entry.chunks, range, samples, budget_.left() / kDecodedSampleBytes)) {
       return fail(Error::data_loss("the samples of {} are damaged", entry.labels.to_string()));
     }
-    if (samples.empty()) continue;
+    // This fails if the decoding has stopped early.
+    if (Result<> charged = charge(entry, samples.size() * kDecodedSampleBytes); !charged) return charged;
     if (std::ranges::adjacent_find(samples, std::ranges::greater_equal(), &Sample::time) != samples.end()) {
       std::ranges::sort(samples, {}, &Sample::time);
       samples.erase(std::ranges::unique(samples, {}, &Sample::time).begin(), samples.end());
     }
-    if (Result<> visited = visitor(entry.labels, samples); !visited) return visited;
+    if (Result<> visited = samples.empty() ? Result<>() : visitor(entry.labels, samples); !visited) return visited;
+    budget_.give_back(entry.bytes);
   }
   return {};
 }

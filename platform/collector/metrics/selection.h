@@ -6,35 +6,41 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <vector>
 
 #include "platform/collector/metrics/label_index.h"
 #include "platform/collector/metrics/series_storage.h"
 
 namespace skerry::platform::collector::tsdb {
 
-inline constexpr std::size_t kMaxSelectedBytes = 256 * 1024 * 1024;
-
 class Selection {
  public:
-  /// Fails with RESOURCE_EXHAUSTED beyond kMaxSelectedBytes.
+  /// `budget` must outlive the selection. The member functions fail with RESOURCE_EXHAUSTED when it is spent.
+  explicit Selection(MemoryBudget& budget) : budget_(budget) {}
+  ~Selection();
+  Selection(const Selection&) = delete;
+  Selection& operator=(const Selection&) = delete;
+
   Result<> add(const LabelIndex& index, SeriesId series, std::string_view chunks);
-  /// If several sources have a sample at the same time, only one of them is visited.
-  Result<> visit(TimeRange range, const SeriesStorage::Visitor& visitor) const;
+  /// Frees each series after its visit. If several sources have a sample at the same time, only one is visited.
+  Result<> visit(TimeRange range, const SeriesStorage::Visitor& visitor) &&;
 
  private:
   struct Entry {
     Labels labels;
     std::string chunks;
+    /// What it has taken from the budget.
+    std::size_t bytes = 0;
   };
   Entry& entry_for(const LabelIndex& index, SeriesId series);
+  Result<> charge(Entry& entry, std::size_t more_bytes);
 
-  std::vector<Entry> entries_;
+  MemoryBudget& budget_;
+  std::deque<Entry> entries_;
   std::unordered_multimap<std::uint64_t, std::size_t> by_hash_;
-  std::size_t bytes_ = 0;
 };
 
 }  // namespace skerry::platform::collector::tsdb

@@ -11,7 +11,9 @@
 #include <string>
 #include <vector>
 
+#include "platform/collector/limits.h"
 #include "platform/collector/metrics/labels.h"
+#include "platform/collector/storage/memory_budget.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {
@@ -71,8 +73,16 @@ class SeriesStorage {
 
   /// Visits the series that satisfy all matchers and have samples in the range, in no particular order.
   virtual Result<> select(std::span<const Matcher> matchers, TimeRange range, const Visitor& visit) const = 0;
+  /// Like select(), but takes the memory that it needs meanwhile from the budget of a query, and fails if that is
+  /// spent.
+  virtual Result<> select_within(MemoryBudget& /*budget*/, std::span<const Matcher> matchers, TimeRange range,
+                                 const Visitor& visit) const {
+    return select(matchers, range, visit);
+  }
+  /// The budget of a query that sets none.
+  virtual std::size_t max_query_bytes() const { return kDefaultQueryBytes; }
   /// Like select(), but reads no samples, and may include series that only have samples near the range. An empty list
-  /// of matchers selects every series.
+  /// of matchers selects every series. Among millions of series, one may be visited twice.
   virtual void select_labels(std::span<const Matcher> matchers, TimeRange range,
                              const std::function<void(const Labels&)>& visit) const = 0;
   virtual std::vector<SeriesExemplars> exemplars(std::span<const Matcher> matchers, TimeRange range) const = 0;

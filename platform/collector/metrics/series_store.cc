@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <cstdint>
 #include <iterator>
 #include <tuple>
@@ -22,6 +23,8 @@ constexpr std::size_t kMaxOwnerNameBytes = 200;
 constexpr std::size_t kMaxPendingProblems = 32;
 constexpr std::size_t kMaxKnownDamagedFiles = 4096;
 constexpr std::size_t kMaxSelectedExemplars = 100'000;
+/// Bounds the memory with which a listing skips the series that it has visited.
+constexpr std::size_t kMaxRememberedSeries = 1'000'000;
 /// A write-ahead log of this size cannot hold a sample.
 constexpr std::uint64_t kMaxSamplelessLogBytes = 32;
 
@@ -33,18 +36,36 @@ std::string owner_name(std::string_view service) {
 
 }  // namespace
 
-SeriesStore::SeriesStore(std::unique_ptr<tsdb::StoreContext> context)
-    : context_(std::move(context)), cache_(std::make_unique<tsdb::IndexCache>()) {}
+SeriesStore::SeriesStore(std::unique_ptr<tsdb::StoreContext> context, SeriesStoreOptions options)
+    : context_(std::move(context)),
+      cache_(std::make_unique<tsdb::IndexCache>()),
+      max_query_bytes_(options.max_query_bytes),
+      floor_(context_->directory, options.min_free_bytes, context_->settings.quota.value) {}
 
 SeriesStore::~SeriesStore() = default;
 
 Result<std::unique_ptr<SeriesStore>> SeriesStore::open(disk::Disk& disk, std::string directory,
-                                                       MetricsSettings settings) {
+                                                       MetricsSettings settings, SeriesStoreOptions options) {
   if (Result<> created = disk.create_directories(directory); !created) return fail(std::move(created));
   auto context = std::make_unique<tsdb::StoreContext>(disk, std::move(directory), std::move(settings));
-  std::unique_ptr<SeriesStore> store(new SeriesStore(std::move(context)));
+  std::unique_ptr<SeriesStore> store(new SeriesStore(std::move(context), options));
   if (Result<> loaded = store->load(); !loaded) return fail(std::move(loaded));
+  store->resume_clock();
+  store->check_free_space();
   return store;
+}
+
+const MetricsSettings& SeriesStore::settings() const { return context_->settings; }
+
+void SeriesStore::resume_clock() {
+  Timestamp newest = 0;
+  for (const Service& service : services()) {
+    service->read([&](const tsdb::Head& head, const tsdb::ServiceSeries::Blocks& blocks) {
+      newest = std::max({newest, head.range().to, blocks.empty() ? 0 : blocks.back()->range().to});
+    });
+  }
+  if (newest == 0 || newest >= sample_time_now()) return;
+  context_->clock.resume(RetentionClock::Time(std::chrono::milliseconds(newest)), settings().retention);
 }
 
 Result<> SeriesStore::load() {
@@ -116,6 +137,15 @@ SeriesStore::Service SeriesStore::service_named(const std::string& name, std::si
   return services_[name] = std::make_shared<tsdb::ServiceSeries>(*context_, name);
 }
 
+// Senders choose their own names, so they must not be able to take the places of what the operator has configured.
+SeriesStore::Service SeriesStore::owner_for(const std::string& name, WriteOrigin origin) {
+  const bool is_scraped = origin == WriteOrigin::kScrape || origin == WriteOrigin::kHealth;
+  const bool is_kept =
+      name == "rules" || name == "collector" || name == "anomalies" || settings().services.contains(name);
+  const Service own = service_named(name, is_kept ? SIZE_MAX : settings().max_services * (is_scraped ? 2 : 1));
+  return own != nullptr ? own : service_named(std::string(kOtherServices), SIZE_MAX);
+}
+
 std::vector<SeriesStore::Service> SeriesStore::services() const {
   const std::scoped_lock lock(mutex_);
   std::vector<Service> all;
@@ -127,13 +157,9 @@ std::vector<SeriesStore::Service> SeriesStore::services() const {
 Result<WriteReport> SeriesStore::write(const std::string& service, const SeriesWrite& write) {
   const std::string name = owner_name(service);
   WriteReport report;
-  Result<> written;
-  if (const Service owner = service_named(name, kMaxMetricsServices)) {
-    written = owner->write(write, sample_time_now(), report);
-  } else {
-    for (std::size_t i = 0; i < write.samples.size(); ++i) report.drop(SampleDrop::kServiceLimit, i, write.samples[i]);
-  }
+  const Result<> written = owner_for(name, write.origin)->write(write, sample_time_now(), report);
   count(name, report);
+  if (report.unsaved) note(Error(*report.unsaved).annotate("samples are kept only in memory"));
   if (written) return report;
   note(written.error());
   return fail(Error::unavailable("cannot store metrics: {}; retry later", written.error().message()));
@@ -175,7 +201,25 @@ Result<> SeriesStore::scan(TimeRange range, const HeadVisitor& visit_head, const
 }
 
 Result<> SeriesStore::select(std::span<const Matcher> matchers, TimeRange range, const Visitor& visit) const {
-  tsdb::Selection selection;
+  MemoryBudget budget(max_query_bytes_);
+  return select_within(budget, matchers, range, visit);
+}
+
+Result<> SeriesStore::check_complete(std::span<const Matcher> matchers, Timestamp since) const {
+  Result<> outcome;
+  for_each_head([&](const std::string& service, const tsdb::Head& head) {
+    if (!outcome || head.refused_at() < since) return;
+    const auto is_refused = [&](tsdb::SeriesId series) { return head.refused_at(series) >= since; };
+    if (std::ranges::none_of(head.index().select(matchers), is_refused)) return;
+    outcome =
+        fail(Error::unavailable("the latest samples of {} are missing: {}", service, drop_advice(SampleDrop::kDisk)));
+  });
+  return outcome;
+}
+
+Result<> SeriesStore::select_within(MemoryBudget& budget, std::span<const Matcher> matchers, TimeRange range,
+                                    const Visitor& visit) const {
+  tsdb::Selection selection(budget);
   const auto from_head = [&](const tsdb::Head& head) -> Result<> {
     if (!tsdb::overlap(head.range(), range)) return {};
     std::string chunks;
@@ -193,7 +237,7 @@ Result<> SeriesStore::select(std::span<const Matcher> matchers, TimeRange range,
     });
   };
   if (Result<> scanned = scan(range, from_head, from_block); !scanned) return scanned;
-  return selection.visit(range, visit);
+  return std::move(selection).visit(range, visit);
 }
 
 void SeriesStore::select_labels(std::span<const Matcher> matchers, TimeRange range,
@@ -201,6 +245,7 @@ void SeriesStore::select_labels(std::span<const Matcher> matchers, TimeRange ran
   std::unordered_set<std::uint64_t> seen;
   const auto from_index = [&](const tsdb::LabelIndex& index, const auto& has_samples) -> Result<> {
     for (const tsdb::SeriesId series : index.select(matchers)) {
+      if (seen.size() >= kMaxRememberedSeries) seen.clear();
       if (has_samples(series) && seen.insert(index.hash(series)).second) visit(index.labels(series));
     }
     return {};
@@ -252,8 +297,26 @@ std::vector<MetricMetadata> SeriesStore::metadata() const {
   return all;
 }
 
+void SeriesStore::check_free_space() {
+  const bool was_reached = floor_.is_reached();
+  const std::uint64_t free_bytes = floor_.check(statistics().bytes);
+  if (floor_.is_reached() && !was_reached) {
+    note(Error::resource_exhausted(
+        "the disk is nearly full, so new samples replace old ones; see telemetry.min_free_space"));
+  }
+  const std::scoped_lock lock(mutex_);
+  statistics_.free_bytes = free_bytes;
+}
+
 void SeriesStore::keep_total_quota() {
-  std::vector<Service> all = services();
+  const std::vector<Service> all = services();
+  const std::uint64_t quota = floor_.limit(settings().total_quota.value);
+  // Only blocks can be evicted, so the logs together get at most half of the quota.
+  if (floor_.is_reached() && statistics().bytes > quota) {
+    for (const Service& service : all) {
+      if (const Result<> done = service->compact(quota / 2 / all.size(), sample_time_now()); !done) note(done.error());
+    }
+  }
   for (;;) {
     std::uint64_t total = 0;
     std::uint64_t most = 0;
@@ -265,7 +328,7 @@ void SeriesStore::keep_total_quota() {
       most = bytes;
       largest = service.get();
     }
-    if (total <= context_->settings.total_quota.value || largest == nullptr) return;
+    if (total <= quota || largest == nullptr) return;
     if (const Result<bool> removed = largest->remove_oldest_block(); !removed) return note(removed.error());
   }
 }
@@ -274,6 +337,7 @@ void SeriesStore::maintain() {
   for (const Service& service : services()) {
     if (const Result<> done = service->maintain(sample_time_now()); !done) note(done.error());
   }
+  check_free_space();
   keep_total_quota();
   cache_->expire();
   const std::scoped_lock lock(mutex_);
@@ -298,6 +362,7 @@ void SeriesStore::for_each_head(const std::function<void(const std::string&, con
 void SeriesStore::count(const std::string& service, const WriteReport& report) {
   const std::scoped_lock lock(mutex_);
   statistics_.stored_samples += report.stored;
+  if (report.unsaved || report.count(SampleDrop::kDisk) > 0) ++statistics_.failed_writes;
   for (std::size_t reason = 0; reason < kSampleDrops; ++reason) {
     const std::uint64_t dropped = report.dropped[reason];
     statistics_.dropped[reason] += dropped;

@@ -17,6 +17,7 @@
 #include "platform/collector/metrics/series_storage.h"
 #include "platform/collector/metrics/write_report.h"
 #include "platform/collector/metrics_settings.h"
+#include "platform/collector/storage/space_floor.h"
 #include "skerry/disk/disk.h"
 
 namespace skerry::platform::collector {
@@ -30,6 +31,13 @@ class ServiceSeries;
 struct StoreContext;
 }  // namespace tsdb
 
+/// The limits that all stores have in common.
+struct SeriesStoreOptions {
+  /// While the disk has less free space, the store does not grow: new samples replace old ones.
+  std::uint64_t min_free_bytes = 0;
+  std::size_t max_query_bytes = kDefaultQueryBytes;
+};
+
 /// Counters since startup, and current sizes.
 struct SeriesStatistics {
   std::uint64_t stored_samples = 0;
@@ -40,6 +48,10 @@ struct SeriesStatistics {
   std::uint64_t active_series = 0;
   std::uint64_t bytes = 0;
   std::uint64_t cached_index_bytes = 0;
+  /// Writes that did not reach the disk, whether their samples were dropped or wait in memory.
+  std::uint64_t failed_writes = 0;
+  /// The free space of the disk, as of the last maintain().
+  std::uint64_t free_bytes = 0;
 };
 
 /// What went wrong since the last call of take_problems(). Both members are bounded.
@@ -53,13 +65,20 @@ struct SeriesProblems {
 class SeriesStore final : public SeriesStorage {
  public:
   /// Creates `directory` if necessary. `disk` must outlive the store, and no other store may use the directory.
-  static Result<std::unique_ptr<SeriesStore>> open(disk::Disk& disk, std::string directory, MetricsSettings settings);
+  static Result<std::unique_ptr<SeriesStore>> open(disk::Disk& disk, std::string directory, MetricsSettings settings,
+                                                   SeriesStoreOptions options = {});
   ~SeriesStore() override;
   SeriesStore(const SeriesStore&) = delete;
   SeriesStore& operator=(const SeriesStore&) = delete;
 
   /// Queries skip what is damaged in a block, and report it through take_problems().
   Result<> select(std::span<const Matcher> matchers, TimeRange range, const Visitor& visit) const override;
+  Result<> select_within(MemoryBudget& budget, std::span<const Matcher> matchers, TimeRange range,
+                         const Visitor& visit) const override;
+  std::size_t max_query_bytes() const override { return max_query_bytes_; }
+  /// Fails with UNAVAILABLE if a matching series lacks its latest samples because the disk could not be written, at or
+  /// after `since`.
+  Result<> check_complete(std::span<const Matcher> matchers, Timestamp since) const;
   /// `visit` must not use the store.
   void select_labels(std::span<const Matcher> matchers, TimeRange range,
                      const std::function<void(const Labels&)>& visit) const override;
@@ -67,19 +86,21 @@ class SeriesStore final : public SeriesStorage {
   std::vector<MetricMetadata> metadata() const override;
   Result<std::size_t> append(const std::string& service, std::span<const LabelledSample> samples) override;
 
-  /// Like append(). Fails with UNAVAILABLE if the disk cannot be written; nothing is stored then.
+  /// Like append(). Fails with UNAVAILABLE if the samples can be neither written to the disk nor, depending on their
+  /// origin, held in memory; nothing is stored then.
   Result<WriteReport> write(const std::string& service, const SeriesWrite& write);
 
   /// Counts a sample that was dropped on its way to the store.
   void count_drop(const std::string& service, SampleDrop reason);
 
-  /// Syncs, and applies the retention and the quotas. Call it every few seconds.
+  /// Syncs, and applies the retention and the quotas. Call it every few seconds, from one thread at a time.
   void maintain();
   /// Makes everything durable. The store remains usable.
   Result<> close();
 
   /// Visits the head of each service. `visit` must not use the store.
   void for_each_head(const std::function<void(const std::string& service, const tsdb::Head&)>& visit) const;
+  const MetricsSettings& settings() const;
   SeriesStatistics statistics() const;
   SeriesProblems take_problems();
 
@@ -88,14 +109,17 @@ class SeriesStore final : public SeriesStorage {
   using HeadVisitor = std::function<Result<>(const tsdb::Head&)>;
   using BlockVisitor = std::function<Result<>(const tsdb::Block&, const tsdb::BlockIndex&)>;
 
-  explicit SeriesStore(std::unique_ptr<tsdb::StoreContext> context);
+  SeriesStore(std::unique_ptr<tsdb::StoreContext> context, SeriesStoreOptions options);
   Result<> load();
   Result<> load_block(const std::string& path);
   Result<> load_log(const std::string& path);
   /// Returns null if the service is new and there are `max_services` already.
   Service service_named(const std::string& name, std::size_t max_services);
+  Service owner_for(const std::string& name, WriteOrigin origin);
   std::vector<Service> services() const;
   Result<> scan(TimeRange range, const HeadVisitor& visit_head, const BlockVisitor& visit_block) const;
+  void resume_clock();
+  void check_free_space();
   void keep_total_quota();
   void count(const std::string& service, const WriteReport& report);
   void note(const Error& error) const;
@@ -103,6 +127,8 @@ class SeriesStore final : public SeriesStorage {
 
   const std::unique_ptr<tsdb::StoreContext> context_;
   const std::unique_ptr<tsdb::IndexCache> cache_;
+  const std::size_t max_query_bytes_;
+  SpaceFloor floor_;
 
   mutable std::mutex mutex_;
   std::map<std::string, Service, std::less<>> services_;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/metrics/series_store.h"
 
+#include <algorithm>
 #include <cmath>
 #include <thread>
 
 #include "platform/collector/metrics/cardinality.h"
+#include "platform/collector/metrics/head.h"
 #include "platform/collector/testing/series_store_fixture.h"
 
 namespace skerry::platform::collector {
@@ -116,12 +118,113 @@ TEST_F(SeriesStoreTest, a_cardinality_explosion_costs_only_the_new_series_of_tha
   EXPECT_TRUE(cardinality_json(*store_, 1).contains(R"("seriesCountByService":[{"name":"large","value":250}])"));
 }
 
-TEST_F(SeriesStoreTest, limits_the_number_of_active_services) {
-  for (std::size_t i = 0; i <= kMaxMetricsServices; ++i) EXPECT_TRUE(scrape("s" + std::to_string(i), 1, 1));
+TEST_F(SeriesStoreTest, services_beyond_the_limit_share_a_place_and_take_none_that_is_kept) {
+  settings_.max_services = 4;
+  settings_.max_series = 3;
+  settings_.services["named"];
+  reopen();
+  for (int i = 0; i < 8; ++i) EXPECT_EQ(scrape("s" + std::to_string(i), 1, 1), i < 7 ? 1U : 0U);
   EXPECT_EQ(dropped(SampleDrop::kServiceLimit), 1U);
+  EXPECT_EQ(files(".wal").size(), 5U);
+  const Labels scraped = series("target", 0);
+  const LabelledSample sample{&scraped, {sample_time_now(), 1}};
+  EXPECT_EQ(store_->write("target", {.samples = {&sample, 1}, .origin = WriteOrigin::kScrape})->stored, 1U);
+  for (const char* name : {"named", "rules", "collector", "anomalies"}) EXPECT_EQ(scrape(name, 3, 1), 3U) << name;
   pass(3h);
   store_->maintain();
-  EXPECT_EQ(scrape("late", 1, 1), 1U);
+  EXPECT_EQ(scrape("late", 3, 1), 3U);
+  EXPECT_EQ(scrape("later", 3, 1), 3U);
+}
+
+TEST_F(SeriesStoreTest, a_service_has_its_share_when_others_have_used_up_the_total) {
+  settings_.max_total_series = 100;
+  settings_.max_services = 10;
+  reopen();
+  EXPECT_EQ(scrape("noisy", 200, 1), 100U);
+  EXPECT_EQ(scrape("quiet", 20, 1), 10U);
+}
+
+TEST_F(SeriesStoreTest, series_that_have_ended_free_their_places) {
+  settings_.max_series = 100;
+  reopen();
+  ASSERT_EQ(scrape("order", 101, 1), 100U);
+  pass(1s);
+  ASSERT_EQ(scrape("order", 100, stale_marker()), 100U);
+  EXPECT_EQ(scrape("order", 101, 1, 1000), 100U) << "after stale markers";
+  pass(1s);
+  EXPECT_EQ(scrape("order", 100, 1), 0U) << "a series that returns needs a place again";
+  reopen();
+  EXPECT_EQ(scrape("order", 101, 1, 2000), 100U) << "after a restart";
+  for (int minute = 0; minute < 21; ++minute) {
+    pass(1min);
+    ASSERT_EQ(scrape("order", 40, 1, 2000), 40U);
+    store_->maintain();
+  }
+  EXPECT_EQ(scrape("order", 101, 1, 3000), 60U) << "after a silence";
+}
+
+TEST_F(SeriesStoreTest, series_that_have_ended_do_not_fill_the_memory) {
+  settings_.max_series = 500;
+  reopen();
+  for (int start = 0; start < 16; ++start, pass(1s)) {
+    ASSERT_EQ(scrape("order", 500, 1, 500 * start), 500U) << start;
+    pass(1s);
+    ASSERT_EQ(scrape("order", 500, stale_marker(), 500 * start), 500U) << start;
+  }
+  store_->for_each_head([](const std::string&, const tsdb::Head& head) { EXPECT_LT(head.index().size(), 4000U); });
+}
+
+TEST_F(SeriesStoreTest, a_clock_that_was_ahead_costs_neither_old_nor_new_samples) {
+  for (const std::chrono::milliseconds jump : std::vector<std::chrono::milliseconds>{5min, 72h, 9000h}) {
+    for (const bool restarts : {false, true}) {
+      if (restarts && jump < 10min) continue;
+      const std::string job = std::to_string(jump.count()) + (restarts ? "r" : "");
+      ASSERT_EQ(scrape(job, 1, 1), 1U);
+      clock_.system += jump;
+      if (restarts) reopen();
+      for (int round = 0; round < 2; ++round, pass(15s)) {
+        store_->maintain();
+        ASSERT_EQ(scrape(job, 1, 2), 1U);
+      }
+      clock_.system -= jump;
+      if (restarts) reopen();
+      ASSERT_EQ(scrape(job, 1, 3), 1U) << job;
+      store_->maintain();
+      EXPECT_TRUE(std::ranges::equal(samples_of(job), std::vector{1.0, 3.0, 2.0, 2.0}, {}, &Sample::value)) << job;
+      store_.reset();
+      disk_ = std::make_unique<disk::MemoryDisk>();
+      reopen();
+    }
+  }
+}
+
+TEST_F(SeriesStoreTest, stops_growing_while_the_disk_is_low_on_space) {
+  settings_.quota = ByteSize{64 * 1024};
+  // The floor looks at the file system of the directory, so it must exist outside the in-memory disk too.
+  store_ = SeriesStore::open(*disk_, "/tmp", settings_, {.min_free_bytes = UINT64_MAX}).value();
+  for (int round = 0; round < 120; ++round, pass(1min)) {
+    for (int job = 0; job < 6; ++job) ASSERT_EQ(scrape(std::to_string(job), 50, std::sin(round)), 50U);
+    store_->maintain();
+    ASSERT_LE(disk_->used_bytes(), 128U * 1024);
+  }
+  EXPECT_GT(store_->statistics().evicted_samples, 0U);
+  EXPECT_EQ(samples_of("0").back().value, std::sin(119));
+  EXPECT_TRUE(store_->take_problems().errors.begin()->contains("telemetry.min_free_space"));
+}
+
+TEST_F(SeriesStoreTest, a_selection_stays_within_the_budget_of_its_query_and_returns_it) {
+  ASSERT_EQ(scrape("wide", 1000, 1), 1000U);
+  for (int i = 0; i < 3000; ++i, pass(1s)) ASSERT_EQ(scrape("long", 1, 1), 1U);
+  for (const char* job : {"wide", "long"}) {
+    const Matcher matcher = Matcher::equal("job", job);
+    for (const std::size_t bytes : {100'000, 1'000'000}) {
+      MemoryBudget budget(bytes);
+      const Result<> selected =
+          store_->select_within(budget, {&matcher, 1}, {0, INT64_MAX}, [](const Labels&, auto) { return Result<>(); });
+      EXPECT_EQ(selected.has_value(), bytes > 100'000) << job;
+      EXPECT_EQ(budget.left(), bytes);
+    }
+  }
 }
 
 TEST_F(SeriesStoreTest, a_service_over_a_disk_quota_loses_only_its_own_oldest_samples) {

@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
+#include <cstdlib>
 #include <utility>
 
 #include "skerry/base/utf8.h"
@@ -17,13 +19,19 @@ constexpr std::uint64_t kMaxLogBytesAtClose = 256 * 1024;
 /// Bounds the memory of series with long labels.
 constexpr std::size_t kIndexBytesPerSeries = 1024;
 constexpr std::size_t kMinIndexBytes = 1024 * 1024;
-/// A series without a sample for this long is not carried over to the next head.
+/// A series without a sample for this long is idle.
 constexpr Timestamp kActiveSeriesWindow = 10 * 60 * 1000;
 constexpr Timestamp kCutRetryDelay = 30 * 1000;
 /// A head that covers kBlockSpan only because of a few late samples is not worth a block yet.
 constexpr std::uint64_t kMinBlockSamples = 20'000;
 constexpr std::uint64_t kMinBlockSamplesPerSeries = 100;
 constexpr std::size_t kMaxMetadataTextBytes = 512;
+/// Fewer series that have ended are not worth an early block.
+constexpr std::size_t kMinEndedSeries = 10'000;
+/// The part of max_unsaved_size that a service may hold even if the others have used it up.
+constexpr std::uint64_t kUnsavedShares = 32;
+
+std::size_t reserve_beyond(std::size_t max_series) { return std::max<std::size_t>(1000, max_series / 10); }
 
 std::string metadata_text(std::string_view text) {
   std::string valid;
@@ -46,12 +54,18 @@ std::unique_ptr<HeadLog> ServiceSeries::make_log() const {
 }
 
 void ServiceSeries::start_head(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp opened) {
-  context_.active_series += head->index().size();
-  context_.active_series -= head_->index().size();
   head_ = std::move(head);
   log_ = std::move(log);
   log_bytes_ = log_->bytes();
   opened_ = opened;
+  count_active_series();
+  context_.unsaved_bytes -= std::exchange(unsaved_bytes_, 0);
+  unsaved_.reset();
+}
+
+void ServiceSeries::count_active_series() {
+  context_.active_series += head_->active_series();
+  context_.active_series -= std::exchange(active_series_, head_->active_series());
 }
 
 void ServiceSeries::insert(std::shared_ptr<const Block> block) {
@@ -71,13 +85,26 @@ Result<> ServiceSeries::adopt(std::unique_ptr<Head> head, std::unique_ptr<HeadLo
   if (Result<> done = log_->bytes() > 0 ? cut(now) : Result<>(); !done) return done;
   const std::unique_lock lock(read_mutex_);
   const Timestamp opened = std::min(head->range().from, now);
+  written_at_ = head->samples() > 0 ? head->range().to - kMaxSampleSkew : 0;
   start_head(std::move(head), std::move(log), opened);
   return {};
+}
+
+// The head would refuse every sample as out of order until the clock has caught up.
+bool ServiceSeries::has_clock_gone_back(Timestamp now) const {
+  return std::chrono::milliseconds(written_at_ - now) >= kMinClockJump;
 }
 
 bool ServiceSeries::is_cut_due(Timestamp now) const {
   if (now < next_cut_attempt_ && now >= next_cut_attempt_ - kCutRetryDelay) return false;
   if (head_->index().size() == 0) return false;
+  if (unsaved_ || has_clock_gone_back(now)) return true;
+  // Series that have ended do not count against the limit, but take memory until the next head.
+  const std::size_t ended = head_->index().size() - head_->active_series();
+  if (2 * ended >= head_->active_series() &&
+      (ended >= kMinEndedSeries || 2 * head_->index().memory_bytes() >= room(0).max_index_bytes)) {
+    return true;
+  }
   if (log_->bytes() >= max_log_bytes_ || now - opened_ >= kBlockSpan) return true;
   return head_->samples() >= std::max(kMinBlockSamples, kMinBlockSamplesPerSeries * head_->index().size()) &&
          head_->range().to - head_->range().from >= kBlockSpan;
@@ -96,7 +123,9 @@ Result<> ServiceSeries::cut(Timestamp now) {
     // A sender of history is active at the time of its samples.
     if (now - opened_ < kBlockSpan) active_at = std::min(now, head_->range().to);
   }
-  std::unique_ptr<Head> next = head_->successor(active_at - kActiveSeriesWindow);
+  std::unique_ptr<Head> next =
+      head_->successor(active_at - kActiveSeriesWindow, has_clock_gone_back(now) ? now - 1 : INT64_MAX);
+  written_at_ = now;
   // The next start removes a log that is left beside its block.
   Result<> removed = log_->remove();
   const std::unique_lock lock(read_mutex_);
@@ -115,7 +144,8 @@ Result<> ServiceSeries::remove_front_block() {
   return {};
 }
 
-Result<> ServiceSeries::trim(Timestamp now) {
+Result<> ServiceSeries::trim() {
+  const Timestamp now = std::chrono::floor<std::chrono::milliseconds>(context_.clock.read().time_since_epoch()).count();
   while (!blocks_.empty()) {
     const bool expired = blocks_.front()->range().to < now - context_.settings.retention.count();
     if (!expired && bytes() <= quota_) break;
@@ -150,33 +180,60 @@ void ServiceSeries::remember(std::span<const MetricMetadata> metadata, Timestamp
   }
 }
 
+// With two reserves, the series of the other services do not matter.
+Head::Room ServiceSeries::room(std::size_t reserves) const {
+  const MetricsSettings& settings = context_.settings;
+  const std::size_t reserved = reserves * reserve_beyond(max_series_);
+  const std::size_t total = settings.max_total_series + reserves * reserve_beyond(settings.max_total_series);
+  const std::size_t unused = total - std::min(total, context_.active_series.load());
+  const std::size_t of_total =
+      reserves > 1 ? SIZE_MAX : std::max(active_series_ + unused, settings.guaranteed_series());
+  const std::size_t index_bytes = std::min(max_series_, settings.max_total_series) * kIndexBytesPerSeries;
+  return {.max_series = std::min(max_series_ + reserved, of_total),
+          .max_index_bytes = std::max(kMinIndexBytes, index_bytes) + reserved * kIndexBytesPerSeries};
+}
+
+Head::Limits ServiceSeries::limits_for(const SeriesWrite& write, Timestamp now) const {
+  const bool is_small_rule =
+      write.origin == WriteOrigin::kRule && write.samples.size() <= reserve_beyond(max_series_) / 10;
+  const Head::Room general = room(write.origin == WriteOrigin::kHealth ? 2 : (is_small_rule ? 1 : 0));
+  return {.times = {now - context_.settings.retention.count(), now + kMaxSampleSkew},
+          .room = general,
+          .request_room = write.origin == WriteOrigin::kScrape ? room(1) : general,
+          .at_limit = name_ == kOtherServices ? SampleDrop::kServiceLimit : SampleDrop::kSeriesLimit};
+}
+
+Result<> ServiceSeries::append_to_log(std::string_view record) {
+  if (record.empty()) return {};
+  if (unsaved_) return fail(*unsaved_);
+  if (log_->bytes() < 2 * max_log_bytes_) return log_->append(record);
+  return fail(Error::resource_exhausted("{} is full and cannot be turned into a block", log_->path()));
+}
+
+bool ServiceSeries::may_hold_unsaved() const {
+  const std::uint64_t limit = context_.settings.max_unsaved_size.value;
+  return context_.unsaved_bytes < limit || unsaved_bytes_ < limit / kUnsavedShares;
+}
+
 Result<> ServiceSeries::store(const SeriesWrite& write, Timestamp now, WriteReport& report) {
   const std::unique_lock lock(read_mutex_);
   remember(write.metadata, now);
-  if (head_->index().size() == 0) opened_ = now;
-  const std::size_t total = context_.settings.max_total_series;
-  const std::size_t room = total - std::min(total, context_.active_series.load());
-  Head::Limits limits{.times = {now - context_.settings.retention.count(), now + kMaxSampleSkew},
-                      .max_series = std::min(max_series_, head_->index().size() + room),
-                      .max_index_bytes = std::max(kMinIndexBytes, std::min(max_series_, total) * kIndexBytesPerSeries)};
-  if (write.may_use_reserve) {
-    limits.max_series = max_series_ + kReservedSeries;
-    limits.max_index_bytes += kReservedSeries * kIndexBytesPerSeries;
-  }
-  const Head::Prepared prepared = head_->prepare(write, limits, report);
-  context_.active_series += report.series_added;
-  Result<> logged;
-  if (log_->bytes() >= 2 * max_log_bytes_) {
-    logged = fail(Error::resource_exhausted("{} is full and cannot be turned into a block", log_->path()));
-  } else if (!prepared.record.empty()) {
-    logged = log_->append(prepared.record);
+  if (head_->index().size() == 0) opened_ = written_at_ = now;
+  written_at_ = std::max(written_at_, now);
+  const Head::Prepared prepared = head_->prepare(write, limits_for(write, now), report);
+  Result<> logged = append_to_log(prepared.record);
+  if (!logged && write.origin != WriteOrigin::kSender && may_hold_unsaved()) {
+    report.unsaved = unsaved_ = std::exchange(logged, Result<>()).error();
+    unsaved_bytes_ += prepared.record.size();
+    context_.unsaved_bytes += prepared.record.size();
   }
   if (logged) {
     head_->commit(prepared);
   } else {
-    head_->abandon(prepared);
+    head_->abandon(prepared, now);
     report.dropped[static_cast<std::size_t>(SampleDrop::kDisk)] += std::exchange(report.stored, 0);
   }
+  count_active_series();
   log_bytes_ = log_->bytes();
   return logged;
 }
@@ -184,7 +241,7 @@ Result<> ServiceSeries::store(const SeriesWrite& write, Timestamp now, WriteRepo
 Result<> ServiceSeries::write(const SeriesWrite& write, Timestamp now, WriteReport& report) {
   const std::scoped_lock writing(write_mutex_);
   // maintain() tries again and reports the error.
-  if (is_cut_due(now) && cut(now)) (void)trim(now);
+  if (is_cut_due(now) && cut(now)) (void)trim();
   return store(write, now, report);
 }
 
@@ -193,20 +250,33 @@ Result<> ServiceSeries::maintain(Timestamp now) {
   {
     const std::unique_lock lock(read_mutex_);
     std::erase_if(metadata_, [&](const auto& entry) { return now - entry.second.seen > kBlockSpan; });
+    if (std::abs(now - retired_at_) >= kActiveSeriesWindow) {
+      retired_at_ = now;
+      head_->retire_idle_series();
+      count_active_series();
+    }
   }
   // Trimming comes first, because it may free the space for the block.
-  const Result<> trimmed = trim(now);
+  const Result<> trimmed = trim();
   next_cut_attempt_ = 0;
   Result<> done = is_cut_due(now) ? cut(now) : Result<>();
   const Result<> synced = log_->sync();
-  if (done) done = trimmed ? trim(now) : trimmed;
+  if (done) done = trimmed ? trim() : trimmed;
   return done ? synced : done;
 }
 
 Result<> ServiceSeries::close(Timestamp now) {
   const std::scoped_lock writing(write_mutex_);
-  if (log_->bytes() > kMaxLogBytesAtClose && cut(now)) return {};
-  return log_->sync();
+  if (!unsaved_ && log_->bytes() <= kMaxLogBytesAtClose) return log_->sync();
+  Result<> done = cut(now);
+  if (done) return done;
+  const Result<> synced = log_->sync();
+  return unsaved_ ? done : synced;
+}
+
+Result<> ServiceSeries::compact(std::uint64_t max_log_bytes, Timestamp now) {
+  const std::scoped_lock writing(write_mutex_);
+  return log_->bytes() > max_log_bytes ? cut(now) : Result<>();
 }
 
 void ServiceSeries::read(const std::function<void(const Head&, const Blocks&)>& use) const {

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <shared_mutex>
 #include <string>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "platform/collector/metrics/block.h"
 #include "platform/collector/metrics/head_log.h"
 #include "platform/collector/metrics_settings.h"
+#include "platform/collector/storage/clock_jumps.h"
 
 namespace skerry::platform::collector::tsdb {
 
@@ -35,6 +37,9 @@ struct StoreContext {
   std::atomic<std::uint64_t> next_number{1};
   std::atomic<std::size_t> active_series{0};
   std::atomic<std::uint64_t> evicted_samples{0};
+  /// The size of the log records that are only in memory.
+  std::atomic<std::uint64_t> unsaved_bytes{0};
+  RetentionClock clock = {};
 };
 
 /// Thread-safe.
@@ -48,12 +53,15 @@ class ServiceSeries {
   Result<> adopt(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp now);
   void adopt(std::shared_ptr<const Block> block);
 
-  /// After a failure, nothing is stored and `report` counts the samples as dropped.
+  /// After a failure, nothing is stored and `report` counts the samples as dropped. Samples that are only in memory
+  /// are no failure: they reach the disk with the next block.
   Result<> write(const SeriesWrite& write, Timestamp now, WriteReport& report);
   /// Syncs the log, turns an old head into a block, and applies the retention and the quota.
   Result<> maintain(Timestamp now);
   /// Makes everything durable, and the next start fast.
   Result<> close(Timestamp now);
+  /// Turns the head into a block, which is smaller and can be evicted, if its log is larger than this.
+  Result<> compact(std::uint64_t max_log_bytes, Timestamp now);
   /// Returns false if there is no block.
   Result<bool> remove_oldest_block();
 
@@ -73,13 +81,19 @@ class ServiceSeries {
 
   // These require write_mutex_.
   Result<> store(const SeriesWrite& write, Timestamp now, WriteReport& report);
+  Head::Room room(std::size_t reserves) const;
+  Head::Limits limits_for(const SeriesWrite& write, Timestamp now) const;
+  Result<> append_to_log(std::string_view record);
+  bool may_hold_unsaved() const;
+  void count_active_series();
+  bool has_clock_gone_back(Timestamp now) const;
   bool is_cut_due(Timestamp now) const;
   Result<> cut(Timestamp now);
   void start_head(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp opened);
   std::unique_ptr<HeadLog> make_log() const;
   void insert(std::shared_ptr<const Block> block);
   Result<> remove_front_block();
-  Result<> trim(Timestamp now);
+  Result<> trim();
   void remember(std::span<const MetricMetadata> metadata, Timestamp now);
 
   StoreContext& context_;
@@ -95,6 +109,14 @@ class ServiceSeries {
   std::unique_ptr<HeadLog> log_;
   Timestamp opened_ = 0;
   Timestamp next_cut_attempt_ = 0;
+  /// The latest reading of the clock at which the head was written.
+  Timestamp written_at_ = 0;
+  Timestamp retired_at_ = 0;
+  /// This service's part of the context's counts.
+  std::size_t active_series_ = 0;
+  std::uint64_t unsaved_bytes_ = 0;
+  /// Set while the head has samples that the log lacks. Records depend on their predecessors, so the log ends there.
+  std::optional<Error> unsaved_;
 
   /// Held in addition while the members below change.
   mutable std::shared_mutex read_mutex_;

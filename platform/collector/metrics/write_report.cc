@@ -24,7 +24,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, kSampleDrops
     {"series_limit",
      "there are too many series; find the label with many values at /api/v1/status/tsdb, or raise "
      "telemetry.metrics.max_series and max_total_series"},
-    {"service_limit", "more than 256 services send metrics; keep instance IDs out of the service or job name"},
+    {"service_limit",
+     "the services beyond telemetry.metrics.max_services have too many series together; keep instance IDs out of the "
+     "service or job name, or raise that limit"},
     {"disk", "the data directory cannot be written; free some disk space"},
 }};
 

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -20,9 +21,22 @@ inline constexpr std::size_t kMaxSeriesLabelBytes = 16 * 1024;
 inline constexpr std::size_t kMaxExemplarLabelBytes = 512;
 /// How far a sample may be ahead of the collector's clock.
 inline constexpr Timestamp kMaxSampleSkew = 10 * 60 * 1000;
-inline constexpr std::size_t kMaxMetricsServices = 256;
-/// How far SeriesWrite::may_use_reserve lets a service exceed its series limit.
-inline constexpr std::size_t kReservedSeries = 1000;
+/// The owner of the samples of all services beyond MetricsSettings::max_services.
+inline constexpr std::string_view kOtherServices = "(other)";
+
+/// Decides which reserves a write may use. All but kSender are never repeated, so they wait in memory while the disk
+/// cannot be written.
+enum class WriteOrigin : std::uint8_t {
+  /// OTLP and remote write.
+  kSender,
+  kSpans,
+  /// The request metrics, which objectives read, may exceed the series limits by a reserve.
+  kScrape,
+  /// The result of one rule. If it is small, it may use that reserve too.
+  kRule,
+  /// `up` and the collector's own metrics, which tell what became of the others. They have a second reserve.
+  kHealth,
+};
 
 /// Belongs to a series of the same write, or of an earlier one. With the time 0, it gets the time of its series' newest
 /// sample.
@@ -35,8 +49,7 @@ struct SeriesWrite {
   std::span<const LabelledSample> samples;
   std::span<const LabelledExemplar> exemplars = {};
   std::span<const MetricMetadata> metadata = {};
-  /// For `up` and its like, which must not be lost to the series that they describe.
-  bool may_use_reserve = false;
+  WriteOrigin origin = WriteOrigin::kSender;
 };
 
 enum class SampleDrop : std::uint8_t {
@@ -68,7 +81,11 @@ struct WriteReport {
   std::vector<std::uint32_t> rejected = {};
   /// Describes the first of them.
   std::string message = {};
+  /// If the samples are only in memory, why they are not on disk.
+  std::optional<Error> unsaved = {};
 
+  std::uint64_t count(SampleDrop reason) const { return dropped[static_cast<std::size_t>(reason)]; }
+  bool has_reached_a_limit() const { return count(SampleDrop::kSeriesLimit) + count(SampleDrop::kServiceLimit) > 0; }
   void drop(SampleDrop reason, std::size_t position, const LabelledSample& sample);
 };
 

@@ -8,6 +8,7 @@
 #include "platform/collector/promql/evaluate.h"
 #include "platform/collector/promql/literals.h"
 #include "platform/collector/promql/statistics.h"
+#include "platform/collector/storage/allocation.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector::promql {
@@ -22,10 +23,11 @@ void accumulate(QueryContext& context, const Node& node, const Grid& grid, const
   };
   std::unordered_map<Labels, Group, HashLabels> groups;
   evaluate(context, node.children.back(), grid, [&](const Labels& labels, std::span<double> values) {
-    Group& group = groups[group_of(labels, node.grouping)];
+    auto& [key, group] = *groups.try_emplace(group_of(labels, node.grouping)).first;
     if (group.statistics.empty()) {
-      group.values = context.allocate(grid.count, kAbsent);
-      group.reservation = context.reserve(grid.count * sizeof(Statistic) / sizeof(Sample));
+      group.values = context.allocate(grid.count, kAbsent, key.memory_bytes());
+      const std::size_t bytes = grid.count * sizeof(Statistic);
+      group.reservation = context.reserve(bytes / sizeof(Sample), allocated_bytes(bytes));
       if (!context.ok()) return;
       group.statistics.resize(grid.count);
     }
@@ -35,20 +37,23 @@ void accumulate(QueryContext& context, const Node& node, const Grid& grid, const
       group.values.at[i] = 0;
     }
   });
-  for (auto& [labels, group] : groups) {
-    if (!context.proceed(grid.count)) return;
+  while (!groups.empty() && context.proceed(grid.count)) {
+    auto entry = groups.extract(groups.begin());
+    Group& group = entry.mapped();
     for (std::size_t i = 0; i < grid.count; ++i) {
       if (is_present(group.values.at[i])) group.values.at[i] = group.statistics[i].result();
     }
-    sink(labels, group.values.at);
-    group = Group();
+    sink(std::move(entry.key()), group.values.at);
   }
 }
 
 std::map<Labels, std::vector<Column>> collect_groups(QueryContext& context, const Node& node, const Grid& grid) {
   std::map<Labels, std::vector<Column>> groups;
   for (Column& column : collect(context, node.children.back(), grid)) {
-    groups[group_of(column.labels, node.grouping)].push_back(std::move(column));
+    auto& [key, members] = *groups.try_emplace(group_of(column.labels, node.grouping)).first;
+    if (members.empty()) context.extend(column.values, kHeldSeriesBytes + key.memory_bytes());
+    if (!context.ok()) return {};
+    members.push_back(std::move(column));
   }
   return groups;
 }
@@ -121,8 +126,9 @@ void count_values(QueryContext& context, const Node& node, const Grid& grid, con
       if (!is_present(values[i])) continue;
       if (const auto bits = std::bit_cast<std::uint64_t>(values[i]); std::exchange(counted_bits, bits) != bits) {
         labels.set(name, format_float(values[i]));
-        counts = &groups[group_of(labels, grouping)];
-        if (counts->at.empty()) *counts = context.allocate(grid.count, kAbsent);
+        auto& [key, group] = *groups.try_emplace(group_of(labels, grouping)).first;
+        if (group.at.empty()) group = context.allocate(grid.count, kAbsent, key.memory_bytes());
+        counts = &group;
         if (!context.ok()) return;
       }
       counts->at[i] = is_present(counts->at[i]) ? counts->at[i] + 1 : 1;

@@ -40,8 +40,8 @@ class GroupPresence {
   GroupPresence(QueryContext& context, const Grouping& grouping) : context_(context), grouping_(grouping) {}
 
   void add(const Labels& labels, std::span<const double> values) {
-    Values& group = groups_[group_of(labels, grouping_)];
-    if (group.at.empty()) group = context_.allocate(values.size(), kAbsent);
+    auto& [key, group] = *groups_.try_emplace(group_of(labels, grouping_)).first;
+    if (group.at.empty()) group = context_.allocate(values.size(), kAbsent, key.memory_bytes());
     for (std::size_t i = 0; i < group.at.size(); ++i) {
       if (is_present(values[i])) group.at[i] = 1;
     }
@@ -122,7 +122,9 @@ class VectorJoin {
 
 void VectorJoin::run(const Sink& sink) {
   for (Column& column : collect(context_, node_.children[swapped_ ? 0 : 1], grid_)) {
-    std::vector<Partner>& group = partners_[group_of(column.labels, node_.grouping)];
+    auto& [key, group] = *partners_.try_emplace(group_of(column.labels, node_.grouping)).first;
+    context_.extend(column.values, kHeldSeriesBytes + grid_.count / 8 + (group.empty() ? key.memory_bytes() : 0));
+    if (!context_.ok()) return;
     group.push_back({std::move(column), std::vector<bool>(grid_.count)});
   }
   find_duplicates();

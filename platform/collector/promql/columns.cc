@@ -2,6 +2,7 @@
 #include "platform/collector/promql/columns.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace skerry::platform::collector::promql {
 
@@ -23,7 +24,7 @@ void ColumnMerger::add(Labels labels, std::span<const double> values) {
   if (!context_.ok() || !any_present(values)) return;
   const auto [column, is_new] = columns_.try_emplace(std::move(labels));
   if (is_new) {
-    column->second = context_.copy(values);
+    column->second = context_.copy(values, column->first.memory_bytes());
     order_.push_back(&*column);
     return;
   }
@@ -41,8 +42,8 @@ void ColumnMerger::add(Labels labels, std::span<const double> values) {
 void ColumnMerger::flush(const Sink& sink) {
   for (auto* column : order_) {
     if (!context_.proceed(column->second.at.size())) return;
-    sink(column->first, column->second.at);
-    column->second = {};
+    auto node = columns_.extract(column->first);
+    sink(std::move(node.key()), node.mapped().at);
   }
 }
 

@@ -58,7 +58,7 @@ class ColumnMerger {
   ColumnMerger(QueryContext& context, std::string_view advice) : context_(context), advice_(advice) {}
 
   void add(Labels labels, std::span<const double> values);
-  /// Passes on the columns in the order in which they were first added.
+  /// Passes on the columns in the order in which they were first added. Call it once.
   void flush(const Sink& sink);
 
  private:

@@ -9,6 +9,7 @@
 #include "platform/collector/promql/lexer.h"
 #include "platform/collector/promql/parser.h"
 #include "platform/collector/promql/selection.h"
+#include "platform/collector/storage/allocation.h"
 
 namespace skerry::platform::collector::promql {
 namespace {
@@ -16,6 +17,15 @@ namespace {
 void find_selectors(const Node& node, std::vector<std::vector<Matcher>>& selectors) {
   if (node.kind == Node::Kind::kSelector) selectors.push_back(node.matchers);
   for (const Node& child : node.children) find_selectors(child, selectors);
+}
+
+std::size_t count_regexes(const Node& node) {
+  std::size_t count = node.kind == Node::Kind::kCall && node.function->name == "label_replace" ? 1 : 0;
+  for (const Matcher& matcher : node.matchers) {
+    if (matcher.type() == Matcher::Type::kRegex || matcher.type() == Matcher::Type::kNotRegex) ++count;
+  }
+  for (const Node& child : node.children) count += count_regexes(child);
+  return count;
 }
 
 // Whether the order of the node's series comes from sort, sort_desc, topk or bottomk.
@@ -34,9 +44,11 @@ bool is_ordered(const Node& node) {
 Result<QueryResult> run_query(QueryContext& context, const Node& root, const Grid& grid, ValueType type) {
   QueryResult result{.type = type};
   std::vector<Reservation> reservations;
+  reservations.push_back(context.reserve(0, count_regexes(root) * kRegexBytes));
   const auto keep = [&](Labels labels, std::span<const Sample> samples) {
     if (samples.empty()) return;
-    reservations.push_back(context.reserve(samples.size()));
+    reservations.push_back(context.reserve(
+        samples.size(), allocated_bytes(samples.size_bytes()) + kHeldSeriesBytes + labels.memory_bytes()));
     if (context.ok()) result.series.push_back({std::move(labels), {samples.begin(), samples.end()}});
   };
   if (root.type == ValueType::kString) {

@@ -78,11 +78,13 @@ struct QueryOptions {
   std::chrono::milliseconds timeout = std::chrono::minutes(2);
   /// If not null, the query stops soon after another thread sets the flag.
   const std::atomic<bool>* cancelled = nullptr;
+  /// The memory for values, labels and what is read from the storage. 0 stands for the storage's max_query_bytes().
+  std::size_t max_bytes = 0;
 };
 
-/// Evaluates the expression at one time. Fails with RESOURCE_EXHAUSTED above `max_samples`, DEADLINE_EXCEEDED,
-/// CANCELLED, FAILED_PRECONDITION if the data does not suit the expression (such as many-to-many matching), or the
-/// storage's error.
+/// Evaluates the expression at one time. Fails with RESOURCE_EXHAUSTED above `max_samples` or `max_bytes`,
+/// DEADLINE_EXCEEDED, CANCELLED, FAILED_PRECONDITION if the data does not suit the expression (such as many-to-many
+/// matching), or the storage's error.
 Result<QueryResult> instant_query(const SeriesStorage& storage, const Expression& expression, Timestamp time,
                                   const QueryOptions& options = {});
 

@@ -148,5 +148,23 @@ TEST_F(Engine, a_range_query_rejects_invalid_arguments) {
   EXPECT_EQ(text_of(range_query(storage_, *Expression::parse("x"), {0, 1}, minutes(0))), "INVALID_ARGUMENT");
 }
 
+TEST_F(Engine, labels_and_values_count_against_the_memory_limit) {
+  const std::string pad(2000, 'p');
+  for (int i = 0; i < 1000; ++i) {
+    load("wide{i='" + std::to_string(i) + "', pad='" + pad + "'}", {static_cast<double>(i)});
+    load("x{i='" + std::to_string(i) + "'}", {1});
+  }
+  options_ = {.lookback_delta = minutes(500), .max_bytes = 1536 * 1024};
+  EXPECT_EQ(at(0, "count(wide * 2) + count(label_replace(x, 'a', 'b', '', ''))"), "{} 2000");
+  for (const char* text :
+       {"count(topk(1, wide))", "count(sum by (i, pad) (wide))", "count(wide + wide)", "count(wide or x)",
+        "count(x and wide)", "count(count_values without () ('v', wide))", "wide", "wide[5m]"}) {
+    EXPECT_EQ(at(0, text), "RESOURCE_EXHAUSTED") << text;
+  }
+  EXPECT_EQ(at(0, "count(label_replace(x, 'a', '" + pad + "', '', ''))"), "RESOURCE_EXHAUSTED");
+  EXPECT_EQ(at(0, "count_over_time(vector(1)[1d:1s])"), "RESOURCE_EXHAUSTED");
+  EXPECT_EQ(until(100, "x"), "RESOURCE_EXHAUSTED");
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector::promql

@@ -69,7 +69,9 @@ Values evaluate_scalar(QueryContext& context, const Node& node, const Grid& grid
 std::vector<Column> collect(QueryContext& context, const Node& node, const Grid& grid) {
   std::vector<Column> columns;
   evaluate(context, node, grid, [&](Labels labels, std::span<double> values) {
-    if (any_present(values)) columns.push_back({std::move(labels), context.copy(values)});
+    if (!any_present(values)) return;
+    Values copied = context.copy(values, labels.memory_bytes());
+    columns.push_back({std::move(labels), std::move(copied)});
   });
   if (!context.ok()) return {};
   std::ranges::sort(columns, {}, &Column::labels);

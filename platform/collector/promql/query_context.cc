@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "platform/collector/promql/literals.h"
+#include "platform/collector/storage/allocation.h"
 #include "skerry/base/clock.h"
 
 namespace skerry::platform::collector::promql {
@@ -19,7 +20,11 @@ void add_remark(std::vector<std::string>& remarks, std::string text) {
 }  // namespace
 
 QueryContext::QueryContext(const SeriesStorage& storage, const QueryOptions& options, TimeRange range)
-    : storage_(storage), options_(options), range_(range), started_(steady_now()) {}
+    : storage_(storage),
+      options_(options),
+      range_(range),
+      started_(steady_now()),
+      budget_(options.max_bytes > 0 ? options.max_bytes : storage.max_query_bytes()) {}
 
 void QueryContext::fail_with(Error error) {
   if (!error_) error_ = std::move(error);
@@ -38,27 +43,43 @@ void QueryContext::check_interruption() {
   }
 }
 
-Reservation QueryContext::reserve(std::size_t count) {
+void ReleaseShare::operator()(QueryContext* context) const {
+  context->held_ -= count;
+  context->budget_.give_back(bytes);
+}
+
+Reservation QueryContext::reserve(std::size_t count, std::size_t bytes) {
   if (count > options_.max_samples - held_) {
     fail_with(Error::resource_exhausted(
-        "the query would load more than {} samples into memory; select fewer series, a shorter range or a longer step",
+        "the query would load more than {} samples into memory; select fewer series, a shorter range or a longer step, "
+        "or raise telemetry.queries.max_samples",
         options_.max_samples));
   }
   if (!proceed(count)) return nullptr;
+  if (!budget_.take(bytes)) {
+    fail_with(budget_.exceeded());
+    return nullptr;
+  }
   held_ += count;
-  return {&held_, ReleaseSamples{count}};
+  return {this, ReleaseShare{count, bytes}};
 }
 
-Values QueryContext::allocate(std::size_t count, double value) {
-  Values values{reserve(count)};
+Values QueryContext::allocate(std::size_t count, double value, std::size_t label_bytes) {
+  Values values{reserve(count, allocated_bytes(count * sizeof(double)) + kHeldSeriesBytes + label_bytes)};
   if (ok()) values.at.assign(count, value);
   return values;
 }
 
-Values QueryContext::copy(std::span<const double> values) {
-  Values copied{reserve(values.size())};
+Values QueryContext::copy(std::span<const double> values, std::size_t label_bytes) {
+  Values copied{reserve(values.size(), allocated_bytes(values.size_bytes()) + kHeldSeriesBytes + label_bytes)};
   if (ok()) copied.at.assign(values.begin(), values.end());
   return copied;
+}
+
+void QueryContext::extend(Values& values, std::size_t bytes) {
+  if (!ok()) return;
+  if (!budget_.take(bytes)) return fail_with(budget_.exceeded());
+  values.reservation.get_deleter().bytes += bytes;
 }
 
 Result<QueryResult> QueryContext::finish(QueryResult result) {

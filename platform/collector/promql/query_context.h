@@ -15,12 +15,20 @@
 
 namespace skerry::platform::collector::promql {
 
-/// Returns its share of the query's sample limit when it is destroyed.
-struct ReleaseSamples {
+class QueryContext;
+
+/// What a series takes besides its values and labels: its place in a container that may have just grown.
+inline constexpr std::size_t kHeldSeriesBytes = 192;
+/// What a regular expression may take for its program and its cache of states.
+inline constexpr std::size_t kRegexBytes = 512 * 1024;
+
+/// Returns its share of the query's limits when it is destroyed.
+struct ReleaseShare {
   std::size_t count = 0;
-  void operator()(std::size_t* held) const { *held -= count; }
+  std::size_t bytes = 0;
+  void operator()(QueryContext* context) const;
 };
-using Reservation = std::unique_ptr<std::size_t, ReleaseSamples>;
+using Reservation = std::unique_ptr<QueryContext, ReleaseShare>;
 
 /// One value for each step. Empty if the query has failed.
 struct Values {
@@ -52,15 +60,21 @@ class QueryContext {
     return ok();
   }
 
-  /// Returns null if the query has failed, or fails now because it would exceed the sample limit.
-  Reservation reserve(std::size_t count);
-  Values allocate(std::size_t count, double value);
-  Values copy(std::span<const double> values);
+  /// Reserves `count` values, which take `bytes`. Returns null if the query has failed, or fails now because it would
+  /// exceed a limit.
+  Reservation reserve(std::size_t count, std::size_t bytes);
+  /// `label_bytes` is the memory of the labels that the caller keeps for as long as the values.
+  Values allocate(std::size_t count, double value, std::size_t label_bytes = 0);
+  Values copy(std::span<const double> values, std::size_t label_bytes = 0);
+  /// Adds to what the values have reserved, or fails the query.
+  void extend(Values& values, std::size_t bytes);
+  MemoryBudget& budget() { return budget_; }
 
   /// Adds the remarks to the result, or returns the error.
   Result<QueryResult> finish(QueryResult result);
 
  private:
+  friend struct ReleaseShare;
   static constexpr std::size_t kWorkBetweenChecks = 16 * 1024;
   void check_interruption();
 
@@ -68,6 +82,7 @@ class QueryContext {
   const QueryOptions& options_;
   const TimeRange range_;
   const std::chrono::steady_clock::time_point started_;
+  MemoryBudget budget_;
   std::size_t held_ = 0;
   std::size_t work_ = kWorkBetweenChecks;
   std::optional<Error> error_;

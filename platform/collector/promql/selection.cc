@@ -22,7 +22,7 @@ void read_storage(QueryContext& context, const Node& selector, TimeRange range, 
     sink(labels, samples);
     return {};
   };
-  Result<> read = context.storage().select(selector.matchers, range, visit);
+  Result<> read = context.storage().select_within(context.budget(), selector.matchers, range, visit);
   if (!read) context.fail_with(std::move(read).error());
 }
 
@@ -34,8 +34,11 @@ void run_subquery(QueryContext& context, const Node& subquery, TimeRange range, 
   if (first < range.from) first += step;
   if (first > range.to) return;
   const Grid inner{first, step, static_cast<std::size_t>((range.to - first) / step) + 1};
-  const Reservation reservation = context.reserve(inner.count);
+  // The samples, and the working copy of a function such as quantile_over_time.
+  const Reservation reservation = context.reserve(inner.count, inner.count * 2 * sizeof(Sample));
+  if (!context.ok()) return;
   std::vector<Sample> samples;
+  samples.reserve(inner.count);
   evaluate(context, subquery.children.front(), inner, [&](const Labels& labels, std::span<double> values) {
     samples.clear();
     append_samples(samples, inner, values);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/scrape/scrape_recorder.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <unordered_set>
@@ -15,13 +17,20 @@ std::vector<std::string_view> series_lines(std::string_view text) {
   return lines;
 }
 
+std::string warning_about(const WriteReport& report) {
+  if (!report.rejected.empty())
+    return fmt::format("{} samples were dropped: {}", report.rejected.size(), report.message);
+  return report.unsaved ? "the samples are kept only in memory: " + report.unsaved->message() : "";
+}
+
 }  // namespace
 
-ScrapeRecorder::ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples)
+ScrapeRecorder::ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples, WriteOrigin origin)
     : store_(store),
       target_(std::move(target)),
       owner_(target_.get(target_.get("service").empty() ? "job" : "service")),
-      max_samples_(max_samples) {}
+      max_samples_(max_samples),
+      origin_(origin) {}
 
 // As in Prometheus, the target's label wins and the exposed one gets a prefix.
 void ScrapeRecorder::add_target_labels(Labels& labels) const {
@@ -48,22 +57,35 @@ std::deque<Labels> ScrapeRecorder::vanished(std::string_view current) const {
 }
 
 Result<WriteReport> ScrapeRecorder::write_samples(Timestamp time, Exposition exposition) {
-  std::vector<LabelledSample> samples;
-  samples.reserve(exposition.samples.size());
-  std::vector<LabelledExemplar> exemplars;
   std::string current;
   current.reserve(previous_.size());
+  // A series with its own timestamps gets no stale marker.
+  const auto remember = [&current](const ExposedSample& sample) {
+    if (!sample.time) current.append(sample.series_text).append("\n");
+  };
+  std::ranges::for_each(exposition.samples, remember);
+  // The stale markers come first, since they make room for new series.
+  const std::deque<Labels> gone = vanished(current);
+  std::vector<LabelledSample> samples;
+  samples.reserve(gone.size() + exposition.samples.size());
+  for (const Labels& labels : gone) samples.push_back({&labels, {time, stale_marker()}});
+  std::vector<LabelledExemplar> exemplars;
   for (ExposedSample& sample : exposition.samples) {
     add_target_labels(sample.labels);
     samples.push_back({&sample.labels, {sample.time.value_or(time), sample.value}});
     if (sample.exemplar) exemplars.push_back({&sample.labels, *std::move(sample.exemplar)});
-    // A series with its own timestamps gets no stale marker.
-    if (!sample.time) current.append(sample.series_text).append("\n");
   }
-  const std::deque<Labels> gone = vanished(current);
-  for (const Labels& labels : gone) samples.push_back({&labels, {time, stale_marker()}});
-  Result<WriteReport> report = store_.write(owner_, {samples, exemplars, exposition.metadata});
-  if (report) previous_ = std::move(current);
+  Result<WriteReport> report = store_.write(owner_, {samples, exemplars, exposition.metadata, origin_});
+  if (!report) return report;
+  if (report->has_reached_a_limit()) {
+    // Nor does a series that the store has no room for.
+    current.clear();
+    for (std::size_t i = 0; i < exposition.samples.size(); ++i) {
+      const auto position = static_cast<std::uint32_t>(gone.size() + i);
+      if (!std::ranges::binary_search(report->rejected, position)) remember(exposition.samples[i]);
+    }
+  }
+  previous_ = std::move(current);
   return report;
 }
 
@@ -82,7 +104,7 @@ Result<> ScrapeRecorder::write_report(Timestamp time, Report report) {
     samples[i] = {&labels[i], {time, values[i].second}};
   }
   has_reported_ = true;
-  Result<WriteReport> written = store_.write(owner_, {.samples = samples, .may_use_reserve = true});
+  Result<WriteReport> written = store_.write(owner_, {.samples = samples, .origin = WriteOrigin::kHealth});
   if (!written) return fail(std::move(written));
   return {};
 }
@@ -93,6 +115,7 @@ Result<> ScrapeRecorder::record(Timestamp time, double seconds, const Result<Scr
   if (parsed) report.samples = static_cast<double>(parsed->samples.size());
   Result<> readable = parsed ? Result<>() : fail(parsed.error());
   const Result<WriteReport> written = write_samples(time, parsed ? *std::move(parsed) : Exposition());
+  warning_ = written ? warning_about(*written) : "";
   if (written) report.series_added = static_cast<double>(written->series_added);
   Result<> reported = write_report(time, report);
   if (!readable) return readable;

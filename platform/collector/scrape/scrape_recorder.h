@@ -24,10 +24,12 @@ struct ScrapedPage {
 class ScrapeRecorder {
  public:
   /// `store` must outlive the recorder. The label `service`, or else `job`, is the owner of the samples.
-  ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples);
+  ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples, WriteOrigin origin = WriteOrigin::kScrape);
 
   /// Returns why the scrape counts as failed, or why the store could not keep it.
   Result<> record(Timestamp time, double seconds, const Result<ScrapedPage>& page);
+  /// What the store dropped of the last scrape, or keeps only in memory. Empty if all is well.
+  const std::string& warning() const { return warning_; }
   /// Marks every series as stale, for a target that is gone.
   Result<> end(Timestamp time);
 
@@ -49,6 +51,8 @@ class ScrapeRecorder {
   const Labels target_;
   const std::string owner_;
   const std::size_t max_samples_;
+  const WriteOrigin origin_;
+  std::string warning_;
   /// One line per series of the last scrape, which takes a fraction of the memory of their Labels.
   std::string previous_;
   bool has_reported_ = false;

@@ -97,5 +97,33 @@ TEST_F(ScrapeTest, static_targets_get_a_default_scheme_path_and_instance) {
   EXPECT_TRUE(TargetFinder::make(settings).error().message().contains("targets[2].url"));
 }
 
+TEST_F(ScrapeTest, a_target_at_the_series_limit_is_told_so_and_keeps_its_request_metrics) {
+  settings_.max_series = 10;
+  reopen();
+  ScrapeRecorder recorder(*store_, {{"job", "order"}}, 100);
+  std::string flood;
+  for (int user = 0; user < 30; ++user) flood += "cart_items{user=\"" + std::to_string(user) + "\"} 1\n";
+  ASSERT_TRUE(record(recorder, flood));
+  ASSERT_TRUE(record(recorder, flood + "http_server_request_duration_seconds_count{code=\"500\"} 3\n"));
+  EXPECT_EQ(newest("http_server_request_duration_seconds_count").size(), 1U);
+  EXPECT_TRUE(recorder.warning().starts_with("20 samples were dropped")) << recorder.warning();
+  EXPECT_TRUE(recorder.warning().contains("max_series"));
+  ASSERT_TRUE(record(recorder, "a 1\n"));
+  EXPECT_EQ(recorder.warning(), "");
+  EXPECT_EQ(newest("cart_items").size(), 10U);
+}
+
+TEST_F(ScrapeTest, instances_that_are_gone_leave_their_room_to_the_next) {
+  settings_.max_series = 10;
+  reopen();
+  for (int start = 0; start < 20; ++start) {
+    ScrapeRecorder recorder(*store_, {{"job", "order"}, {"instance", std::to_string(start)}}, 100);
+    ASSERT_TRUE(record(recorder, "a 1\nb 2\nc 3\n"));
+    ASSERT_TRUE(recorder.end(sample_time_now() + 1));
+  }
+  EXPECT_EQ(newest("c").size(), 20U);
+  EXPECT_EQ(store_->statistics().active_series, 0U);
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector

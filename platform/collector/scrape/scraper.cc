@@ -110,7 +110,9 @@ void Scraper::update_targets(Scope& scope, http::Client& client) {
 
 Task<> Scraper::run_loop(std::shared_ptr<Loop> loop, http::Client* client) {
   const ScrapeTarget& target = loop->status.target;
-  ScrapeRecorder recorder(store_, target.labels, settings_.max_samples);
+  const bool is_own = target.kind == ScrapeTarget::Kind::kCollector;
+  ScrapeRecorder recorder(store_, target.labels, settings_.max_samples,
+                          is_own ? WriteOrigin::kHealth : WriteOrigin::kScrape);
   const Timestamp interval = target.interval.count();
   // The first scrape is immediate. The later ones of different targets are spread over the interval.
   const auto phase = static_cast<Timestamp>(HashLabels()(target.labels) % static_cast<std::size_t>(interval));
@@ -152,6 +154,7 @@ Task<> Scraper::scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* clien
     loop->status.last_scrape = time;
     loop->status.last_seconds = seconds;
     loop->status.last_error = recorded ? "" : std::string(recorded.error().message());
+    loop->status.last_warning = recorder->warning();
   }
   co_await std::move(recorded);
 }

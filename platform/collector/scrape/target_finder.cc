@@ -77,6 +77,10 @@ std::vector<ScrapeTarget> TargetFinder::targets(std::span<const discovery::Insta
                    .url = "http://" + instance.admin_address + "/metrics",
                    .interval = interval_});
   }
+  for (auto& [service, known] : known_) {
+    // The clock has been set back.
+    if (known.last_seen > now + kRegistrationGrace) known = {now, now};
+  }
   std::erase_if(known_, [&](const auto& entry) { return now - entry.second.last_seen > keep_down_for_.count(); });
   for (const auto& [service, known] : known_) {
     if (present.contains(service) || now < known.reported_from) continue;

@@ -46,7 +46,8 @@ std::string targets_json(std::span<const TargetStatus> targets) {
     write_target_labels(json, "labels", target.labels);
     json.key("scrapePool").value(target.labels.get("job")).key("scrapeUrl").value(url).key("globalUrl").value(url);
     json.key("health").value(status.last_scrape == 0 ? "unknown" : status.last_error.empty() ? "up" : "down");
-    json.key("lastError").value(status.last_error).key("lastScrape").value(scrape_time_text(status.last_scrape));
+    json.key("lastError").value(status.last_error.empty() ? status.last_warning : status.last_error);
+    json.key("lastScrape").value(scrape_time_text(status.last_scrape));
     json.key("lastScrapeDuration").value(status.last_seconds);
     json.key("scrapeInterval").value(scrape_duration_text(target.interval));
     json.key("scrapeTimeout").value(scrape_duration_text(status.timeout)).end_object();

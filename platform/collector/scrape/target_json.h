@@ -18,6 +18,8 @@ struct TargetStatus {
   Timestamp last_scrape = 0;
   double last_seconds = 0;
   std::string last_error = {};
+  /// For a scrape that succeeded, what became of the samples that are not stored.
+  std::string last_warning = {};
 };
 
 /// Omits tokens and the queries of URLs.

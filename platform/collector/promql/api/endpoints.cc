@@ -9,7 +9,6 @@
 #include <set>
 #include <utility>
 
-#include "platform/collector/promql/api/responses.h"
 #include "platform/collector/promql/literals.h"
 
 namespace skerry::platform::collector::promql {
@@ -18,6 +17,8 @@ namespace {
 constexpr std::int64_t kMaxStepsPerQuery = 11'000;
 /// The most series, label names or label values in one response.
 constexpr std::size_t kMaxListed = 1'000'000;
+/// A response up to this size is sent in one piece.
+constexpr std::size_t kFirstPartBytes = 1024 * 1024;
 constexpr std::size_t kUnlimited = std::numeric_limits<std::size_t>::max();
 constexpr TimeRange kAllTime = {-1'000'000'000'000'000'000, 1'000'000'000'000'000'000};
 /// Prometheus's Go client sends these times for an open range.
@@ -67,8 +68,8 @@ Result<Expression> query_parameter(const ApiCall& call) {
   return expression;
 }
 
-Result<std::string> run_query_call(const ApiCall& call, Timestamp time,
-                                   const std::function<Result<QueryResult>(const Expression&)>& run) {
+Result<ApiAnswer> run_query_call(const ApiCall& call, Timestamp time,
+                                 const std::function<Result<QueryResult>(const Expression&)>& run) {
   Result<std::size_t> limit = limit_parameter(call, "limit");
   if (!limit) return fail(std::move(limit));
   Result<Expression> expression = query_parameter(call);
@@ -79,37 +80,47 @@ Result<std::string> run_query_call(const ApiCall& call, Timestamp time,
     result->series.resize(*limit);
     result->warnings.emplace_back(kTruncatedWarning);
   }
-  return query_json(*result, time);
+  QueryJson json(*std::move(result), time);
+  ApiAnswer answer{json.next_part(kFirstPartBytes)};
+  if (!json.is_complete()) answer.rest = std::move(json);
+  return answer;
 }
 
 // Keeps the smallest distinct items up to a limit, so a limit also bounds the memory.
 template <class Item>
 class Listing {
  public:
-  explicit Listing(std::size_t limit) : limit_(std::min(limit, kMaxListed)) {}
+  Listing(std::size_t limit, std::size_t max_bytes) : limit_(std::min(limit, kMaxListed)), budget_(max_bytes) {}
 
   void add(const Item& item) {
-    items_.insert(item);
-    if (items_.size() <= limit_) return;
+    if (is_too_large_ || !items_.insert(item).second) return;
+    is_too_large_ = !budget_.take(listed_bytes(item));
+    if (is_too_large_ || items_.size() <= limit_) return;
+    budget_.give_back(listed_bytes(*items_.rbegin()));
     items_.erase(std::prev(items_.end()));
     truncated_ = true;
   }
-  std::string json() const { return list_json(items_, truncated_); }
+  Result<ApiAnswer> json() const {
+    if (is_too_large_) return fail(budget_.exceeded());
+    return ApiAnswer{list_json(items_, truncated_)};
+  }
 
  private:
   const std::size_t limit_;
+  MemoryBudget budget_;
   std::set<Item> items_;
+  bool is_too_large_ = false;
   bool truncated_ = false;
 };
 
 // Calls `pick(labels, listing)` for the series that match any match[] parameter, or for all if there is none.
 template <class Item, class Pick>
-Result<std::string> list_from_series(const ApiCall& call, const Pick& pick) {
+Result<ApiAnswer> list_from_series(const ApiCall& call, const Pick& pick) {
   Result<TimeRange> range = range_parameters(call, Bounds::kOptional);
   if (!range) return fail(std::move(range));
   Result<std::size_t> limit = limit_parameter(call, "limit");
   if (!limit) return fail(std::move(limit));
-  Listing<Item> listing(*limit);
+  Listing<Item> listing(*limit, call.options.max_bytes);
   const auto visit = [&](const Labels& labels) { pick(labels, listing); };
   const std::vector<std::string_view> selectors = call.parameters.get_all("match[]");
   if (selectors.empty()) call.storage.select_labels({}, *range, visit);
@@ -156,7 +167,7 @@ Result<std::chrono::milliseconds> duration_parameter(const ApiCall& call, std::s
   return invalid_parameter(name, fmt::format("expected a positive duration such as 15s, got '{}'", text));
 }
 
-Result<std::string> answer_query(const ApiCall& call) {
+Result<ApiAnswer> answer_query(const ApiCall& call) {
   Result<Timestamp> time = time_parameter(call, "time", call.now);
   if (!time) return fail(std::move(time));
   return run_query_call(call, *time, [&](const Expression& expression) {
@@ -164,7 +175,7 @@ Result<std::string> answer_query(const ApiCall& call) {
   });
 }
 
-Result<std::string> answer_query_range(const ApiCall& call) {
+Result<ApiAnswer> answer_query_range(const ApiCall& call) {
   Result<TimeRange> range = range_parameters(call, Bounds::kRequired);
   if (!range) return fail(std::move(range));
   Result<std::chrono::milliseconds> step = duration_parameter(call, "step", {});
@@ -178,32 +189,38 @@ Result<std::string> answer_query_range(const ApiCall& call) {
   });
 }
 
-Result<std::string> answer_exemplars(const ApiCall& call) {
+Result<ApiAnswer> answer_exemplars(const ApiCall& call) {
   Result<TimeRange> range = range_parameters(call, Bounds::kOptional);
   if (!range) return fail(std::move(range));
   Result<Expression> expression = query_parameter(call);
   if (!expression) return fail(std::move(expression));
   std::map<Labels, std::vector<Exemplar>> found;
+  MemoryBudget budget(call.options.max_bytes);
   for (const std::vector<Matcher>& selector : expression->selectors()) {
     for (SeriesExemplars& one : call.storage.exemplars(selector, *range)) {
-      found.try_emplace(std::move(one.series), std::move(one.exemplars));
+      if (found.contains(one.series)) continue;
+      std::size_t bytes = listed_bytes(one.series);
+      // Its value and its time take about as much as its labels.
+      for (const Exemplar& exemplar : one.exemplars) bytes += 2 * listed_bytes(exemplar.labels);
+      if (!budget.take(bytes)) return fail(budget.exceeded());
+      found.emplace(std::move(one.series), std::move(one.exemplars));
     }
   }
-  return exemplars_json(found);
+  return ApiAnswer{exemplars_json(found)};
 }
 
-Result<std::string> answer_series(const ApiCall& call) {
+Result<ApiAnswer> answer_series(const ApiCall& call) {
   if (!call.parameters.get("match[]")) return invalid_parameter("match[]", "at least one selector is required");
   return list_from_series<Labels>(call, [](const Labels& labels, Listing<Labels>& listing) { listing.add(labels); });
 }
 
-Result<std::string> answer_label_names(const ApiCall& call) {
+Result<ApiAnswer> answer_label_names(const ApiCall& call) {
   return list_from_series<std::string>(call, [](const Labels& labels, Listing<std::string>& listing) {
     for (const Label& label : labels) listing.add(label.name);
   });
 }
 
-Result<std::string> answer_label_values(const ApiCall& call) {
+Result<ApiAnswer> answer_label_values(const ApiCall& call) {
   const std::string name = unescaped_name(call.label_name);
   std::string value;
   return list_from_series<std::string>(call, [&](const Labels& labels, Listing<std::string>& listing) {
@@ -212,7 +229,7 @@ Result<std::string> answer_label_values(const ApiCall& call) {
   });
 }
 
-Result<std::string> answer_metadata(const ApiCall& call) {
+Result<ApiAnswer> answer_metadata(const ApiCall& call) {
   Result<std::size_t> limit = limit_parameter(call, "limit");
   if (!limit) return fail(std::move(limit));
   Result<std::size_t> limit_per_metric = limit_parameter(call, "limit_per_metric");
@@ -224,7 +241,7 @@ Result<std::string> answer_metadata(const ApiCall& call) {
     std::vector<MetricMetadata>& variants = found[one.name];
     if (variants.size() < *limit_per_metric) variants.push_back(std::move(one));
   }
-  return metadata_json(found);
+  return ApiAnswer{metadata_json(found)};
 }
 
 }  // namespace skerry::platform::collector::promql

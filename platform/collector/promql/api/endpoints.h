@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "platform/collector/promql/api/responses.h"
 #include "platform/collector/promql/engine.h"
 #include "skerry/http/uri.h"
 
@@ -25,12 +26,12 @@ struct ApiCall {
 Result<std::chrono::milliseconds> duration_parameter(const ApiCall& call, std::string_view name,
                                                      std::chrono::milliseconds otherwise);
 
-Result<std::string> answer_query(const ApiCall& call);
-Result<std::string> answer_query_range(const ApiCall& call);
-Result<std::string> answer_exemplars(const ApiCall& call);
-Result<std::string> answer_series(const ApiCall& call);
-Result<std::string> answer_label_names(const ApiCall& call);
-Result<std::string> answer_label_values(const ApiCall& call);
-Result<std::string> answer_metadata(const ApiCall& call);
+Result<ApiAnswer> answer_query(const ApiCall& call);
+Result<ApiAnswer> answer_query_range(const ApiCall& call);
+Result<ApiAnswer> answer_exemplars(const ApiCall& call);
+Result<ApiAnswer> answer_series(const ApiCall& call);
+Result<ApiAnswer> answer_label_names(const ApiCall& call);
+Result<ApiAnswer> answer_label_values(const ApiCall& call);
+Result<ApiAnswer> answer_metadata(const ApiCall& call);
 
 }  // namespace skerry::platform::collector::promql

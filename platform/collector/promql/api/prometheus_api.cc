@@ -2,6 +2,8 @@
 #include "platform/collector/promql/api/prometheus_api.h"
 
 #include <algorithm>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include "platform/collector/promql/api/endpoints.h"
@@ -29,10 +31,29 @@ Task<http::Query> read_parameters(http::Request& request) {
 }
 
 // Never returns. blocking() cannot interrupt its function, so this task passes the cancellation on as a flag.
-Task<std::string> set_when_cancelled(std::atomic<bool>& flag) {
+Task<ApiAnswer> set_when_cancelled(std::atomic<bool>& flag) {
   const Defer set([&flag] { flag = true; });
   while (true) co_await sleep(std::chrono::hours(24));
 }
+
+class AnswerReader final : public http::BodyReader {
+ public:
+  explicit AnswerReader(ApiAnswer answer) : first_(std::move(answer.text)), rest_(*std::move(answer.rest)) {}
+
+  Task<std::optional<std::string>> read() override {
+    // Small enough to write on the worker.
+    constexpr std::size_t kPartBytes = 64 * 1024;
+    if (!first_.empty()) co_return std::optional(std::exchange(first_, {}));
+    co_await yield();
+    co_return rest_.is_complete() ? std::nullopt : std::optional(rest_.next_part(kPartBytes));
+  }
+  http::Headers& trailers() override { return trailers_; }
+
+ private:
+  std::string first_;
+  QueryJson rest_;
+  http::Headers trailers_;
+};
 
 http::Response error_envelope(const Error& error) {
   switch (error.code()) {
@@ -79,26 +100,32 @@ void PrometheusApi::add_routes(http::Routes& routes) {
 }
 
 Task<http::Response> PrometheusApi::handle(Endpoint endpoint, http::Request request) {
-  Result<std::string> body = co_await answer(endpoint, std::move(request)).result();
-  co_return body ? http::json(*std::move(body)) : error_envelope(body.error());
+  Result<ApiAnswer> body = co_await answer(endpoint, std::move(request)).result();
+  if (!body) co_return error_envelope(body.error());
+  if (!body->rest) co_return http::json(std::move(body->text));
+  http::Response response = http::json(std::string());
+  response.body = http::Body(std::make_unique<AnswerReader>(*std::move(body)));
+  co_return std::move(response);
 }
 
-Task<std::string> PrometheusApi::answer(Endpoint endpoint, http::Request request) {
+Task<ApiAnswer> PrometheusApi::answer(Endpoint endpoint, http::Request request) {
   const Defer leave([this] { --admitted_; });
   if (++admitted_ > settings_.max_concurrent + settings_.max_queued) {
     co_await Error::unavailable("too many queries are waiting; try again later, or raise telemetry.queries.max_queued");
   }
   std::atomic<bool> cancelled = false;
   http::Query parameters = co_await read_parameters(request);
-  ApiCall call{.storage = storage_,
-               .parameters = std::move(parameters),
-               .label_name = request.param("name"),
-               .now = std::chrono::floor<std::chrono::milliseconds>(system_now().time_since_epoch()).count(),
-               .options = {.max_samples = settings_.max_samples, .cancelled = &cancelled}};
+  ApiCall call{
+      .storage = storage_,
+      .parameters = std::move(parameters),
+      .label_name = request.param("name"),
+      .now = std::chrono::floor<std::chrono::milliseconds>(system_now().time_since_epoch()).count(),
+      .options = {
+          .max_samples = settings_.max_samples, .cancelled = &cancelled, .max_bytes = settings_.max_memory.value}};
   call.options.lookback_delta = co_await duration_parameter(call, "lookback_delta", settings_.lookback_delta);
   const std::chrono::milliseconds requested = co_await duration_parameter(call, "timeout", settings_.timeout);
   const std::chrono::milliseconds timeout = call.options.timeout = std::min(requested, settings_.timeout);
-  Result<std::string> body =
+  Result<ApiAnswer> body =
       co_await with_timeout(timeout, race(run_in_turn(endpoint, call), set_when_cancelled(cancelled))).result();
   if (!body && body.error().code() == Code::kDeadlineExceeded) {
     co_await Error::deadline_exceeded("the query timed out after {}; select fewer series or a shorter range",
@@ -107,7 +134,7 @@ Task<std::string> PrometheusApi::answer(Endpoint endpoint, http::Request request
   co_return co_await std::move(body);
 }
 
-Task<std::string> PrometheusApi::run_in_turn(Endpoint endpoint, ApiCall& call) {
+Task<ApiAnswer> PrometheusApi::run_in_turn(Endpoint endpoint, ApiCall& call) {
   co_await turns_.acquire();
   const Defer release([this] { turns_.release(); });
   co_return co_await blocking([endpoint, &call] { return endpoint(call); });

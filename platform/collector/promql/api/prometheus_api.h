@@ -17,6 +17,7 @@
 
 namespace skerry::platform::collector::promql {
 
+struct ApiAnswer;
 struct ApiCall;
 
 class PrometheusApi {
@@ -28,11 +29,11 @@ class PrometheusApi {
   void add_routes(http::Routes& routes);
 
  private:
-  using Endpoint = Result<std::string> (*)(const ApiCall&);
+  using Endpoint = Result<ApiAnswer> (*)(const ApiCall&);
 
   Task<http::Response> handle(Endpoint endpoint, http::Request request);
-  Task<std::string> answer(Endpoint endpoint, http::Request request);
-  Task<std::string> run_in_turn(Endpoint endpoint, ApiCall& call);
+  Task<ApiAnswer> answer(Endpoint endpoint, http::Request request);
+  Task<ApiAnswer> run_in_turn(Endpoint endpoint, ApiCall& call);
 
   const SeriesStorage& storage_;
   const QuerySettings settings_;

@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "platform/collector/promql/api/responses.h"
 #include "platform/collector/promql/memory_storage.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
@@ -114,6 +115,37 @@ TEST_F(Api, a_full_queue_rejects_queries_and_cancellation_frees_it) {
   EXPECT_EQ(outcome.error().code(), Code::kCancelled);
   EXPECT_TRUE(rejected->starts_with(R"(503 {"status":"error","errorType":"unavailable")"));
   EXPECT_TRUE(get("labels").starts_with("200"));
+}
+
+TEST(QueryJsonTest, the_parts_make_the_same_text_whatever_their_size) {
+  const QueryResult result{.type = ValueType::kMatrix,
+                           .series = {{{{"a", "1"}}, {{1000, 1}, {2000, 2}}}, {{}, {{3000, 3}}}},
+                           .warnings = {"w"},
+                           .infos = {"i"}};
+  for (const std::size_t size : {1, 70, 1000}) {
+    QueryJson json(result, 0);
+    std::string text;
+    while (!json.is_complete()) text += json.next_part(size);
+    EXPECT_EQ(text, R"({"status":"success","data":{"resultType":"matrix","result":[)"
+                    R"({"metric":{"a":"1"},"values":[[1,"1"],[2,"2"]]},{"metric":{},"values":[[3,"3"]]}]},)"
+                    R"("warnings":["w"],"infos":["i"]})");
+  }
+}
+
+TEST_F(Api, lists_stay_within_the_memory_limit) {
+  for (int i = 0; i < 100; ++i)
+    storage_.add({{"__name__", "x"}, {"pad", std::string(5000, 'p') + std::to_string(i)}}, {0, 1});
+  PrometheusApi limited(storage_, {.max_memory = {1024 * 1024}});
+  http::Routes routes;
+  limited.add_routes(routes);
+  const auto list = [&](const std::string& path) {
+    return runtime_.run([&] { return routes.handle(testing::make_request("GET", "/api/v1/" + path)); }).value();
+  };
+  for (const std::string path : {"series?match[]=x", "label/pad/values?"}) {
+    EXPECT_EQ(list(path).status, 422) << path;
+    EXPECT_TRUE(list(path).body.bytes().contains("telemetry.queries.max_memory")) << path;
+    EXPECT_EQ(list(path + "&limit=5").status, 200) << path;
+  }
 }
 
 }  // namespace

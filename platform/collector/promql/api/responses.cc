@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/promql/api/responses.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -19,11 +20,12 @@ constexpr std::string_view kCompatibleVersion = "3.0.0";
 
 void begin_success(JsonWriter& json) { json.begin_object().key("status").value("success").key("data"); }
 
-void write_remarks(JsonWriter& json, std::string_view key, std::span<const std::string> remarks) {
-  if (remarks.empty()) return;
-  json.key(key).begin_array();
+std::string remarks_member(std::string_view key, std::span<const std::string> remarks) {
+  if (remarks.empty()) return "";
+  JsonWriter json;
+  json.begin_array();
   for (const std::string& remark : remarks) json.value(remark);
-  json.end_array();
+  return fmt::format(R"(,"{}":{})", key, std::move(json.end_array()).text());
 }
 
 std::string end_success(JsonWriter& json, bool truncated = false) {
@@ -41,12 +43,12 @@ void write_labels(JsonWriter& json, const Labels& labels) {
 std::string seconds_text(Timestamp time) { return format_float(static_cast<double>(time) / 1000); }
 
 // Writes [seconds,"value"]. Large responses consist of little else, so the common case does not allocate.
-void write_point(JsonWriter& json, Sample sample) {
+void append_point(std::string& out, Sample sample) {
   const double magnitude = std::abs(sample.value);
   if (sample.time < 0 || !(magnitude == 0 || (magnitude >= 1e-6 && magnitude < 1e15))) {
     const bool exponent = magnitude != 0 && (magnitude < 1e-6 || magnitude >= 1e21);
-    json.begin_array().raw(seconds_text(sample.time));
-    json.value(exponent ? format_float_general(sample.value) : format_float(sample.value)).end_array();
+    out += fmt::format(R"([{},"{}"])", seconds_text(sample.time),
+                       exponent ? format_float_general(sample.value) : format_float(sample.value));
     return;
   }
   constexpr std::size_t kNumberBytes = 32;
@@ -63,43 +65,77 @@ void write_point(JsonWriter& json, Sample sample) {
   end = std::to_chars(end, end + kNumberBytes, sample.value, std::chars_format::fixed).ptr;
   *end++ = '"';
   *end++ = ']';
-  json.raw({text.data(), end});
-}
-
-void write_series(JsonWriter& json, const Series& series, ValueType type) {
-  json.begin_object().key("metric");
-  write_labels(json, series.labels);
-  if (type == ValueType::kVector) {
-    write_point(json.key("value"), series.samples.front());
-  } else {
-    json.key("values").begin_array();
-    for (const Sample& sample : series.samples) write_point(json, sample);
-    json.end_array();
-  }
-  json.end_object();
+  out.append(text.data(), end);
 }
 
 }  // namespace
 
-std::string query_json(const QueryResult& result, Timestamp time) {
+std::string QueryJson::opening() const {
   // In the order of ValueType.
   constexpr std::array<std::string_view, 4> kResultTypes = {"scalar", "vector", "matrix", "string"};
-  JsonWriter json;
-  begin_success(json);
-  json.begin_object().key("resultType").value(kResultTypes[std::to_underlying(result.type)]).key("result");
-  if (result.type == ValueType::kString) {
-    json.begin_array().raw(seconds_text(time)).value(result.text).end_array();
-  } else if (result.type == ValueType::kScalar) {
-    write_point(json, result.series.front().samples.front());
+  std::string out = fmt::format(R"({{"status":"success","data":{{"resultType":"{}","result":)",
+                                kResultTypes[std::to_underlying(result_.type)]);
+  if (result_.type == ValueType::kString) {
+    JsonWriter json;
+    out += std::move(json.begin_array().raw(seconds_text(time_)).value(result_.text).end_array()).text();
+  } else if (result_.type == ValueType::kScalar) {
+    append_point(out, result_.series.front().samples.front());
   } else {
-    json.begin_array();
-    for (const Series& series : result.series) write_series(json, series, result.type);
-    json.end_array();
+    out += '[';
   }
-  json.end_object();
-  write_remarks(json, "warnings", result.warnings);
-  write_remarks(json, "infos", result.infos);
-  return end_success(json);
+  return out;
+}
+
+void QueryJson::append_series(std::string& out, std::size_t min_bytes) {
+  const bool is_matrix = result_.type == ValueType::kMatrix;
+  Series& series = result_.series[series_];
+  if (sample_ == 0) {
+    JsonWriter labels;
+    write_labels(labels, series.labels);
+    out.append(series_ > 0 ? "," : "").append(R"({"metric":)").append(std::move(labels).text());
+    out += is_matrix ? R"(,"values":[)" : R"(,"value":)";
+  }
+  do {
+    if (sample_ > 0) out += ',';
+    append_point(out, series.samples[sample_]);
+  } while (++sample_ < series.samples.size() && out.size() < min_bytes);
+  if (sample_ < series.samples.size()) return;
+  out += is_matrix ? "]}" : "}";
+  series = {};
+  ++series_;
+  sample_ = 0;
+}
+
+std::string QueryJson::closing() const {
+  return "}" + remarks_member("warnings", result_.warnings) + remarks_member("infos", result_.infos) + "}";
+}
+
+std::string QueryJson::next_part(std::size_t min_bytes) {
+  std::string out = std::exchange(has_begun_, true) ? "" : opening();
+  if (result_.type == ValueType::kVector || result_.type == ValueType::kMatrix) {
+    while (series_ < result_.series.size()) {
+      if (out.size() >= min_bytes) return out;
+      append_series(out, min_bytes);
+    }
+    out += ']';
+  }
+  is_complete_ = true;
+  return out + closing();
+}
+
+std::size_t listed_bytes(std::string_view text) {
+  constexpr std::size_t kItemBytes = 48;
+  constexpr std::size_t kEscapeBytes = 6;
+  const auto escapes = static_cast<std::size_t>(std::ranges::count_if(text, [](char character) {
+    return static_cast<unsigned char>(character) < ' ' || character == '"' || character == '\\';
+  }));
+  return kItemBytes + text.size() + 2 * (text.size() + escapes * kEscapeBytes);
+}
+
+std::size_t listed_bytes(const Labels& labels) {
+  std::size_t bytes = sizeof(Label);
+  for (const Label& label : labels) bytes += listed_bytes(label.name) + listed_bytes(label.value);
+  return bytes;
 }
 
 std::string list_json(const std::set<std::string>& names, bool truncated) {
