@@ -1,6 +1,7 @@
 # The shop with objectives and alerts, for the walk-through in docs/observability/alerts.md. The windows are seconds
 # long, so that a fault shows at once. A real project keeps the defaults, and needs only the `slo` lines and a receiver.
 telemetry:
+  min_free_space: 512MiB
   metrics:
     scrape: {interval: 500ms}
   analysis:
@@ -8,6 +9,7 @@ telemetry:
   alerts:
     evaluation_interval: 500ms
     generated_rules:
+      platform: true
       down_for: 2s
       rate_window: 3s
       min_requests: 10

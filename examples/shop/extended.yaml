@@ -1,4 +1,9 @@
 # The shop in events mode, with services that it can also do without: `skerry dev examples/shop/extended.yaml`.
+telemetry:
+  min_free_space: 512MiB
+  metrics: {otlp: {derive_instance: true}}
+  alerts: {generated_rules: {platform: true}}
+
 gateway:
   trusted_headers: [x-forwarded-for, x-forwarded-proto]
   defaults: {preserve_host: true}

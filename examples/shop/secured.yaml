@@ -1,5 +1,10 @@
 # The shop with logins, limits and a canary release; docs/shop.md shows how to sign in.
 #   SHOP_ADMIN_PASSWORD=... skerry dev examples/shop/secured.yaml
+telemetry:
+  min_free_space: 512MiB
+  metrics: {otlp: {derive_instance: true}}
+  alerts: {generated_rules: {platform: true}}
+
 gateway:
   trusted_headers: [x-forwarded-for, x-forwarded-proto]
   defaults: {preserve_host: true}

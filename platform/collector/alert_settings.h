@@ -80,11 +80,16 @@ struct GeneratedRuleSettings {
   std::size_t min_requests = 20;
   std::size_t min_bad_requests = 5;
   std::vector<BurnRateWindow> windows = default_burn_rate_windows();
+  /// Whether there are alerts for the platform's own troubles, such as dropped samples and expiring certificates.
+  bool platform = false;
+  /// How long an event may wait in an outbox.
+  std::chrono::milliseconds max_outbox_age = std::chrono::minutes(5);
 
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(GeneratedRuleSettings, (),
-                      (enabled, down_for, absent_for, rate_window, min_requests, min_bad_requests, windows))
+                      (enabled, down_for, absent_for, rate_window, min_requests, min_bad_requests, windows, platform,
+                       max_outbox_age))
 
 /// Unset fields are inherited from the parent route.
 struct AlertRoute {

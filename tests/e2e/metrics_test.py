@@ -6,9 +6,11 @@ import gzip
 import http.server
 import json
 import pathlib
+import re
 import threading
 import time
 import urllib.parse
+import urllib.request
 from typing import Any
 
 import running
@@ -37,6 +39,16 @@ def exemplar_traces(base: str, selector: str) -> set[str]:
     return {exemplar["labels"]["trace_id"] for series in found for exemplar in series["exemplars"]}
 
 
+def send_gauges(otlp: str, service: str, name: str, count: int) -> int:
+    """Returns the status."""
+    now = str(time.time_ns() - 10**9)
+    points = [{"timeUnixNano": now, "asInt": "1", "attributes": [{"key": "i", "value": {"intValue": str(i)}}]}
+              for i in range(count)]
+    return running.request(otlp, "POST", "/v1/metrics", {"resourceMetrics": [{
+        "resource": {"attributes": [{"key": "service.name", "value": {"stringValue": service}}]},
+        "scopeMetrics": [{"metrics": [{"name": name, "gauge": {"dataPoints": points}}]}]}]}).status
+
+
 class Exporter(http.server.BaseHTTPRequestHandler):
     """Behaves as its path says."""
 
@@ -62,9 +74,9 @@ class Exporter(http.server.BaseHTTPRequestHandler):
 
 
 class MetricsTest(Standalone):
-    def collector(self, metrics: dict[str, Any], *options: str) -> tuple[Program, str, str]:
+    def collector(self, metrics: dict[str, Any], *options: str, **telemetry: object) -> tuple[Program, str, str]:
         """The process, and the URLs of OTLP/HTTP and of the query port."""
-        (self.folder / "skerry.yaml").write_text(json.dumps({"telemetry": {"metrics": metrics}}))
+        (self.folder / "skerry.yaml").write_text(json.dumps({"telemetry": {"metrics": metrics, **telemetry}}))
         program = self.server("collector", "skerry.yaml", "--data", "data", "--listen-http", FREE, "--listen-query",
                               FREE, *options)
         urls = program.wait_for(r" and (\S+), query (\S+),")
@@ -146,6 +158,46 @@ class MetricsTest(Standalone):
         self.assertEqual(values(query, 'cart_items_total{job="cart"}'), [7, 7, 7])
         self.assertEqual(exemplar_traces(query, "cart_items_total"), {trace})
         collector.wait_for("bytes of incomplete writes")
+
+    def test_a_query_stays_below_512_mb_at_the_default_limits(self) -> None:
+        collector, otlp, query = self.collector({})
+        self.assertEqual(send_gauges(otlp, "cart", "many", 12_000), 200)
+        self.assertEqual(send_gauges(otlp, "cart", "few", 600), 200)
+        start = int(time.time())
+        form = urllib.parse.urlencode({"query": "few", "start": start, "end": start + 10_999, "step": 1,
+                                       "lookback_delta": "1d"})
+        with urllib.request.urlopen(f"{query}/api/v1/query_range?{form}", timeout=running.LIMIT_SECONDS) as response:
+            self.assertEqual(sum(part.count(b"[") for part in iter(lambda: response.read(1 << 20), b"")),
+                             1 + 600 + 600 * 11_000)
+        form = urllib.parse.urlencode({"query": f'count(label_replace(many, "a", "{"x" * 60_000}", "", ""))'})
+        answer = running.request(query, "POST", "/api/v1/query", form.encode())
+        self.assertEqual(answer.status, 422)
+        self.assertIn("telemetry.queries.max_memory", answer.json["error"])
+
+        process = pathlib.Path(f"/proc/{collector.process.pid}")
+        sizes = {name: int(size) * 1024
+                 for name, size in re.findall(r"(\w+):\s+(\d+) kB", (process / "status").read_text())}
+        # A sanitizer reserves terabytes for its shadow memory, and holds on to what has been freed.
+        if sizes["VmSize"] < 2**40:
+            self.assertLess(sizes["VmHWM"], 512_000_000)
+
+    def test_the_collector_raises_alerts_for_its_own_troubles(self) -> None:
+        rules = {"platform": True, "down_for": "0s", "rate_window": "1m"}
+        collector, otlp, query = self.collector(
+            {"scrape": {"interval": "100ms"}, "services": {"cart": {"max_series": 3}}},
+            alerts={"evaluation_interval": "100ms", "generated_rules": rules}, min_free_space="1000000GB")
+
+        def firing() -> set[str]:
+            return {alert["labels"]["alertname"] for alert in api(query, "alerts")["alerts"]}
+
+        wait_until("the disk is reported", lambda: firing() == {"CollectorDiskLow"})
+        self.assertEqual(send_gauges(otlp, "cart", "items", 5), 200)
+        # No new file can be made there.
+        (self.folder / "data/metrics").rename(self.folder / "moved")
+        self.assertEqual(send_gauges(otlp, "order", "items", 1), 503)
+        wait_until("the losses are reported",
+                   lambda: firing() == {"CollectorDiskLow", "CollectorDropsSamples", "CollectorCannotWrite"})
+        collector.wait_for("new spans replace old ones")
 
     def test_skerry_dev_scrapes_the_platform(self) -> None:
         project = self.folder / "skerry.yaml"

@@ -36,7 +36,8 @@ skerry_library(collector_alerts
     notify/silences_test.cc
     receivers/message_formats_test.cc
     rules/rule_group_test.cc
-    templates/rule_template_test.cc)
+    templates/rule_template_test.cc
+    rules/generated_rules_test.cc)
 
 skerry_fuzzer(alerts SRC alerts_fuzzer.cc DEPS skerry::collector_alerts
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/alerts)

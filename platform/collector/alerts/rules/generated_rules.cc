@@ -27,6 +27,29 @@ std::string yaml_quoted(std::string_view text) {
   return quoted;
 }
 
+std::string group_text(std::string_view name, std::chrono::milliseconds interval) {
+  return fmt::format("  - name: {}\n    interval: {}\n    rules:\n", yaml_quoted(name),
+                     promql::format_duration(interval));
+}
+
+std::string expression_text(std::string_view expression) {
+  std::string text = "        expr: |-\n          ";
+  for (const char character : expression) {
+    text += character;
+    if (character == '\n') text.append(10, ' ');
+  }
+  return text + '\n';
+}
+
+std::string alert_text(std::string_view name, std::string_view expression, std::chrono::milliseconds pending_for,
+                       std::string_view labels, std::string_view summary, std::string_view description) {
+  return fmt::format(
+      "      - alert: {}\n{}        for: {}\n        labels: {{{}}}\n        annotations:\n          summary: {}\n"
+      "          description: {}\n",
+      name, expression_text(expression), promql::format_duration(pending_for), labels, yaml_quoted(summary),
+      yaml_quoted(description));
+}
+
 /// Writes the group of one service. Counters are read once, by recording rules with a short range; the windows of up to
 /// three days then read one series each.
 class ServiceRules {
@@ -40,8 +63,7 @@ class ServiceRules {
         owner_("service=" + yaml_quoted(service.name)) {}
 
   std::string write() && {
-    text_ = fmt::format("  - name: {}\n    interval: {}\n    rules:\n", yaml_quoted("service-" + service_.name),
-                        promql::format_duration(interval_));
+    text_ = group_text("service-" + service_.name, interval_);
     alert(kServiceDownAlert, down_expression(), settings_.down_for, "severity: critical", service_.name + " is down",
           fmt::format("No instance of {} has answered a scrape for {}.", service_.name,
                       promql::format_duration(settings_.down_for)));
@@ -84,29 +106,16 @@ class ServiceRules {
     return rate(metric, {job_, R"(grpc_service!~"grpc[.].+")", first, second});
   }
 
-  void write_expression(std::string_view expression) {
-    text_ += "        expr: |-\n          ";
-    for (const char character : expression) {
-      text_ += character;
-      if (character == '\n') text_.append(10, ' ');
-    }
-    text_ += '\n';
-  }
-
   void record(std::string_view what, std::string_view expression) {
     text_ += fmt::format("      - record: service:{}:rate{}\n", what, range_);
-    write_expression(expression);
+    text_ += expression_text(expression);
     text_ += fmt::format("        labels: {{service: {}}}\n", yaml_quoted(service_.name));
   }
 
   void alert(std::string_view name, std::string_view expression, std::chrono::milliseconds pending_for,
              std::string_view labels, std::string_view summary, std::string_view description) {
-    text_ += fmt::format("      - alert: {}\n", name);
-    write_expression(expression);
-    text_ += fmt::format("        for: {}\n        labels: {{service: {}, {}}}\n", promql::format_duration(pending_for),
-                         yaml_quoted(service_.name), labels);
-    text_ += fmt::format("        annotations:\n          summary: {}\n          description: {}\n",
-                         yaml_quoted(summary), yaml_quoted(description));
+    text_ += alert_text(name, expression, pending_for,
+                        fmt::format("service: {}, {}", yaml_quoted(service_.name), labels), summary, description);
   }
 
   void write_availability(double objective) {
@@ -199,16 +208,133 @@ class ServiceRules {
   std::string text_;
 };
 
+/// Writes the group for the platform's own troubles. Each alert has the labels of the process that reports the trouble.
+class PlatformRules {
+ public:
+  explicit PlatformRules(const AlertSettings& settings)
+      : settings_(settings), range_(promql::format_duration(settings.generated_rules.rate_window)) {}
+
+  std::string write() && {
+    text_ = group_text("platform", settings_.evaluation_interval);
+    // The rules of the services depend on the store, so this one always comes with them.
+    alert("CollectorCannotWrite", grows("skerry_collector_failed_writes_total"), "critical",
+          "The collector cannot store {{ $labels.store }}",
+          "Writes to its data directory fail. Free some disk space, or see the collector's log for another cause.");
+    if (!settings_.generated_rules.platform) return std::move(text_);
+    write_stores();
+    write_alerting();
+    write_services();
+    return std::move(text_);
+  }
+
+ private:
+  std::string grows(std::string_view counter) const { return fmt::format("increase({}[{}]) > 0", counter, range_); }
+
+  // For what also happens once in a while when all is well, as at a restart.
+  std::string keeps_growing(std::string_view counter) const {
+    return fmt::format("({}\n  and increase({}[{}] offset {}) > 0)", grows(counter), counter, range_, range_);
+  }
+
+  void alert(std::string_view name, std::string_view expression, std::string_view severity, std::string_view summary,
+             std::string_view description) {
+    text_ += alert_text(name, expression, settings_.generated_rules.down_for, fmt::format("severity: {}", severity),
+                        summary, description);
+  }
+
+  void write_stores() {
+    alert("CollectorDiskLow", "skerry_collector_disk_free_bytes < skerry_collector_min_free_bytes + 512 * 1024 * 1024",
+          "warning", "The collector's disk is nearly full",
+          "{{ $value | humanize1024 }}B are free. Free some disk space, or lower the quotas under `telemetry`.");
+    alert("CollectorDropsSamples",
+          grows(R"(skerry_collector_dropped_samples_total{reason!~"duplicate|disk|conflict|out_of_order"})") + "\nor " +
+              keeps_growing(R"(skerry_collector_dropped_samples_total{reason=~"conflict|out_of_order"})"),
+          "warning", "The collector drops samples ({{ $labels.reason }})",
+          "Queries and alerts miss these samples. The collector's log names the sender and the next step.");
+    alert("CollectorDropsLogLines", grows(R"(skerry_collector_log_lines_total{outcome="rejected"})"), "warning",
+          "The collector rejects log lines",
+          "A sender's service name is invalid, or more services send than telemetry.logs.max_services allows.");
+    alert("CollectorDropsSpans",
+          grows(R"(skerry_collector_spans_total{outcome="rejected"})") + "\nor " +
+              grows(R"(skerry_collector_unmeasured_spans_total{reason="limit"})"),
+          "warning", "The collector {{ if $labels.reason }}does not measure{{ else }}rejects{{ end }} some spans",
+          "{{ if $labels.reason }}Raise the limits under telemetry.analysis.span_metrics.{{ else }}They are invalid or "
+          "too large, or more services send than telemetry.traces.max_services allows.{{ end }}");
+    alert("ElasticsearchMissesLogLines",
+          grows(R"(skerry_collector_elasticsearch_lines_total{outcome=~"rejected|dropped"})"), "warning",
+          "Log lines for Elasticsearch were {{ $labels.outcome }}", "The collector's log has the cause.");
+  }
+
+  void write_alerting() {
+    alert("RulesFailing", keeps_growing("skerry_rule_evaluation_failures_total") + "\nor skerry_rule_files_invalid > 0",
+          "warning", "A rule fails, or a rule file is refused",
+          "Its alerts cannot begin or end. /api/v1/rules on the query port names the rule and the cause.");
+    // A notification that has failed is sent again after the group interval.
+    const std::string range = promql::format_duration(settings_.generated_rules.rate_window +
+                                                      settings_.route.group_interval.value_or(std::chrono::minutes(5)));
+    alert("NotificationsFailing",
+          fmt::format(R"(increase(skerry_alert_notifications_total{{outcome="failed"}}[{}]) > 0)", range) + "\nor " +
+              keeps_growing(R"(skerry_alertmanager_posts_total{outcome="failed"})") + "\nor " +
+              grows("skerry_alerts_dropped_total"),
+          "critical", "Alerts do not reach {{ or $labels.receiver $labels.alertmanager \"their receivers\" }}",
+          "The collector's log has the cause.");
+  }
+
+  void write_services() {
+    alert("ServiceDropsTelemetry",
+          keeps_growing("skerry_otlp_dropped_total") + "\nor " + keeps_growing("skerry_telemetry_dropped_total"),
+          "warning", "{{ $labels.job }} drops spans or log lines",
+          "It makes them faster than it can export them, or the collector does not accept them.");
+    const std::chrono::duration<double> max_age = settings_.generated_rules.max_outbox_age;
+    alert("OutboxStuck", fmt::format("max by (job, service) (skerry_outbox_oldest_seconds) > {}", max_age.count()),
+          "warning", "The events of {{ $labels.job }} are not published",
+          "The oldest one has waited in the outbox for {{ $value | humanizeDuration }}. The service's log has the "
+          "cause.");
+    // The time of the scrape, because a short-lived certificate may have been renewed since.
+    constexpr std::string_view kLeft =
+        "tls_certificate_expiry_timestamp_seconds - timestamp(tls_certificate_expiry_timestamp_seconds)";
+    // A certificate of platform.mtls is renewed at half of its lifetime, and is dated five minutes back.
+    alert(
+        "CertificateExpiring",
+        fmt::format("{} > 0 < 14 * 86400\n"
+                    "< (tls_certificate_expiry_timestamp_seconds - tls_certificate_start_timestamp_seconds - 300) / 4",
+                    kLeft),
+        "warning", "A certificate of {{ $labels.job }} expires in {{ $value | humanizeDuration }}",
+        "Renew {{ $labels.file }}.");
+    alert("CertificateExpired", fmt::format("{} <= 0", kLeft), "critical",
+          "A certificate of {{ $labels.job }} has expired", "Peers refuse it. Renew {{ $labels.file }}.");
+    alert("CertificateUnusable", keeps_growing("tls_reload_failures_total"), "warning",
+          "{{ $labels.job }} cannot load a changed certificate",
+          "It still uses the previous one. Its log says what is wrong with {{ $labels.file }}.");
+  }
+
+  const AlertSettings& settings_;
+  const std::string range_;
+  std::string text_;
+};
+
+std::vector<std::string> generate_groups(const AlertSettings& settings) {
+  std::vector<std::string> groups;
+  if (!settings.generated_rules.enabled) return groups;
+  for (const MonitoredService& service : settings.services) groups.push_back(ServiceRules(settings, service).write());
+  if (!groups.empty() || settings.generated_rules.platform) groups.push_back(PlatformRules(settings).write());
+  return groups;
+}
+
 }  // namespace
 
 std::string generate_rules(const AlertSettings& settings) {
-  if (settings.services.empty() || !settings.generated_rules.enabled) return "groups: []\n";
-  std::string text = fmt::format(
+  const std::vector<std::string> groups = generate_groups(settings);
+  if (groups.empty()) return "groups: []\n";
+  return fmt::format(
       "# Generated by `skerry rules print`. Each service must be scraped with its name as the job, at least twice in "
-      "{}.\ngroups:\n",
-      promql::format_duration(settings.generated_rules.rate_window));
-  for (const MonitoredService& service : settings.services) text += ServiceRules(settings, service).write();
-  return text;
+      "{}.\ngroups:\n{}",
+      promql::format_duration(settings.generated_rules.rate_window), fmt::join(groups, ""));
+}
+
+std::vector<std::string> generate_rule_files(const AlertSettings& settings) {
+  std::vector<std::string> files = generate_groups(settings);
+  for (std::string& file : files) file.insert(0, "groups:\n");
+  return files;
 }
 
 }  // namespace skerry::platform::collector::alerts

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Writes the rules for the services of a project file: one for a service that is down, and multiwindow burn-rate rules
-// for its objectives (https://sre.google/workbook/alerting-on-slos/). The result is an ordinary Prometheus rule file.
+// for its objectives (https://sre.google/workbook/alerting-on-slos/). A further group watches the platform itself.
+// The result is an ordinary Prometheus rule file.
 #pragma once
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "platform/collector/alert_settings.h"
 
@@ -20,5 +22,7 @@ inline constexpr std::string_view kShortWindowLabel = "short_window";
 
 /// Precondition: the settings are valid.
 std::string generate_rules(const AlertSettings& settings);
+/// The same rules with a file for each group, since those of many services would exceed the size limit of a file.
+std::vector<std::string> generate_rule_files(const AlertSettings& settings);
 
 }  // namespace skerry::platform::collector::alerts
