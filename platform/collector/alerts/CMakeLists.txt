@@ -37,7 +37,9 @@ skerry_library(collector_alerts
     receivers/message_formats_test.cc
     rules/rule_group_test.cc
     templates/rule_template_test.cc
-    rules/generated_rules_test.cc)
+    rules/generated_rules_test.cc
+    rules/rule_manager_test.cc
+  TEST_DEPS skerry::sim)
 
 skerry_fuzzer(alerts SRC alerts_fuzzer.cc DEPS skerry::collector_alerts
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/alerts)

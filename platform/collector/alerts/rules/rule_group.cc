@@ -243,7 +243,8 @@ Result<RuleGroup::Output> RuleGroup::update_alerts(RuleState& state, std::vector
     ActiveAlert alert{.value = data.value};
     expand_into(alert.annotations, rule.annotations, data, environment);
     const auto known = state.alerts.find(labels);
-    alert.active_at = known != state.alerts.end() ? known->second.active_at : activation_time(rule, labels, now);
+    alert.active_at =
+        known != state.alerts.end() ? std::min(known->second.active_at, now) : activation_time(rule, labels, now);
     if (known != state.alerts.end()) alert.fired_at = known->second.fired_at;
     if (!alert.fired_at && now - alert.active_at >= rule.pending_for.count()) alert.fired_at = now;
     if (!current.emplace(labels, std::move(alert)).second) return fail(duplicate_labels(labels));

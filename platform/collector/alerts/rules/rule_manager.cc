@@ -34,12 +34,9 @@ RuleManager::RuleManager(AlertSettings settings, SeriesStorage& storage, AlertSi
 }
 
 Task<> RuleManager::load() {
-  // Service by service, because the rules of many would exceed the size limit of a file.
   std::vector<RuleGroupDefinition> generated;
-  AlertSettings one_service = settings_;
-  for (const MonitoredService& service : settings_.services) {
-    one_service.services = {service};
-    std::vector<RuleGroupDefinition> groups = co_await parse_rule_file(generate_rules(one_service));
+  for (const std::string& file : generate_rule_files(settings_)) {
+    std::vector<RuleGroupDefinition> groups = co_await parse_rule_file(file);
     for (RuleGroupDefinition& group : groups) generated.push_back(std::move(group));
   }
   define(std::string(kGeneratedRulesFile), std::move(generated));
@@ -150,6 +147,13 @@ Task<> RuleManager::run(std::string external_url) {
 
 // Groups are evaluated at multiples of their interval, so that the alerts of one fault begin together.
 std::chrono::milliseconds RuleManager::start_due_groups(Scope& scope) {
+  // After a jump of the clock, the rules would find no recent samples, and end or raise their alerts for that.
+  if (const std::chrono::nanoseconds jump = clock_jumps_.poll(); jump.count() != 0) {
+    paused_until_ = steady_now() + settings_.generated_rules.rate_window;
+    log::warning("the clock has jumped; rules keep their alerts until there are new samples",
+                 {{"seconds", std::chrono::floor<std::chrono::seconds>(jump).count()}});
+  }
+  if (steady_now() < paused_until_) return kMaxSchedulerSleep;
   const Timestamp now = current_timestamp();
   Timestamp wake = now + kMaxSchedulerSleep.count();
   for (auto& [key, slot] : slots_) {

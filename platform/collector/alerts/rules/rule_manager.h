@@ -19,6 +19,7 @@
 
 #include "platform/collector/alert_settings.h"
 #include "platform/collector/alerts/rules/rule_group.h"
+#include "platform/collector/storage/clock_jumps.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
 #include "skerry/telemetry/metrics.h"
@@ -89,6 +90,8 @@ class RuleManager {
   RuleEnvironment environment_;
   std::atomic<bool> stopping_{false};
   Semaphore permits_{kMaxConcurrentGroups};
+  ClockJumps clock_jumps_;
+  std::chrono::steady_clock::time_point paused_until_;
   FileContents applied_;
   std::map<GroupKey, Slot> slots_;
   telemetry::Counter evaluations_;
