@@ -29,6 +29,7 @@ Task<Timestamp> next_multiple(std::chrono::milliseconds interval) {
 
 Result<> store_span_metrics(SpanMetrics& metrics, SeriesStore& store, Timestamp now) {
   const std::vector<MetricMetadata> metadata = span_metrics_metadata();
+  Result<> outcome;
   for (auto& [service, points] : metrics.collect(now)) {
     std::vector<LabelledSample> samples;
     std::vector<LabelledExemplar> exemplars;
@@ -37,18 +38,18 @@ Result<> store_span_metrics(SpanMetrics& metrics, SeriesStore& store, Timestamp 
       samples.push_back({&point.labels, point.sample});
       if (point.exemplar) exemplars.push_back({&point.labels, *std::move(point.exemplar)});
     }
-    Result<WriteReport> written = store.write(service, {samples, exemplars, metadata});
-    if (!written) return fail(std::move(written));
+    Result<WriteReport> written = store.write(service, {samples, exemplars, metadata, WriteOrigin::kSpans});
+    if (!written) outcome = fail(std::move(written));
   }
-  return {};
+  return outcome;
 }
 
 }  // namespace
 
 Analysis::Analysis(AnalysisStores stores, AnalysisSettings settings)
     : stores_(stores),
-      settings_(settings),
-      span_metrics_(std::make_unique<SpanMetrics>(settings.span_metrics.max_operations, sample_time_now())) {
+      settings_(std::move(settings)),
+      span_metrics_(std::make_unique<SpanMetrics>(settings_.span_metrics, sample_time_now())) {
   const auto count = [this](std::string_view reason, std::uint64_t SpanMetricsStatistics::* member) {
     metrics_.push_back(telemetry::current().metrics().counter_callback(
         "skerry_collector_unmeasured_spans_total",

@@ -102,7 +102,9 @@ void CallPairs::pair_up(std::uint64_t key, Waiting& waiting, Timestamp now) {
 }
 
 void CallPairs::expire(Timestamp now) {
-  while (!deadlines_.empty() && deadlines_.front().time <= now) drop_oldest(true);
+  // A deadline from before the clock was set back would hold up all that follow it.
+  const auto is_due = [now](Timestamp time) { return time <= now || time > now + 2 * kMaxPairDelay.count(); };
+  while (!deadlines_.empty() && is_due(deadlines_.front().time)) drop_oldest(true);
 }
 
 void CallPairs::drop_oldest(bool timed_out) {

@@ -21,7 +21,7 @@ class AnalysisEndpointsTest : public ::testing::Test {
   static constexpr Timestamp kNow = kStart + 1'200'000;
 
   AnalysisEndpointsTest() {
-    SpanMetrics metrics(10, kStart);
+    SpanMetrics metrics({.max_operations = 10}, kStart);
     for (std::uint64_t round = 0; round < 80; ++round) {
       const bool is_new = round >= 72;
       std::vector<fixtures::SpanSpec> specs;

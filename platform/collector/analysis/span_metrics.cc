@@ -9,6 +9,7 @@
 #include <cmath>
 #include <utility>
 
+#include "platform/collector/storage/clock_jumps.h"
 #include "platform/collector/store/segment_format.h"
 #include "skerry/telemetry/attribute.h"
 
@@ -128,8 +129,8 @@ void SpanMetrics::Histogram::observe(const MeasuredSpan& span) {
   count += span.weight;
 }
 
-SpanMetrics::SpanMetrics(std::size_t max_operations, Timestamp now)
-    : max_operations_(max_operations),
+SpanMetrics::SpanMetrics(SpanMetricsSettings settings, Timestamp now)
+    : settings_(std::move(settings)),
       pairs_([this](const GraphCall& call) { add_call(call); }),
       now_(now),
       last_collected_(now) {}
@@ -162,7 +163,7 @@ void SpanMetrics::add(const OtlpTraceRequest& request, Timestamp now) {
 
 // Null if the limit for all services is reached.
 SpanMetrics::Row* SpanMetrics::operation_row(const std::string& service, const OtlpSpan& span) {
-  const bool is_full = operation_count_ >= kMaxMeasuredOperations;
+  const bool is_full = operation_count_ >= settings_.max_total_operations && !settings_.kept_services.contains(service);
   const auto known = is_full ? services_.find(service) : services_.try_emplace(service).first;
   if (known == services_.end()) return nullptr;
   Operations& operations = known->second.operations;
@@ -172,7 +173,7 @@ SpanMetrics::Row* SpanMetrics::operation_row(const std::string& service, const O
   const int kind = OtlpSpan::SpanKind_IsValid(span.kind()) ? span.kind() : 0;
   const int status = OtlpStatus::StatusCode_IsValid(span.status().code()) ? span.status().code() : 0;
   auto found = operations.find(std::tuple(name, kind, status));
-  if (found == operations.end() && (is_full || operations.size() >= max_operations_)) {
+  if (found == operations.end() && (is_full || operations.size() >= settings_.max_operations)) {
     name = kOverflowName;
     found = operations.find(std::tuple(name, kind, status));
   }
@@ -183,7 +184,10 @@ SpanMetrics::Row* SpanMetrics::operation_row(const std::string& service, const O
 }
 
 SpanMetrics::Row* SpanMetrics::edge_row(const GraphCall& call) {
-  const bool is_full = edge_count_ >= kMaxGraphEdges;
+  const auto is_kept = [this](std::string_view name) {
+    return name == "user" || settings_.kept_services.contains(name);
+  };
+  const bool is_full = edge_count_ >= settings_.max_edges && !(is_kept(call.client) && is_kept(call.server));
   auto known = services_.find(call.client);
   if (known == services_.end() && is_full) return nullptr;
   if (known == services_.end()) known = services_.try_emplace(std::string(call.client)).first;
@@ -220,7 +224,9 @@ void SpanMetrics::add_call(const GraphCall& call) {
 std::map<std::string, std::vector<MetricPoint>> SpanMetrics::collect(Timestamp now) {
   std::map<std::string, std::vector<MetricPoint>> points;
   const std::lock_guard lock(mutex_);
-  // The clock has been set back. The store would reject the samples, and new series would lose their zero.
+  // After a jump back, the store starts afresh. After a small step, it would reject the samples, and new series would
+  // lose their zero.
+  if (std::chrono::milliseconds(last_collected_ - now) >= kMinClockJump) last_collected_ = now;
   if (now <= last_collected_ + 1) return points;
   now_ = now;
   pairs_.expire(now);

@@ -22,12 +22,10 @@
 #include "platform/collector/analysis/call_pairs.h"
 #include "platform/collector/metrics/series_storage.h"
 #include "platform/collector/store/trace_store.h"
+#include "platform/collector/trace_settings.h"
 
 namespace skerry::platform::collector {
 
-/// Each operation has 19 series, and each edge 36.
-inline constexpr std::size_t kMaxMeasuredOperations = 5'000;
-inline constexpr std::size_t kMaxGraphEdges = 1'000;
 /// A client's further virtual nodes and databases are counted as "other".
 inline constexpr std::size_t kMaxPeersPerService = 50;
 inline constexpr std::chrono::milliseconds kSpanMetricsIdleTimeout = std::chrono::minutes(15);
@@ -39,7 +37,7 @@ struct MetricPoint {
 };
 
 struct SpanMetricsStatistics {
-  /// Spans and calls that were not measured because of the limits above.
+  /// Spans and calls that were not measured because of a limit.
   std::uint64_t dropped = 0;
   std::uint64_t unpaired = 0;
 };
@@ -49,8 +47,8 @@ std::vector<MetricMetadata> span_metrics_metadata();
 
 class SpanMetrics {
  public:
-  /// `max_operations` applies to each service.
-  SpanMetrics(std::size_t max_operations, Timestamp now);
+  /// Each operation has 19 series, and each edge 36.
+  SpanMetrics(SpanMetricsSettings settings, Timestamp now);
 
   void add(const OtlpTraceRequest& request, Timestamp now);
   /// Returns the current values by service. The points of a series are in order of time.
@@ -98,7 +96,7 @@ class SpanMetrics {
   Row* edge_row(const GraphCall& call);
   void add_call(const GraphCall& call);
 
-  const std::size_t max_operations_;
+  const SpanMetricsSettings settings_;
   mutable std::mutex mutex_;
   // The rest is guarded by mutex_.
   std::map<std::string, Service, std::less<>> services_;

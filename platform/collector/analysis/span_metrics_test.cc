@@ -44,7 +44,7 @@ class SpanMetricsTest : public ::testing::Test {
   static constexpr auto kClient = OtlpSpan::SPAN_KIND_CLIENT;
   static constexpr auto kInternal = OtlpSpan::SPAN_KIND_INTERNAL;
   Timestamp now_ = 1'000'000;
-  SpanMetrics metrics_{3, now_};
+  SpanMetrics metrics_{{.max_operations = 3, .kept_services = {"payment"}}, now_};
   promql::MemoryStorage storage_;
   Rows exemplars_;
 };
@@ -103,8 +103,22 @@ TEST_F(SpanMetricsTest, too_many_span_names_are_counted_together_until_old_ones_
 }
 
 TEST_F(SpanMetricsTest, too_many_services_are_dropped_and_counted) {
-  for (std::size_t i = 0; i < kMaxMeasuredOperations + 5; ++i) add(std::to_string(i), {{.kind = kInternal}});
+  for (std::size_t i = 0; i < SpanMetricsSettings().max_total_operations + 5; ++i)
+    add(std::to_string(i), {{.kind = kInternal}});
   EXPECT_EQ(metrics_.statistics().dropped, 5U);
+  add("payment", {{.kind = kInternal}});
+  EXPECT_EQ(metrics_.statistics().dropped, 5U) << "a service of the project is still measured";
+}
+
+TEST_F(SpanMetricsTest, measuring_continues_after_the_clock_was_ahead) {
+  constexpr Timestamp kDay = 86'400'000;
+  metrics_.add(fixtures::make_request("order", {{.trace = 1, .kind = kClient}}), now_ + kDay);
+  metrics_.collect(now_ + kDay);
+  collect();
+  add("order", {{.trace = 2, .kind = kClient, .attributes = {{"peer.service", "bank"}}}});
+  collect(2 * kMaxPairDelay.count());
+  EXPECT_EQ(query("sum(traces_spanmetrics_calls_total)"), Rows{"2"});
+  EXPECT_EQ(edges(), Rows{"order virtual_node bank 1"});
 }
 
 TEST_F(SpanMetricsTest, pairs_clients_with_servers_in_either_order) {
