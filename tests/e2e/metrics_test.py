@@ -159,27 +159,32 @@ class MetricsTest(Standalone):
         self.assertEqual(exemplar_traces(query, "cart_items_total"), {trace})
         collector.wait_for("bytes of incomplete writes")
 
-    def test_a_query_stays_below_512_mb_at_the_default_limits(self) -> None:
+    def assert_peak_below_512_mb(self, collector: Program) -> None:
+        status = pathlib.Path(f"/proc/{collector.process.pid}/status").read_text()
+        sizes = {name: int(size) * 1024 for name, size in re.findall(r"(\w+):\s+(\d+) kB", status)}
+        # A sanitizer reserves terabytes for its shadow memory, and holds on to what has been freed.
+        if sizes["VmSize"] < 2**40:
+            self.assertLess(sizes["VmHWM"], 512_000_000)
+
+    def test_a_large_result_is_sent_within_512_mb(self) -> None:
         collector, otlp, query = self.collector({})
-        self.assertEqual(send_gauges(otlp, "cart", "many", 12_000), 200)
-        self.assertEqual(send_gauges(otlp, "cart", "few", 600), 200)
+        self.assertEqual(send_gauges(otlp, "cart", "items", 600), 200)
         start = int(time.time())
-        form = urllib.parse.urlencode({"query": "few", "start": start, "end": start + 10_999, "step": 1,
+        form = urllib.parse.urlencode({"query": "items / 7", "start": start, "end": start + 10_999, "step": 1,
                                        "lookback_delta": "1d"})
         with urllib.request.urlopen(f"{query}/api/v1/query_range?{form}", timeout=running.LIMIT_SECONDS) as response:
             self.assertEqual(sum(part.count(b"[") for part in iter(lambda: response.read(1 << 20), b"")),
                              1 + 600 + 600 * 11_000)
-        form = urllib.parse.urlencode({"query": f'count(label_replace(many, "a", "{"x" * 60_000}", "", ""))'})
+        self.assert_peak_below_512_mb(collector)
+
+    def test_a_query_with_large_labels_is_refused_within_512_mb(self) -> None:
+        collector, otlp, query = self.collector({})
+        self.assertEqual(send_gauges(otlp, "cart", "items", 12_000), 200)
+        form = urllib.parse.urlencode({"query": f'count(label_replace(items, "a", "{"x" * 60_000}", "", ""))'})
         answer = running.request(query, "POST", "/api/v1/query", form.encode())
         self.assertEqual(answer.status, 422)
         self.assertIn("telemetry.queries.max_memory", answer.json["error"])
-
-        process = pathlib.Path(f"/proc/{collector.process.pid}")
-        sizes = {name: int(size) * 1024
-                 for name, size in re.findall(r"(\w+):\s+(\d+) kB", (process / "status").read_text())}
-        # A sanitizer reserves terabytes for its shadow memory, and holds on to what has been freed.
-        if sizes["VmSize"] < 2**40:
-            self.assertLess(sizes["VmHWM"], 512_000_000)
+        self.assert_peak_below_512_mb(collector)
 
     def test_the_collector_raises_alerts_for_its_own_troubles(self) -> None:
         rules = {"platform": True, "down_for": "0s", "rate_window": "1m"}
