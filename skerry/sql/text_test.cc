@@ -58,11 +58,22 @@ TEST(PostgresUrl, is_split_into_hosts) {
 }
 
 TEST(PostgresUrl, is_not_quoted_in_errors) {
-  for (const char* url : {"postgres://u:secret%zz@a", "postgres://u:x@secret@a", "postgres://u:secret/x@a",
-                          "postgres://u:secret@a?x=1"}) {
+  for (const char* url :
+       {"postgres://u:secret%zz@a", "postgres://u:x@secret@a", "postgres://u:secret/x@a", "postgres://u:secret@a?x=1",
+        "postgres://u:p@secret/w@a/shop", "postgres://u:1/secret@a", "postgres://u:p@s?secret=1@a",
+        "postgres://u:p/s?secret=1@a", "postgres://a?password=p&secret=1", "postgres://a?password=secret%zz"}) {
     const auto hosts = parse_hosts(url);
     ASSERT_FALSE(hosts) << url;
     EXPECT_FALSE(hosts.error().to_string().contains("secret"));
+  }
+}
+
+TEST(PostgresUrl, has_its_unknown_parameter_named) {
+  const auto hosts = parse_hosts("postgres://u:p@a/shop?sslmode=disable&pool_max_conns=10");
+  EXPECT_TRUE(hosts.error().message().contains("\"pool_max_conns\"")) << hosts.error().message();
+  for (const char* url :
+       {"postgres://u:p?@a/b%40c", "postgres://a/b?user=me@corp", "postgres://u@a?sslrootcert=/x@y"}) {
+    EXPECT_TRUE(parse_hosts(url)) << url;
   }
 }
 

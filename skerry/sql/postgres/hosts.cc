@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/hosts.h"
 
+#include <algorithm>
+#include <memory>
+
 #include "skerry/sql/postgres/libpq.h"
 #include "skerry/sql/postgres/text_format.h"
 
@@ -9,10 +12,16 @@ namespace {
 
 constexpr std::uint16_t kDefaultPort = 5432;
 
-std::vector<std::string> split_at_commas(std::string_view list) {
+using ParsedUrl = std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)>;
+
+ParsedUrl parse_url(const std::string& url) {
+  return {libpq().PQconninfoParse(url.c_str(), nullptr), libpq().PQconninfoFree};
+}
+
+std::vector<std::string> split_at(char separator, std::string_view list) {
   std::vector<std::string> items(1);
   for (const char c : list) {
-    if (c == ',') {
+    if (c == separator) {
       items.emplace_back();
     } else {
       items.back() += c;
@@ -27,22 +36,48 @@ Error malformed_url() {
       "parameter names and with special characters percent-encoded");
 }
 
+// Returns the database's name and the parameters, as libpq divides the URL: "/shop?sslmode=require".
+std::string_view after_hosts(std::string_view url) {
+  if (const std::size_t scheme = url.find("://"); scheme != std::string_view::npos) url.remove_prefix(scheme + 3);
+  if (const std::size_t at = url.find('@'); at < url.find('/')) url.remove_prefix(at + 1);
+  return url.substr(std::min(url.find_first_of("/?"), url.size()));
+}
+
+// libpq's own message may quote the password. So may the name of a parameter, if it precedes an "@" or follows a
+// password, because the password may have an unencoded "?" or "&".
+Error why_malformed(std::string_view url) {
+  const std::string_view rest = after_hosts(url);
+  if (rest.contains('@') || !rest.contains('?')) return malformed_url();
+  for (const std::string& parameter : split_at('&', rest.substr(rest.find('?') + 1))) {
+    const std::string name = parameter.substr(0, parameter.find('='));
+    if (name.ends_with("password") || name == parameter) break;
+    if (parse_url("postgres://?" + parameter)) continue;
+    return Error::invalid_argument(
+        "the PostgreSQL URL has the parameter \"{}\", which libpq does not know or whose value is malformed; remove "
+        "it, or percent-encode its value",
+        name);
+  }
+  return malformed_url();
+}
+
 }  // namespace
 
 Result<std::vector<Host>> parse_hosts(const std::string& url) {
   if (Result<> loaded = load_libpq(); !loaded) return fail(std::move(loaded));
-  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> parsed(
-      libpq().PQconninfoParse(url.c_str(), nullptr), libpq().PQconninfoFree);
-  if (!parsed) return fail(malformed_url());
+  // With an unencoded "@" or "/" in the password, part of it would be looked up as a host or sent as a database name.
+  const std::string_view rest = after_hosts(url);
+  if (rest.substr(0, rest.find('?')).contains('@')) return fail(malformed_url());
+  const ParsedUrl parsed = parse_url(url);
+  if (!parsed) return fail(why_malformed(url));
   Keywords keywords{{"fallback_application_name", "skerry"}};
   for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option) {
     if (option->val != nullptr) keywords[option->keyword] = option->val;
   }
   keywords["client_encoding"] = "UTF8";
 
-  auto names = split_at_commas(keywords["host"]);
-  auto addresses = split_at_commas(keywords["hostaddr"]);
-  auto ports = split_at_commas(keywords["port"]);
+  auto names = split_at(',', keywords["host"]);
+  auto addresses = split_at(',', keywords["hostaddr"]);
+  auto ports = split_at(',', keywords["port"]);
   const std::size_t count = std::max(names.size(), addresses.size());
   for (auto* list : {&names, &addresses, &ports}) {
     if (list->size() == 1) list->resize(count, std::string(list->front()));
