@@ -43,6 +43,9 @@ struct PostgresOptions {
   /// Whether a connection keeps its server session, so that prepared statements and settings last. By default, it is
   /// assumed to unless a pooler such as PgBouncer is detected. Set it to true for a pooler in session mode.
   std::optional<bool> session_state = std::nullopt;
+  /// The time zone of each new connection; if empty, the server's. Only with "UTC" do current_timestamp and now() put
+  /// the same time into a `timestamp` column as a Timestamp argument does.
+  std::string time_zone = {};
 };
 
 struct DatabaseOptions {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/error.h"
 
+#include <algorithm>
 #include <array>
 
 #include "skerry/sql/postgres/libpq.h"
@@ -98,11 +99,11 @@ bool is_conflict(const Error& error) {
   return sqlstate == "40001" || sqlstate == "40P01";
 }
 
-// The result type changed, the statement is gone, or a parameter's inferred type or range no longer fits its column.
+// The result type changed, the statement or a type is gone, or a parameter's inferred type no longer fits its column.
 bool may_be_stale_statement(const Error& error) {
-  const std::string_view sqlstate = error.detail("sqlstate");
-  return sqlstate == "0A000" || sqlstate == "26000" || sqlstate == "42804" || sqlstate == "42883" ||
-         sqlstate == "22003";
+  constexpr auto kSqlstates =
+      std::to_array<std::string_view>({"0A000", "22003", "26000", "42725", "42804", "42846", "42883", "XX000"});
+  return std::ranges::find(kSqlstates, error.detail("sqlstate")) != kSqlstates.end();
 }
 
 }  // namespace skerry::sql::internal::postgres

@@ -38,9 +38,11 @@
   X(PQgetvalue)                   \
   X(PQisBusy)                     \
   X(PQnfields)                    \
+  X(PQnparams)                    \
   X(PQnotifies)                   \
   X(PQntuples)                    \
   X(PQparameterStatus)            \
+  X(PQparamtype)                  \
   X(PQpipelineStatus)             \
   X(PQpipelineSync)               \
   X(PQputCopyData)                \
@@ -48,6 +50,7 @@
   X(PQresultErrorField)           \
   X(PQresultErrorMessage)         \
   X(PQresultStatus)               \
+  X(PQsendDescribePrepared)       \
   X(PQsendPrepare)                \
   X(PQsendQuery)                  \
   X(PQsendQueryParams)            \

@@ -4,6 +4,9 @@
 #include <openssl/ssl.h>
 #include <poll.h>
 
+#include <algorithm>
+#include <array>
+
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -13,6 +16,7 @@
 #include "skerry/sql/postgres/error.h"
 #include "skerry/sql/postgres/libpq.h"
 #include "skerry/sql/postgres/text_format.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -79,6 +83,11 @@ std::vector<Value> row_values(const PGresult* reply, int row) {
   return values;
 }
 
+bool is_utc(const char* zone) {
+  constexpr auto kNames = std::to_array<std::string_view>({"UTC", "Etc/UTC", "GMT", "Etc/GMT"});
+  return zone == nullptr || std::ranges::find(kNames, zone) != kNames.end();
+}
+
 bool starts_copy(const PGresult* reply) {
   const ExecStatusType status = libpq().PQresultStatus(reply);
   return status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH;
@@ -129,15 +138,20 @@ Task<> Session::log_in() {
 Task<> Session::configure(DatabaseOptions options) {
   StatementResult process;
   add(statement("select pg_backend_pid()"), {}, &process);
-  // Poolers keep this setting for each client.
+  // Poolers keep these two settings for each client.
+  const std::vector<Value> zone = values(options.postgres.time_zone);
+  if (!options.postgres.time_zone.empty()) add("select set_config('timezone', ?, false)", zone);
   const char* date_style = libpq().PQparameterStatus(handle_, "DateStyle");
   if (date_style == nullptr || !std::string_view(date_style).starts_with("ISO")) add("set datestyle = iso");
   co_await exchange(options.postgres.connect_timeout);
+  has_local_zone_ = options.postgres.time_zone.empty() && !is_utc(libpq().PQparameterStatus(handle_, "TimeZone"));
   // A pooler announces a process ID of its own making.
   const bool direct = process.rows.size() == 1 && process.rows[0].as<int>() == libpq().PQbackendPID(handle_);
   const bool keeps_state = options.postgres.session_state.value_or(direct);
-  settings_ = {"select set_config('idle_in_transaction_session_timeout', ?2, ?1)",
-               values(!keeps_state, options.postgres.idle_transaction_timeout.count())};
+  // With extra_float_digits = 0, which some servers have, a double would lose its last digits on the way here.
+  settings_ = {
+      "select set_config('idle_in_transaction_session_timeout', ?2, ?1), set_config('extra_float_digits', '3', ?1)",
+      values(!keeps_state, options.postgres.idle_transaction_timeout.count())};
   if (!options.schema.empty()) {
     settings_.sql += ", set_config('search_path', ?3, ?1)";
     settings_.arguments.emplace_back(quote_identifier(options.schema));
@@ -209,6 +223,7 @@ Result<> Session::send_queue() {
   error_.reset();
   busy_ = true;
   partly_read_ = false;  // the reply will cause an edge
+  unnamed_ = nullptr;
   for (Request& request : queue_) {
     if (!send(request)) return fail(lose());
   }
@@ -216,15 +231,15 @@ Result<> Session::send_queue() {
   return {};
 }
 
-// Arguments have no declared type, so that the server infers it. Strings and blobs are not copied.
-bool Session::send(Request& request) {
-  const std::size_t size = request.arguments.size();
+// Strings and blobs are not copied.
+void Session::point_at(std::span<const Value> arguments) {
+  const std::size_t size = arguments.size();
   if (numbers_.size() < size) numbers_.resize(size);
   pointers_.assign(size, nullptr);
   lengths_.assign(size, 0);
   formats_.assign(size, 0);
   for (std::size_t i = 0; i < size; ++i) {
-    const Value& argument = request.arguments[i];
+    const Value& argument = arguments[i];
     if (const auto* text = std::get_if<std::string>(&argument)) {
       pointers_[i] = text->c_str();
     } else if (const auto* blob = std::get_if<Blob>(&argument)) {
@@ -233,26 +248,38 @@ bool Session::send(Request& request) {
       formats_[i] = 1;  // binary
     } else if (!std::holds_alternative<std::monostate>(argument)) {
       numbers_[i].clear();
-      append_text(numbers_[i], argument);
+      append_plain_text(numbers_[i], argument);
       pointers_[i] = numbers_[i].c_str();
     }
   }
-  const int count = static_cast<int>(size);
+}
+
+// Arguments have no declared type, so that the server infers it.
+bool Session::send(Request& request) {
+  point_at(request.arguments);
+  const int count = static_cast<int>(request.arguments.size());
   CachedStatement& cached = *request.statement;
   const char* sql = cached.text.sql.c_str();
-  if (!keeps_state_ || cached.text.kind == StatementKind::kUtility) {
-    cached.columns = nullptr;  // only a prepared statement always returns the same columns
-    return libpq().PQsendQueryParams(handle_, sql, count, nullptr, pointers_.data(), lengths_.data(), formats_.data(),
-                                     0) != 0;
-  }
-  if (cached.name.empty()) {
+  const bool may_prepare = keeps_state_ && cached.text.kind != StatementKind::kUtility;
+  if (may_prepare && cached.name.empty()) {
     cached.name = fmt::format("skerry_{}", ++names_);
     cached.prepared_in = turn_;
     request.prepares = true;
     if (libpq().PQsendPrepare(handle_, cached.name.c_str(), sql, count, nullptr) == 0) return false;
+    if (libpq().PQsendDescribePrepared(handle_, cached.name.c_str()) == 0) return false;
   }
-  return libpq().PQsendQueryPrepared(handle_, cached.name.c_str(), count, pointers_.data(), lengths_.data(),
-                                     formats_.data(), 0) != 0;
+  // The turn that prepared the statement holds locks on its tables.
+  request.uses_name = may_prepare && (cached.prepared_in == turn_ ||
+                                      std::ranges::equal(cached.parameter_types, request.arguments, holds_unchanged));
+  if (!request.uses_name) {
+    cached.columns = nullptr;  // only a prepared statement always returns the same columns
+    if (std::exchange(unnamed_, &cached) != &cached || !may_prepare) {
+      return libpq().PQsendQueryParams(handle_, sql, count, nullptr, pointers_.data(), lengths_.data(), formats_.data(),
+                                       0) != 0;
+    }
+  }
+  return libpq().PQsendQueryPrepared(handle_, request.uses_name ? cached.name.c_str() : "", count, pointers_.data(),
+                                     lengths_.data(), formats_.data(), 0) != 0;
 }
 
 // Also reads, because the server stops reading when its own output is blocked.
@@ -293,13 +320,8 @@ Task<Session::Reply> Session::next_reply() {
 // libpq ends the replies to each command with a null.
 Task<> Session::read_replies() {
   co_await flush();
-  for (const Request& request : queue_) {
-    while (request.prepares) {
-      const Reply reply = co_await next_reply();
-      if (!reply) break;
-      if (libpq().PQresultStatus(reply.get()) != PGRES_COMMAND_OK) request.statement->name.clear();
-      co_await take_reply(request, reply.get());
-    }
+  for (Request& request : queue_) {
+    if (request.prepares) co_await read_preparation(&request);
     // Single-row mode costs three allocations per row, but without it libpq would buffer any number of rows.
     if (!is_limited_to(max_rows_, request.statement->text.limit, request.arguments))
       libpq().PQsetSingleRowMode(handle_);
@@ -308,12 +330,37 @@ Task<> Session::read_replies() {
   co_await drain();
 }
 
+// The replies to two commands: prepare and describe.
+Task<> Session::read_preparation(Request* request) {
+  CachedStatement& cached = *request->statement;
+  for (int command = 0; command < 2; ++command) {
+    while (const Reply reply = co_await next_reply()) {
+      if (libpq().PQresultStatus(reply.get()) != PGRES_COMMAND_OK) cached.name.clear();
+      cached.parameter_types.clear();
+      for (int i = 0; i < libpq().PQnparams(reply.get()); ++i)
+        cached.parameter_types.push_back(libpq().PQparamtype(reply.get(), i));
+      co_await take_reply(*request, reply.get());
+    }
+  }
+}
+
+void Session::warn_of_local_timestamps(const PGresult* reply) {
+  for (int i = 0; has_local_zone_ && i < libpq().PQnfields(reply); ++i) {
+    if (!is_timestamp_without_zone(libpq().PQftype(reply, i))) continue;
+    has_local_zone_ = false;
+    log::warning(
+        "a timestamp column is read as UTC, but the server writes the current time into it in its own zone; use "
+        "timestamptz, or set PostgresOptions::time_zone",
+        {{"column", libpq().PQfname(reply, i)}, {"zone", libpq().PQparameterStatus(handle_, "TimeZone")}});
+  }
+}
+
 Result<> Session::take_reply(const Request& request, PGresult* reply) {
   CachedStatement& cached = *request.statement;
   const ExecStatusType status = libpq().PQresultStatus(reply);
   if (status == PGRES_FATAL_ERROR && !error_) {
     error_ = statement_error(reply);
-    if (!cached.name.empty() && cached.prepared_in != turn_ && may_be_stale_statement(*error_)) stale_ = true;
+    if (request.uses_name && cached.prepared_in != turn_ && may_be_stale_statement(*error_)) stale_ = true;
   }
   if (request.result == nullptr) return {};
   const int rows = libpq().PQntuples(reply);
@@ -324,7 +371,10 @@ Result<> Session::take_reply(const Request& request, PGresult* reply) {
           "the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", max_rows_));
     }
     std::vector<Value> fields = row_values(reply, row);
-    if (!cached.columns || cached.columns->size() != fields.size()) cached.columns = column_names(reply);
+    if (!cached.columns || cached.columns->size() != fields.size()) {
+      cached.columns = column_names(reply);
+      warn_of_local_timestamps(reply);
+    }
     request.result->rows.emplace_back(cached.columns, std::move(fields));
   }
   if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK) request.result->changes += changed_rows(reply);

@@ -3,6 +3,10 @@
 // Session is one PostgreSQL connection, in libpq's non-blocking pipeline mode. add() queues statements, and exchange()
 // sends them in one write and reads their results. A statement is prepared in the round trip of its first execution.
 //
+// A prepared statement keeps the types of its parameters when another session alters a column, and the server converts
+// to the new type without a word: "01234" arrives in a text column as 1234. So it serves only arguments that pass
+// through those types unchanged. For others, the server parses the text again.
+//
 // For one task at a time, which must call attach() first. A cancelled call leaves the session busy until recover().
 #pragma once
 
@@ -33,6 +37,8 @@ struct CachedStatement {
   std::string name;
   /// The turn that prepared it.
   std::uint64_t prepared_in = 0;
+  /// The types that the server inferred for its parameters then.
+  std::vector<unsigned> parameter_types = {};
   Columns columns;
 };
 
@@ -97,6 +103,7 @@ class Session {
     std::span<const Value> arguments;
     StatementResult* result;
     bool prepares = false;
+    bool uses_name = false;
   };
   struct TextHash : std::hash<std::string_view> {
     using is_transparent = void;
@@ -110,9 +117,12 @@ class Session {
   Task<> log_in();
   Task<> configure(DatabaseOptions options);
   Result<> send_queue();
+  void point_at(std::span<const Value> arguments);
   bool send(Request& request);
   Task<> flush();
   Task<> read_replies();
+  Task<> read_preparation(Request* request);
+  void warn_of_local_timestamps(const pg_result* reply);
   Task<Reply> next_reply();
   Result<> take_reply(const Request& request, pg_result* reply);
   Task<> send_copy_data(CopySource read, Timeout timeout);
@@ -131,6 +141,8 @@ class Session {
   std::uint64_t names_ = 0;
   std::uint64_t turn_ = 0;
   std::vector<Request> queue_;
+  // The statement that the server holds without a name. Valid while the queue is being sent.
+  const CachedStatement* unnamed_ = nullptr;
   // The first error that the server reported for the current request.
   std::optional<Error> error_;
   // Buffers for the arguments of one statement, kept to avoid allocations.
@@ -146,6 +158,8 @@ class Session {
   bool invalidated_ = false;
   bool lost_ = false;
   bool retired_ = false;
+  // No time zone was chosen, the server's is not UTC, and no warning has said so.
+  bool has_local_zone_ = false;
 };
 
 }  // namespace skerry::sql::internal::postgres

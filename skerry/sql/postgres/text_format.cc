@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
+#include <cstdint>
+#include <utility>
 
 #include "skerry/base/encoding.h"
 
@@ -16,10 +19,20 @@ enum class TypeOid : unsigned {
   kInt8 = 20,
   kInt2 = 21,
   kInt4 = 23,
+  kText = 25,
   kOid = 26,
   kFloat4 = 700,
   kFloat8 = 701,
-  kNumeric = 1700
+  kInt2Array = 1005,
+  kInt4Array = 1007,
+  kTextArray = 1009,
+  kVarcharArray = 1015,
+  kInt8Array = 1016,
+  kVarchar = 1043,
+  kTimestamp = 1114,
+  kNumeric = 1700,
+  kUuid = 2950,
+  kFirstUserDefined = 16384,
 };
 
 template <class T>
@@ -74,9 +87,45 @@ TextKind kind_of_type(unsigned oid) {
       return TextKind::kReal;
     case TypeOid::kBytea:
       return TextKind::kBlob;
+    default:
+      return TextKind::kText;
   }
-  return TextKind::kText;
 }
+
+bool holds_unchanged(unsigned oid, const Value& value) {
+  const auto type = static_cast<TypeOid>(oid);
+  // A user's type may have been dropped.
+  if (std::holds_alternative<std::monostate>(value)) return type < TypeOid::kFirstUserDefined;
+  const auto* integer = std::get_if<std::int64_t>(&value);
+  const auto* text = std::get_if<std::string>(&value);
+  switch (type) {
+    case TypeOid::kBool:
+      return integer != nullptr && (*integer == 0 || *integer == 1);
+    case TypeOid::kInt2:
+      return integer != nullptr && std::in_range<std::int16_t>(*integer);
+    case TypeOid::kInt4:
+      return integer != nullptr && std::in_range<std::int32_t>(*integer);
+    case TypeOid::kInt8:
+      return integer != nullptr;
+    case TypeOid::kBytea:
+      return std::holds_alternative<Blob>(value);
+    case TypeOid::kText:
+    case TypeOid::kVarchar:
+    case TypeOid::kTextArray:
+    case TypeOid::kVarcharArray:
+      return text != nullptr || integer != nullptr;
+    case TypeOid::kInt2Array:
+    case TypeOid::kInt4Array:
+    case TypeOid::kInt8Array:
+      return text != nullptr && text->find_first_not_of("{},-0123456789") == std::string::npos;
+    case TypeOid::kUuid:
+      return text != nullptr && Uuid::parse(*text).value_or(Uuid()).to_string() == *text;
+    default:
+      return false;
+  }
+}
+
+bool is_timestamp_without_zone(unsigned oid) { return static_cast<TypeOid>(oid) == TypeOid::kTimestamp; }
 
 Value parse_text(std::string_view text, TextKind kind) {
   if (kind == TextKind::kInteger) {
@@ -97,6 +146,19 @@ void append_text(std::string& out, const Value& value) {
   if (const auto* blob = std::get_if<Blob>(&value)) out.append("\\x") += hex_encode(blob->bytes);
 }
 
+void append_plain_text(std::string& out, const Value& value) {
+  if (const auto* real = std::get_if<double>(&value)) {
+    // Beyond 2^53, all digits of a double are not the digits that were meant.
+    std::array<char, 40> digits;
+    const auto written = std::to_chars(digits.data(), digits.data() + digits.size(), *real, std::chars_format::fixed);
+    if (written.ec == std::errc() && std::abs(*real) < 0x1p53) {
+      out.append(digits.data(), written.ptr);
+      return;
+    }
+  }
+  append_text(out, value);
+}
+
 void append_copy_row(std::string& out, std::span<const Value> row) {
   for (const Value& value : row) {
     if (&value != row.data()) out += '\t';
@@ -106,7 +168,7 @@ void append_copy_row(std::string& out, std::span<const Value> row) {
       out += "\\N";
     } else {
       if (std::holds_alternative<Blob>(value)) out += '\\';  // escapes the backslash of "\x"
-      append_text(out, value);
+      append_plain_text(out, value);
     }
   }
   out += '\n';

@@ -28,6 +28,11 @@ TextKind kind_of_type(unsigned oid);
 Value parse_text(std::string_view text, TextKind kind);
 /// Appends nothing for NULL.
 void append_text(std::string& out, const Value& value);
+/// Like append_text(), but a real has no exponent unless it is huge or tiny, so that 100000.0 is also an integer.
+void append_plain_text(std::string& out, const Value& value);
+/// Whether a parameter of this type takes the value as it is, so that nothing is lost if its column has another type.
+bool holds_unchanged(unsigned oid, const Value& value);
+bool is_timestamp_without_zone(unsigned oid);
 /// Appends one line of COPY's text format.
 void append_copy_row(std::string& out, std::span<const Value> row);
 std::string quote_identifier(std::string_view name);
