@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <csignal>
+#include <filesystem>
+#include <functional>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
 #include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/testing/helpers.h"
@@ -249,6 +252,85 @@ TEST_F(TransactionTest, deferred_foreign_key_violation_fails_only_its_transactio
     });
     EXPECT_EQ(failed, 15);
     co_await expect_equal(db.one<int>("select count(*) from child"), 15);
+  }));
+}
+
+// Queues 40 inserts, and `spoil` after every eighth. Every insert must succeed, and every `spoil` fail with `code`.
+Task<> expect_no_spoiled_inserts(Database& db, bool in_bodies, Code code, std::function<Task<>()> spoil) {
+  const int before = co_await count_rows(db);
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    // Holds the writer until the others have been started.
+    co_await db.transaction([&](Transaction&) -> Task<> {
+      for (int i = 0; i < 40; ++i) {
+        scope.go([&, key = std::to_string(before + i)]() -> Task<> {
+          if (in_bodies) co_return co_await db.transaction([&](Transaction& tx) { return insert_row(tx, key); });
+          co_await db.execute("insert into t values (?, 1)", key);
+        });
+        if (i % 8 != 7) continue;
+        scope.go([&]() -> Task<> {
+          const Result<> spoiled = co_await spoil().result();
+          EXPECT_EQ(spoiled ? "no error" : code_name(spoiled.error().code()), code_name(code));
+        });
+      }
+      co_await yield();
+    });
+  });
+  co_await expect_equal(count_rows(db), before + 40);
+}
+
+TEST_F(TransactionTest, a_schema_that_rolls_back_fails_only_the_rejected_statement) {
+  for (const char* schema :
+       {"create table u (x); create trigger r before insert on u begin select raise(rollback, 'no'); end",
+        "create table u (x not null on conflict rollback)", "create temp table u (x not null on conflict rollback)"}) {
+    std::filesystem::remove(path());
+    expect_ran(with_table([this, schema](Database& db) -> Task<> {
+      const auto other = co_await Database::open({.path = path()});
+      Database& author = std::string_view(schema).contains("temp") ? db : *other;
+      co_await author.transaction([&](Transaction& tx) { return tx.script(schema); });
+      co_await expect_no_spoiled_inserts(db, true, Code::kFailedPrecondition,
+                                         [&]() -> Task<> { co_await db.execute("insert into u values (null)"); });
+    }));
+  }
+}
+
+TEST_F(TransactionTest, or_rollback_undoes_only_its_own_transaction) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("create table u (rollback_reason default 'rollback')");
+    const DatabaseStats before = db.stats();
+    co_await expect_no_spoiled_inserts(db, true, Code::kUnavailable, [&] {
+      return db.transaction([](Transaction& tx) -> Task<> {
+        co_await insert_row(tx, "undone");
+        const auto rejected = co_await tx.execute("insert or rollback into t values ('undone', 1)").result();
+        EXPECT_EQ(rejected.error().code(), Code::kAlreadyExists);
+      });
+    });
+    co_await expect_no_spoiled_inserts(db, true, Code::kFailedPrecondition, [&] {
+      return db.transaction([](Transaction& tx) { return tx.script("select 1; UPDATE OR ROLLBACK t set v = -1"); });
+    });
+    EXPECT_LT(db.stats().commits - before.commits, 40U);
+  }));
+}
+
+TEST_F(TransactionTest, a_write_that_does_not_fit_fails_no_other_statement) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("pragma max_page_count = 20");
+    co_await expect_no_spoiled_inserts(db, false, Code::kResourceExhausted, [&]() -> Task<> {
+      co_await db.execute("insert into t values (?, 1)", std::string(200'000, 'x'));
+    });
+  }));
+}
+
+TEST_F(TransactionTest, pragmas_for_foreign_keys_end_with_their_transaction) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await expect_no_spoiled_inserts(db, true, Code::kAborted, [&] {
+      return db.transaction([](Transaction& tx) -> Task<> {
+        co_await expect_equal(tx.one<bool>("pragma foreign_keys"), true);
+        co_await expect_equal(tx.one<bool>("pragma defer_foreign_keys"), false);
+        co_await tx.script("pragma foreign_keys = off; pragma defer_foreign_keys = on");
+        co_await expect_equal(tx.one<bool>("pragma foreign_keys"), false);
+        co_await Error::aborted("not this one");
+      });
+    });
   }));
 }
 

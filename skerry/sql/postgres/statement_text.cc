@@ -5,92 +5,11 @@
 #include <span>
 #include <vector>
 
+#include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
-
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-char to_upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
-bool starts_word(char c) {
-  return (to_upper(c) >= 'A' && to_upper(c) <= 'Z') || c == '_' || static_cast<unsigned char>(c) >= 0x80;
-}
-bool continues_tag(char c) { return starts_word(c) || is_digit(c); }
-bool continues_word(char c) { return continues_tag(c) || c == '$'; }
-
-struct Token {
-  std::string_view text;
-  int depth = 0;  // of parentheses
-
-  bool is(std::initializer_list<std::string_view> keywords) const {
-    return std::ranges::any_of(keywords, [&](auto keyword) { return std::ranges::equal(text, keyword, {}, to_upper); });
-  }
-  bool is_word() const { return starts_word(text[0]) && !text.contains('\''); }
-  bool is_name() const { return is_word() || text[0] == '"'; }
-  bool is_write() const { return is({"INSERT", "UPDATE", "DELETE", "MERGE"}); }
-  bool is_native_placeholder() const { return text.size() > 1 && text[0] == '$' && is_digit(text[1]); }
-};
-
-// The *_length functions measure the token at the start of the text. An unterminated token runs to the end.
-
-std::size_t run_length(std::string_view text, bool (*continues)(char)) {
-  return static_cast<std::size_t>(std::find_if_not(text.begin() + 1, text.end(), continues) - text.begin());
-}
-
-std::size_t quoted_length(std::string_view text, bool backslash_escapes) {
-  for (std::size_t i = 1; i < text.size(); ++i) {
-    if (text[i] == text[0] && !text.substr(i + 1).starts_with(text[0])) return i + 1;
-    if (text[i] == text[0] || (backslash_escapes && text[i] == '\\')) ++i;
-  }
-  return text.size();
-}
-
-std::size_t block_comment_length(std::string_view text) {
-  std::size_t depth = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const std::string_view pair = text.substr(i, 2);
-    if (pair == "/*") ++depth;
-    if (pair == "*/" && --depth == 0) return i + 2;
-    if (pair == "/*" || pair == "*/") ++i;
-  }
-  return text.size();
-}
-
-// $1, or $tag$text$tag$
-std::size_t dollar_length(std::string_view text) {
-  if (text.size() > 1 && is_digit(text[1])) return run_length(text, is_digit);
-  const std::size_t name = run_length(text, continues_tag);
-  if (!text.substr(name).starts_with('$')) return 1;
-  const std::string_view tag = text.substr(0, name + 1);
-  const std::size_t closing = text.find(tag, tag.size());
-  return closing == std::string_view::npos ? text.size() : closing + tag.size();
-}
-
-std::size_t token_length(std::string_view text) {
-  if (text.starts_with("--")) return std::min(text.find_first_of("\r\n"), text.size());
-  if (text.starts_with("/*")) return block_comment_length(text);
-  if (text.starts_with("e'") || text.starts_with("E'")) return 1 + quoted_length(text.substr(1), true);
-  if (text[0] == '\'' || text[0] == '"') return quoted_length(text, false);
-  if (text[0] == '$') return dollar_length(text);
-  if (text[0] == '?') return text.starts_with("??") ? 2 : run_length(text, is_digit);
-  if (is_digit(text[0])) return run_length(text, is_digit);
-  return starts_word(text[0]) ? run_length(text, continues_word) : 1;
-}
-
-// Leaves out white space and comments.
-std::vector<Token> tokenize(std::string_view sql) {
-  std::vector<Token> tokens;
-  int depth = 0;
-  while (!sql.empty()) {
-    const std::string_view text = sql.substr(0, token_length(sql));
-    sql.remove_prefix(text.size());
-    if (static_cast<unsigned char>(text[0]) <= ' ' || text.starts_with("--") || text.starts_with("/*")) continue;
-    if (text == ")") --depth;
-    tokens.push_back({text, depth});
-    if (text == "(") ++depth;
-  }
-  return tokens;
-}
 
 // As in SQLite, a bare `?` has the number after the highest one so far.
 void number_placeholders(std::string_view sql, std::span<const Token> tokens, StatementText& out) {
@@ -169,7 +88,7 @@ StatementKind classify(std::span<const Token> tokens, const Token& operation) {
 }  // namespace
 
 StatementText scan_statement(std::string_view sql) {
-  const std::vector<Token> tokens = tokenize(sql);
+  const std::vector<Token> tokens = tokenize(sql, Engine::kPostgres);
   StatementText out;
   number_placeholders(sql, tokens, out);
   auto operation = std::ranges::find_if(tokens, &Token::is_word);
@@ -183,7 +102,7 @@ StatementText scan_statement(std::string_view sql) {
   out.kind = classify(tokens, *operation);
   out.changes_settings = has_session_setting(tokens);
   std::ranges::transform(operation->text, std::back_inserter(out.operation), to_upper);
-  if (operation->is({"SELECT"})) out.limit = find_limit(tokenize(out.sql));
+  if (operation->is({"SELECT"})) out.limit = find_limit(tokenize(out.sql, Engine::kPostgres));
   out.table = find_table({operation, tokens.end()});
   out.summary = out.table.empty() ? out.operation : out.operation + ' ' + out.table;
   return out;

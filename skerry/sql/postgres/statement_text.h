@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Scans SQL text to number its placeholders and to find out what it does. It knows PostgreSQL's quotes and comments,
-// but not its grammar: the server reports syntax errors. Pure.
+// Scans SQL text to number its placeholders for PostgreSQL and to find out what it does. Pure.
 #pragma once
 
 #include <cstddef>

@@ -4,11 +4,17 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <cmath>
+#include <filesystem>
 #include <mutex>
 #include <thread>
+#include <utility>
 
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/sql/postgres/text_format.h"
+#include "skerry/sql/sqlite/adapted_text.h"
+#include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/sqlite/error.h"
 
 namespace skerry::sql::internal {
@@ -72,8 +78,17 @@ void keep_savepoints_in_memory() {
   std::call_once(once, [] { sqlite3_config(SQLITE_CONFIG_STMTJRNL_SPILL, kMaxSavepointMemoryBytes); });
 }
 
-bool is_blank(std::string_view sql) {
-  return std::all_of(sql.begin(), sql.end(), [](char c) { return c == ' ' || c == '\n' || c == '\t' || c == ';'; });
+bool has_temporary_directory(sqlite3* connection) {
+  char* name = nullptr;
+  const int code = sqlite3_file_control(connection, "main", SQLITE_FCNTL_TEMPFILENAME, static_cast<void*>(&name));
+  const Defer release([name] { sqlite3_free(name); });
+  return code != SQLITE_OK || name == nullptr || name[0] != '\0';
+}
+
+// The failures that an ON CONFLICT clause governs.
+bool is_conflict(int code) {
+  return code == SQLITE_CONSTRAINT_UNIQUE || code == SQLITE_CONSTRAINT_PRIMARYKEY || code == SQLITE_CONSTRAINT_ROWID ||
+         code == SQLITE_CONSTRAINT_NOTNULL || code == SQLITE_CONSTRAINT_CHECK;
 }
 
 }  // namespace
@@ -105,6 +120,7 @@ Result<> Connection::open_file() {
   const int code = sqlite3_open_v2(options_.path.c_str(), &handle_, flags, nullptr);
   if (code != SQLITE_OK) return fail(sqlite_error(handle_, code, fmt::format("open {}", options_.path)));
   install_handlers();
+  add_decimal_collation(handle_);
   return {};
 }
 
@@ -118,12 +134,10 @@ void Connection::install_handlers() {
         return 1;
       },
       this);
-  // Only Database may begin and end transactions, because it tracks their state.
   sqlite3_set_authorizer(
       handle_,
-      [](void* self, int action, const char*, const char*, const char*, const char*) {
-        const bool control = action == SQLITE_TRANSACTION || action == SQLITE_SAVEPOINT || action == SQLITE_ATTACH;
-        return control && !static_cast<Connection*>(self)->controlling_ ? SQLITE_DENY : SQLITE_OK;
+      [](void* self, int action, const char* first, const char* second, const char*, const char*) {
+        return static_cast<Connection*>(self)->authorize(action, first, second);
       },
       this);
   // An interrupted write would roll back its whole transaction, which others may share: only readers are stopped.
@@ -133,13 +147,36 @@ void Connection::install_handlers() {
       [](void* self) { return steady_now() >= static_cast<Connection*>(self)->deadline_ ? 1 : 0; }, this);
 }
 
+int Connection::authorize(int action, const char* first, const char* second) {
+  if (action == SQLITE_DROP_TABLE) compiled_.dropped_table = first;
+  if (action == SQLITE_PRAGMA && second != nullptr) compiled_.sets_pragma = true;
+  if (controlling_) return SQLITE_OK;
+  // Only Database may begin and end transactions, because it tracks their state.
+  if (action == SQLITE_TRANSACTION || action == SQLITE_SAVEPOINT || action == SQLITE_ATTACH) return SQLITE_DENY;
+  if (action != SQLITE_PRAGMA || second == nullptr) return SQLITE_OK;
+  if (sqlite3_stricmp(first, "defer_foreign_keys") == 0) defers_foreign_keys_ = true;
+  if (sqlite3_stricmp(first, "foreign_keys") != 0) return SQLITE_OK;
+  compiled_.foreign_keys = second;
+  return SQLITE_IGNORE;
+}
+
 Result<> Connection::configure() {
   Result<> done = switch_to_wal();
   for (const char* pragma : {"pragma synchronous=full", "pragma foreign_keys=on"}) {
     if (done) done = control(pragma, Deadline::max());
   }
   if (done && options_.read_only) done = control("pragma query_only=on", Deadline::max());
+  if (done && !options_.read_only) done = provide_temporary_directory();
   return done;
+}
+
+// Larger statements need temporary files, and on a read-only root file system the database's directory is the only
+// place for them. The directory is a setting of the whole process.
+Result<> Connection::provide_temporary_directory() {
+  if (has_temporary_directory(handle_)) return {};
+  const std::filesystem::path file(sqlite3_db_filename(handle_, "main"));
+  const std::string pragma = "pragma temp_store_directory = " + quote_identifier(file.parent_path().string());
+  return control(pragma.c_str(), Deadline::max());
 }
 
 // SQLite does not call the busy handler for every lock that the mode change takes, so retry here.
@@ -168,16 +205,30 @@ Error Connection::last_error(std::string_view what) const {
 
 bool Connection::in_transaction() const { return sqlite3_get_autocommit(handle_) == 0; }
 
-bool Connection::has_open_foreign_keys() const {
-  int current = 0;
+Result<> Connection::check_member() {
+  int violations = 0;
   int highest = 0;
-  sqlite3_db_status(handle_, SQLITE_DBSTATUS_DEFERRED_FKS, &current, &highest, 0);
-  return current != 0;
+  sqlite3_db_status(handle_, SQLITE_DBSTATUS_DEFERRED_FKS, &violations, &highest, 0);
+  if (violations != 0)
+    return fail(Error::failed_precondition("the transaction violates a deferred foreign key constraint"));
+  return foreign_keys_.check();
+}
+
+void Connection::end_member() {
+  must_roll_back_ = false;
+  foreign_keys_.end();
+  if (std::exchange(defers_foreign_keys_, false)) (void)control("pragma defer_foreign_keys = off", Deadline::max());
+}
+
+// SQLite compiles its statements again after a change.
+void Connection::enforce_foreign_keys(bool on) {
+  sqlite3_db_config(handle_, SQLITE_DBCONFIG_ENABLE_FKEY, on ? 1 : 0, static_cast<int*>(nullptr));
 }
 
 Result<sqlite3_stmt*> Connection::compile(std::string_view sql, std::size_t* used, bool keep) {
   sqlite3_stmt* statement = nullptr;
   const char* tail = nullptr;
+  compiled_ = {};
   const int code = sqlite3_prepare_v3(handle_, sql.data(), static_cast<int>(sql.size()),
                                       keep ? SQLITE_PREPARE_PERSISTENT : 0, &statement, &tail);
   if (code != SQLITE_OK) return fail(last_error("prepare"));
@@ -185,27 +236,43 @@ Result<sqlite3_stmt*> Connection::compile(std::string_view sql, std::size_t* use
   return statement;
 }
 
-Result<Connection::Statement*> Connection::prepare(std::string_view sql) {
-  if (const auto found = by_sql_.find(sql); found != by_sql_.end()) {
-    if (found->second->control && !controlling_) return fail(Error::internal("prepare: not authorized: {}", sql));
-    statements_.splice(statements_.begin(), statements_, found->second);
-    return &*found->second;
-  }
+Result<Answer> Connection::run_new(std::string_view sql, std::span<const Value> parameters, bool may_keep) {
+  auto text = adapt_text(sql);
+  if (!text) return fail(std::move(text));
   std::size_t used = 0;
-  auto compiled = compile(sql, &used, true);
-  if (!compiled) return fail(std::move(compiled));
-  if (*compiled == nullptr || !is_blank(sql.substr(used))) {
-    sqlite3_finalize(*compiled);
+  auto handle = compile(text->sql, &used, may_keep);
+  if (!handle) return fail(std::move(handle));
+  if (*handle == nullptr || !has_no_statement(std::string_view(text->sql).substr(used))) {
+    sqlite3_finalize(*handle);
     return fail(Error::internal("expected exactly one SQL statement: {}", sql));
+  }
+  declared_rollback_ = declared_rollback_ || text->declares_rollback;
+  Statement statement{std::string(sql), *handle, controlling_, text->rolls_back};
+  // What a DROP or a pragma does is known only when it is compiled.
+  if (!may_keep || text->drops || compiled_.sets_pragma ||
+      sqlite3_bind_parameter_count(*handle) > kMaxCachedParameters) {
+    return execute_once(statement, parameters);
   }
   if (statements_.size() == kMaxCachedStatements) {
     sqlite3_finalize(statements_.back().handle);
     by_sql_.erase(statements_.back().sql);
     statements_.pop_back();
   }
-  statements_.push_front({std::string(sql), *compiled, controlling_});
+  statements_.push_front(std::move(statement));
   by_sql_.emplace(statements_.front().sql, statements_.begin());
-  return &statements_.front();
+  return execute(statements_.front(), parameters);
+}
+
+Result<Answer> Connection::execute_once(Statement& statement, std::span<const Value> parameters) {
+  const Defer finalize([&statement] { sqlite3_finalize(statement.handle); });
+  const Compiled compiled = std::exchange(compiled_, {});
+  if (compiled.foreign_keys && options_.read_only) return Answer{{}, true};
+  if (compiled.foreign_keys) foreign_keys_.set(*compiled.foreign_keys);
+  if (!compiled.dropped_table || options_.read_only) return execute(statement, parameters);
+  if (Result<> ready = foreign_keys_.before_drop(*compiled.dropped_table); !ready) return fail(std::move(ready));
+  auto answer = execute(statement, parameters);
+  foreign_keys_.after_drop();
+  return answer;
 }
 
 Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parameters) {
@@ -215,6 +282,9 @@ Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parame
                                 sqlite3_sql(statement)));
   }
   for (std::size_t i = 0; i < parameters.size(); ++i) {
+    if (const auto* real = std::get_if<double>(&parameters[i]); real != nullptr && std::isnan(*real)) {
+      return fail(Error::invalid_argument("argument {} is NaN, which SQLite would turn into NULL", i + 1));
+    }
     if (std::visit(Binder{statement, static_cast<int>(i) + 1}, parameters[i]) != SQLITE_OK) {
       return fail(last_error("bind"));
     }
@@ -259,11 +329,38 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
   return answer;
 }
 
+Result<Answer> Connection::step_without_rounding(sqlite3_stmt* statement, std::span<const Value> parameters) {
+  if (sqlite3_stmt_readonly(statement) != 0) return step_to_end(statement);
+  const RoundingWatch watch(handle_, parameters);
+  auto answer = step_to_end(statement);
+  if (!answer) return answer;
+  for (const RoundingWatch::Column& column : watch.columns()) {
+    // Whoever declares a column as real expects it to round.
+    const auto names = own_query<std::string>(
+        "select name from pragma_table_xinfo(?) where cid = ? and substr(lower(type), 1, 3) in ('num', 'dec')",
+        values(column.table, column.index));
+    if (names && names->empty()) continue;
+    must_roll_back_ = true;
+    if (!names) return fail(names.error());
+    return fail(Error::invalid_argument(
+        "SQLite would round the number for {}.{} to about 15 digits; store exact decimals in a text column",
+        column.table, names->front()));
+  }
+  return answer;
+}
+
 Result<Answer> Connection::run(std::string_view sql, std::span<const Value> parameters, Deadline deadline) {
   set_deadline(deadline);
-  auto statement = prepare(sql);
-  if (!statement) return fail(std::move(statement));
-  return execute(**statement, parameters);
+  const auto found = by_sql_.find(sql);
+  if (found == by_sql_.end()) return run_new(sql, parameters, true);
+  if (found->second->control && !controlling_) return fail(Error::internal("prepare: not authorized: {}", sql));
+  statements_.splice(statements_.begin(), statements_, found->second);
+  return execute(*found->second, parameters);
+}
+
+Result<Answer> Connection::run_unlimited(std::string_view sql, std::span<const Value> parameters) {
+  const Defer restore([this, limit = std::exchange(options_.max_rows, SIZE_MAX)] { options_.max_rows = limit; });
+  return run(sql, parameters, Deadline::max());
 }
 
 std::optional<Result<Answer>> Connection::run_at_once(std::string_view sql, std::span<const Value> parameters) {
@@ -289,7 +386,8 @@ Result<Answer> Connection::execute(Statement& statement, std::span<const Value> 
   Result<> bound = bind(statement.handle, parameters);
   if (!bound) return fail(std::move(bound));
   const auto begun = steady_now();
-  auto answer = step_to_end(statement.handle);
+  auto answer = step_without_rounding(statement.handle, parameters);
+  if (!answer && statement.rolls_back && is_conflict(sqlite3_extended_errcode(handle_))) must_roll_back_ = true;
   const auto took = steady_now() - begun;
   if (took <= kQuickRun) {
     statement.slow_runs_left = kMaxSlowRuns;
@@ -312,14 +410,21 @@ Result<std::int64_t> Connection::run_each(std::string_view sql, std::span<const 
 
 Result<> Connection::run_script(std::string_view sql, Deadline deadline) {
   set_deadline(deadline);
-  while (!is_blank(sql)) {
+  if (sql.contains('\0')) return fail(Error::internal("the SQL text contains a NUL character"));
+  while (!sql.empty()) {
+    // Only SQLite can tell where a statement ends.
     std::size_t used = 0;
-    auto statement = compile(sql, &used, false);
-    if (!statement) return fail(std::move(statement));
-    Defer finalize([handle = *statement] { sqlite3_finalize(handle); });
+    auto handle = compile(sql, &used, false);
+    if (!handle) return fail(std::move(handle));
+    const std::string_view source = sql.substr(0, used);
     sql.remove_prefix(used);
-    if (*statement == nullptr) continue;  // a comment
-    auto answer = step_to_end(*statement);
+    if (*handle == nullptr) continue;  // a comment
+    const auto text = adapt_text(source);
+    const bool unchanged = text && text->sql == source;
+    if (!unchanged) sqlite3_finalize(*handle);
+    declared_rollback_ = declared_rollback_ || (text && text->declares_rollback);
+    Statement statement{{}, *handle, false, false};
+    auto answer = unchanged ? execute_once(statement, {}) : run_new(source, {}, false);
     if (!answer) return fail(std::move(answer));
   }
   return {};

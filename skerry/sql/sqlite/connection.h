@@ -18,6 +18,7 @@
 
 #include "skerry/base/result.h"
 #include "skerry/sql/backend/answer.h"
+#include "skerry/sql/sqlite/foreign_keys.h"
 
 struct sqlite3;
 struct sqlite3_stmt;
@@ -26,6 +27,8 @@ namespace skerry::sql::internal {
 
 /// The size of each connection's LRU cache of prepared statements.
 inline constexpr std::size_t kMaxCachedStatements = 128;
+/// A statement with more parameters, as for a long list, is too large to keep.
+inline constexpr int kMaxCachedParameters = 2'000;
 
 /// A statement is "quick" after a run that took at most this long, which is about the cost of a round trip to another
 /// thread. Most statements find their data in memory and are faster.
@@ -70,27 +73,57 @@ class Connection {
   /// The variant of control() for workers; see run_at_once().
   std::optional<Result<>> control_at_once(const char* sql);
 
+  /// Runs one of Skerry's own queries, to which max_rows does not apply.
+  template <class T>
+  Result<std::vector<T>> own_query(std::string_view sql, std::span<const Value> parameters = {}) {
+    auto answer = run_unlimited(sql, parameters);
+    if (!answer) return fail(std::move(answer));
+    return rows_as<T>(std::move(answer->rows));
+  }
+
   /// False if no transaction is open, including after an automatic rollback by SQLite (full disk, I/O error).
   bool in_transaction() const;
-  /// True if a deferred foreign key is currently violated, so that a commit would fail.
-  bool has_open_foreign_keys() const;
+  /// True if a statement of the current member of a group commit failed in a way that only its rollback undoes.
+  bool must_roll_back() const { return must_roll_back_; }
+  /// Fails if the member must not commit. Left to the commit, a violated foreign key would fail the whole group.
+  Result<> check_member();
+  /// Keeps the member's pragmas for foreign keys from reaching the next member.
+  void end_member();
+  /// True once this connection has been asked to create a trigger or a constraint that can roll back.
+  bool has_declared_rollback() const { return declared_rollback_; }
+
+  ForeignKeys& foreign_keys() { return foreign_keys_; }
+  /// Unlike the pragma, this works inside a transaction.
+  void enforce_foreign_keys(bool on);
 
  private:
   struct Statement {
     std::string sql;
     sqlite3_stmt* handle;
     bool control;
+    bool rolls_back;         // see AdaptedText
     int slow_runs_left = 0;  // quick while positive
+  };
+  // What the authorizer has seen of the statement that was compiled last.
+  struct Compiled {
+    bool sets_pragma = false;
+    std::optional<std::string> foreign_keys;
+    std::optional<std::string> dropped_table;
   };
 
   explicit Connection(ConnectionOptions options);
   Result<> open_file();
   Result<> configure();
   Result<> switch_to_wal();
-  Result<Statement*> prepare(std::string_view sql);
+  Result<> provide_temporary_directory();
+  int authorize(int action, const char* first, const char* second);
+  Result<Answer> run_new(std::string_view sql, std::span<const Value> parameters, bool may_keep);
+  Result<Answer> run_unlimited(std::string_view sql, std::span<const Value> parameters);
   Result<sqlite3_stmt*> compile(std::string_view sql, std::size_t* used, bool keep);
   Result<> bind(sqlite3_stmt* statement, std::span<const Value> parameters);
   Result<Answer> execute(Statement& statement, std::span<const Value> parameters);
+  Result<Answer> execute_once(Statement& statement, std::span<const Value> parameters);
+  Result<Answer> step_without_rounding(sqlite3_stmt* statement, std::span<const Value> parameters);
   Result<Answer> step_to_end(sqlite3_stmt* statement);
   Row read_row(sqlite3_stmt* statement, const Columns& columns) const;
   Error last_error(std::string_view what) const;
@@ -102,6 +135,11 @@ class Connection {
   Deadline deadline_ = Deadline::max();
   Deadline busy_end_ = Deadline::max();
   bool controlling_ = false;
+  bool must_roll_back_ = false;
+  bool declared_rollback_ = false;
+  bool defers_foreign_keys_ = false;
+  Compiled compiled_;
+  ForeignKeys foreign_keys_{*this};
   std::list<Statement> statements_;  // most recently used first
   std::unordered_map<std::string_view, std::list<Statement>::iterator> by_sql_;
 };

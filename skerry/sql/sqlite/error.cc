@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <cerrno>
+#include <system_error>
 
 namespace skerry::sql::internal {
 namespace {
@@ -68,6 +69,8 @@ std::string_view name_of(int extended) {
       return "SQLITE_CONSTRAINT_CHECK";
     case SQLITE_CONSTRAINT_NOTNULL:
       return "SQLITE_CONSTRAINT_NOTNULL";
+    case SQLITE_CONSTRAINT_TRIGGER:
+      return "SQLITE_CONSTRAINT_TRIGGER";
     default:
       return sqlite3_errstr(extended);
   }
@@ -76,13 +79,21 @@ std::string_view name_of(int extended) {
 }  // namespace
 
 Error sqlite_error(sqlite3* connection, int code, std::string_view what) {
-  const char* message = connection != nullptr ? sqlite3_errmsg(connection) : sqlite3_errstr(code);
+  std::string message = connection != nullptr ? sqlite3_errmsg(connection) : sqlite3_errstr(code);
+  // SQLite has one text for some thirty kinds of I/O error.
+  if (const int primary = code & 0xff;
+      connection != nullptr && (primary == SQLITE_IOERR || primary == SQLITE_CANTOPEN)) {
+    const int number = sqlite3_system_errno(connection);
+    message +=
+        fmt::format(" (extended code {}{})", code, number != 0 ? ": " + std::generic_category().message(number) : "");
+  }
   return Error(code_of(connection, code), fmt::format("{}: {}", what, message))
       .with_detail("sqlite", std::string(name_of(code)));
 }
 
 Error needs_postgres(std::string_view feature) {
-  return Error::unimplemented("SQLite has no {}; use a postgres:// URL or check engine() first", feature);
+  return Error::unimplemented("SQLite has no {}; use a postgres:// URL or check engine() first", feature)
+      .as_server_fault();
 }
 
 }  // namespace skerry::sql::internal

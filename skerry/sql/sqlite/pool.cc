@@ -46,7 +46,7 @@ Task<Answer> Pool::read(std::string_view sql, std::span<const Value> arguments) 
       if (!opened && opened.error().code() == Code::kNotFound) {
         return fail(Error::internal("the database file {} was moved or deleted while in use", options_.path));
       }
-      if (!opened) return fail(std::move(opened));
+      if (!opened) return fail(std::move(opened).error().as_server_fault());
       reader = *std::move(opened);
     }
     return reader->run(sql, arguments, deadline);

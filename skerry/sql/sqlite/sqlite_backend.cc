@@ -5,6 +5,7 @@
 #include "skerry/base/check.h"
 #include "skerry/sql/sqlite/error.h"
 #include "skerry/sql/sqlite/pool.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -27,14 +28,14 @@ class SqliteBackend final : public Backend {
 
   Task<std::vector<StatementResult>> batch(TransactionOptions options, std::vector<Statement> statements) override {
     std::vector<StatementResult> results;
-    co_await transaction(std::move(options),
-                         [&](Transaction& tx) -> Task<> { results = co_await tx.batch(std::move(statements)); });
+    co_await run_statements(kind_of(options), [&](Writer::Turn& turn) -> Task<> {
+      results = co_await turn.run_borrowed_batch(statements);
+    });
     co_return results;
   }
 
   Task<> transaction(TransactionOptions options, TransactionBody body) override {
-    const auto kind = options.lock == kSchemaLock ? TransactionKind::kExclusive : TransactionKind::kShared;
-    Writer::Turn turn(pool_.writer(), kind, co_await pool_.writer().wait_for_turn());
+    Writer::Turn turn(pool_.writer(), kind_of(options), co_await pool_.writer().wait_for_turn());
     co_await turn.run_body(std::move(body));
   }
 
@@ -48,11 +49,31 @@ class SqliteBackend final : public Backend {
   }
 
  private:
+  static TransactionKind kind_of(const TransactionOptions& options) {
+    return options.lock == kSchemaLock ? TransactionKind::kExclusive : TransactionKind::kShared;
+  }
+
+  // When one write does not fit on the disk, SQLite may undo its whole group. Unlike the body of a transaction, plain
+  // statements can run again.
+  template <class F>
+  Task<> run_statements(TransactionKind kind, F run) {
+    for (;; kind = TransactionKind::kAlone) {
+      Writer::Turn turn(pool_.writer(), kind, co_await pool_.writer().wait_for_turn());
+      const Result<> done = co_await turn.run_body([&](Transaction&) { return run(turn); }).result();
+      if (done) co_return;
+      if (!turn.failed_with_group()) co_await done.error();
+    }
+  }
+
   Task<Answer> write_checked(std::string sql, std::vector<Value> arguments, RowCheck check) {
-    Writer::Turn turn(pool_.writer(), TransactionKind::kShared, co_await pool_.writer().wait_for_turn());
     Answer answer;
-    co_await turn.run_body([&](Transaction&) -> Task<> {
-      answer = co_await turn.run(std::move(sql), std::move(arguments));
+    co_await run_statements(TransactionKind::kShared, [&](Writer::Turn& turn) -> Task<> {
+      answer = co_await turn.run_borrowed(sql, arguments);
+      if (turn.has_foreign_keys_off()) {
+        log::warning(
+            "foreign keys stay on, because the pragma lasts only for its own transaction; put it into the migration or "
+            "the transaction that needs it");
+      }
       if (check != nullptr) co_await check(answer.rows);
     });
     co_return answer;

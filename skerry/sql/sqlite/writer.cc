@@ -61,16 +61,19 @@ auto Writer::Turn::on_connection(F use) {
 }
 
 Task<Answer> Writer::Turn::run(std::string sql, std::vector<Value> arguments) {
+  co_return co_await run_borrowed(sql, arguments);
+}
+
+Task<Answer> Writer::Turn::run_borrowed(std::string_view sql, std::span<const Value> arguments) {
   auto guard = co_await one_at_a_time_.lock();
   co_await skerry::internal::EndIfCancelled();
   if (auto answer = run_at_once(sql, arguments)) co_return co_await *std::move(answer);
-  co_return co_await on_connection(
-      [sql = std::move(sql), arguments = std::move(arguments)](Connection& connection, Connection::Deadline deadline) {
-        return connection.run(sql, arguments, deadline);
-      });
+  co_return co_await on_connection([sql, arguments](Connection& connection, Connection::Deadline deadline) {
+    return connection.run(sql, arguments, deadline);
+  });
 }
 
-std::optional<Result<Answer>> Writer::Turn::run_at_once(const std::string& sql, const std::vector<Value>& arguments) {
+std::optional<Result<Answer>> Writer::Turn::run_at_once(std::string_view sql, std::span<const Value> arguments) {
   if (finished_ || !writer_.begin_at_once(*this)) return std::nullopt;
   auto answer = writer_.connection_->run_at_once(sql, arguments);
   if (answer) writer_.at_once_.fetch_add(1, std::memory_order_relaxed);
@@ -97,9 +100,13 @@ Task<> Writer::Turn::run_script(std::string sql) {
 }
 
 Task<std::vector<StatementResult>> Writer::Turn::run_batch(std::vector<Statement> statements) {
+  co_return co_await run_borrowed_batch(statements);
+}
+
+Task<std::vector<StatementResult>> Writer::Turn::run_borrowed_batch(std::span<const Statement> statements) {
   std::vector<StatementResult> results;
-  for (Statement& statement : statements) {
-    Answer answer = co_await run(std::move(statement.sql), std::move(statement.arguments));
+  for (const Statement& statement : statements) {
+    Answer answer = co_await run_borrowed(statement.sql, statement.arguments);
     results.push_back({std::move(answer.rows), answer.changes});
   }
   co_return results;
@@ -138,8 +145,8 @@ Task<> Writer::Turn::finish(bool succeeded) {
   auto guard = co_await one_at_a_time_.lock();
   finished_ = true;
   if (group_ == nullptr) co_return;
-  const bool alone = kind_ == TransactionKind::kExclusive || writer_.queued_.load(std::memory_order_relaxed) == 0;
-  const bool commit_now = alone || group_->succeeded + 1 >= kMaxGroup;
+  const bool alone = kind_ != TransactionKind::kShared || writer_.queued_.load(std::memory_order_relaxed) == 0;
+  const bool commit_now = alone || group_->succeeded + 1 >= kMaxGroup || (succeeded && !writer_.may_keep_group_open());
   if (succeeded && !commit_now) {
     writer_.end(*this, succeeded, commit_now);
   } else {
@@ -149,6 +156,9 @@ Task<> Writer::Turn::finish(bool succeeded) {
   if (!succeeded) co_return;
   if (!group_->outcome) co_await wait_for_commit();
   if (guard_) writer_.wal_reset_watch_.report();
+  if (const Result<>& outcome = *group_->outcome; !outcome && group_->members > 1) {
+    failed_with_group_ = outcome.error() == lost_error() || outcome.error().code() == Code::kResourceExhausted;
+  }
   co_await Result<>(*group_->outcome);
 }
 
@@ -167,11 +177,11 @@ Task<> Writer::Turn::wait_for_commit() {
 
 Result<> Writer::begin(Turn& turn, Connection::Deadline deadline) {
   if (turn.group_ != nullptr) {
-    if (turn.group_ == open_group_ && connection_->in_transaction()) return {};
+    if (turn.group_ == open_group_ && connection_->in_transaction() && !connection_->must_roll_back()) return {};
     return fail(lost_error());
   }
   const bool exclusive = turn.kind_ == TransactionKind::kExclusive;
-  if (exclusive && open_group_ != nullptr) commit();
+  if (turn.kind_ != TransactionKind::kShared && open_group_ != nullptr) commit();
   if (open_group_ == nullptr) {
     Result<> begun = connection_->control(exclusive ? "begin exclusive" : kBegin, deadline);
     if (!begun) return begun;
@@ -180,14 +190,21 @@ Result<> Writer::begin(Turn& turn, Connection::Deadline deadline) {
   Result<> saved = connection_->control("savepoint member", Connection::Deadline::max());
   if (saved) {
     turn.group_ = open_group_;
+    ++open_group_->members;
+    connection_->foreign_keys().begin(exclusive);
   } else if (open_group_->succeeded == 0) {
     roll_back(saved);
   }
   return saved;
 }
 
+bool Writer::may_keep_group_open() {
+  return connection_->in_transaction() && !connection_->foreign_keys().needs_check() &&
+         rollback_watch_.allows_group(*connection_);
+}
+
 bool Writer::begin_at_once(Turn& turn) {
-  if (turn.group_ == nullptr && turn.kind_ == TransactionKind::kExclusive) return false;
+  if (turn.group_ == nullptr && turn.kind_ != TransactionKind::kShared) return false;
   if (turn.group_ == nullptr && open_group_ == nullptr) {
     const auto begun = connection_->control_at_once(kBegin);
     if (!begun || !*begun) return false;
@@ -199,12 +216,13 @@ bool Writer::begin_at_once(Turn& turn) {
 
 void Writer::end(Turn& turn, bool succeeded, bool commit_now) {
   if (turn.group_ != open_group_) return;
-  if (!connection_->in_transaction()) return roll_back(fail(lost_error()));
-  if (succeeded && connection_->has_open_foreign_keys()) {
-    // Left to the commit, the violation would fail the whole group.
-    turn.own_failure_ = Error::failed_precondition("the transaction violates a deferred foreign key constraint");
-    succeeded = false;
+  if (succeeded && connection_->in_transaction()) {
+    const Result<> sound = connection_->must_roll_back() ? fail(lost_error()) : connection_->check_member();
+    if (!sound) turn.own_failure_ = sound.error();
+    succeeded = sound.has_value();
   }
+  connection_->end_member();
+  if (!connection_->in_transaction()) return roll_back(fail(lost_error()));
   if (succeeded) {
     Result<> released = connection_->control("release member", Connection::Deadline::max());
     if (!released) return roll_back(std::move(released));
@@ -225,6 +243,7 @@ void Writer::commit() {
   commits_.fetch_add(1, std::memory_order_relaxed);
   transactions_.fetch_add(open_group_->succeeded, std::memory_order_relaxed);
   end_group({});
+  rollback_watch_.look(*connection_);
   wal_reset_watch_.look(*connection_);
 }
 

@@ -16,13 +16,16 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/sql/backend/transaction_turn.h"
 #include "skerry/sql/sqlite/connection.h"
+#include "skerry/sql/sqlite/rollback_watch.h"
 #include "skerry/sql/sqlite/wal_reset_watch.h"
 
 namespace skerry::sql::internal {
@@ -32,12 +35,14 @@ inline constexpr std::size_t kMaxGroup = 64;
 
 enum class TransactionKind : std::uint8_t {
   kShared,     // may share its commit
-  kExclusive,  // BEGIN EXCLUSIVE; does not share its commit
+  kAlone,      // does not share its commit
+  kExclusive,  // a schema change: BEGIN EXCLUSIVE; does not share its commit
 };
 
 class Writer {
  public:
   struct Group {
+    std::size_t members = 0;
     std::size_t succeeded = 0;
     bool has_committer = false;
     std::optional<Result<>> outcome;
@@ -64,11 +69,19 @@ class Writer {
     Task<std::int64_t> copy_out(std::string sql, CopySink consume) override;
     Task<> finish(bool succeeded) override;
 
+    /// The arguments of these two must outlive the task.
+    Task<Answer> run_borrowed(std::string_view sql, std::span<const Value> arguments);
+    Task<std::vector<StatementResult>> run_borrowed_batch(std::span<const Statement> statements);
+
+    /// Whether the transaction was sound, and was undone with a group in which another member may have been at fault.
+    bool failed_with_group() const { return failed_with_group_; }
+    bool has_foreign_keys_off() const { return writer_.connection_->foreign_keys().is_off(); }
+
    private:
     friend class Writer;
     template <class F>
     auto on_connection(F use);
-    std::optional<Result<Answer>> run_at_once(const std::string& sql, const std::vector<Value>& arguments);
+    std::optional<Result<Answer>> run_at_once(std::string_view sql, std::span<const Value> arguments);
     Task<> wait_for_commit();
 
     Writer& writer_;
@@ -79,6 +92,7 @@ class Writer {
     std::shared_ptr<Group> group_;  // set when begun
     std::optional<Error> own_failure_;
     bool finished_ = false;
+    bool failed_with_group_ = false;
   };
 
   explicit Writer(std::unique_ptr<Connection> connection) : connection_(std::move(connection)) {}
@@ -93,6 +107,8 @@ class Writer {
   Task<Mutex::Guard> wait_for_turn();
 
  private:
+  // Whether the current member may leave its commit to a later one. Runs on a worker.
+  bool may_keep_group_open();
   // Runs on a worker. Returns false if begin() must run on the pool.
   bool begin_at_once(Turn& turn);
   // These run on the pool, except begin() in an open group and a successful end() without a commit (on a worker).
@@ -108,6 +124,7 @@ class Writer {
   std::atomic<const void*> holder_{nullptr};
   std::atomic<std::size_t> queued_{0};
   std::shared_ptr<Group> open_group_;
+  RollbackWatch rollback_watch_;
   WalResetWatch wal_reset_watch_;
   std::atomic<std::uint64_t> transactions_{0};
   std::atomic<std::uint64_t> commits_{0};
