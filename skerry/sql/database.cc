@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "skerry/base/encoding.h"
+#include "skerry/sql/backend/error_marks.h"
+#include "skerry/sql/backend/lists.h"
 #include "skerry/sql/postgres/postgres_backend.h"
 #include "skerry/sql/sqlite/sqlite_backend.h"
 
@@ -14,9 +16,20 @@ namespace {
 
 constexpr std::chrono::hours kSchemaChangeTimeout{1};
 
+template <class T>
+Task<T> refused(Error error) {
+  co_return co_await Result<T>(fail(std::move(error).as_server_fault()));
+}
+
 template <class T = void>
 Task<T> not_connected() {
-  co_return co_await Result<T>(fail(Error::internal("the database is not open yet; use it after Database::connect()")));
+  return refused<T>(Error::internal("the database is not open yet; use it after Database::connect()"));
+}
+
+// No request has a part in this work, so every failure is the server's.
+template <class F>
+Task<> set_up(F work) {
+  co_await internal::with_marks(work(), internal::marked_as_fault);
 }
 
 Task<> create_own_table(Transaction& tx, std::string name, std::string columns) {
@@ -63,6 +76,8 @@ Task<> apply_step(Transaction& tx, Migration step) {
   }
   Result<> done = co_await tx.script(step.script).result();
   if (!done) co_await std::move(done).error().annotate(fmt::format("migration {} ({})", step.version, step.name));
+  // A migration must do the same whether or not it shares its transaction with the one before.
+  if (tx.engine() == Engine::kSqlite) co_await tx.execute("pragma foreign_keys = on");
   co_await tx.execute("insert into skerry_migrations values (?, ?, ?, current_timestamp)", step.version, step.name,
                       checksum);
 }
@@ -82,29 +97,33 @@ std::unique_ptr<Database> Database::create(DatabaseOptions options) {
 }
 
 Task<> Database::connect() {
-  if (backend_) co_return;
-  if (replica_) replica_->backend_ = co_await internal::postgres::open_replicas(options_);
-  const auto open_backend = engine() == Engine::kPostgres ? internal::postgres::open_primary : internal::open_sqlite;
-  backend_ = co_await open_backend(options_);
+  return set_up([this]() -> Task<> {
+    if (backend_) co_return;
+    if (replica_) replica_->backend_ = co_await internal::postgres::open_replicas(options_);
+    const auto open_backend = engine() == Engine::kPostgres ? internal::postgres::open_primary : internal::open_sqlite;
+    backend_ = co_await open_backend(options_);
+  });
 }
 
 Task<> Database::reconfigure(DatabaseOptions options) {
-  if (options.url.empty()) options.url = options.path;
-  const bool is_postgres = engine_of(options.url) == Engine::kPostgres;
-  if (engine_of(options.url) != engine() || (is_postgres && options.postgres.replica_url.empty() != !replica_)) {
-    co_await Error::invalid_argument("the engine and the use of replicas cannot change without a restart");
-  }
-  if (options.postgres.max_connections == 0) co_await Error::invalid_argument("max_connections must be at least 1");
-  // The credentials that the program was started with may have expired before it could connect.
-  if (!backend_ && is_postgres) {
-    if (replica_) replica_->backend_ = co_await internal::postgres::open_replicas(options);
-    backend_ = co_await internal::postgres::open_primary(std::move(options));
-    co_return;
-  }
-  if (!backend_) co_return co_await not_connected();
-  const std::function<void()> apply = co_await backend_->prepare_options(options);
-  if (replica_) (co_await replica_->backend_->prepare_options(std::move(options)))();
-  apply();
+  return set_up([this, options = std::move(options)]() mutable -> Task<> {
+    if (options.url.empty()) options.url = options.path;
+    const bool is_postgres = engine_of(options.url) == Engine::kPostgres;
+    if (engine_of(options.url) != engine() || (is_postgres && options.postgres.replica_url.empty() != !replica_)) {
+      co_await Error::invalid_argument("the engine and the use of replicas cannot change without a restart");
+    }
+    if (options.postgres.max_connections == 0) co_await Error::invalid_argument("max_connections must be at least 1");
+    // The credentials that the program was started with may have expired before it could connect.
+    if (!backend_ && is_postgres) {
+      if (replica_) replica_->backend_ = co_await internal::postgres::open_replicas(options);
+      backend_ = co_await internal::postgres::open_primary(std::move(options));
+      co_return;
+    }
+    if (!backend_) co_return co_await not_connected();
+    const std::function<void()> apply = co_await backend_->prepare_options(options);
+    if (replica_) (co_await replica_->backend_->prepare_options(std::move(options)))();
+    apply();
+  });
 }
 
 Task<std::unique_ptr<Database>> Database::open(DatabaseOptions options) {
@@ -117,12 +136,16 @@ DatabaseStats Database::stats() const { return backend_ ? backend_->stats() : Da
 
 Task<std::vector<Row>> Database::fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) {
   if (!backend_) return not_connected<std::vector<Row>>();
-  return backend_->fetch(std::move(sql), std::move(arguments), check);
+  if (Result<> bound = internal::bind_lists(engine(), sql, arguments); !bound)
+    return refused<std::vector<Row>>(bound.error());
+  return internal::with_marks(backend_->fetch(std::move(sql), std::move(arguments), check));
 }
 
 Task<internal::Answer> Database::write(std::string sql, std::vector<Value> arguments) {
   if (!backend_) return not_connected<internal::Answer>();
-  return backend_->write(std::move(sql), std::move(arguments));
+  if (Result<> bound = internal::bind_lists(engine(), sql, arguments); !bound)
+    return refused<internal::Answer>(bound.error());
+  return internal::with_marks(backend_->write(std::move(sql), std::move(arguments)));
 }
 
 Task<std::vector<StatementResult>> Database::batch(std::vector<Statement> statements) {
@@ -131,17 +154,21 @@ Task<std::vector<StatementResult>> Database::batch(std::vector<Statement> statem
 
 Task<std::vector<StatementResult>> Database::batch(TransactionOptions options, std::vector<Statement> statements) {
   if (!backend_) return not_connected<std::vector<StatementResult>>();
-  return backend_->batch(std::move(options), std::move(statements));
+  if (Result<> bound = internal::bind_lists(engine(), statements); !bound)
+    return refused<std::vector<StatementResult>>(bound.error());
+  return internal::with_marks(backend_->batch(std::move(options), std::move(statements)));
 }
 
 Task<> Database::run_transaction(TransactionOptions options, internal::TransactionBody body) {
-  if (!backend_) return not_connected();
-  return backend_->transaction(std::move(options), std::move(body));
+  if (!backend_) co_return co_await not_connected();
+  internal::CallbackErrors errors;
+  co_await errors.mark_others(
+      backend_->transaction(std::move(options), [&](Transaction& tx) { return errors.watch(body(tx)); }));
 }
 
 Task<std::unique_ptr<Listener>> Database::listen(std::vector<std::string> channels) {
   if (!backend_) return not_connected<std::unique_ptr<Listener>>();
-  return backend_->listen(std::move(channels));
+  return internal::with_marks(backend_->listen(std::move(channels)), internal::marked_as_fault);
 }
 
 TransactionOptions Database::schema_change() {
@@ -157,13 +184,15 @@ Task<bool> Database::claim_fill(Transaction& tx, std::string name) {
 
 Task<> Database::migrate(std::vector<Migration> steps) {
   std::sort(steps.begin(), steps.end(), [](const auto& a, const auto& b) { return a.version < b.version; });
-  co_await check_steps(steps);
-  co_await run_transaction(schema_change(), [&steps](Transaction& tx) -> Task<> {
-    co_await create_own_table(
-        tx, "skerry_migrations",
-        fmt::format("version integer primary key, name text not null, checksum {} not null, applied_at text not null",
-                    tx.engine() == Engine::kSqlite ? "integer" : "bigint"));
-    for (const Migration& step : steps) co_await apply_step(tx, step);
+  return set_up([this, steps = std::move(steps)]() -> Task<> {
+    co_await check_steps(steps);
+    co_await run_transaction(schema_change(), [&steps](Transaction& tx) -> Task<> {
+      co_await create_own_table(
+          tx, "skerry_migrations",
+          fmt::format("version integer primary key, name text not null, checksum {} not null, applied_at text not null",
+                      tx.engine() == Engine::kSqlite ? "integer" : "bigint"));
+      for (const Migration& step : steps) co_await apply_step(tx, step);
+    });
   });
 }
 

@@ -9,11 +9,13 @@
 //
 // The row type T is a described struct, a single value, or Row (skerry/sql/row.h). Arguments are integers (except
 // unsigned 64-bit), floating-point numbers, bool, strings, Blob, nullptr, the types of skerry/sql/types.h, or a
-// std::optional of these. They are bound as parameters and never become part of the SQL text.
+// std::optional of these. They are bound as parameters and never become part of the SQL text. A std::vector fills
+// `in (?)`. A std::vector<Value> that is the only argument holds all the arguments, as in a Statement.
 //
 // Errors of all calls: ALREADY_EXISTS for a UNIQUE or primary key violation; FAILED_PRECONDITION for other constraints;
 // UNAVAILABLE for a locked file or an unreachable server; RESOURCE_EXHAUSTED for a full disk or too many rows; INTERNAL
 // for invalid SQL or mismatched types; UNKNOWN if a write may or may not have committed. docs/sql.md has the full list.
+// Their messages are private: a server logs them and does not send them to its clients.
 //
 // A statement that the database rejects changes nothing. In a Transaction, a write whose returned rows do not fit the
 // call has already run: let the error propagate to roll it back.
@@ -39,6 +41,8 @@ struct Answer;
 /// Checks that rows fit what the caller asked for, before the statement that returned them is committed.
 using RowCheck = Result<> (*)(const std::vector<Row>& rows);
 Task<std::int64_t> changes_of(Task<Answer> answer);
+/// Returns `list` as the arguments of the statement, or as its one argument if that must be a list or an array.
+std::vector<Value> spread(Engine engine, std::string_view sql, std::vector<Value> list);
 }  // namespace internal
 
 /// One statement of a batch. Build the arguments with values().
@@ -67,7 +71,7 @@ class Executor {
   template <class T = Row, class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::vector<T>> query(std::string_view sql, Args... arguments) {
-    return map_all<T>(fetch(std::string(sql), values(std::move(arguments)...), &check_all<T>));
+    return map_all<T>(fetch(std::string(sql), arguments_for(sql, std::move(arguments)...), &check_all<T>));
   }
 
   /// Like query(), but returns the only row, or nullopt if there is none. More than one row fails with INTERNAL, which
@@ -75,7 +79,7 @@ class Executor {
   template <class T = Row, class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::optional<T>> one(std::string_view sql, Args... arguments) {
-    return map_one<T>(fetch(std::string(sql), values(std::move(arguments)...), &check_one<T>));
+    return map_one<T>(fetch(std::string(sql), arguments_for(sql, std::move(arguments)...), &check_one<T>));
   }
 
   /// Runs a write statement and returns the number of rows inserted, updated or deleted. On a Database, the statement
@@ -83,7 +87,7 @@ class Executor {
   template <class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::int64_t> execute(std::string_view sql, Args... arguments) {
-    return internal::changes_of(write(std::string(sql), values(std::move(arguments)...)));
+    return internal::changes_of(write(std::string(sql), arguments_for(sql, std::move(arguments)...)));
   }
 
   /// Runs the statements in order and returns one result for each, or the first error. On PostgreSQL they are
@@ -99,8 +103,15 @@ class Executor {
   virtual Task<internal::Answer> write(std::string sql, std::vector<Value> arguments) = 0;
 
  private:
+  template <class... Args>
+  std::vector<Value> arguments_for(std::string_view, Args&&... arguments) const {
+    return values(std::forward<Args>(arguments)...);
+  }
+  std::vector<Value> arguments_for(std::string_view sql, std::vector<Value>&& list) const {
+    return internal::spread(engine_, sql, std::move(list));
+  }
   static Error too_many_rows(std::size_t count) {
-    return Error::internal("expected at most one row, got {}; use query() to read several", count);
+    return Error::internal("expected at most one row, got {}; use query() to read several", count).as_server_fault();
   }
   template <class T>
   static Result<> check_all(const std::vector<Row>& rows) {

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <sqlite3.h>
+
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -114,6 +117,71 @@ TEST_F(MigrationsTest, failed_fill_is_retried_by_next_caller) {
     co_await expect_equal(db->fill_once("users", fill), true);
     co_await expect_equal(db->fill_once("users", fill), false);
     co_await expect_equal(db->one<int>("select count(*) from users"), 2);
+  }));
+}
+
+constexpr const char* kRebuildUsers =
+    "create table new_users (id integer primary key, age int); insert into new_users (id) select id from users;"
+    "drop table users; alter table new_users rename to users;";
+
+Migration users_with_orders(std::string_view action = "on delete cascade") {
+  return {1, "orders",
+          fmt::format("create table users (id integer primary key); insert into users values (1), (2);"
+                      "create table orders (user references users {}); insert into orders values (1), (1), (2);",
+                      action)};
+}
+
+TEST_F(MigrationsTest, rebuilding_a_table_keeps_the_rows_of_its_children) {
+  for (const char* action : {"on delete cascade", "on delete set null", ""}) {
+    for (const std::string start : {"pragma foreign_keys=off;", "pragma defer_foreign_keys=on;", ""}) {
+      std::filesystem::remove(path());
+      EXPECT_EQ(migrated({users_with_orders(action), {2, "rebuild", start + kRebuildUsers}}), "ok") << start << action;
+      EXPECT_EQ(answer<int>("select count(user) from orders"), 3) << start << action;
+    }
+  }
+}
+
+TEST_F(MigrationsTest, a_migration_that_leaves_rows_without_parents_is_rolled_back) {
+  EXPECT_EQ(migrated({users_with_orders()}), "ok");
+  for (const char* script : {"drop table users", "pragma foreign_keys = 0; delete from users; pragma foreign_keys = 1",
+                             "alter table users rename to old; create table users (id integer primary key);"
+                             "insert into users select * from old; drop table old"}) {
+    const std::string outcome = migrated({users_with_orders(), {2, "lossy", script}});
+    EXPECT_TRUE(outcome.starts_with("FAILED_PRECONDITION: 3 rows of orders would refer")) << outcome;
+    EXPECT_EQ(answer<int>("select count(*) from orders join users on id = user"), 3);
+  }
+  EXPECT_EQ(migrated({users_with_orders(), {2, "both", "drop table users; drop table orders"}}), "ok");
+}
+
+TEST_F(MigrationsTest, deletes_cascade_after_a_rebuild) {
+  EXPECT_EQ(
+      migrated({users_with_orders(),
+                {2, "rebuild", std::string(kRebuildUsers) + "delete from users where id = 2; pragma foreign_keys=off"},
+                {3, "clean", "delete from users"}}),
+      "ok");
+  EXPECT_EQ(answer<int>("select count(*) from orders"), 0);
+}
+
+TEST_F(MigrationsTest, rows_that_had_no_parents_before_do_not_stop_a_rebuild) {
+  EXPECT_EQ(migrated({users_with_orders()}), "ok");
+  sqlite3* other_program = nullptr;
+  ASSERT_EQ(sqlite3_open(path().c_str(), &other_program), SQLITE_OK);
+  EXPECT_EQ(
+      sqlite3_exec(other_program, "pragma foreign_keys=off; insert into orders values (9)", nullptr, nullptr, nullptr),
+      SQLITE_OK);
+  sqlite3_close(other_program);
+  EXPECT_EQ(migrated({users_with_orders(), {2, "rebuild", kRebuildUsers}}), "ok");
+  EXPECT_EQ(answer<int>("select count(*) from orders"), 4);
+}
+
+TEST_F(MigrationsTest, the_pragma_as_a_statement_of_its_own_protects_a_later_rebuild_and_leaves_the_keys_on) {
+  EXPECT_EQ(migrated({users_with_orders()}), "ok");
+  expect_ran(run([this]() -> Task<> {
+    auto db = co_await Database::open({.path = path()});
+    co_await db->query("pragma foreign_keys = off");
+    co_await db->transaction([](Transaction& tx) { return tx.script(kRebuildUsers); });
+    co_await db->execute("delete from users where id = 2");
+    co_await expect_equal(db->one<int>("select count(*) from orders"), 2);
   }));
 }
 

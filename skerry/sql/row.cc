@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/row.h"
 
+#include <algorithm>
 #include <array>
 
+#include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql {
@@ -47,13 +49,26 @@ Result<Blob> value_as_blob(const Value& value) {
   return fail(type_error("bytes", value));
 }
 
-Error in_column(std::string_view column, Error error) { return std::move(error).annotate(column); }
+Error in_column(std::string_view column, Error error) { return std::move(error).annotate(column).as_server_fault(); }
+
+Error no_column(std::string_view column) {
+  return Error::internal("the result has no column \"{}\"", column).as_server_fault();
+}
+
+Error not_one_column(std::size_t count) {
+  return Error::internal("expected one column, got {}; use a struct or sql::Row to read several", count)
+      .as_server_fault();
+}
 
 }  // namespace internal
 
 const Value* Row::find(std::string_view column) const {
   for (std::size_t i = 0; i < values_.size(); ++i) {
     if ((*columns_)[i] == column) return &values_[i];
+  }
+  // PostgreSQL turns an unquoted name into lower case.
+  for (std::size_t i = 0; i < values_.size(); ++i) {
+    if (std::ranges::equal((*columns_)[i], column, {}, internal::to_upper, internal::to_upper)) return &values_[i];
   }
   return nullptr;
 }

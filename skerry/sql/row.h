@@ -44,6 +44,8 @@ Result<double> value_as_real(const Value& value);
 Result<std::string> value_as_text(const Value& value);
 Result<Blob> value_as_blob(const Value& value);
 Error in_column(std::string_view column, Error error);
+Error no_column(std::string_view column);
+Error not_one_column(std::size_t count);
 
 template <class T>
 constexpr bool kIsOptional = false;
@@ -95,12 +97,12 @@ class Row {
   const std::vector<Value>& values() const { return values_; }
 
   /// Returns the named column as a T: an integer (except unsigned 64-bit), bool, double, std::string, Blob, Value, a
-  /// type with a Codec, or a std::optional of these for a nullable column. Errors: INTERNAL for an unknown column or a
-  /// type mismatch.
+  /// type with a Codec, or a std::optional of these for a nullable column. Case matters only if it tells two columns
+  /// apart. Errors: INTERNAL for an unknown column or a type mismatch.
   template <class T>
   Result<T> get(std::string_view column) const {
     const Value* value = find(column);
-    if (value == nullptr) return fail(Error::internal("the result has no column \"{}\"", column));
+    if (value == nullptr) return fail(internal::no_column(column));
     auto converted = internal::value_as<T>(*value);
     if (!converted) return fail(internal::in_column(column, std::move(converted).error()));
     return converted;
@@ -115,9 +117,7 @@ class Row {
     } else if constexpr (internal::RowStruct<T>) {
       return as_struct<T>();
     } else {
-      if (values_.size() != 1)
-        return fail(
-            Error::internal("expected one column, got {}; use a struct or sql::Row to read several", values_.size()));
+      if (values_.size() != 1) return fail(internal::not_one_column(values_.size()));
       return get<T>(columns_->front());
     }
   }

@@ -2,8 +2,11 @@
 //
 // Fuzzes the statement scanner and the parsers for URLs and column text. Whatever decodes must survive a round trip.
 #include "skerry/base/check.h"
+#include "skerry/sql/backend/lists.h"
 #include "skerry/sql/postgres/hosts.h"
 #include "skerry/sql/postgres/statement_text.h"
+#include "skerry/sql/sqlite/adapted_text.h"
+#include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/types.h"
 
 namespace skerry::sql {
@@ -22,6 +25,13 @@ void check_decoder(const std::string& text) {
 void check_text(const std::string& text) {
   const auto scanned = internal::postgres::scan_statement(text);
   SKERRY_CHECK(text.contains('?') || text.contains('$') || scanned.sql == text, "SQL without placeholders changed");
+  (void)internal::adapt_text(text);
+  for (const Engine engine : {Engine::kSqlite, Engine::kPostgres}) {
+    Statement statement{text, values(std::vector{text, text})};
+    const Result<> bound = internal::bind_lists(engine, statement.sql, statement.arguments);
+    SKERRY_CHECK(!bound || !internal::has_list(statement.arguments), "a list kept its mark");
+  }
+  SKERRY_CHECK(internal::compare_decimals(text, text) == 0, "a decimal differs from itself");
   (void)internal::postgres::parse_hosts(text);
   (void)Codec<std::chrono::system_clock::time_point>::decode(text);
   check_decoder<Uuid>(text);

@@ -6,6 +6,7 @@
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
+#include "skerry/sql/backend/lists.h"
 #include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql {
@@ -142,7 +143,7 @@ Result<Decimal> Codec<Decimal>::decode(const Value& value) {
     return fail(Error::internal("expected a decimal number, found NULL or bytes"));
   }
   Decimal number;
-  internal::append_text(number.text, value);
+  internal::append_plain_text(number.text, value);
   return number;
 }
 
@@ -174,9 +175,12 @@ std::string internal::format_array(const std::vector<Value>& elements, TextKind 
     if (array.size() > 1) array += ',';
     if (std::holds_alternative<std::monostate>(element)) {
       array += "NULL";
-    } else if (kind == TextKind::kText || kind == TextKind::kBlob) {
-      text.clear();
-      append_text(text, element);
+      continue;
+    }
+    text.clear();
+    append_text(text, element);
+    text.resize(without_list_mark(text).size());
+    if (kind == TextKind::kText || kind == TextKind::kBlob) {
       array += '"';
       for (const char c : text) {
         if (c == '"' || c == '\\') array += '\\';
@@ -184,7 +188,7 @@ std::string internal::format_array(const std::vector<Value>& elements, TextKind 
       }
       array += '"';
     } else {
-      append_text(array, element);
+      array += text;
     }
   }
   array += '}';
@@ -194,7 +198,7 @@ std::string internal::format_array(const std::vector<Value>& elements, TextKind 
 Result<std::vector<Value>> internal::parse_array(const Value& array, TextKind kind) {
   auto text = value_as_text(array);
   if (!text) return fail(std::move(text));
-  std::string_view rest = *text;
+  std::string_view rest = without_list_mark(*text);
   if (rest.starts_with('[')) rest.remove_prefix(rest.find('=') + 1);  // explicit bounds: [0:1]={7,8}
   if (!rest.starts_with('{') || !rest.ends_with('}')) return fail(Error::internal("expected an array, found text"));
   rest = rest.substr(1, rest.size() - 2);

@@ -19,7 +19,7 @@ namespace skerry::sql {
 /// -infinity and infinity. Every other time point of the system clock works too, and is rounded down.
 using Timestamp = std::chrono::sys_time<std::chrono::microseconds>;
 
-/// A numeric with all its digits, such as "19.90".
+/// A numeric with all its digits, such as "19.90". On SQLite, compare and sort it with `collate decimal`.
 struct Decimal {
   std::string text;
   friend bool operator==(const Decimal&, const Decimal&) = default;
@@ -92,18 +92,20 @@ template <class T>
 inline constexpr TextKind kTextKind<std::optional<T>> = kTextKind<T>;
 
 std::string format_array(const std::vector<Value>& elements, TextKind kind);
+/// The array in a form that `in (?)` can tell from a string.
+Value format_list(const std::vector<Value>& elements, TextKind kind);
 Result<std::vector<Value>> parse_array(const Value& array, TextKind kind);
 
 }  // namespace internal
 
-/// An array. Use std::optional elements for NULL, and nested vectors for several dimensions.
+/// An array, or the values of `in (?)`. Use std::optional elements for NULL, and nested vectors for several dimensions.
 template <class T>
 struct Codec<std::vector<T>> {
-  static Value encode(const std::vector<T>& list) {
-    std::vector<Value> elements;
-    elements.reserve(list.size());
-    for (const T& element : list) elements.push_back(internal::to_parameter(element));
-    return internal::format_array(elements, internal::kTextKind<T>);
+  using List = std::vector<T>;
+
+  static Value encode(const List& list) { return internal::format_array(elements_of(list), internal::kTextKind<T>); }
+  static Value encode_list(const List& list) {
+    return internal::format_list(elements_of(list), internal::kTextKind<T>);
   }
   static Result<std::vector<T>> decode(const Value& value) {
     auto elements = internal::parse_array(value, internal::kTextKind<T>);
@@ -116,6 +118,14 @@ struct Codec<std::vector<T>> {
       list.push_back(*std::move(converted));
     }
     return list;
+  }
+
+ private:
+  static std::vector<Value> elements_of(const List& list) {
+    std::vector<Value> elements;
+    elements.reserve(list.size());
+    for (const T& element : list) elements.push_back(internal::to_parameter(element));
+    return elements;
   }
 };
 

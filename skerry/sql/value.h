@@ -38,6 +38,9 @@ namespace internal {
 template <class T>
 concept HasCodec = requires(const T& value) { Codec<T>::encode(value); };
 
+template <class T>
+concept IsList = std::same_as<T, typename Codec<T>::List> && requires(const T& list) { Codec<T>::encode_list(list); };
+
 /// An integer type whose whole range fits SQLite's signed 64-bit integers.
 template <class T>
 concept BindableInteger = std::integral<T> && (std::signed_integral<T> || sizeof(T) < sizeof(std::int64_t));
@@ -62,7 +65,9 @@ Value to_value(std::optional<T> value);
 
 template <class T>
 Value to_parameter(T&& argument) {
-  if constexpr (HasCodec<std::remove_cvref_t<T>>) {
+  if constexpr (IsList<std::remove_cvref_t<T>>) {
+    return Codec<std::remove_cvref_t<T>>::encode_list(argument);
+  } else if constexpr (HasCodec<std::remove_cvref_t<T>>) {
     return Codec<std::remove_cvref_t<T>>::encode(argument);
   } else if constexpr (requires { internal::to_value(std::forward<T>(argument)); }) {
     return internal::to_value(std::forward<T>(argument));
@@ -80,7 +85,8 @@ Value to_value(std::optional<T> value) {
 
 }  // namespace internal
 
-/// Converts the arguments to a list of values, for calls such as Transaction::execute_each.
+/// Converts the arguments to a list of values, for calls such as Transaction::execute_each. The value of a
+/// std::vector is only for this process to pass to a statement; Codec::encode gives its portable text.
 template <class... Args>
 std::vector<Value> values(Args&&... arguments) {
   std::vector<Value> list;

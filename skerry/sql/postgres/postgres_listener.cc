@@ -5,6 +5,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/sql/backend/error_marks.h"
 #include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql::internal::postgres {
@@ -39,7 +40,7 @@ class PostgresListener final : public Listener {
       if (auto notification = session_->take_notification()) co_return *std::move(notification);
       if (!co_await receive_or_ping().result()) session_.reset();
     }
-    co_await subscribe();
+    co_await with_marks(subscribe(), marked_as_fault);
     co_return Notification{.reconnected = true};
   }
 

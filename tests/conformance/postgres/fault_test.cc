@@ -232,6 +232,7 @@ TEST_F(PostgresFault, a_full_server_or_pool_makes_callers_wait_for_a_bounded_tim
   const Error waited =
       expect_error(Code::kUnavailable, small.transaction([&](Transaction&) { return small.query("select 1"); }));
   EXPECT_TRUE(waited.message().contains("max_connections (1)"));
+  EXPECT_EQ(mark_of(waited), "fault");
   Database& large = open_impatient({.url = server.url(), .postgres = {.acquire_timeout = 100s}});
   EXPECT_EQ(expect_error(Code::kResourceExhausted, Database::open({.url = server.url()})).detail("sqlstate"), "53300");
   run_all(8, [&] { return discard(large.query("select pg_sleep(0.005)")); });

@@ -13,6 +13,7 @@
 #include "skerry/async/go.h"
 #include "skerry/async/sync.h"
 #include "skerry/sql/database.h"
+#include "skerry/sql/testing/marks.h"
 #include "skerry/sql/testing/postgres_server.h"
 
 namespace skerry::sql {

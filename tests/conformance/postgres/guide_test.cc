@@ -40,6 +40,11 @@ Task<> on_both_engines(std::string url) {
   EXPECT_EQ(changed, 1);
   EXPECT_EQ(users.at(0).points, 10);
 
+  const std::vector<std::string> names{"user-1", "user-9"};
+  auto found = co_await db->query<User>("select name, points from users where name in (?)", names);
+
+  EXPECT_EQ(found.size(), 1U);
+
   co_await db->transaction([&](sql::Transaction& tx) -> Task<> {
     co_await tx.execute("update users set points = points - 3 where id = ?", id);
     co_await tx.execute("insert into users (name, points) values (?, 3)", "user-2");

@@ -107,6 +107,68 @@ TEST_P(CommonSql, statements_have_the_same_results_and_errors) {
   EXPECT_EQ(results.at(1).rows.at(0).as<int>().value(), 23);
 }
 
+TEST_P(CommonSql, placeholders_numbers_and_names_mean_the_same) {
+  Database& db = open(options());
+  await(db.execute("insert into t values ('1', 1), ('2', 2);\r\n"));
+  await(db.execute("update t set v = $2 where k = $1; -- note", "1", 2));
+  EXPECT_EQ(await(db.one<int>("select sum(v) from t where v < ?", 100'000.0)), 4);
+  EXPECT_EQ(await(db.one<int>("select count(*) from t where v > cast(? as double precision)", 1.5)), 2);
+  EXPECT_EQ(await(db.query("select v as userName from t")).at(0).get<int>("userName"), 2);
+}
+
+TEST_P(CommonSql, a_list_fills_in) {
+  using Keys = std::vector<std::string>;
+  Database& db = open(options());
+  await(db.execute(R"(insert into t values ('a', 1), ('b', 2), ('{"a"}', 4), ('NULL', 8), ('d', null))"));
+  const auto sum = [&](const std::string& condition, const auto&... arguments) {
+    return await(db.one<int>("select coalesce(sum(v), 0) from t where " + condition, arguments...)).value();
+  };
+  EXPECT_EQ(sum("k in (?)", Keys{"a", "NULL", "x',\""}), 9);
+  EXPECT_EQ(sum("v > ? and k NOT IN(?) and v in ( ? ) and v < ?", 0, Keys{"a"}, std::vector{1, 2, 4, 8}, 8), 6);
+  EXPECT_EQ(sum("k in ($2) or v = $1 or lower(k) in ($2)", 2, Keys{"a", "null"}), 11);
+  EXPECT_EQ(sum("k in (?)", Keys{}), 0);
+  EXPECT_EQ(sum("k not in (?)", Keys{}), 15);
+  EXPECT_EQ(sum("v not in (?)", std::vector<std::optional<int>>{1, std::nullopt}), 0);
+  EXPECT_EQ(sum("k in (?)", std::optional(Keys{"b"})), 2);
+  EXPECT_EQ(sum("k in (?)", R"({"a"})"), 4);  // text that only looks like a list
+  for (const char* sql : {"delete from t where k not in (?, 'b')", "delete from t where k not in (lower(?))"}) {
+    expect_error(Code::kInternal, db.execute(sql, Keys{"a"}));
+  }
+
+  EXPECT_EQ(sum("k = ?", values("b")), 2);
+  EXPECT_EQ(sum("k = ? or v = ?", values("b", 1)), 3);
+  EXPECT_EQ(sum("k in (?)", values("a", "b")), 3);
+  EXPECT_EQ(sum("k in (?)", values(Keys{"a", "b"})), 3);
+  expect_error(Code::kInternal, db.execute("delete from t where k <> ?", values("a", "b")));
+  if (db.engine() == Engine::kPostgres) {
+    EXPECT_EQ(sum("k = any(?)", Keys{"a", "b"}), 3);
+    EXPECT_EQ(sum("k = any(?)", values("b")), 2);
+    EXPECT_EQ(sum("array[k] <@ ?", values("b")), 2);
+    EXPECT_EQ(sum("array[k] in (?::text[], ?::text[])", Keys{"a"}, Keys{"b"}), 3);
+  }
+
+  const char* touch = "update t set v = v where k in (?)";
+  EXPECT_EQ(await(db.batch({{touch, values(Keys{"a", "b"})}})).at(0).changes, 2);
+  await(db.transaction([&](Transaction& tx) -> Task<> {
+    const std::vector<std::vector<Value>> lists{values(Keys{"a"}), values(Keys{"a", "b"}), values("d"), values(Keys{})};
+    EXPECT_EQ(co_await tx.execute_each(touch, lists), 4);
+    const std::vector<Statement> statements{{touch, lists[1]}};
+    EXPECT_EQ((co_await tx.batch(statements)).at(0).changes, 2);
+    const Keys kept{"a", "b"};
+    EXPECT_EQ(co_await tx.execute("delete from t where k not in (?)", kept), 3);
+  }));
+}
+
+TEST_P(CommonSql, the_current_time_is_utc_if_the_options_say_so) {
+  psql(fmt::format("alter database {} set timezone = 'Asia/Kolkata'", url_.substr(url_.rfind('/') + 1)));
+  DatabaseOptions in_utc = options();
+  in_utc.postgres.time_zone = "UTC";
+  Database& db = open(in_utc);
+  await(db.execute("create table x (at timestamp default current_timestamp)"));
+  const Row row = await(db.query("insert into x default values returning at, current_timestamp as now")).at(0);
+  EXPECT_TRUE(row.get<Timestamp>("at").value() == row.get<Timestamp>("now").value());
+}
+
 TEST_P(CommonSql, a_savepoint_undoes_only_its_own_work) {
   Database& db = open(options());
   std::string calls;
@@ -168,7 +230,8 @@ class Postgres : public PostgresTest {};
 
 TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) {
   Database& db =
-      open({.url = url_ + "?options=-cdatestyle%3DGerman%20-ctimezone%3DAsia/Kathmandu%20-cbytea_output%3Descape"});
+      open({.url = url_ + "?options=-cdatestyle%3DGerman%20-ctimezone%3DAsia/Kathmandu%20-cbytea_output%3Descape"
+                          "%20-cextra_float_digits%3D0"});
   psql(R"(create table x as select timestamptz '2024-02-29 23:30:00.5Z' as at, date '2024-02-29' as day,
           timestamp 'infinity' as never, '{{1,2},{3,4}}'::int[] as grid, '[0:1]={t,f}'::bool[] as flags,
           array['\x005cff'::bytea] as blobs, float8 '-Infinity' as low)");
@@ -185,6 +248,7 @@ TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) 
   EXPECT_TRUE(row.get<std::vector<bool>>("flags") == flags);
   EXPECT_TRUE(row.get<std::vector<Blob>>("blobs") == blobs);
   EXPECT_TRUE(row.get<double>("low") == low);
+  EXPECT_EQ(await(db.one<double>("select 0.1::float8 + 0.2::float8")), 0.1 + 0.2);
   psql("delete from x");
   await(db.execute("insert into x values (?, ?, ?, ?, ?, ?, ?)", day + 1ms, day, Timestamp::min(), grid, flags, blobs,
                    low));
@@ -315,6 +379,91 @@ TEST_F(Postgres, prepared_statements_are_reused_bounded_and_follow_the_schema) {
     for (int i = 0; i < 600; ++i) co_await tx.query(fmt::format("select {}", i));
   }));
   EXPECT_LT(await(db.one<int>("select count(*) from pg_prepared_statements")), 512);
+}
+
+TEST_F(Postgres, arguments_follow_a_column_whose_type_another_session_changes) {
+  struct Change {
+    std::string from;
+    Value before;
+    std::string to;
+    Value after;
+    std::string stored;
+  };
+  Database& db = open({.postgres = {.max_connections = 1, .time_zone = "UTC"}});
+  const std::vector<Change> changes{
+      {"int", "7", "text", "01234", "01234"},
+      {"date", "2026-01-01", "timestamptz", "2026-01-02 12:30:00Z", "2026-01-02 12:30:00+00"},
+      {"real", 1.5, "float8", 1234567.891, "1234567.891"},
+      {"float8", 1.5, "numeric", 0.1 + 0.2, "0.30000000000000004"},
+      {"int", 1, "numeric", 2.5, "2.5"},
+      {"int", 1, "bigint", 3'000'000'000, "3000000000"},
+      {"text", "1", "int", "2", "2"},
+      {"uuid", Uuid().to_string(), "text", "ABCDEF00-0000-0000-0000-000000000000",
+       "ABCDEF00-0000-0000-0000-000000000000"},
+      {"state", "new", "text", "paid", "paid"},
+      {"state", "new", "text", Value(), "none"}};
+  std::string create;
+  std::string alter;
+  std::vector<Statement> before;
+  std::vector<Statement> after;
+  for (const Change& change : changes) {
+    create += fmt::format("create table x{} (c {});", before.size(), change.from);
+    alter += fmt::format("truncate x{0}; alter table x{0} alter c type {1} using null;", before.size(), change.to);
+    before.push_back({fmt::format("insert into x{} values (?)", before.size()), {change.before}});
+    after.push_back({before.back().sql, {change.after}});
+  }
+  // An error would have the session prepare all its statements again, so the change that causes one comes last.
+  std::swap(after[6], after.back());
+  psql("create type state as enum ('new');" + create);
+  await(db.batch(before));
+  const char* find = "select count(*) from t full join x1 on true where c = ?";
+  await(db.query(find, "2026-01-01"));
+  psql(alter + "drop type state");
+  await(db.batch({after[1], after[1]}));
+  EXPECT_EQ(await(db.one<int>(find, changes[1].after)), 2);
+  for (const Statement& statement : after) await(db.execute(statement.sql, statement.arguments));
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    EXPECT_EQ(await(db.one<std::string>(fmt::format("select distinct coalesce(c::text, 'none') from x{}", i))),
+              changes[i].stored);
+  }
+  EXPECT_EQ(db.stats().retries, 1U);
+}
+
+TEST_F(Postgres, a_timestamp_column_in_a_local_session_is_reported_once) {
+  struct Warnings final : telemetry::LogSink {
+    explicit Warnings(std::atomic<int>& total) : count(total) {}
+    void write(std::string_view line) override { count += line.contains("Asia/Kolkata") ? 1 : 0; }
+    std::atomic<int>& count;
+  };
+  Database& db = open({.url = url_ + "?options=-ctimezone%3DAsia/Kolkata", .postgres = {.max_connections = 1}});
+  std::atomic<int> warnings = 0;
+  telemetry::TelemetryOptions logged;
+  logged.log.sink = std::make_unique<Warnings>(warnings);
+  telemetry::Telemetry recorder(std::move(logged));
+  run_all(1, [&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(recorder);
+    co_await db.query("select now()");
+    EXPECT_EQ(warnings, 0);
+    co_await db.query("select localtimestamp");
+    co_await db.query("select now()::timestamp");
+  });
+  EXPECT_EQ(warnings, 1);
+}
+
+TEST_F(Postgres, errors_say_what_a_client_may_learn) {
+  Database& db = open({.postgres = {.max_connections = 1}});
+  EXPECT_EQ(mark_of(expect_error(Code::kFailedPrecondition, db.execute("insert into t values ('a', -1)"))), "private");
+  EXPECT_EQ(mark_of(expect_error(Code::kInvalidArgument, db.query("select ?::uuid", "x"))), "private");
+  EXPECT_EQ(mark_of(expect_error(Code::kInternal, db.query("select * from missing"))), "fault");
+  const auto raise = [&](const char* what) { return db.execute(fmt::format("do $$ begin raise {}; end $$", what)); };
+  EXPECT_EQ(mark_of(expect_error(Code::kResourceExhausted, raise("disk_full"))), "fault");
+  EXPECT_EQ(mark_of(expect_error(Code::kFailedPrecondition, raise("'we are closed'"))), "public");
+  EXPECT_EQ(mark_of(expect_error(Code::kNotFound, Database::open({.url = url_ + "_missing"}))), "fault");
+  EXPECT_EQ(mark_of(expect_error(Code::kUnauthenticated, Database::open({.url = url_ + "?password=x"}))), "fault");
+  const Error own = expect_error(Code::kNotFound, db.transaction([](Transaction& tx) {
+    return tx.copy_in("copy t from stdin", []() -> Task<std::string> { co_return Error::not_found("no upload"); });
+  }));
+  EXPECT_EQ(mark_of(own), "public");
 }
 
 TEST_F(Postgres, a_setting_does_not_reach_the_next_caller) {

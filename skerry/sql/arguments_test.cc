@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// How arguments reach SQLite. tests/conformance/postgres compares the results with PostgreSQL's.
+#include <limits>
+#include <string>
+#include <vector>
+
+#include "skerry/sql/database.h"
+#include "skerry/sql/sqlite/decimals.h"
+#include "skerry/sql/testing/helpers.h"
+
+namespace skerry::sql {
+namespace {
+
+class ArgumentsTest : public SqlTest {};
+
+template <class T>
+Task<> expect_refusal(Task<T> task, Code code, std::string words) {
+  const Result<T> result = co_await task.result();
+  const Error error = result ? Error::unknown("no error") : result.error();
+  EXPECT_TRUE(error.code() == code && error.message().contains(words)) << error.to_string() << ", expected " << words;
+}
+
+TEST_F(ArgumentsTest, dollar_placeholders_are_bound_by_their_numbers) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await expect_equal(db.one<std::string>("select $2 || $1 || $2 || '$1'", "a", "b"), "bab$1");
+    co_await expect_equal(db.one<std::string>("select $2::text || $1::text || $1", "a", "b"), "baa");
+    co_await expect_equal(db.one<std::string>("select :y || @x || :y || $z", "a", "b", "c"), "abac");
+    co_await expect_equal(db.one<std::string>("select $0 || $1", "a", "b"), "ab");
+    co_await expect_equal(db.one<std::string>("select ? || $2", "a", "b"), "ab");
+    co_await expect_refusal(db.query("select $2 || ?", "a", "b"), Code::kInternal, "which argument $2");
+  }));
+}
+
+TEST_F(ArgumentsTest, a_list_is_found_among_sqlites_own_quotes_and_names) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("insert into t values ('a', 1), ('b', 2), ('c', 3)");
+    const std::vector<int> wanted{1, 3};
+    co_await expect_equal(db.one<int>("select sum(v) as [it's ?] /* /* */ from t as `'?` "
+                                      "where v in (:list) and v > :low and :low >= 0",
+                                      wanted, 1),
+                          3);
+  }));
+}
+
+TEST_F(ArgumentsTest, the_elements_of_a_list_keep_their_types) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    const std::vector<Value> mixed = values(1, "2", 0.1 + 0.2, Blob{"\xff}"}, "NULL", "\"\\,}");
+    for (const Value& element : mixed) co_await expect_equal(db.one<bool>("select ? in (?)", element, mixed), true);
+    for (const Value& other : values("1", 2, 0.3))
+      co_await expect_equal(db.one<bool>("select ? in (?)", other, mixed), false);
+    const std::vector<int> many(5'000, 7);
+    co_await expect_equal(db.one<bool>("select 7 in (?)", many), true);
+  }));
+}
+
+TEST_F(ArgumentsTest, a_list_outside_in_is_stored_as_an_array) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    const std::vector<std::vector<int>> grid{{1, 2}, {3, 4}};
+    co_await expect_equal(db.one<std::string>("select ?", grid), "{{1,2},{3,4}}");
+    co_await expect_equal(db.one<std::string>("select ?1 where 'a' in (?1)", std::vector<std::string>{"a"}), "{\"a\"}");
+    EXPECT_EQ(Codec<std::vector<std::vector<int>>>::decode(values(grid).at(0)), grid);
+    co_await expect_refusal(db.query("select 1 in (?)", grid), Code::kInternal, "must not contain lists");
+  }));
+}
+
+TEST_F(ArgumentsTest, nothing_turns_into_null) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await expect_refusal(db.execute("insert into t values ('a', ?)", std::numeric_limits<double>::quiet_NaN()),
+                            Code::kInvalidArgument, "NaN");
+    co_await expect_refusal(db.transaction([](Transaction& tx) { return tx.script("insert into t values ('a', ?)"); }),
+                            Code::kInternal, "got 0 arguments");
+    co_await expect_refusal(db.transaction([](Transaction& tx) { return tx.script({"delete from t\0 where v", 22}); }),
+                            Code::kInternal, "NUL");
+  }));
+}
+
+TEST_F(ArgumentsTest, a_numeric_column_refuses_a_decimal_that_it_would_round) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("create table sums (exact text, total numeric(20,2), rough real)");
+    const Decimal large{"12345678901234567.89"};
+    co_await expect_refusal(db.execute("insert into sums (total) values (?)", large), Code::kInvalidArgument,
+                            "sums.total");
+    co_await db.execute("insert into sums values (?1, ?2, ?1)", large, Decimal{"100000.5000000000000000"});
+    co_await expect_refusal(db.transaction([](Transaction& tx) -> Task<> {
+      (void)co_await tx.execute("update sums set total = ?", Decimal{"0.1234567890123456789"}).result();
+    }),
+                            Code::kUnavailable, "rolled back");
+    co_await expect_equal(db.one<Decimal>("select exact from sums"), large);
+    co_await expect_equal(db.one<Decimal>("select total from sums"), Decimal{"100000.5"});
+    co_await db.execute("update sums set total = ?", Decimal{"1234567890123456789"});
+    co_await expect_equal(db.one<Decimal>("select total from sums"), Decimal{"1234567890123456789"});
+    co_await expect_equal(db.one<Decimal>("select 0.00001"), Decimal{"0.00001"});
+  }));
+}
+
+TEST_F(ArgumentsTest, the_decimal_collation_compares_text_by_value) {
+  const std::vector<std::string> ascending{"-100",
+                                           "-9.99",
+                                           "-0.5",
+                                           "0",
+                                           "1e-3",
+                                           ".5",
+                                           "9.99",
+                                           "20",
+                                           "100.00",
+                                           "12345678901234567.88",
+                                           "12345678901234567.89",
+                                           "1E+20",
+                                           "",
+                                           "1.2.3",
+                                           "NaN"};
+  for (std::size_t i = 0; i < ascending.size(); ++i) {
+    for (std::size_t j = 0; j < ascending.size(); ++j) {
+      EXPECT_TRUE((internal::compare_decimals(ascending[i], ascending[j]) <=> 0) == (i <=> j))
+          << ascending[i] << " " << ascending[j];
+    }
+  }
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("insert into t (k) values ('9.99'), ('100.00'), ('020'), ('-0.0')");
+    co_await expect_equal(
+        db.query<std::string>("select k from t where k collate decimal >= ? order by k collate decimal",
+                              Decimal{"20.00"}),
+        std::vector<std::string>{"020", "100.00"});
+    co_await expect_equal(db.one<std::string>("select k from t where k collate decimal = '0'"), "-0.0");
+  }));
+}
+
+}  // namespace
+}  // namespace skerry::sql
