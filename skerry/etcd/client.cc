@@ -98,7 +98,7 @@ Task<R> Client::call(Repeat repeat, std::function<Task<R>(Member&)> attempt, Lim
     const bool login_failed = login_ && !token;
     const bool again = other_endpoint && (repeat == Repeat::kSafe || login_failed || was_not_executed(result.error()));
     if (!again || steady_now() + wait >= deadline) {
-      co_await std::move(result).error().with_detail("endpoint", member(at).name);
+      co_await with_blame(std::move(result).error().with_detail("endpoint", member(at).name));
     }
     co_await sleep(wait);
   }
@@ -219,7 +219,7 @@ Task<> Client::watch(WatchOptions options, WatchHandler handler) {
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([&]() -> Task<> {
       Result<> ended = co_await read_watch(shared, batches).result();
-      end = std::move(ended).error();
+      end = with_blame(std::move(ended).error());
       // The handler receives the queued batches before the error is returned.
       batches.close();
     });
@@ -240,6 +240,7 @@ Task<> Client::read_watch(std::shared_ptr<const WatchOptions> options, Channel<s
   for (;;) {
     const std::size_t at = current();
     run.was_established = false;
+    const auto began = steady_now();
     Result<> ended = co_await read_watch_on(at, run).result();
     // etcd before 3.4.22 and 3.5.6 answers an expired token with "permission denied", so a denial counts only if the
     // next attempt, with a new token, is denied too.
@@ -253,7 +254,8 @@ Task<> Client::read_watch(std::shared_ptr<const WatchOptions> options, Channel<s
     if (!is_worth_another_try(ended.error(), run.token)) co_await Error(ended.error());
     if (options->on_connection) options->on_connection(ended);
     leave(at);
-    if (run.was_established) backoff.reset();
+    // A member in trouble may accept each watch and drop it at once.
+    if (run.was_established && steady_now() - began > options_.backoff.max) backoff.reset();
     co_await sleep(backoff.next());
   }
 }
@@ -344,7 +346,7 @@ Task<> Client::keep_alive(Lease lease, std::chrono::steady_clock::time_point gra
     Result<> ended = co_await keep_alive_on(at, lease, clock, token).result();
     if (!ended && is_lease_lost(ended.error())) co_await Error(ended.error());
     if (clock.expired(steady_now())) co_await lease_not_renewed(lease.id);
-    if (!ended && !is_worth_another_try(ended.error(), token)) co_await std::move(ended);
+    if (!ended && !is_worth_another_try(ended.error(), token)) co_await with_blame(std::move(ended).error());
     leave(at);
     if (clock.expires_at() != confirmed) backoff.reset();
     co_await sleep(backoff.next());

@@ -310,6 +310,66 @@ TEST(EtcdMirror, relists_after_compaction) {
   });
 }
 
+// Mirrors /a/ with the keys 1 and 2 at revision 4, makes the change during an outage, and returns the listings.
+std::vector<std::string> listings_around(const std::function<void(FakeStore&)>& change) {
+  WatchFixture fixture;
+  fixture.store.put("/a/1", "in the backup");
+  fixture.store.put("/a/2", "in the backup");
+  fixture.store.put("/a/1", "after the backup");
+  MirrorLog log;
+  int failures = 0;
+  const etcd::MirrorOptions options{.keys = KeyRange::prefix("/a/"),
+                                    .on_connection = [&](const Result<>& state) { failures += state ? 0 : 1; }};
+  const auto is_current = [&] {
+    std::map<std::string, std::string> stored;
+    for (const auto& [key, entry] : fixture.store.keys) {
+      if (options.keys.contains(key)) stored[key] = entry.value();
+    }
+    return log.state == stored;
+  };
+  fixture.run([&]() -> Task<> {
+    co_await beside(
+        [&] {
+          return etcd::mirror(fixture.client, options,
+                              [&](MirrorUpdate update) { return log.apply(std::move(update)); });
+        },
+        [&]() -> Task<> {
+          co_await eventually([&] { return is_current() && fixture.first->watches + fixture.second->watches > 0; });
+          fixture.first->down = true;
+          fixture.second->set_down(true);
+          const int before = failures;
+          co_await eventually([&] { return failures > before; });
+          change(fixture.store);
+          fixture.first->set_down(false);
+          co_await eventually(is_current);
+          fixture.store.put("/a/3", "later");
+          co_await eventually(is_current);
+        });
+  });
+  std::erase(log.kinds, "changes");
+  return log.kinds;
+}
+
+TEST(EtcdMirror, notices_a_restored_registry_whose_revision_has_caught_up) {
+  // The lost revision is used again: for another range, for the same key, and for a new key.
+  for (const char* key : {"/other", "/a/1", "/a/new"}) {
+    const auto restore = [key](FakeStore& store) {
+      store.restore(3);
+      store.put(key, "after the restore");
+      store.put("/other", "x");
+    };
+    EXPECT_EQ(listings_around(restore), (std::vector<std::string>{"all", "all after loss"})) << key;
+  }
+}
+
+TEST(EtcdMirror, does_not_list_again_after_an_ordinary_outage) {
+  const auto change = [](FakeStore& store) {
+    store.remove(KeyRange::single("/a/1"));
+    store.put("/a/2", "changed");
+  };
+  EXPECT_EQ(listings_around(change), std::vector<std::string>{"all"});
+}
+
 TEST(EtcdMirror, notices_a_registry_that_lost_its_data) {
   WatchFixture fixture;
   for (int i = 0; i < 20; ++i) fixture.store.put("/a/1", "x");

@@ -2,6 +2,7 @@
 #include "skerry/etcd/errors.h"
 
 #include <string_view>
+#include <utility>
 
 #include "skerry/etcd/client/failover.h"
 #include "skerry/http/http_error.h"
@@ -48,6 +49,22 @@ bool is_endpoints_fault(const Error& error) {
 
 bool was_not_executed(const Error& error) {
   return http::is_retry_safe(error) || http::internal::was_cancelled_unsent(error) || is_rejected_by_member(error);
+}
+
+Error with_blame(Error error) {
+  const Code code = error.code();
+  const bool is_access = code == Code::kPermissionDenied || code == Code::kUnauthenticated || is_token_refused(error);
+  if (is_access || is_endpoints_fault(error) || code == Code::kResourceExhausted || code == Code::kDataLoss) {
+    return std::move(error).as_server_fault();
+  }
+  return error;
+}
+
+Error history_differs(std::int64_t revision) {
+  return Error::data_loss("etcd has other data at revision {} than before: the store was restored or replaced",
+                          revision)
+      .with_detail(std::string(kReason), std::string(kWentBack))
+      .as_server_fault();
 }
 
 bool is_compacted(const Error& error) { return error.code() == Code::kOutOfRange && error.message() == kCompacted; }
@@ -105,13 +122,15 @@ Error lease_not_found() { return Error(Code::kNotFound, std::string(kLeaseNotFou
 
 Error lease_not_renewed(std::int64_t lease) {
   return Error::unavailable("the lease {:x} was not renewed within its time to live", lease)
-      .with_detail(std::string(kReason), std::string(kNotRenewed));
+      .with_detail(std::string(kReason), std::string(kNotRenewed))
+      .as_server_fault();
 }
 
 Error history_went_back(std::int64_t seen_revision, std::int64_t revision) {
   return Error::data_loss("etcd went back to revision {} from {}: the store was replaced or lost data", revision,
                           seen_revision)
-      .with_detail(std::string(kReason), std::string(kWentBack));
+      .with_detail(std::string(kReason), std::string(kWentBack))
+      .as_server_fault();
 }
 
 }  // namespace skerry::etcd

@@ -1,7 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/etcd/mirror.h"
 
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/sync.h"
+#include "skerry/base/clock.h"
+#include "skerry/etcd/client/failover.h"
 #include "skerry/etcd/errors.h"
 
 namespace skerry::etcd {
@@ -19,32 +31,131 @@ Task<RangeResult> list_until_answered(std::shared_ptr<Client> client, MirrorOpti
   }
 }
 
+std::size_t fingerprint_of(const KeyValue& entry) {
+  return 31 * std::hash<std::string>()(entry.key) + std::hash<std::string>()(entry.value);
+}
+
+// What the range held at a revision, in a form that one small read can confirm.
+struct MirrorSummary {
+  Revision revision = 0;
+  std::size_t count = 0;
+  // The last change that still shows, and the entries that it wrote.
+  Revision newest = 0;
+  std::set<std::size_t> fingerprints = {};
+
+  bool matches(const RangeResult& found) const {
+    if (std::cmp_not_equal(found.count, count)) return false;
+    if (found.key_values.empty()) return true;
+    const KeyValue& entry = found.key_values.front();
+    return entry.mod_revision == newest && fingerprints.contains(fingerprint_of(entry));
+  }
+};
+
+// Follows the changes after one listing. A store that was restored from a backup uses its revisions a second time, so
+// once it has caught up, a watch resumes there without an error. Each reconnect therefore compares the contents.
+class MirrorWatch {
+ public:
+  MirrorWatch(Client& client, const MirrorOptions& options, const RangeResult& listed)
+      : client_(client), options_(options), revision_(listed.header.revision) {
+    for (const KeyValue& entry : listed.key_values) known_[entry.key] = {entry.mod_revision, fingerprint_of(entry)};
+  }
+
+  // Ends only by failing.
+  Task<> run(const MirrorHandler* handler) {
+    WatchOptions watch{.keys = options_.keys, .start_revision = revision_ + 1};
+    watch.on_connection = [this](const Result<>& state) {
+      if (std::exchange(has_connected_, true) && state && !unconfirmed_) {
+        unconfirmed_ = summary();
+        reconnected_.set();
+      }
+      if (options_.on_connection) options_.on_connection(state);
+    };
+    const WatchHandler take = [this, handler](WatchBatch batch) {
+      note(batch);
+      return (*handler)({.kind = MirrorUpdate::Kind::kChanges,
+                         .revision = batch.revision,
+                         .key_values = {},
+                         .events = std::move(batch.events)});
+    };
+    co_await race(client_.watch(std::move(watch), take), confirm_after_reconnects());
+  }
+
+ private:
+  struct Known {
+    Revision revision = 0;
+    std::size_t fingerprint = 0;
+  };
+
+  void note(const WatchBatch& batch) {
+    revision_ = batch.revision;
+    for (const Event& event : batch.events) {
+      const KeyValue& entry = event.key_value;
+      if (event.type == Event::Type::kDelete) {
+        known_.erase(entry.key);
+      } else {
+        known_[entry.key] = {entry.mod_revision, fingerprint_of(entry)};
+      }
+    }
+  }
+
+  MirrorSummary summary() const {
+    MirrorSummary made{.revision = revision_, .count = known_.size()};
+    for (const auto& [key, known] : known_) made.newest = std::max(made.newest, known.revision);
+    for (const auto& [key, known] : known_) {
+      if (known.revision == made.newest) made.fingerprints.insert(known.fingerprint);
+    }
+    return made;
+  }
+
+  Task<> confirm_after_reconnects() {
+    for (Backoff backoff(client_.options().backoff);;) {
+      co_await reconnected_.wait();
+      const RangeOptions newest{.limit = 1,
+                                .revision = unconfirmed_->revision,
+                                .sort_order = SortOrder::kDescend,
+                                .sort_target = SortTarget::kModRevision};
+      const Result<RangeResult> found = co_await client_.range(options_.keys, newest).result();
+      if (!found && is_transient(found.error())) {
+        co_await sleep(backoff.next());
+        continue;
+      }
+      if (!found && !is_future_revision(found.error())) co_await found.error();
+      if (!found || !unconfirmed_->matches(*found)) co_await history_differs(newest.revision);
+      unconfirmed_.reset();
+      reconnected_.reset();
+      backoff.reset();
+    }
+  }
+
+  Client& client_;
+  const MirrorOptions& options_;
+  Revision revision_;
+  std::map<std::string, Known> known_;
+  bool has_connected_ = false;
+  std::optional<MirrorSummary> unconfirmed_;
+  skerry::Event reconnected_;
+};
+
 }  // namespace
 
 Task<> mirror(std::shared_ptr<Client> client, MirrorOptions options, MirrorHandler handler) {
   bool after_loss = false;
-  for (;;) {
+  for (Backoff backoff(client->options().backoff);;) {
     RangeResult listed = co_await list_until_answered(client, options);
     if (options.on_connection) options.on_connection({});
-    const Revision revision = listed.header.revision;
+    MirrorWatch watch(*client, options, listed);
     co_await handler({.kind = MirrorUpdate::Kind::kAll,
                       .after_loss = after_loss,
-                      .revision = revision,
+                      .revision = listed.header.revision,
                       .key_values = std::move(listed.key_values),
                       .events = {}});
-    WatchOptions watch{.keys = options.keys, .start_revision = revision + 1, .on_connection = options.on_connection};
-    Result<> ended = co_await client
-                         ->watch(std::move(watch),
-                                 [&](WatchBatch batch) {
-                                   return handler({.kind = MirrorUpdate::Kind::kChanges,
-                                                   .revision = batch.revision,
-                                                   .key_values = {},
-                                                   .events = std::move(batch.events)});
-                                 })
-                         .result();
+    const auto began = steady_now();
+    Result<> ended = co_await watch.run(&handler).result();
     if (!is_history_lost(ended.error())) co_await ended.error();
     after_loss = !is_compacted(ended.error());
     if (options.on_connection) options.on_connection(ended);
+    if (steady_now() - began > client->options().backoff.max) backoff.reset();
+    co_await sleep(backoff.next());
   }
 }
 

@@ -33,7 +33,8 @@ Task<std::string> Login::log_in(std::shared_ptr<grpc::Channel> channel, etcdserv
   etcdserverpb::AuthClient auth(std::move(channel));
   Result<etcdserverpb::AuthenticateResponse> response = co_await auth.Authenticate(std::move(request)).result();
   if (!response && is_auth_disabled(response.error())) co_return std::string();
-  co_return (co_await std::move(response)).token();
+  if (!response) co_return std::move(response).error().as_server_fault();
+  co_return response->token();
 }
 
 }  // namespace skerry::etcd

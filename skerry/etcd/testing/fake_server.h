@@ -5,6 +5,7 @@
 // suites that run against real servers cover the rest. Runs on one worker.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <optional>
@@ -79,6 +80,22 @@ struct FakeStore {
     for (const std::string& key : attached) remove(KeyRange::single(key));
     changed();
   }
+  std::map<std::string, mvccpb::KeyValue> keys_at(Revision at) const {
+    std::map<std::string, mvccpb::KeyValue> found;
+    for (const mvccpb::Event& event : history) {
+      if (event.kv().mod_revision() > at) break;
+      found.erase(event.kv().key());
+      if (event.type() == mvccpb::Event::PUT) found[event.kv().key()] = event.kv();
+    }
+    return found;
+  }
+  /// Goes back to a backup that was made at this revision.
+  void restore(Revision at) {
+    keys = keys_at(at);
+    std::erase_if(history, [at](const mvccpb::Event& event) { return event.kv().mod_revision() > at; });
+    revision = at;
+    changed();
+  }
   void lose_everything() {
     revision = 1;
     compacted = 0;
@@ -127,8 +144,15 @@ class FakeMember final : public etcdserverpb::KV,
     response.mutable_header()->set_revision(store_.revision);
     const KeyRange range{request.key(), request.range_end()};
     std::int64_t count = 0;
-    for (const auto& [key, kv] : store_.keys) {
-      if (!range.contains(key)) continue;
+    std::vector<mvccpb::KeyValue> found;
+    for (const auto& [key, kv] : request.revision() > 0 ? store_.keys_at(request.revision()) : store_.keys) {
+      if (range.contains(key)) found.push_back(kv);
+    }
+    if (request.sort_target() == etcdserverpb::RangeRequest::MOD &&
+        request.sort_order() == etcdserverpb::RangeRequest::DESCEND) {
+      std::ranges::sort(found, std::greater(), &mvccpb::KeyValue::mod_revision);
+    }
+    for (const mvccpb::KeyValue& kv : found) {
       ++count;
       if (request.count_only()) continue;
       if (request.limit() > 0 && response.kvs_size() >= request.limit()) {
