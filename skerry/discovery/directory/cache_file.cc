@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "skerry/base/ids.h"
 #include "skerry/base/json.h"
+#include "skerry/disk/internal/replace_file.h"
 #include "skerry/disk/posix_disk.h"
 
 namespace skerry::discovery {
@@ -33,18 +33,7 @@ Result<> write_cache_file(const std::filesystem::path& path, const std::string& 
                           const std::vector<etcd::KeyValue>& entries) {
   CachedListing listing{.source = source};
   for (const etcd::KeyValue& entry : entries) listing.entries.push_back({entry.key, entry.value, entry.lease != 0});
-  disk::PosixDisk disk;
-  if (path.has_parent_path()) {
-    if (Result<> created = disk.create_directories(path.parent_path().string()); !created) return created;
-  }
-  const std::string temporary = path.string() + "." + random_id().substr(0, 8);
-  Result<std::unique_ptr<disk::File>> file = disk.create(temporary);
-  if (!file) return fail(std::move(file));
-  Result<> written = (*file)->append(to_json(listing));
-  if (written) written = (*file)->sync();
-  if (written) written = disk.rename(temporary, path.string());
-  if (!written) (void)disk.remove(temporary);
-  return written;
+  return disk::internal::replace_file(path, to_json(listing));
 }
 
 Result<std::vector<etcd::KeyValue>> read_cache_file(const std::filesystem::path& path, const std::string& source) {
