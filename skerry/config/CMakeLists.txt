@@ -11,15 +11,18 @@ skerry_fuzzer(config_yaml SRC yaml_fuzzer.cc DEPS skerry::config
 # What a running instance needs of the configuration centre.
 skerry_library(config_subscription
   SRCS gray_release.cc history.cc secrets.cc subscriber.cc subscription.cc registry/journal.cc registry/reports.cc
+       registry/local_copy.cc
   DEPS skerry::config
-  PRIVATE_DEPS skerry::auth_crypto)
+  PRIVATE_DEPS skerry::auth_crypto skerry::disk)
 
 # toml++ is used header-only, so programs that link the installed library do not need it.
 skerry_library(config_store
   SRCS archive.cc store.cc formats/convert.cc formats/properties.cc formats/schema_set.cc formats/toml.cc
        internal/followers.cc
   DEPS skerry::config_subscription
-  TESTS gray_release_test.cc secrets_test.cc formats/convert_test.cc formats/schema_set_test.cc)
+  TESTS gray_release_test.cc secrets_test.cc formats/convert_test.cc formats/schema_set_test.cc
+        subscription_test.cc
+  TEST_DEPS skerry::disk)
 target_include_directories(skerry_config_store SYSTEM PRIVATE ${SKERRY_TOML_HEADERS})
 
 skerry_fuzzer(config_formats SRC formats/convert_fuzzer.cc DEPS skerry::config_store

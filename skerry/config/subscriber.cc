@@ -2,6 +2,7 @@
 #include "skerry/config/subscriber.h"
 
 #include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
 #include "skerry/config/registry/journal.h"
 #include "skerry/config/registry/keys.h"
 #include "skerry/config/registry/reports.h"
@@ -95,10 +96,12 @@ Task<> Subscriber::run() {
   co_await changed_.wait();
   bool has_warned = false;
   for (Backoff backoff(kReportBackoff);;) {
+    const auto began = steady_now();
     const Result<> ended = co_await etcd::with_session(client_, {.ttl = kReportTtl}, [&](etcd::Session& session) {
-                             backoff.reset();
                              return keep_written(session.lease());
                            }).result();
+    // A registry in trouble may grant each lease and then refuse the write.
+    if (steady_now() - began > kReportTtl) backoff.reset();
     if (ended || etcd::is_transient(ended.error()) || etcd::is_lease_lost(ended.error())) {
       co_await sleep(backoff.next());
       continue;

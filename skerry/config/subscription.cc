@@ -6,11 +6,14 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/registry/journal.h"
 #include "skerry/config/registry/keys.h"
+#include "skerry/config/registry/local_copy.h"
 #include "skerry/config/registry/reports.h"
 #include "skerry/config/secrets.h"
+#include "skerry/etcd/errors.h"
 #include "skerry/etcd/mirror.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/telemetry/log.h"
@@ -23,6 +26,8 @@ constexpr std::chrono::seconds kGuardInterval{1};
 // The error rate covers this many intervals.
 constexpr std::size_t kGuardWindow = 60;
 constexpr std::size_t kMaxReasonBytes = 1'024;
+// How far a start goes back through rejected versions.
+constexpr int kMaxEarlierVersions = 10;
 
 // The key's state after the update, unless the update has no events.
 std::optional<etcd::KeyValue> latest_of(etcd::MirrorUpdate& update) {
@@ -65,12 +70,7 @@ Task<> abort_if_failing(std::shared_ptr<etcd::Client> client, ConfigKey key, Gra
 
 }  // namespace
 
-struct Subscription::Offer {
-  std::optional<std::string> value;
-  std::int64_t version = 0;
-};
-
-// Apart from `loaded`, used only by the tasks of run(), which share a worker.
+// Apart from the last three events, used only by the tasks of run(), which share a worker.
 struct Subscription::State {
   std::size_t index = 0;
   internal::DocumentState document;
@@ -83,10 +83,19 @@ struct Subscription::State {
   std::optional<std::string> last_rejected;
   /// Whether the last rejection may pass without a change of the document.
   bool may_retry = false;
+  /// What the file holds, or should hold if it cannot be written.
+  std::optional<Offer> copy;
+  bool is_copy_failing = false;
+  /// Whether the registry may still turn out to have lost the document of the copy.
+  bool may_be_lost = true;
   InstanceStatus status;
   Event changed;
   Event settled;
+  /// Written once, before `started` is set.
+  bool had_document = false;
   Event loaded;
+  Event started;
+  Event accepted;
 
   /// False between the two events of one transaction, when a promotion would look like an abort.
   bool is_consistent() const {
@@ -103,6 +112,14 @@ Subscription::~Subscription() = default;
 
 Task<> Subscription::loaded() { co_await state_->loaded.wait(); }
 
+Task<Subscription::Start> Subscription::started() {
+  co_await state_->started.wait();
+  if (state_->accepted.is_set()) co_return Start::kAccepted;
+  co_return state_->had_document ? Start::kUnusable : Start::kUnknown;
+}
+
+Task<> Subscription::accepted() { co_await state_->accepted.wait(); }
+
 Task<> Subscription::run() {
   co_await options_.key.validate();
   Result<> ended = co_await with_scope([this](Scope& scope) -> Task<> {
@@ -114,6 +131,8 @@ Task<> Subscription::run() {
   if (ended || !options_.is_optional) co_return co_await std::move(ended);
   log::warning("cannot read a configuration from the registry; continuing without it",
                {{"key", options_.key.path()}, {"error", ended.error().message()}});
+  state_->accepted.set();
+  state_->started.set();
   state_->loaded.set();
 }
 
@@ -144,24 +163,103 @@ Task<> Subscription::watch_release() {
       co_await etcd::mirror(subscriber_.client_, {.keys = etcd::KeyRange::single(key)}, take).result();
   // A role that may read only the document itself.
   log::warning("cannot follow gray releases", {{"key", key}, {"error", ended ? "" : ended.error().message()}});
+  state_->may_be_lost = false;
   co_await take({});
 }
 
 Task<> Subscription::keep_applied() {
+  const auto deadline = steady_now() + options_.registry_timeout;
+  co_await read_copy();
+  while (!state_->is_consistent()) {
+    if (!co_await with_deadline(deadline, state_->changed.wait()).result()) break;
+    state_->changed.reset();
+  }
   for (Backoff backoff(kOfferBackoff);;) {
+    state_->changed.reset();
+    if (state_->is_consistent()) {
+      co_await apply_wanted();
+      subscriber_.report(state_->index, state_->status);
+      state_->settled.set();
+      state_->loaded.set();
+    } else if (!state_->has_applied && state_->copy) {
+      state_->may_retry = co_await apply_copy();
+      if (state_->has_applied) state_->loaded.set();
+    }
+    state_->started.set();
     if (!state_->may_retry) {
       co_await state_->changed.wait();
     } else {
       (void)co_await with_timeout(backoff.next(), state_->changed.wait()).result();
     }
     if (state_->changed.is_set()) backoff.reset();
-    state_->changed.reset();
-    if (!state_->is_consistent()) continue;
-    co_await apply_wanted();
-    subscriber_.report(state_->index, state_->status);
-    state_->settled.set();
-    state_->loaded.set();
   }
+}
+
+Task<> Subscription::read_copy() {
+  if (options_.copy_file.empty()) co_return;
+  Result<Offer> copy = co_await blocking([path = options_.copy_file, source = options_.copy_source] {
+                         return internal::read_local_copy(path, source);
+                       }).result();
+  if (copy) {
+    state_->had_document = copy->value.has_value();
+    state_->copy = *std::move(copy);
+  } else if (copy.error().code() != Code::kNotFound) {
+    log::warning("ignoring the copy of a configuration",
+                 {{"key", options_.key.path()}, {"error", copy.error().message()}});
+  }
+}
+
+Task<> Subscription::keep_copy(Offer accepted) {
+  const std::optional<Offer>& copy = state_->copy;
+  if (options_.copy_file.empty() || (!accepted.value && !copy && !options_.copies_absence)) co_return;
+  // A value that outlasts a loss of the registry's data keeps its number.
+  if (copy && copy->value == accepted.value && accepted.version == 0) accepted.version = copy->version;
+  if (copy == accepted && !state_->is_copy_failing) co_return;
+  state_->copy = accepted;
+  const Result<> written = co_await blocking([path = options_.copy_file, source = options_.copy_source, accepted] {
+                             return internal::write_local_copy(path, source, accepted);
+                           }).result();
+  if (std::exchange(state_->is_copy_failing, !written) || written) co_return;
+  log::warning("cannot keep a copy of a configuration for the next start",
+               {{"key", options_.key.path()}, {"error", written.error().message()}});
+}
+
+Task<bool> Subscription::apply_copy() {
+  const Offer copy = *state_->copy;
+  const std::optional<Error> refusal = co_await try_offer(copy);
+  if (!refusal) {
+    log::warning("starting with the last accepted configuration",
+                 {{"key", options_.key.path()}, {"version", copy.version}, {"file", options_.copy_file.string()}});
+  } else if (!state_->started.is_set()) {
+    log::error("cannot use the last accepted configuration",
+               {{"key", options_.key.path()}, {"file", options_.copy_file.string()}, {"error", refusal->message()}});
+  }
+  co_return refusal && refusal->code() != Code::kInvalidArgument;
+}
+
+// Reads the key's earlier revisions rather than the history, which holds the authors' texts and needs another role.
+Task<bool> Subscription::apply_earlier(etcd::KeyValue rejected) {
+  for (int step = 0; step < kMaxEarlierVersions && rejected.mod_revision > rejected.create_revision; ++step) {
+    const etcd::Revision revision = rejected.mod_revision - 1;
+    const Result<std::optional<etcd::KeyValue>> found =
+        co_await subscriber_.client_->get(rejected.key, revision).result();
+    if (!found || !*found) co_return !found && etcd::is_transient(found.error());
+    rejected = **found;
+    internal::DocumentState earlier{.value = rejected};
+    const Result<std::optional<etcd::KeyValue>> release =
+        co_await subscriber_.client_->get(internal::release_key(options_.key), revision).result();
+    if (release && *release) {
+      earlier.release = parse_json<internal::Release>((*release)->value).value_or(internal::Release());
+    }
+    const Offer offer{.value = rejected.value, .version = earlier.version()};
+    const std::optional<Error> refusal = co_await try_offer(offer);
+    if (refusal && refusal->code() == Code::kInvalidArgument) continue;
+    if (refusal) co_return true;
+    log::warning("starting with an earlier configuration", {{"key", rejected.key}, {"version", offer.version}});
+    co_await keep_copy(offer);
+    break;
+  }
+  co_return false;
 }
 
 Task<> Subscription::apply_wanted() {
@@ -169,21 +267,43 @@ Task<> Subscription::apply_wanted() {
   const std::optional<GrayRelease>& gray = document.release.gray;
   Offer stable{.value = {}, .version = document.version()};
   if (document.value) stable.value = document.value->value;
+  // A deletion leaves a record with a higher version.
+  const bool is_lost = state_->may_be_lost && !document.value && state_->had_document &&
+                       state_->copy->version > document.release.last_version;
+  state_->may_be_lost = is_lost;
+  if (is_lost) stable = *state_->copy;
   const bool is_selected = gray && gray->selects(subscriber_.options_.instance, subscriber_.options_.tags);
   const Offer wanted = is_selected ? Offer{.value = document.release.gray_value, .version = gray->version} : stable;
-  const std::optional<Error> refusal = co_await try_offer(wanted);
-  if (refusal && is_selected) (void)co_await try_offer(stable);
+  std::optional<Error> refusal = co_await try_offer(wanted);
+  std::optional<Error> stable_refusal = refusal;
+  if (refusal && is_selected) stable_refusal = co_await try_offer(stable);
+  // Instances that share the file must not start with a gray release that is not meant for them.
+  if (!stable_refusal && (refusal || !is_selected)) co_await keep_copy(stable);
 
+  bool may_retry = refusal && refusal->code() != Code::kInvalidArgument;
+  if (!state_->has_applied && state_->copy) {
+    may_retry |= co_await apply_copy();
+  } else if (!state_->has_applied && document.value && stable_refusal->code() == Code::kInvalidArgument) {
+    may_retry |= co_await apply_earlier(*document.value);
+  }
+  state_->may_retry = may_retry;
+  if (is_lost && !refusal) {
+    refusal = Error::not_found("the registry has lost the document; publish it again, or delete {} and restart",
+                               options_.copy_file.string());
+  }
+  state_->status.revision = document.value_revision();
+  state_->status.release_revision = document.release_revision;
+  note_refusal(refusal, wanted);
+}
+
+void Subscription::note_refusal(const std::optional<Error>& refusal, const Offer& wanted) {
   InstanceStatus& status = state_->status;
-  status.revision = document.value_revision();
-  status.release_revision = document.release_revision;
-  state_->may_retry = refusal && refusal->code() != Code::kInvalidArgument;
   const std::optional<Rejection> before = std::exchange(status.rejected, std::nullopt);
-  if (!refusal) co_return;
+  if (!refusal) return;
   status.rejected = Rejection{.version = wanted.version, .reason = refusal->message()};
   // Not by version, which may arrive after the value itself.
   const bool is_same_value = std::exchange(state_->last_rejected, wanted.value) == wanted.value;
-  if (is_same_value && before && before->reason == refusal->message()) co_return;
+  if (is_same_value && before && before->reason == refusal->message()) return;
   if (options_.on_rejected) {
     options_.on_rejected(refusal->message());
   } else {
@@ -208,6 +328,7 @@ Task<std::optional<Error>> Subscription::try_offer(Offer offer) {
     if (!applied) co_return std::optional(without_secrets(applied.error(), secrets));
     state_->applied = std::move(offer.value);
     state_->has_applied = true;
+    state_->accepted.set();
   }
   state_->status.version = offer.version;
   co_return std::optional<Error>();
