@@ -10,6 +10,7 @@
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/http/internal/fixed_name_tls_client.h"
+#include "skerry/http/internal/on_demand_resolver.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/internal/service_tls_client.h"
 
@@ -153,6 +154,12 @@ std::optional<std::size_t> ClientPool::pick(const Target& target, std::optional<
 
 Task<std::shared_ptr<ClientExchange>> ClientPool::start(const RequestHead* head, bool end) {
   std::shared_ptr<Target> target = co_await target_of(head->scheme, head->authority);
+  if (target->watcher != nullptr && target->pools.empty() &&
+      dynamic_cast<OnDemandResolver*>(config_->options.resolver.get()) != nullptr) {
+    target->watcher->cancel(skerry::internal::CancelState::kCancelled);
+    targets_.erase({head->scheme == kHttps ? head->scheme : std::string(), head->authority});
+    target = co_await target_of(head->scheme, head->authority);
+  }
   if (!target->resolved) target = co_await resolved_target(std::move(target));
   std::shared_ptr<EndpointPool> failed;
   Error last = mark_retry_safe(Error::unavailable("there is no endpoint for {}", head->authority).as_server_fault());
