@@ -6,7 +6,10 @@
 #include "grpc/health/v1/health.pb.h"
 
 #include "skerry/grpc/framing.h"
+#include "skerry/http/uri.h"
 #include "skerry/net/stream.h"
+#include "skerry/telemetry/ambient.h"
+#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::discovery {
 namespace {
@@ -24,6 +27,14 @@ Error unhealthy_answer(std::string message) {
 bool is_unhealthy_answer(const Error& error) { return !error.detail(kAnswerDetail).empty(); }
 
 Task<> probe_tcp(net::HostPort address) { (void)co_await net::connect(std::move(address)); }
+
+Task<std::string> probe_service(http::Client& client, std::string expected, net::HostPort address) {
+  const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
+  http::Exchange exchange = co_await client.open(
+      {.method = "GET", .target = "/health", .authority = std::move(expected)}, true, std::move(address));
+  const http::ResponseHead head = co_await exchange.head();
+  co_return http::percent_decode(head.headers.get(kServiceHeader).value_or("")).value_or("");
+}
 
 Task<> probe_http(http::Client& client, http::RequestHead head, net::HostPort address) {
   http::Response response = co_await client.send(http::Request(std::move(head)), std::move(address));
