@@ -6,12 +6,13 @@ skerry_library(discovery
        registries/consul_registry.cc registries/each_service.cc registries/etcd_registry.cc
        registries/open_registry.cc registries/registry_url.cc registries/dns_message.cc registries/dns_registry.cc
        registries/endpoint_slices.cc registries/file_registry.cc registries/kubernetes_registry.cc
-       registries/read_only_registry.cc instance_traits.cc
+       registries/read_only_registry.cc instance_traits.cc internal/service_resolver.cc
   DEPS skerry::etcd skerry::http skerry::net
   PRIVATE_DEPS skerry::disk skerry::grpc skerry_grpc_services_proto
   TESTS balancer_test.cc instance_test.cc outlier_test.cc registration_test.cc internal/directory_state_test.cc
         instance_traits_test.cc policy_balancer_test.cc directory/cache_file_test.cc registries/formats_test.cc
-  TEST_DEPS skerry::disk)
+        directory/faults_test.cc registries/trouble_test.cc
+  TEST_DEPS skerry::disk skerry::sim)
 
 skerry_header_samples(discovery SRC header_samples.cc)
 

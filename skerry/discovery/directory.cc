@@ -12,6 +12,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/discovery/directory/cache_file.h"
 #include "skerry/discovery/internal/probes.h"
+#include "skerry/http/client.h"
 
 namespace skerry::discovery {
 namespace {
@@ -26,11 +27,30 @@ constexpr std::chrono::seconds kLostProbeTimeout{2};
 constexpr std::size_t kMaxLostProbes = 32;
 // Any name can be requested, and each may cost a connection to the registry.
 constexpr std::size_t kMaxRequestedServices = 1'000;
+// Of the names without instances that callers have asked for, the latest ones are followed for a while.
+constexpr std::size_t kMaxUnknownServices = 32;
+constexpr std::chrono::seconds kUnknownServiceTime{60};
+constexpr std::chrono::seconds kTidyInterval{10};
+// How long calls to a service wait for the registry's first list of its instances.
+constexpr std::chrono::seconds kFirstListingTimeout{5};
 
-Task<std::string> key_if_dead(Instance instance) {
+// Only a Service, which registers both of these, says who it is. Others may have registered it under any name.
+Task<bool> has_been_replaced(http::Client& client, Instance instance, net::HostPort address) {
+  if (instance.admin_address.empty() || instance.started_at.empty()) co_return false;
+  const Result<std::string> service =
+      co_await with_timeout(kLostProbeTimeout, probe_service(client, instance.service, address)).result();
+  co_return service && !service->empty() && *service != instance.service;
+}
+
+// A lost instance that accepts connections has only lost its way to the registry, unless another service answers.
+Task<std::string> key_if_gone(http::Client& client, Instance instance) {
   const net::HostPort address = co_await net::HostPort::parse(instance.address);
-  const Result<> probed = co_await with_timeout(kLostProbeTimeout, probe_tcp(address)).result();
-  co_return probed ? std::string() : instance_key(instance);
+  if (instance.status.lost) {
+    const Result<> probed = co_await with_timeout(kLostProbeTimeout, probe_tcp(address)).result();
+    if (!probed) co_return instance_key(instance);
+  }
+  const bool is_replaced = co_await has_been_replaced(client, instance, address);
+  co_return is_replaced ? instance_key(instance) : std::string();
 }
 
 }  // namespace
@@ -49,7 +69,8 @@ Directory::Directory(std::nullptr_t, DirectoryOptions options)
 Task<> Directory::run() {
   if (registry_ == nullptr) co_await Error::failed_precondition("the directory has no registry");
   co_await with_scope([&](Scope& scope) -> Task<> {
-    if (options_.keep_lost.count() > 0) scope.go([this] { return probe_lost(); });
+    scope.go([this] { return probe_doubtful(); });
+    scope.go([this] { return tidy_repeatedly(); });
     if (!options_.cache_file.empty()) {
       scope.go([this, &scope] { return start_from_cache(scope); });
       scope.go([this] { return keep_cache(); });
@@ -72,7 +93,7 @@ Task<> Directory::listed(std::string service) {
   std::shared_ptr<Event> event;
   {
     std::lock_guard lock(mutex_);
-    event = service_named(service).listed;
+    event = kept_service(service).listed;
   }
   co_await event->wait();
 }
@@ -87,7 +108,7 @@ void Directory::apply(Scope& scope, const RegistryUpdate& update) {
     std::lock_guard lock(mutex_);
     change = state_.apply(update, steady_now());
     publish(change);
-    if (state_.has_lost()) has_lost_.set();
+    if (state_.has_doubts()) has_doubts_.set();
     if (update.entries.kind == etcd::MirrorUpdate::Kind::kAll) {
       for (const std::string& prefix : update.prefixes) note_listed(prefix);
     }
@@ -99,6 +120,10 @@ void Directory::apply(Scope& scope, const RegistryUpdate& update) {
 
 // Called with the lock held.
 void Directory::note_listed(const std::string& prefix) {
+  // The empty listing that follows when a service is no longer requested says nothing about that service.
+  const Result<InstanceName> one = parse_instance_key(prefix + "any");
+  if (one && options_.only_requested && !live_.contains(one->service)) return;
+  if (!prefix.starts_with(kServicesRoot) && !prefix.empty() && current_.is_set()) return;
   if (!listed_.insert(prefix).second) return;
   for (auto& [name, service] : live_) {
     if (service_prefix(name, options_.namespace_).starts_with(prefix)) service.listed->set();
@@ -111,22 +136,32 @@ Task<> Directory::expire_at(DirectoryState::TimePoint when) {
   publish(state_.expire(steady_now()));
 }
 
-// A lost instance that accepts connections has only lost its way to the registry. Any other is dead.
-Task<> Directory::probe_lost() {
+Task<> Directory::probe_doubtful() {
   for (;;) {
-    co_await has_lost_.wait();
-    std::vector<Instance> lost;
+    co_await has_doubts_.wait();
+    std::vector<Instance> doubtful;
     {
       std::lock_guard lock(mutex_);
-      lost = state_.lost();
+      doubtful = state_.take_doubtful();
     }
-    const std::vector<std::string> dead = co_await parallel_map(std::move(lost), kMaxLostProbes, &key_if_dead);
+    // A client for each round, so that no connection outlasts the process that it leads to.
+    http::Client client;
+    const std::vector<std::string> keys = co_await parallel_map(
+        doubtful, kMaxLostProbes, [&client](Instance instance) { return key_if_gone(client, std::move(instance)); });
+    std::vector<Instance> gone;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      if (!keys[i].empty()) gone.push_back(std::move(doubtful[i]));
+    }
+    DirectoryState::Change change;
     {
       std::lock_guard lock(mutex_);
-      publish(state_.forget_lost(dead, steady_now()));
-      if (!state_.has_lost()) has_lost_.reset();
+      publish(state_.forget_lost(keys, steady_now()));
+      change = state_.forget_replaced(gone);
+      publish(change);
+      if (!state_.has_doubts()) has_doubts_.reset();
     }
-    if (has_lost_.is_set()) co_await sleep(kLostProbeInterval);
+    for (const std::string& warning : change.warnings) warn(warning);
+    if (has_doubts_.is_set()) co_await sleep(kLostProbeInterval);
   }
 }
 
@@ -148,8 +183,11 @@ Task<> Directory::start_from_cache(Scope& scope) {
   }
   apply(scope, {.entries = {.key_values = *std::move(cached)}, .prefixes = {}});
   // Requesting the services makes sure that the registry replaces their cached instances.
-  for (const std::string& service : services()) endpoints(service);
+  for (const std::string& service : services()) request(service);
   std::lock_guard lock(mutex_);
+  // The file may be older than the addresses' present owners.
+  state_.doubt_all();
+  has_doubts_.set();
   for (const std::string& service : state_.services()) note_listed(service_prefix(service, options_.namespace_));
 }
 
@@ -201,7 +239,10 @@ void Directory::publish(const DirectoryState::Change& change) {
 // Called with the lock held.
 Directory::Service& Directory::service_named(const std::string& service) {
   const auto at = live_.find(service);
-  if (at != live_.end()) return at->second;
+  if (at != live_.end()) {
+    at->second.asked_at = steady_now();
+    return at->second;
+  }
   Endpoints now = endpoints_now(service, nullptr);
   Live<http::Endpoints> addresses(now.addresses());
   Service& added = live_.emplace(service, Service{Live<Endpoints>(std::move(now)), std::move(addresses)}).first->second;
@@ -209,22 +250,107 @@ Directory::Service& Directory::service_named(const std::string& service) {
       listed_.contains(service_prefix(service, options_.namespace_))) {
     added.listed->set();
   }
-  if (live_.size() <= kMaxRequestedServices && check_name("service", service)) {
-    std::set<std::string> requested = *requested_.get();
-    requested.insert(service);
-    requested_.set(std::move(requested));
-  }
+  added.asked_at = steady_now();
+  update_requested();
   return added;
+}
+
+// Called with the lock held.
+Directory::Service& Directory::kept_service(const std::string& service) {
+  Service& found = service_named(service);
+  found.is_kept = true;
+  return found;
+}
+
+// Called with the lock held.
+void Directory::update_requested() {
+  const Live<std::set<std::string>>::Snapshot before = requested_.get();
+  std::set<std::string> requested = *before;
+  std::erase_if(requested, [this](const std::string& name) { return !live_.contains(name); });
+  for (const auto& [name, service] : live_) {
+    if (requested.contains(name) || !check_name("service", name)) continue;
+    if (requested.size() == kMaxRequestedServices) {
+      if (!service.listed->is_set()) is_full_.set();
+      break;
+    }
+    requested.insert(name);
+  }
+  if (requested != *before) requested_.set(std::move(requested));
+}
+
+// Called with the lock held.
+std::size_t Directory::forget_unused() {
+  const auto now = steady_now();
+  std::vector<std::pair<DirectoryState::TimePoint, std::string>> unknown;
+  for (const auto& [name, service] : live_) {
+    if (service.may_be_forgotten()) unknown.emplace_back(service.asked_at, name);
+  }
+  std::ranges::sort(unknown);
+  std::size_t left = unknown.size();
+  for (const auto& [asked_at, name] : unknown) {
+    if (left <= kMaxUnknownServices && now - asked_at < kUnknownServiceTime) break;
+    const Service& service = live_.at(name);
+    // A call is waiting for the registry's answer, which may well list instances.
+    if (!service.listed->is_set() && service.awaited_until > now) continue;
+    listed_.erase(service_prefix(name, options_.namespace_));
+    live_.erase(name);
+    --left;
+  }
+  if (left < unknown.size()) update_requested();
+  return left;
+}
+
+Task<> Directory::tidy_repeatedly() {
+  for (bool was_full = false;;) {
+    co_await sleep(kTidyInterval);
+    {
+      std::lock_guard lock(mutex_);
+      forget_unused();
+      update_requested();
+    }
+    const bool is_full = is_full_.is_set();
+    is_full_.reset();
+    if (std::exchange(was_full, is_full) || !is_full) continue;
+    warn(fmt::format("ignored: this process asks for more than {} services, so the registry is not asked for the rest",
+                     kMaxRequestedServices));
+  }
+}
+
+void Directory::request(const std::string& service) {
+  std::lock_guard lock(mutex_);
+  if (live_.contains(service) || forget_unused() < kMaxRequestedServices) service_named(service);
+}
+
+Task<Live<http::Endpoints>> Directory::look_up(std::string service) {
+  std::optional<Service> found;
+  {
+    std::lock_guard lock(mutex_);
+    if (live_.contains(service) || forget_unused() < kMaxRequestedServices) {
+      Service& known = service_named(service);
+      if (!known.awaited_until) known.awaited_until = steady_now() + kFirstListingTimeout;
+      found = known;
+    }
+  }
+  if (!found) {
+    is_full_.set();
+    co_return Error::resource_exhausted("cannot look up {}: {} other services are waiting for the registry", service,
+                                        kMaxRequestedServices)
+        .as_server_fault();
+  }
+  // After the timeout, the list stays empty until the registry answers.
+  if (found->addresses.get()->empty())
+    (void)co_await with_deadline(*found->awaited_until, found->listed->wait()).result();
+  co_return Live<http::Endpoints>(found->addresses);
 }
 
 Live<Endpoints> Directory::endpoints(const std::string& service) {
   std::lock_guard lock(mutex_);
-  return service_named(service).endpoints;
+  return kept_service(service).endpoints;
 }
 
 Live<http::Endpoints> Directory::addresses(const std::string& service) {
   std::lock_guard lock(mutex_);
-  return service_named(service).addresses;
+  return kept_service(service).addresses;
 }
 
 std::vector<std::string> Directory::services() const {

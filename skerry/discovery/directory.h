@@ -12,12 +12,14 @@
 // To call the instances, see resolver.h.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <filesystem>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -48,7 +50,8 @@ struct DirectoryOptions {
   /// Optional. Called with a log message that says which entry was ignored and why.
   std::function<void(const std::string&)> on_warning = {};
   /// Protects against an empty or mostly lost list. While more than half of a service's instances have expired without
-  /// deregistering, those that still accept connections receive calls for up to this long. Zero disables that.
+  /// deregistering, those that still accept connections receive calls for up to this long, unless another service has
+  /// taken their address. Zero disables that.
   std::chrono::milliseconds keep_lost{0};
   /// Keeps the last known list in this file, and starts from it if the registry does not answer. May be empty.
   std::filesystem::path cache_file = {};
@@ -95,12 +98,28 @@ class Directory {
   const DirectoryOptions& options() const { return options_; }
 
  private:
+  friend class ServiceResolver;
   struct Service {
     Live<Endpoints> endpoints;
     Live<http::Endpoints> addresses;
     std::shared_ptr<Event> listed = std::make_shared<Event>();
+    /// Whether its Live values have been handed to someone who expects them to stay up to date.
+    bool is_kept = false;
+    DirectoryState::TimePoint asked_at = {};
+    /// Until when look_up() waits for the first listing.
+    std::optional<DirectoryState::TimePoint> awaited_until = {};
+
+    bool may_be_forgotten() const { return !is_kept && endpoints.get()->empty() && addresses.get()->empty(); }
   };
+  /// These two do not keep the service: the directory may forget it while it has no instances.
+  void request(const std::string& service);
+  Task<Live<http::Endpoints>> look_up(std::string service);
   Service& service_named(const std::string& service);
+  Service& kept_service(const std::string& service);
+  /// Returns the number of services without instances that are left.
+  std::size_t forget_unused();
+  void update_requested();
+  Task<> tidy_repeatedly();
   Endpoints endpoints_now(const std::string& service, const Endpoints* previous) const;
 
   void apply(Scope& scope, const RegistryUpdate& update);
@@ -108,7 +127,7 @@ class Directory {
   void publish(const DirectoryState::Change& change);
   void warn(const std::string& warning) const;
   Task<> expire_at(DirectoryState::TimePoint when);
-  Task<> probe_lost();
+  Task<> probe_doubtful();
   Task<> start_from_cache(Scope& scope);
   Task<> keep_cache();
 
@@ -117,7 +136,9 @@ class Directory {
   Event ready_;
   /// Set once the registry itself has been listed.
   Event current_;
-  Event has_lost_;
+  Event has_doubts_;
+  /// Set when a service could not be requested.
+  Event is_full_;
   const Live<std::uint64_t> changes_{0};
   const Live<std::set<std::string>> requested_{std::set<std::string>()};
   mutable std::mutex mutex_;

@@ -2,10 +2,19 @@
 #include "skerry/discovery/internal/directory_state.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "skerry/discovery/internal/settings.h"
 
 namespace skerry::discovery {
+namespace {
+
+bool are_rivals(const Instance& a, const Instance& b) {
+  const bool is_one_process = !a.started_at.empty() && a.started_at == b.started_at;
+  return a.address == b.address && a.service != b.service && !is_one_process;
+}
+
+}  // namespace
 
 void DirectoryState::put(const etcd::KeyValue& entry, Change& change) {
   const std::string& key = entry.key;
@@ -29,7 +38,42 @@ void DirectoryState::put(const etcd::KeyValue& entry, Change& change) {
   lost_.erase(key);
   change.services.insert(parsed->service);
   keys_of_[parsed->service].insert(key);
+  if (at != entries_.end()) release_address(key, at->second.instance.address);
+  claim_address(*parsed, change);
+  keys_at_[parsed->address].insert(key);
   entries_.insert_or_assign(key, Entry{.instance = *std::move(parsed)});
+}
+
+std::vector<const Instance*> DirectoryState::rivals_of(const Instance& instance) const {
+  std::vector<const Instance*> rivals;
+  const auto keys = keys_at_.find(instance.address);
+  if (keys == keys_at_.end()) return rivals;
+  for (const std::string& key : keys->second) {
+    const Instance& other = entries_.at(key).instance;
+    if (are_rivals(instance, other)) rivals.push_back(&other);
+  }
+  return rivals;
+}
+
+// Two registered services may well share the address of a proxy, so only a probe decides between them.
+void DirectoryState::claim_address(const Instance& instance, Change& change) {
+  std::erase_if(lost_, [&](const auto& entry) {
+    const bool is_replaced = are_rivals(instance, entry.second.instance);
+    if (is_replaced) change.services.insert(entry.second.instance.service);
+    return is_replaced;
+  });
+  for (const Instance* rival : rivals_of(instance)) {
+    for (const Instance* one : {rival, &instance}) {
+      if (!one->status.persistent) doubted_.insert(instance_key(*one));
+    }
+  }
+}
+
+void DirectoryState::release_address(const std::string& key, const std::string& address) {
+  const auto keys = keys_at_.find(address);
+  keys->second.erase(key);
+  if (keys->second.empty()) keys_at_.erase(keys);
+  doubted_.erase(key);
 }
 
 void DirectoryState::put_setting(const etcd::KeyValue& entry, Change& change) {
@@ -71,9 +115,11 @@ void DirectoryState::erase(const std::string& key, const RegistryUpdate* update,
   const auto keys = keys_of_.find(instance.service);
   keys->second.erase(key);
   if (keys->second.empty()) keys_of_.erase(keys);
+  release_address(key, instance.address);
   const bool expired =
       update != nullptr && (update->has_expired ? update->has_expired(key) : !instance.status.persistent);
-  if (expired && instance.weight > 0 && keep_lost_.count() > 0 && lost_.size() < kMaxInstances) {
+  if (expired && instance.weight > 0 && keep_lost_.count() > 0 && lost_.size() < kMaxInstances &&
+      rivals_of(instance).empty()) {
     instance.status.lost = true;
     lost_.insert_or_assign(key, Entry{.instance = std::move(instance), .stale_until = now + keep_lost_});
   }
@@ -142,6 +188,30 @@ DirectoryState::Change DirectoryState::forget_lost(const std::vector<std::string
     return over;
   });
   return change;
+}
+
+DirectoryState::Change DirectoryState::forget_replaced(const std::vector<Instance>& instances) {
+  Change change;
+  for (const Instance& instance : instances) {
+    const std::string key = instance_key(instance);
+    const auto at = entries_.find(key);
+    if (at == entries_.end() || at->second.instance != instance) continue;
+    change.warnings.push_back(fmt::format("ignored: {}: another service answers at {}", key, instance.address));
+    erase(key, nullptr, {}, change);
+  }
+  return change;
+}
+
+std::vector<Instance> DirectoryState::take_doubtful() {
+  std::vector<Instance> found = lost();
+  for (const std::string& key : std::exchange(doubted_, {})) found.push_back(entries_.at(key).instance);
+  return found;
+}
+
+void DirectoryState::doubt_all() {
+  for (const auto& [key, entry] : entries_) {
+    if (!entry.instance.status.persistent) doubted_.insert(key);
+  }
 }
 
 Instance DirectoryState::with_settings(Instance instance) const {

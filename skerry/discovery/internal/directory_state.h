@@ -2,7 +2,8 @@
 //
 // DirectoryState derives the instances and their status from a registry's updates, without I/O or a clock. If the
 // registry comes back without its data, the missing instances are kept for a grace period, during which the live ones
-// register again. An instance whose entry has expired can be remembered as lost, until someone finds it dead.
+// register again. An instance whose entry has expired can be remembered as lost, until someone finds it dead
+// or another service registers its address.
 #pragma once
 
 #include <chrono>
@@ -45,6 +46,16 @@ class DirectoryState {
   Change expire(TimePoint now);
   /// Forgets the lost instances with these keys, and those that have been lost for too long.
   Change forget_lost(const std::vector<std::string>& keys, TimePoint now);
+  /// Forgets those of the instances that are still registered unchanged, because another service has their address.
+  Change forget_replaced(const std::vector<Instance>& instances);
+
+  /// Whether take_doubtful() has something to return.
+  bool has_doubts() const { return !lost_.empty() || !doubted_.empty(); }
+  /// The instances that someone should probe: the lost ones, and once each ephemeral one that shares its address with
+  /// another service.
+  std::vector<Instance> take_doubtful();
+  /// Adds every ephemeral instance to those.
+  void doubt_all();
 
   /// The registered instances of a service, in the order of their ids.
   std::vector<Instance> instances(const std::string& service) const;
@@ -69,6 +80,10 @@ class DirectoryState {
   void put_setting(const etcd::KeyValue& entry, Change& change);
   /// `update` is null for an entry that is certainly gone.
   void erase(const std::string& key, const RegistryUpdate* update, TimePoint now, Change& change);
+  /// The registered instances of other services at the address of this one, except those of the same process.
+  std::vector<const Instance*> rivals_of(const Instance& instance) const;
+  void claim_address(const Instance& instance, Change& change);
+  void release_address(const std::string& key, const std::string& address);
   Instance with_settings(Instance instance) const;
 
   const std::chrono::milliseconds grace_;
@@ -76,6 +91,9 @@ class DirectoryState {
   std::map<std::string, Entry> entries_;
   std::map<std::string, Entry> lost_;
   std::map<std::string, std::set<std::string>> keys_of_;
+  /// The keys of the registered instances, by address.
+  std::map<std::string, std::set<std::string>> keys_at_;
+  std::set<std::string> doubted_;
   /// Valid values by key.
   std::map<std::string, std::string> settings_;
   /// By service.

@@ -156,5 +156,18 @@ TEST(DirectoryState, only_an_entry_that_expired_is_remembered_as_lost) {
   EXPECT_FALSE(state.has_lost()) << "it has registered again";
 }
 
+TEST(DirectoryState, an_instance_is_not_kept_as_lost_if_another_service_has_its_address) {
+  etcd::KeyValue dead = directory_entry("order", "a");
+  dead.lease = 1;
+  const etcd::KeyValue heir = directory_entry("user", "b");
+  DirectoryState before_expiry(10s, 60s);
+  before_expiry.apply(changed({dead, heir}, {dead}), kDirectoryNow);
+  EXPECT_FALSE(before_expiry.has_lost());
+  DirectoryState after_expiry(10s, 60s);
+  after_expiry.apply(changed({dead}, {dead}), kDirectoryNow);
+  EXPECT_EQ(after_expiry.apply(changed({heir}), kDirectoryNow).services, (std::set<std::string>{"order", "user"}));
+  EXPECT_FALSE(after_expiry.has_lost());
+}
+
 }  // namespace
 }  // namespace skerry

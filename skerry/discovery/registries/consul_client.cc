@@ -4,13 +4,18 @@
 #include <charconv>
 #include <utility>
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
 #include "skerry/discovery/internal/settings.h"
+#include "skerry/discovery/registries/registry_url.h"
+#include "skerry/discovery/registries/retry_pause.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/telemetry/ambient.h"
+#include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::discovery {
@@ -33,10 +38,11 @@ http::ClientOptions consul_http_options(std::shared_ptr<net::TlsClient> tls) {
 }  // namespace
 
 // Clients start at a random agent, which spreads them over the agents.
-ConsulClient::ConsulClient(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, std::string token)
+ConsulClient::ConsulClient(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token)
     : agents_(std::move(agents)),
       scheme_(tls ? "https" : "http"),
-      token_(std::move(token)),
+      token_file_(std::move(token.file)),
+      token_(std::move(token.value)),
       current_(random_below(agents_.size())),
       http_(consul_http_options(std::move(tls))) {}
 
@@ -44,13 +50,27 @@ void ConsulClient::leave(std::size_t agent) {
   if (agents_.size() > 1 && current() == agent) current_.set((agent + 1) % agents_.size());
 }
 
+// The file may be missing or empty for a moment while it is being replaced.
+Task<std::string> ConsulClient::token() {
+  if (token_file_.empty()) co_return *token_.get();
+  const Result<std::string> read = co_await blocking([file = token_file_] { return read_token_file(file); }).result();
+  const bool is_failing = !read || (read->empty() && !token_.get()->empty());
+  if (!is_token_file_failing_.exchange(is_failing) && is_failing) {
+    log::warning("cannot read the Consul token; using the last one",
+                 {{"file", token_file_}, {"error", read ? "the file is empty" : read.error().message()}});
+  }
+  if (!is_failing) token_.set(*read);
+  co_return *token_.get();
+}
+
 Task<ConsulReply> ConsulClient::exchange(std::size_t agent, ConsulCall request) {
+  const std::string secret = co_await token();
   const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
   http::RequestHead head{.method = std::move(request.method),
                          .target = std::move(request.target),
                          .authority = agents_[agent].to_string(),
                          .scheme = scheme_};
-  if (!token_.empty() && !head.headers.add("x-consul-token", token_)) {
+  if (!secret.empty() && !head.headers.add("x-consul-token", secret)) {
     co_return Error::invalid_argument("the ACL token has a control character");
   }
   http::Response response =
@@ -65,7 +85,8 @@ Task<ConsulReply> ConsulClient::exchange(std::size_t agent, ConsulCall request) 
                                        as_reason(reply.body));
   }
   if (response.status == 400) co_return Error::invalid_argument("{}", as_reason(reply.body));
-  co_return Error::unavailable("status {}: {}", response.status, as_reason(reply.body));
+  co_return with_asked_pause(response.headers,
+                             Error::unavailable("status {}: {}", response.status, as_reason(reply.body)));
 }
 
 Task<ConsulReply> ConsulClient::call_on(std::size_t agent, ConsulCall request) {
@@ -73,8 +94,12 @@ Task<ConsulReply> ConsulClient::call_on(std::size_t agent, ConsulCall request) {
   Result<ConsulReply> reply = co_await with_timeout(timeout, exchange(agent, std::move(request))).result();
   if (reply) co_return *std::move(reply);
   const Code code = reply.error().code();
-  co_return Error::make(code == Code::kPermissionDenied || code == Code::kInvalidArgument ? code : Code::kUnavailable,
-                        "Consul at {}: {}", agents_[agent].to_string(), reply.error().message());
+  Error error =
+      Error::make(code == Code::kPermissionDenied || code == Code::kInvalidArgument ? code : Code::kUnavailable,
+                  "Consul at {}: {}", agents_[agent].to_string(), reply.error().message());
+  if (const auto pause = retry_after(reply.error())) error = retry_after(*pause, std::move(error));
+  co_return code == Code::kInvalidArgument ? std::move(error).with_private_message()
+                                           : std::move(error).as_server_fault();
 }
 
 Task<ConsulReply> ConsulClient::call(ConsulCall request) {
@@ -106,6 +131,7 @@ Task<> ConsulClient::follow(std::string target, OnConnection on_connection, OnRe
                                     std::max<std::uint64_t>(last->index, 1), kConsulWait.count());
       request.timeout += kConsulWait;
     }
+    const auto began = steady_now();
     Task<ConsulReply> asking =
         blocks ? race(call_on(agent, std::move(request)), until_left(agent)) : call(std::move(request));
     Result<ConsulReply> reply = co_await std::move(asking).result();
@@ -114,17 +140,20 @@ Task<> ConsulClient::follow(std::string target, OnConnection on_connection, OnRe
     }
     if (reply) {
       if (!blocks) on_connection({});
+      // An agent in trouble may answer plain queries, and refuse or cut short those that should block.
+      const bool has_blocked = blocks && (reply->index != last->index || reply->body != last->body ||
+                                          steady_now() - began >= kConsulWait / 2);
+      if (has_blocked) backoff.reset();
       last = *std::move(reply);
-      blocks = true;
-      backoff.reset();
-      co_await sleep(kConsulQueryPause);
+      co_await sleep(std::exchange(blocks, true) && !has_blocked ? backoff.next() : kConsulQueryPause);
     } else if (std::exchange(blocks, false)) {
       // The next query tries all agents before it reports an outage.
       leave(agent);
+      co_await sleep(pause_after(reply.error(), backoff));
     } else {
       if (!last && reply.error().code() != Code::kUnavailable) co_await reply.error();
-      on_connection(fail(std::move(reply)));
-      co_await sleep(backoff.next());
+      on_connection(fail(reply.error()));
+      co_await sleep(pause_after(reply.error(), backoff));
     }
   }
 }

@@ -4,6 +4,7 @@
 // Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -31,10 +32,17 @@ struct ConsulReply {
   std::string body;
 };
 
+struct ConsulToken {
+  /// May be empty.
+  std::string value;
+  /// If not empty, `value` came from this file, which is read again for each call.
+  std::string file = {};
+};
+
 class ConsulClient {
  public:
-  /// `tls` and `token` are optional.
-  ConsulClient(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, std::string token);
+  /// `tls` is optional.
+  ConsulClient(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token);
 
   std::size_t agent_count() const { return agents_.size(); }
   std::size_t current() const { return *current_.get(); }
@@ -54,12 +62,15 @@ class ConsulClient {
   Task<> follow(std::string target, OnConnection on_connection, OnReply on_reply);
 
  private:
+  Task<std::string> token();
   Task<ConsulReply> exchange(std::size_t agent, ConsulCall request);
   Task<ConsulReply> until_left(std::size_t agent);
 
   const std::vector<net::HostPort> agents_;
   const std::string scheme_;
-  const std::string token_;
+  const std::string token_file_;
+  const Live<std::string> token_;
+  std::atomic<bool> is_token_file_failing_{false};
   const Live<std::size_t> current_;
   http::Client http_;
 };

@@ -10,6 +10,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/discovery/internal/settings.h"
 #include "skerry/discovery/registries/consul_format.h"
+#include "skerry/discovery/registries/retry_pause.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::discovery {
@@ -81,10 +82,10 @@ Task<> ConsulRegistrar::beat_repeatedly() {
     const Code code = beaten.error().code();
     const bool is_final = code == Code::kInvalidArgument || (code == Code::kPermissionDenied && !home_);
     if ((++failures_ == client_.agent_count() || is_final) && options_.on_state) options_.on_state(beaten);
-    if (is_final) co_await std::move(beaten);
+    if (is_final) co_await Error(beaten.error());
     client_.leave(agent);
     agent = (agent + 1) % client_.agent_count();
-    if (failures_ % client_.agent_count() == 0) co_await sleep(backoff.next());
+    if (failures_ % client_.agent_count() == 0) co_await sleep(pause_after(beaten.error(), backoff));
   }
 }
 

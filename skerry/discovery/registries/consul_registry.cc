@@ -47,11 +47,12 @@ Result<std::shared_ptr<Registry>> ConsulRegistry::open(RegistryUrl url, const Re
   Result<std::string> token =
       file.empty() ? options.environment("CONSUL_HTTP_TOKEN").value_or("") : read_token_file(file);
   if (!token) return fail(std::move(token).error().annotate("token_file"));
-  return std::make_shared<ConsulRegistry>(std::move(url.servers), *std::move(tls), *std::move(token));
+  return std::make_shared<ConsulRegistry>(std::move(url.servers), *std::move(tls),
+                                          ConsulToken{*std::move(token), file});
 }
 
 ConsulRegistry::ConsulRegistry(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls,
-                               std::string token)
+                               ConsulToken token)
     : client_(std::move(agents), std::move(tls), std::move(token)) {}
 
 Task<> ConsulRegistry::watch_settings(RegistryWatch watcher, Event& listed) {

@@ -17,7 +17,7 @@ namespace skerry::discovery {
 class ConsulRegistry final : public Registry {
  public:
   static Result<std::shared_ptr<Registry>> open(RegistryUrl url, const RegistryOptions& options);
-  ConsulRegistry(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, std::string token);
+  ConsulRegistry(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token);
 
   Task<> watch(RegistryWatch watcher) override;
   Task<> keep_registered(Live<Instance> instance, RegistrarOptions options) override;

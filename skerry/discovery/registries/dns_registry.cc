@@ -11,6 +11,7 @@
 #include "skerry/base/ids.h"
 #include "skerry/discovery/registries/each_service.h"
 #include "skerry/net/stream.h"
+#include "skerry/resilience/backoff.h"
 
 namespace skerry::discovery {
 namespace {
@@ -21,6 +22,7 @@ constexpr std::chrono::seconds kDnsTimeout{3};
 constexpr std::uint32_t kMinDnsSeconds = 1;
 constexpr std::uint32_t kMaxDnsSeconds = 30;
 constexpr std::uint32_t kEmptyDnsSeconds = 2;
+constexpr BackoffPolicy kDnsBackoff{.first = std::chrono::seconds(2), .max = std::chrono::seconds(15)};
 
 Task<std::string> read_dns_bytes(net::Stream& stream, std::size_t count) {
   std::string bytes(count, '\0');
@@ -111,8 +113,8 @@ Task<DnsAnswer> DnsRegistry::ask(std::string name, DnsType type) {
       co_return *std::move(answer);
     }
     if (tried == url_.servers.size()) {
-      co_return Error::unavailable("DNS at {} for {}: {}", url_.servers[at].to_string(), name,
-                                   answer.error().message());
+      co_return Error::unavailable("DNS at {} for {}: {}", url_.servers[at].to_string(), name, answer.error().message())
+          .as_server_fault();
     }
   }
 }
@@ -158,18 +160,20 @@ Task<std::vector<DnsRecord>> DnsRegistry::look_up(std::string service) {
 }
 
 Task<> DnsRegistry::watch_service(std::string service, RegistryWatch watcher) {
-  for (;;) {
+  for (Backoff backoff(kDnsBackoff);;) {
     const Result<std::vector<DnsRecord>> records = co_await look_up(service).result();
     watcher.on_connection(records ? Result<>() : fail(records.error()));
-    std::uint32_t seconds = records && !records->empty() ? kMaxDnsSeconds : kEmptyDnsSeconds;
-    if (records) {
-      for (const DnsRecord& record : *records) seconds = std::clamp(record.ttl, kMinDnsSeconds, seconds);
-      // An empty answer is as likely to be a fault of DNS as the end of the service.
-      watcher.on_update(
-          {.entries = {.key_values = entries_of(instances_from_dns(*records, watcher.namespace_, service))},
-           .prefixes = {service_prefix(service, watcher.namespace_)},
-           .has_expired = [&](const std::string&) { return records->empty(); }});
+    if (!records) {
+      co_await sleep(backoff.next());
+      continue;
     }
+    backoff.reset();
+    std::uint32_t seconds = records->empty() ? kEmptyDnsSeconds : kMaxDnsSeconds;
+    for (const DnsRecord& record : *records) seconds = std::clamp(record.ttl, kMinDnsSeconds, seconds);
+    // An empty answer is as likely to be a fault of DNS as the end of the service.
+    watcher.on_update({.entries = {.key_values = entries_of(instances_from_dns(*records, watcher.namespace_, service))},
+                       .prefixes = {service_prefix(service, watcher.namespace_)},
+                       .has_expired = [&](const std::string&) { return records->empty(); }});
     co_await sleep(std::chrono::seconds(seconds));
   }
 }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/discovery/registries/kubernetes_registry.h"
 
+#include <optional>
 #include <utility>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/discovery/internal/settings.h"
+#include "skerry/discovery/registries/retry_pause.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/http/uri.h"
 #include "skerry/telemetry/ambient.h"
@@ -22,7 +25,11 @@ constexpr std::chrono::seconds kSliceListTimeout{20};
 // The server ends a watch after this time. One that lasts much longer has lost its connection.
 constexpr std::chrono::seconds kSliceWatchTime{30};
 constexpr std::chrono::seconds kSliceWatchSlack{10};
-constexpr std::chrono::milliseconds kSliceWatchPause{100};
+// A watch that ends sooner does not show that the server is well.
+constexpr std::chrono::seconds kSliceWatchSuccess{5};
+constexpr BackoffPolicy kSliceBackoff{.first = std::chrono::milliseconds(100), .max = std::chrono::seconds(5)};
+// The detail with the status of a response.
+constexpr std::string_view kApiStatus = "kubernetes_status";
 
 struct ApiStatus {
   std::string message;
@@ -80,7 +87,21 @@ http::ClientOptions kubernetes_http_options(std::shared_ptr<net::TlsClient> tls)
   return options;
 }
 
+// Only then does the watch go on without a list. A server that was unreachable may come back with other data.
+bool has_only_turned_away(const Error& error) {
+  const std::string_view status = error.detail(kApiStatus);
+  return status == "429" || status == "503" || status == "401" || status == "403";
+}
+
 }  // namespace
+
+struct KubernetesRegistry::Progress {
+  /// Nullopt while a list is needed.
+  std::optional<EndpointSlices> slices;
+  /// Whether the watcher was last told of a success.
+  bool is_connected = false;
+  Backoff backoff{kSliceBackoff};
+};
 
 Result<std::shared_ptr<Registry>> KubernetesRegistry::open(RegistryUrl url, const RegistryOptions& options) {
   const bool has_tls = url.scheme == "kubernetes";
@@ -128,12 +149,14 @@ Task<http::Body> KubernetesRegistry::get(net::HostPort server, std::string query
   if (response.status == 200) co_return std::move(response.body);
   const std::string body = co_await response.body.read_all(kMaxJsonBytes);
   const std::string message = as_reason(parse_json<ApiStatus>(body).value_or(ApiStatus{body}).message);
+  Error error = Error::make(response.status == 410 ? Code::kOutOfRange : Code::kUnavailable,
+                            "Kubernetes at {}: status {}: {}", server.to_string(), response.status, message);
   if (response.status == 401 || response.status == 403) {
-    co_return Error::permission_denied(
+    error = Error::permission_denied(
         "Kubernetes: {}; check the token, and that its role may list and watch endpointslices", message);
   }
-  co_return Error::make(response.status == 410 ? Code::kOutOfRange : Code::kUnavailable,
-                        "Kubernetes at {}: status {}: {}", server.to_string(), response.status, message);
+  co_return with_asked_pause(response.headers,
+                             std::move(error).with_detail(std::string(kApiStatus), std::to_string(response.status)));
 }
 
 Task<> KubernetesRegistry::list_slices(net::HostPort server, EndpointSlices& slices) {
@@ -145,10 +168,12 @@ Task<> KubernetesRegistry::list_slices(net::HostPort server, EndpointSlices& sli
   } while (!next.empty());
 }
 
-Task<> KubernetesRegistry::watch_slices(net::HostPort server, EndpointSlices& slices, RegistryWatch& watcher) {
+Task<> KubernetesRegistry::watch_slices(net::HostPort server, RegistryWatch& watcher, Progress& progress) {
+  EndpointSlices& slices = *progress.slices;
   http::Body body =
       co_await get(server, fmt::format("watch=true&allowWatchBookmarks=true&timeoutSeconds={}&resourceVersion={}",
                                        kSliceWatchTime.count(), http::percent_encode(slices.resource_version())));
+  if (!std::exchange(progress.is_connected, true)) watcher.on_connection({});
   std::string pending;
   while (const std::optional<std::string> chunk = co_await body.read()) {
     pending += *chunk;
@@ -164,32 +189,39 @@ Task<> KubernetesRegistry::watch_slices(net::HostPort server, EndpointSlices& sl
 }
 
 // Ends only by failing.
-Task<> KubernetesRegistry::list_and_watch(net::HostPort server, RegistryWatch& watcher, bool& listed) {
-  EndpointSlices slices(watcher.namespace_, url_.parameter("port"));
-  co_await with_timeout(kSliceListTimeout, list_slices(server, slices));
-  listed = true;
-  watcher.on_connection({});
-  watcher.on_update(slice_update(slices, watcher.namespace_, {}));
+Task<> KubernetesRegistry::list_and_watch(net::HostPort server, RegistryWatch& watcher, Progress& progress) {
+  if (!progress.slices) {
+    EndpointSlices slices(watcher.namespace_, url_.parameter("port"));
+    co_await with_timeout(kSliceListTimeout, list_slices(server, slices));
+    progress.is_connected = true;
+    watcher.on_connection({});
+    watcher.on_update(slice_update(slices, watcher.namespace_, {}));
+    progress.slices.emplace(std::move(slices));
+  }
   for (;;) {
-    co_await with_timeout(kSliceWatchTime + kSliceWatchSlack, watch_slices(server, slices, watcher));
-    co_await sleep(kSliceWatchPause);
+    const auto began = steady_now();
+    Result<> ended =
+        co_await with_timeout(kSliceWatchTime + kSliceWatchSlack, watch_slices(server, watcher, progress)).result();
+    if (progress.is_connected && steady_now() - began >= kSliceWatchSuccess) progress.backoff.reset();
+    co_await std::move(ended);
+    co_await sleep(progress.backoff.next());
   }
 }
 
 Task<> KubernetesRegistry::watch_instances(RegistryWatch watcher) {
-  // Listing is expensive for the API server.
-  Backoff backoff({.first = kSliceWatchPause, .max = std::chrono::seconds(5)});
-  bool ever_listed = false;
+  Progress progress;
+  bool has_worked = false;
   for (std::size_t attempt = 0;; ++attempt) {
-    bool listed = false;
-    Result<> ended = co_await list_and_watch(url_.servers[attempt % url_.servers.size()], watcher, listed).result();
-    const bool refused = ended.error().code() == Code::kPermissionDenied;
+    Result<> ended = co_await list_and_watch(url_.servers[attempt % url_.servers.size()], watcher, progress).result();
+    const Error error = std::move(ended).error().as_server_fault();
     // A server that is starting also refuses valid tokens.
-    if (refused && !ever_listed) co_await ended.error();
-    ever_listed = ever_listed || listed;
-    if (listed && !refused) backoff.reset();
-    if (ended.error().code() != Code::kOutOfRange && attempt + 1 >= url_.servers.size()) watcher.on_connection(ended);
-    co_await sleep(backoff.next());
+    if (error.code() == Code::kPermissionDenied && !has_worked) co_await Error(error);
+    has_worked = has_worked || progress.slices.has_value();
+    // Listing is expensive for the API server.
+    if (!has_only_turned_away(error)) progress.slices.reset();
+    progress.is_connected = false;
+    if (error.code() != Code::kOutOfRange && attempt + 1 >= url_.servers.size()) watcher.on_connection(fail(error));
+    co_await sleep(pause_after(error, progress.backoff));
   }
 }
 

@@ -20,10 +20,12 @@ class KubernetesRegistry final : public ReadOnlyRegistry {
   KubernetesRegistry(RegistryUrl url, std::shared_ptr<net::TlsClient> tls, const RegistryOptions& options);
 
  private:
+  struct Progress;
+
   Task<> watch_instances(RegistryWatch watcher) override;
-  Task<> list_and_watch(net::HostPort server, RegistryWatch& watcher, bool& listed);
+  Task<> list_and_watch(net::HostPort server, RegistryWatch& watcher, Progress& progress);
   Task<> list_slices(net::HostPort server, EndpointSlices& slices);
-  Task<> watch_slices(net::HostPort server, EndpointSlices& slices, RegistryWatch& watcher);
+  Task<> watch_slices(net::HostPort server, RegistryWatch& watcher, Progress& progress);
   Task<http::Body> get(net::HostPort server, std::string query);
 
   const RegistryUrl url_;

@@ -79,7 +79,8 @@ Result<std::shared_ptr<net::TlsClient>> RegistryUrl::tls() const {
     if (parameter(name).empty()) continue;
     Result<std::string> read = read_registry_file(parameter(name));
     if (!read) return fail(std::move(read).error().annotate(name));
-    *text = *std::move(read);
+    // The path rather than the text, so that the client follows the file.
+    *text = parameter(name);
   }
   return net::TlsClient::make(std::move(options));
 }
