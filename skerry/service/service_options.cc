@@ -52,6 +52,7 @@ struct OptionTexts {
   std::string metadata;
   std::string check;
   std::vector<std::string> kafka_properties;
+  std::string require_config;
 };
 
 struct OptionName {
@@ -118,6 +119,16 @@ Result<unsigned> workers_option(const std::string& text) {
   return number;
 }
 
+Result<bool> require_config_option(const OptionTexts& texts) {
+  const std::string& text = texts.require_config;
+  if (text.empty() || text == "false" || text == "0") return false;
+  if (text != "true" && text != "1") {
+    return fail(Error::invalid_argument("--require-config: expected true or false, got '{}'", text));
+  }
+  if (texts.etcd == kNone) return fail(Error::invalid_argument("--require-config: needs a registry; set --etcd"));
+  return true;
+}
+
 bool is_wildcard(std::string_view host) { return host == "0.0.0.0" || host == "::"; }
 
 std::string url_option(const std::string& text) { return text == kNone ? std::string() : text; }
@@ -182,6 +193,9 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
   options.workers = *workers;
   options.log_level = *level;
   options.log_format = *format;
+  const Result<bool> is_required = require_config_option(texts);
+  if (!is_required) return fail(is_required.error());
+  options.require_config = *is_required;
   options.etcd_tls = {.ca = texts.etcd_ca, .cert = texts.etcd_cert, .key = texts.etcd_key};
   return options;
 }
@@ -189,7 +203,7 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
 }  // namespace
 
 bool internal::is_standard_option(std::string_view flag) {
-  return flag == "--help" || flag == "--version" || flag == "--kafka-property" ||
+  return flag == "--help" || flag == "--version" || flag == "--kafka-property" || flag == "--require-config" ||
          std::ranges::any_of(kOptions, [&](const OptionName& option) { return option.flag == flag; });
 }
 
@@ -212,6 +226,9 @@ Result<ServiceOptions> read_service_options(const std::string& service, int argc
       .add_option("--kafka-property", texts.kafka_properties,
                   "A Kafka client property as KEY=VALUE; repeatable [SKERRY_KAFKA_PROPERTIES]")
       ->allow_extra_args(false);
+  texts.require_config = environment("SKERRY_REQUIRE_CONFIG").value_or("");
+  parser.add_flag("--require-config{true}", texts.require_config,
+                  "Wait at startup until the configuration from the registry is known [SKERRY_REQUIRE_CONFIG]");
   parser.allow_extras(others != nullptr);
   try {
     parser.parse(argc, argv);

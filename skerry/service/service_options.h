@@ -34,6 +34,7 @@
 //   --tags A,B       SKERRY_TAGS
 //   --metadata K=V,K=V    SKERRY_METADATA
 //   --check KIND     SKERRY_CHECK                   none; http, tcp or grpc (docs/discovery.md)
+//   --require-config SKERRY_REQUIRE_CONFIG          off; on: does not start without its documents or copies of them
 //
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from
 // `skerry.yaml`.
@@ -97,6 +98,8 @@ struct ServiceOptions {
   /// The URL of the registry of instances. Empty: the one in `etcd`. "none": no registry, even with an etcd.
   std::string registry = {};
   discovery::InstanceTraits traits = {};
+  /// Whether startup waits until each document, or its absence, is known from the registry or from a copy.
+  bool require_config = false;
 };
 
 /// The output of --help or --version, which the program prints instead of serving.

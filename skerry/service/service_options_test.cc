@@ -37,6 +37,17 @@ std::string refusal_of(std::vector<const char*> arguments, Variables variables =
   return read.options ? "accepted" : read.options.error().message();
 }
 
+TEST(ServiceOptions, require_the_configuration_only_on_request) {
+  const Variables on{{"SKERRY_REQUIRE_CONFIG", "true"}};
+  EXPECT_FALSE(read_options({}).options->require_config);
+  EXPECT_TRUE(read_options({"--require-config"}).options->require_config);
+  EXPECT_TRUE(read_options({}, on).options->require_config);
+  EXPECT_FALSE(read_options({"--require-config=false"}, on).options->require_config);
+  EXPECT_EQ(refusal_of({}, {{"SKERRY_REQUIRE_CONFIG", "sure"}}),
+            "--require-config: expected true or false, got 'sure'");
+  EXPECT_EQ(refusal_of({"--etcd", "none"}, on), "--require-config: needs a registry; set --etcd");
+}
+
 TEST(ServiceOptions, are_loopback_and_free_ports_by_default) {
   const ReadOptions read = read_options({});
   ASSERT_TRUE(read.options);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/service/lifecycle/configuration.h"
 
-#include "skerry/async/timeout.h"
-#include "skerry/base/clock.h"
+#include "skerry/http/uri.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::internal {
 namespace {
@@ -19,9 +19,11 @@ std::vector<std::string> gray_release_tags(const discovery::Instance& instance) 
 
 }  // namespace
 
-ServiceConfiguration::ServiceConfiguration(std::shared_ptr<etcd::Client> registry, const discovery::Instance& instance,
+ServiceConfiguration::ServiceConfiguration(const ServiceOptions& options, std::shared_ptr<etcd::Client> registry,
+                                           const discovery::Instance& instance,
                                            std::function<config::RequestCounts()> count_requests, TaskQueue& watches)
-    : subscriber_(std::move(registry), {.instance = instance.id,
+    : options_(options),
+      subscriber_(std::move(registry), {.instance = instance.id,
                                         .service = instance.service,
                                         .tags = gray_release_tags(instance),
                                         .count_requests = std::move(count_requests)}),
@@ -35,7 +37,14 @@ Result<> ServiceConfiguration::follow(config::SubscriptionOptions options, std::
     return fail(Error::resource_exhausted("more than {} configurations; call config() once and keep the result",
                                           kMaxFollowedDocuments));
   }
-  followed_.push_back({std::make_unique<config::Subscription>(subscriber_, std::move(options)), wait});
+  std::string key = options.key.path();
+  const bool is_optional = options.is_optional;
+  options.copy_file = options_.data / "config-cache" / http::percent_encode(key.substr(config::kConfigRoot.size()));
+  options.copy_source = options_.etcd;
+  options.copies_absence = options_.require_config;
+  options.registry_timeout = wait;
+  followed_.push_back(
+      {std::make_unique<config::Subscription>(subscriber_, std::move(options)), std::move(key), wait, is_optional});
   watches_.push({"configuration", [added = followed_.back().subscription.get()] { return added->run(); }});
   return {};
 }
@@ -45,14 +54,20 @@ ServiceConfiguration::Followed* ServiceConfiguration::next_unloaded() {
   return awaited_ < followed_.size() ? &followed_[awaited_++] : nullptr;
 }
 
-Task<bool> ServiceConfiguration::load() {
-  const auto start = steady_now();
-  bool is_complete = true;
+Task<> ServiceConfiguration::load() {
+  using Start = config::Subscription::Start;
   while (const Followed* next = next_unloaded()) {
-    const Result<> loaded = co_await with_deadline(start + next->wait, next->subscription->loaded()).result();
-    if (!loaded && next->wait >= kConfigWait) is_complete = false;
+    const Start start = co_await next->subscription->started();
+    if (start == Start::kAccepted) continue;
+    if (options_.require_config || (start == Start::kUnusable && !next->is_optional)) {
+      log::warning("waiting for a usable configuration; the service starts once the registry supplies one",
+                   {{"key", next->key}, {"registry", options_.etcd}});
+      co_await next->subscription->accepted();
+    } else if (next->wait >= kConfigWait) {
+      log::warning("no usable configuration from the registry; starting without it, which --require-config prevents",
+                   {{"key", next->key}, {"registry", options_.etcd}});
+    }
   }
-  co_return is_complete;
 }
 
 }  // namespace skerry::internal

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ServiceConfiguration follows the documents of a service in the registry, and reports their versions there.
+// ServiceConfiguration follows the documents of a service in the registry, keeps copies of them in the
+// data directory, and reports their versions.
 #pragma once
 
 #include <chrono>
@@ -9,34 +10,41 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string>
 
 #include "skerry/config/subscription.h"
 #include "skerry/discovery/instance.h"
 #include "skerry/service/lifecycle/task_queue.h"
+#include "skerry/service/service_options.h"
 
 namespace skerry::internal {
 
-/// How long startup waits for a document before it continues with the other layers.
+/// How long startup waits for a document before it continues with the copy or the other layers.
 inline constexpr std::chrono::milliseconds kConfigWait{3'000};
 
 class ServiceConfiguration {
  public:
-  /// Adds its tasks to `watches`.
-  ServiceConfiguration(std::shared_ptr<etcd::Client> registry, const discovery::Instance& instance,
-                       std::function<config::RequestCounts()> count_requests, TaskQueue& watches);
+  /// Adds its tasks to `watches`. `options` must outlive this object.
+  ServiceConfiguration(const ServiceOptions& options, std::shared_ptr<etcd::Client> registry,
+                       const discovery::Instance& instance, std::function<config::RequestCounts()> count_requests,
+                       TaskQueue& watches);
 
-  /// `wait` is how long load() waits for this document. Thread-safe.
+  /// `wait` is how long the registry has to supply this document. Thread-safe.
   Result<> follow(config::SubscriptionOptions options, std::chrono::milliseconds wait = kConfigWait);
-  /// Waits for the documents that were added since the last call. Returns false if one with the full wait is missing.
-  Task<bool> load();
+  /// Waits for the documents that were added since the last call. If the service must not start without one of
+  /// them, that wait has no limit.
+  Task<> load();
 
  private:
   struct Followed {
     std::unique_ptr<config::Subscription> subscription;
+    std::string key;
     std::chrono::milliseconds wait;
+    bool is_optional;
   };
   Followed* next_unloaded();
 
+  const ServiceOptions& options_;
   config::Subscriber subscriber_;
   TaskQueue& watches_;
   std::mutex mutex_;

@@ -5,36 +5,10 @@
 
 #include <utility>
 
-#include "skerry/async/timeout.h"
 #include "skerry/config/yaml.h"
-#include "skerry/discovery/resolver.h"
 #include "skerry/net/internal/service_tls_client.h"
 
 namespace skerry::internal {
-namespace {
-
-// How long the first call to a service waits for the registry's list of instances.
-constexpr std::chrono::seconds kFirstListingTimeout{5};
-
-// Does not report a service as having no instances while the registry is still being listed for the first time.
-class ListingResolver final : public http::Resolver {
- public:
-  explicit ListingResolver(std::shared_ptr<discovery::Directory> directory)
-      : directory_(std::move(directory)), resolver_(directory_) {}
-
-  Task<Live<http::Endpoints>> resolve(std::string authority) override {
-    Live<http::Endpoints> found = co_await resolver_.resolve(authority);
-    // After a timeout the list stays empty until the registry answers.
-    if (found.get()->empty()) (void)co_await with_timeout(kFirstListingTimeout, directory_->listed(authority)).result();
-    co_return found;
-  }
-
- private:
-  const std::shared_ptr<discovery::Directory> directory_;
-  discovery::RegistryResolver resolver_;
-};
-
-}  // namespace
 
 discovery::Instance with_traits(discovery::Instance instance, const ServiceOptions& options) {
   const discovery::InstanceTraits& traits = options.traits;
@@ -89,10 +63,10 @@ std::shared_ptr<http::Resolver> ServiceDiscovery::resolver(TaskQueue& watches, c
                                 {{"registry", url_}, {"error", state.error().message()}});
     };
     directory_ = std::make_shared<discovery::Directory>(registry_, std::move(options));
-    resolver_ = std::make_shared<ListingResolver>(directory_);
+    resolver_ = std::make_shared<discovery::ServiceResolver>(directory_);
     watches.push({"discovery", [directory = directory_] { return directory->run(); }});
   }
-  if (!service.empty() && net::internal::is_service_name(service)) directory_->addresses(service);
+  if (!service.empty() && net::internal::is_service_name(service)) resolver_->prepare(service);
   return resolver_;
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "skerry/discovery/directory.h"
+#include "skerry/discovery/internal/service_resolver.h"
 #include "skerry/service/lifecycle/task_queue.h"
 #include "skerry/service/service_options.h"
 #include "skerry/telemetry/telemetry.h"
@@ -40,7 +41,7 @@ class ServiceDiscovery {
   const std::shared_ptr<discovery::Registry> registry_;
   telemetry::Telemetry& telemetry_;
   std::shared_ptr<discovery::Directory> directory_;
-  std::shared_ptr<http::Resolver> resolver_;
+  std::shared_ptr<discovery::ServiceResolver> resolver_;
 };
 
 }  // namespace skerry::internal
