@@ -12,6 +12,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/discovery/internal/probes.h"
 #include "skerry/discovery/policy_balancer.h"
 #include "skerry/discovery/rest_paths.h"
 #include "skerry/etcd/connect.h"
@@ -19,6 +20,7 @@
 #include "skerry/grpc/reflection.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/route_warnings.h"
+#include "skerry/http/uri.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/service_tls_client.h"
 #include "skerry/otlp/internal/settings.h"
@@ -67,6 +69,13 @@ bool is_health_check(const http::Request& request) {
 }
 
 Task<http::Response> http_refusal(Error error) { co_return error; }
+
+// Lets a caller find out that the address of a dead instance has passed to another service.
+Task<http::Response> identified(Task<http::Response> handled, std::string service) {
+  http::Response response = co_await std::move(handled);
+  co_await response.headers.set(discovery::kServiceHeader, http::percent_encode(service));
+  co_return std::move(response);
+}
 
 }  // namespace
 
@@ -221,7 +230,7 @@ void ServiceState::connect_registry() {
     const std::uint64_t refused = runtime_settings_.refused_calls();
     return config::RequestCounts{.requests = served.requests + refused, .errors = served.errors + refused};
   };
-  configuration_ = std::make_unique<ServiceConfiguration>(registry_, instance(), count, watches_);
+  configuration_ = std::make_unique<ServiceConfiguration>(options_, registry_, instance(), count, watches_);
 }
 
 void ServiceState::connect_discovery() {
@@ -356,13 +365,18 @@ Task<http::Response> ServiceState::dispatch(http::Request&& request) {
   }
   // The browser protocols are served as routes, so that middleware applies to them.
   if (is_grpc_call(request)) return grpc_.handle(std::move(request));
+  if (request.path() == "/health") return identified(routes_.handle(std::move(request)), registered_name());
   return routes_.handle(std::move(request));
+}
+
+std::string ServiceState::registered_name() const {
+  const std::string alias = variable("SKERRY_REGISTER_AS").value_or("");
+  return alias.empty() ? name_ : alias;
 }
 
 discovery::Instance ServiceState::instance() const {
   discovery::Instance entry{
-      .id = options_.instance, .service = name_, .address = address_, .admin_address = admin_address_};
-  if (const auto alias = variable("SKERRY_REGISTER_AS"); alias && !alias->empty()) entry.service = *alias;
+      .id = options_.instance, .service = registered_name(), .address = address_, .admin_address = admin_address_};
   entry.started_at = discovery::utc_now();
   if (!rest_paths_.empty()) entry.metadata.emplace(kRestPathsKey, rest_paths_);
   entry = with_traits(std::move(entry), options_);
@@ -506,10 +520,7 @@ Task<> ServiceState::run_start_hooks() {
 }
 
 Task<> ServiceState::load_configs() {
-  if (configuration_ != nullptr && !co_await configuration_->load()) {
-    log::warning("timed out loading configuration from the registry; starting without it",
-                 {{"registry", options_.etcd}});
-  }
+  if (configuration_ != nullptr) co_await configuration_->load();
 }
 
 Task<> ServiceState::listen() {

@@ -117,6 +117,7 @@ class ServiceState {
     std::lock_guard lock(mutex_);
     return index < list.size() ? &list[index] : nullptr;
   }
+  std::string registered_name() const;
   discovery::Instance instance() const;
   void add_grpc_routes();
 
