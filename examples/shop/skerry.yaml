@@ -25,11 +25,13 @@ services:
   - {name: inventory, program: shop-inventory, instances: 2}
   - {name: payment, program: shop-payment}
   - {name: points, program: shop-points}
-  - {name: logistics, program: shop-logistics}
+  # This service and the next never start with their defaults in place of a published configuration.
+  - {name: logistics, program: shop-logistics, env: {SKERRY_REQUIRE_CONFIG: true}}
   # This configuration can be changed at run time, as can the other services' processing_time_ms:
   #   etcdctl put /skerry/config/public/shop/order '{"max_items": 5}'
   # Switch to events mode, which accepts orders immediately:
   #   etcdctl put /skerry/config/public/shop/order '{"mode": "events"}'
   - name: order
     program: shop-order
+    env: {SKERRY_REQUIRE_CONFIG: true}
     config: {mode: sync, downstream_timeout_ms: 2000, max_items: 50}
