@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace skerry::cmd {
 
@@ -22,6 +23,8 @@ struct DeployOptions {
   /// A cert-manager Issuer for mutual TLS. Empty: a new CA.
   std::string issuer = {};
   std::string volume_size = "10Gi";
+  /// NAME or NAME=VALUE, for every pod that uses the registry.
+  std::vector<std::string> env = {};
 };
 
 /// Prints the manifests to standard output, and notes to standard error. Returns the exit code.

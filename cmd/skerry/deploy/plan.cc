@@ -5,7 +5,9 @@
 
 #include <utility>
 
+#include "cmd/skerry/deploy/pod_checks.h"
 #include "cmd/skerry/deploy/secret_references.h"
+#include "cmd/skerry/deploy/storage.h"
 
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
@@ -79,10 +81,6 @@ Result<> check_deployable(const Plan& plan) {
           "begin with skerry- are the platform's",
           service.name, kMaxObjectNameBytes));
     }
-    if (!service.release_of.empty() && plan.text_at("/platform/database").empty()) {
-      return fail(Error::invalid_argument("{} and {} cannot share an SQLite file between pods; set platform.database",
-                                          service.name, service.release_of));
-    }
   }
   return {};
 }
@@ -109,7 +107,13 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   auto read = read_triggers(triggers, plan.folder);
   if (!read) return fail(std::move(read).error().annotate(options.project_file));
   plan.triggers = *std::move(read);
-  if (Result<> checked = check_deployable(plan); !checked) return fail(std::move(checked));
+  json::array pairs;
+  for (const std::string& pair : options.env) pairs.emplace_back(pair);
+  plan.shared_env = pairs_of(pairs);
+  Result<> checked = check_deployable(plan);
+  if (checked) checked = check_storage(plan);
+  if (checked) checked = check_pods_can_start(plan);
+  if (!checked) return fail(std::move(checked));
   return plan;
 }
 
@@ -132,6 +136,15 @@ std::string Plan::text_at(std::string_view pointer) const {
 
 std::string Plan::pointer_to(const ServiceEntry& service) const {
   return fmt::format("/services/{}", &service - project.services.data());
+}
+
+std::optional<std::string> Plan::variable_of(const ServiceEntry& service, const std::string& name,
+                                             std::string_view key) const {
+  const std::map<std::string, std::string> own = pairs_of(at(pointer_to(service) + "/env"));
+  if (own.contains(name)) return own.at(name);
+  if (uses_library(service) && shared_env.contains(name)) return shared_env.at(name);
+  const std::string platform = key.empty() ? "" : text_at(fmt::format("/platform/{}", key));
+  return platform.empty() ? std::nullopt : std::optional(as_reference(platform));
 }
 
 std::string Plan::kafka_brokers() const {

@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -40,9 +41,14 @@ class Plan {
   /// The whole file, with all scalars as strings except in the services' `config`.
   json::value written;
 
+  /// The variables of --env, as written.
+  std::map<std::string, std::string> shared_env;
+
   std::vector<json::value> manifests;
   /// The keys that the Secret must have, each with the kubectl option that fills it.
   std::map<std::string, std::string> secret_keys;
+  /// The variables among them that must hold a PostgreSQL URL.
+  std::set<std::string> database_keys;
   std::set<std::string> warnings;
 
   /// The value at a JSON pointer such as "/platform/etcd"; null if there is none.
@@ -51,6 +57,10 @@ class Plan {
   std::string text_at(std::string_view pointer) const;
   /// The pointer to a service's entry.
   std::string pointer_to(const ServiceEntry& service) const;
+
+  /// The value as written that a service's pods get: from its `env`, from --env, or from `platform.KEY`.
+  std::optional<std::string> variable_of(const ServiceEntry& service, const std::string& name,
+                                         std::string_view key = {}) const;
 
   bool is_knative(const ServiceEntry& service) const { return options.knative && service.scale.has_value(); }
   /// Whether the service takes Skerry's options, serves HTTP/2, and has an admin port.

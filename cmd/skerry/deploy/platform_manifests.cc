@@ -2,8 +2,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "cmd/skerry/deploy/manifests.h"
+#include "cmd/skerry/deploy/pod_checks.h"
 
 namespace skerry::cmd::deploy {
 namespace {
@@ -36,6 +38,7 @@ void add_collector(Plan& plan) {
   Pod pod(plan, kCollectorName, plan.image_of("skerry"));
   const std::string file =
       pod.mount_project(from_pattern("{telemetry: $0, services: $1}", plan.at("/telemetry"), monitored));
+  pod.set_shared();
   pod.set_registry();
   pod.set_from_secret(kQueryTokenVariable);
   add_embedded_server(
@@ -85,6 +88,7 @@ json::value gateway_section(const Plan& plan) {
 void add_gateway(Plan& plan) {
   Pod pod(plan, kGatewayName, plan.image_of("skerry"));
   const std::string file = pod.mount_project(from_pattern("{gateway: $0}", gateway_section(plan)));
+  pod.set_shared();
   pod.set_registry();
   pod.set_collector();
   pod.set_kafka();
@@ -111,6 +115,7 @@ void add_triggers(Plan& plan) {
   }
   Pod pod(plan, "skerry-triggers", plan.image_of("skerry"));
   const std::string file = pod.mount_project(from_pattern("{triggers: $0}", triggers));
+  pod.set_shared();
   pod.set_registry();
   pod.set_collector();
   pod.set_kafka();
@@ -133,9 +138,31 @@ void add_identity_certificate(Plan& plan, const std::string& name, const std::st
                    fmt::format("{}s", lifetime.count() / 2), issuer));
 }
 
+// The pods run under the namespace's default account, which is where clusters put their image pull secrets.
+void add_registry_roles(Plan& plan) {
+  constexpr const char* kRbacApi = "rbac.authorization.k8s.io/v1";
+  std::set<std::string> watched;
+  for (const std::string& url : registries_of(plan)) {
+    if (const auto name = own_cluster_namespace(plan, url)) watched.insert(*name);
+  }
+  const std::string role = "skerry-discovery-" + plan.options.namespace_name;
+  for (const std::string& name : watched) {
+    plan.add(kRbacApi, "Role", role,
+             from_pattern(R"({metadata: {namespace: $0},
+        rules: [{apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}]})",
+                          name));
+    plan.add(kRbacApi, "RoleBinding", role,
+             from_pattern(R"({metadata: {namespace: $0},
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: $1},
+        subjects: [{kind: ServiceAccount, name: default, namespace: $2}]})",
+                          name, role, plan.options.namespace_name));
+  }
+}
+
 }  // namespace
 
 void add_platform(Plan& plan) {
+  add_registry_roles(plan);
   if (plan.text_at("/platform/etcd").empty()) {
     Pod pod(plan, kEtcdName, plan.image_of("skerry"));
     const std::string advertise = fmt::format("--advertise=http://{}:2379", plan.host_of(kEtcdName));

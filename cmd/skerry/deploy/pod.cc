@@ -84,6 +84,22 @@ void Pod::set_platform(const std::string& name, std::string_view key, const std:
   set(name, written.empty() ? embedded : as_reference(written));
 }
 
+void Pod::set_shared() {
+  json::array files;
+  for (const auto& [name, value] : plan_.shared_env) {
+    if (!value.starts_with(config::internal::kFileReference)) {
+      if (value.empty()) set_verbatim(name, value);
+      set(name, value);
+    } else if (!defined_.contains(name)) {
+      const SecretReference file{.file = value.substr(config::internal::kFileReference.size())};
+      files.push_back(from_pattern("{key: $0, path: $1}", secret_key(plan_, file), name));
+      set_verbatim(name, "/etc/secrets/" + name);
+    }
+  }
+  if (files.empty()) return;
+  mount("secrets", "/etc/secrets", from_pattern("{secret: {secretName: $0, items: $1}}", plan_.options.secret, files));
+}
+
 void Pod::set_registry() {
   set_platform("SKERRY_ETCD", "etcd", fmt::format("http://{}:2379", plan_.host_of(kEtcdName)));
   set("SKERRY_REGISTRY", plan_.text_at("/platform/registry"));

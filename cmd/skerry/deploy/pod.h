@@ -30,6 +30,8 @@ class Pod {
   void set_all(const json::value& env);
   /// Sets the variable from `platform.KEY`, or to `embedded` if the project file has no such key.
   void set_platform(const std::string& name, std::string_view key, const std::string& embedded = {});
+  /// Sets the variables of --env. A value of the form file:PATH becomes the path of that file, mounted from the Secret.
+  void set_shared();
   /// Sets the variables for the registry, and for the collector.
   void set_registry();
   void set_collector();

@@ -12,8 +12,6 @@ namespace {
 
 using config::internal::kFileReference;
 
-constexpr std::string_view kVariableCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
-
 }  // namespace
 
 std::optional<SecretReference> find_reference(std::string_view text, std::size_t from) {
@@ -36,8 +34,10 @@ std::optional<SecretReference> find_reference(std::string_view text, std::size_t
 
 std::string secret_key(Plan& plan, const SecretReference& reference) {
   if (reference.file.empty()) {
+    const bool is_database = plan.database_keys.contains(reference.variable) && !reference.fallback.starts_with(":?");
     plan.secret_keys[reference.variable] =
-        fmt::format("--from-literal={0}=\"${{{0}{1}}}\"", reference.variable, reference.fallback);
+        fmt::format("--from-literal={0}=\"${{{0}{1}}}\"", reference.variable,
+                    is_database ? ":?expected a postgres:// URL" : reference.fallback);
     return reference.variable;
   }
   std::string key = "file_" + reference.file;

@@ -12,6 +12,9 @@
 
 namespace skerry::cmd::deploy {
 
+inline constexpr std::string_view kVariableCharacters =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
+
 /// A reference in a value of the project file.
 struct SecretReference {
   std::size_t begin = 0;

@@ -5,6 +5,7 @@
 
 #include "cmd/skerry/deploy/manifests.h"
 #include "cmd/skerry/deploy/secret_references.h"
+#include "cmd/skerry/deploy/storage.h"
 #include "cmd/skerry/project/sidecar_entry.h"
 
 #include "skerry/discovery/instance_traits.h"
@@ -14,6 +15,7 @@ namespace skerry::cmd::deploy {
 namespace {
 
 void set_library_variables(Plan& plan, const ServiceEntry& service, Pod& pod) {
+  pod.set_shared();
   if (plan.registers(service)) {
     pod.define_pod_ip();
     pod.set_verbatim("SKERRY_LISTEN", fmt::format("0.0.0.0:{}", kServicePort));
@@ -92,12 +94,6 @@ void probe_command(const ServiceEntry& service, Pod& pod) {
     probe = from_pattern("{grpc: {service: $0, port: $1}}", check.path, port);
   }
   pod.add(from_pattern("{readinessProbe: $0}", probe));
-}
-
-// Nothing tells whether a program uses its database, so each one without PostgreSQL is taken to keep an SQLite file.
-bool keeps_files(const Plan& plan, const ServiceEntry& service) {
-  return service.command.empty() && plan.text_at("/platform/database").empty() &&
-         !pairs_of(plan.at(plan.pointer_to(service) + "/env")).contains("SKERRY_DATABASE");
 }
 
 void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {

@@ -123,10 +123,74 @@ class Manifests(standalone.Standalone):
                                ("services: [{name: a, progam: x}]", "services[0].progam"),
                                ("services: [{name: a, program: x}, {name: b, program: x, release_of: a}]",
                                 "set platform.database"), ("services: 3", "expected a list"), ("[", "line")):
-            (self.folder / "bad.yaml").write_text(text)
-            done = Deployed(self.folder / "bad.yaml").done
-            self.assertEqual((done.returncode, done.stdout), (2, ""))
-            self.assertIn(expected, done.stderr)
+            self.assert_refused(text, expected)
+
+    def deploy(self, text: str, *options: str, **variables: str) -> Deployed:
+        (self.folder / "skerry.yaml").write_text(text)
+        return Deployed(self.folder / "skerry.yaml", *options, **variables)
+
+    def assert_refused(self, text: str, expected: str, *options: str) -> None:
+        done = self.deploy(text, *options).done
+        self.assertEqual((done.returncode, done.stdout), (2, ""), text)
+        self.assertIn(expected, done.stderr)
+        self.assertNotIn("hunter2", done.stderr)
+
+    def test_sqlite_is_on_a_volume_or_refused(self) -> None:
+        def project(env: str, more: str = "instances: 2") -> str:
+            return f"services: [{{name: a, program: x, {more}, env: {{{env}}}}}]"
+
+        for text in (project("SKERRY_DATABASE: /data/a.db"),
+                     "platform: {database: 'postgres://db'}\n" + project("SKERRY_DATABASE: ''")):
+            deployed = self.deploy(text)
+            self.assertEqual(deployed.find("Deployment", "a")["spec"]["replicas"], 1)
+            self.assertIsNotNone(deployed.find("PersistentVolumeClaim", "a"))
+        self.assertIsNone(self.deploy(project("SKERRY_DATABASE: 'postgres://db'")).find("PersistentVolumeClaim", "a"))
+        for reference in ("${URL:-}", "${URL}"):
+            printed = self.deploy(f"platform: {{database: '{reference}'}}\n" + project("")).done.stderr
+            self.assertIn('URL="${URL:?expected a postgres:// URL}"', printed)
+        for env in ("SKERRY_DATABASE: a.db", "SKERRY_DATABASE: /data/../a.db", "SKERRY_DATA: /database"):
+            self.assert_refused(project(env), "a path below /data")
+        self.assert_refused(project("SKERRY_DATABASE: '${URL:-/data/a.db}'"), "is SQLite unless URL is set")
+        self.assert_refused(project("SKERRY_DATABASE: /data/a.db", "scale: {max: 2}"), "Knative stops", "--knative")
+        self.assert_refused("platform: {database: 'mysql://a:hunter2@db'}", "platform.database: expected a URL")
+
+    def test_what_the_pods_would_refuse_is_refused(self) -> None:
+        for text, expected in (
+                ("platform: {etcd: 'http://a:hunter2@etcd:2379'}", "--env SKERRY_ETCD_USER"),
+                ("platform: {etcd: 'http://a:${PASSWORD}@etcd:2379'}", "--env SKERRY_ETCD_USER"),
+                ("services: [{name: a, program: x, env: {SKERRY_ETCD: 'etcd'}}]", "SKERRY_ETCD of a"),
+                ("platform: {registry: 'consul://a:hunter2@consul'}", "--env CONSUL_HTTP_TOKEN"),
+                ("platform: {registry: 'nacos://a'}", "unknown scheme"),
+                ("platform: {registry: 'file:instances.yaml'}", "do not get this file"),
+                ("gateway: {routes: [{path_prefix: api, service: a}]}", "path_prefix"),
+                ("gateway: {routes: [{path_prefix: /, url: 'http://${HOST}', hots: []}]}", "hots: unknown field"),
+                ("telemetry: {retension: 1d}", "retension: unknown field")):
+            self.assert_refused(text, expected)
+        self.assert_refused("services: []", "--env: expected NAME", "--env", "=hunter2")
+        # Only the pod has these values and files.
+        for section in ("{routes: [{path_prefix: /, url: '${URL}'}]}", "{tls: {cert: /tls/a.crt, key: a.key}}"):
+            self.assertIsNotNone(self.deploy(f"gateway: {section}").find("Deployment", "skerry-gateway"))
+
+    def test_the_pods_get_their_permissions_and_credentials(self) -> None:
+        text = "platform: {etcd: 'https://etcd:2379', registry: 'kubernetes://'}\nservices: [{name: a, program: x}]"
+        shell = {"SKERRY_ETCD_USER": "a:hunter2", "SKERRY_SECRET_KEY_FILE": "config.keys"}
+        printed = self.deploy(text, **shell).done.stderr
+        self.assertIn("pass it with --env SKERRY_ETCD_USER", printed)
+        self.assertIn("the services get no key", printed)
+        deployed = self.deploy(text, "--namespace", "shop", "--env", "SKERRY_ETCD_USER",
+                               "--env", "SKERRY_SECRET_KEY_FILE=file:config.keys", **shell)
+        self.assertNotRegex(deployed.done.stdout + deployed.done.stderr, "warning|hunter2")
+        for pod in (("Deployment", "a"), ("Deployment", "skerry-gateway"), ("StatefulSet", "skerry-collector")):
+            found = deployed.environment(*pod)
+            self.assertEqual((found["SKERRY_ETCD_USER"], found["SKERRY_SECRET_KEY_FILE"]),
+                             ("<SKERRY_ETCD_USER>", "/etc/secrets/SKERRY_SECRET_KEY_FILE"))
+            self.assertIn({"name": "secrets", "secret": {"secretName": "skerry", "items": [
+                {"key": "file_config_keys", "path": "SKERRY_SECRET_KEY_FILE"}]}},
+                deployed.find(*pod)["spec"]["template"]["spec"]["volumes"])
+        self.assertEqual(deployed.find("Role", "skerry-discovery-shop")["rules"][0]["resources"], ["endpointslices"])
+        binding = self.deploy("platform: {registry: 'kubernetes:///other?port=web'}").find(
+            "RoleBinding", "skerry-discovery-default")
+        self.assertEqual((binding["metadata"]["namespace"], binding["subjects"][0]["namespace"]), ("other", "default"))
 
     def run_container(self, deployed: Deployed, kind: str, name: str, program: str) -> standalone.Program:
         """Runs the container as a process: its paths in a folder, its ports and the cluster's names on loopback."""
