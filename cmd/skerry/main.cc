@@ -102,6 +102,10 @@ CLI::App* add_deploy_command(CLI::App& app, DeployOptions& options) {
                       "URL of Prometheus for KEDA; default: the embedded collector");
   command->add_option("--issuer", options.issuer, "A cert-manager Issuer for mutual TLS; default: a new CA");
   command->add_option("--volume-size", options.volume_size, "Size of each persistent volume")->capture_default_str();
+  command
+      ->add_option("--env", options.env,
+                   "NAME, NAME=VALUE or NAME=file:PATH for the gateway, the collector and the services; repeatable")
+      ->allow_extra_args(false);
   return command;
 }
 
