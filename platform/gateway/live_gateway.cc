@@ -4,10 +4,12 @@
 #include <sys/stat.h>
 
 #include <filesystem>
+#include <map>
 #include <utility>
 
 #include "platform/gateway/routing/advertised_routes.h"
 #include "platform/gateway/settings/documents.h"
+#include "platform/gateway/settings/referenced_files.h"
 #include "platform/gateway/settings/registry_config.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
@@ -32,6 +34,13 @@ std::string file_signature(const std::string& path) {
   struct stat status{};
   if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return {};
   return fmt::format("{} {} {} {}", status.st_ino, status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec);
+}
+
+/// The signatures by path.
+std::map<std::string, std::string> signatures_of(const std::set<std::string>& files) {
+  std::map<std::string, std::string> signatures;
+  for (const std::string& file : files) signatures[file] = file_signature(file);
+  return signatures;
 }
 
 bool needs_registry(const GatewayOptions& settings) {
@@ -62,6 +71,7 @@ LiveGateway::LiveGateway(LiveGatewayOptions options)
   options_.base.resolver = std::make_shared<NoticingResolver>(options_.directory, uses_services_);
   options_.base.balancer = std::make_shared<discovery::PolicyBalancer>(options_.zone);
   file_.applied = options_.section;
+  references_ = signatures_of(referenced_files(file_.applied, folder_));
 }
 
 Result<std::shared_ptr<LiveGateway>> LiveGateway::make(LiveGatewayOptions options) {
@@ -87,6 +97,7 @@ Task<> LiveGateway::run() {
 
 Task<> LiveGateway::follow(Scope* scope) {
   scope->go([this] { return watch_file(); });
+  scope->go([this] { return watch_references(); });
   if (registry_) scope->go([this] { return watch_registry(); });
   while (true) {
     for (const Route& route : settings_.routes) {
@@ -118,6 +129,21 @@ Task<> LiveGateway::watch_file() {
     const bool is_first = std::exchange(loaded, now).empty() && now == first;
     if (is_first && section.value_or(nullptr) == options_.section) continue;
     file_.incoming = std::move(section);
+    changed_.set();
+  }
+}
+
+Task<> LiveGateway::watch_references() {
+  std::map<std::string, std::string> seen;
+  while (true) {
+    co_await sleep(kFilePollInterval);
+    if (references_.empty()) continue;
+    std::set<std::string> files;
+    for (const auto& [file, signature] : references_) files.insert(file);
+    const std::map<std::string, std::string> now = co_await blocking([files] { return signatures_of(files); });
+    if (std::exchange(seen, now) != now || now == references_) continue;
+    references_ = now;
+    file_.incoming = co_await blocking([file = options_.file] { return read_gateway_section(file); }).result();
     changed_.set();
   }
 }
@@ -184,6 +210,10 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
                folder = folder_, base = options_.base, warnings] {
     return read_layered_settings(section, document, {.folder = folder, .warnings = warnings.get()}, base);
   };
+  if (std::ranges::count(changed, &file_) > 0) {
+    references_ = co_await blocking(
+        [section = version(file_), folder = folder_] { return signatures_of(referenced_files(section, folder)); });
+  }
   GatewayOptions settings = co_await blocking(std::move(read));
   co_await check_registry(settings);
   co_await publish(settings);

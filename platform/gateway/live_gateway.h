@@ -68,6 +68,7 @@ class LiveGateway {
 
   explicit LiveGateway(LiveGatewayOptions options);
   Task<> watch_file();
+  Task<> watch_references();
   Task<> watch_registry();
   Task<> watch_rest_paths(std::string service);
   Task<> follow(Scope* scope);
@@ -84,6 +85,8 @@ class LiveGateway {
   GatewayOptions settings_;
   std::map<std::string, std::set<std::string>> rest_paths_;
   Document file_{"file"};
+  /// The files that it refers to, with their signatures from before they were last read.
+  std::map<std::string, std::string> references_;
   std::optional<Document> registry_;
   Event changed_;
   const std::shared_ptr<Event> uses_services_ = std::make_shared<Event>();

@@ -49,6 +49,8 @@ class Configuration(Standalone):
         (self.folder / "text").write_text("three")
         (self.folder / "skerry.yaml").touch()
         until_it_says(gateway.url, "three")
+        (self.folder / "text").write_text("four")
+        until_it_says(gateway.url, "four")
         self.assertEqual(gateway.stop(), 0)
 
     def test_dev_and_a_standalone_gateway_follow_the_registry(self) -> None:

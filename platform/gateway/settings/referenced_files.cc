@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/settings/referenced_files.h"
+
+#include <filesystem>
+#include <string_view>
+
+#include "skerry/config/internal/references.h"
+
+namespace skerry::platform::gateway {
+
+std::set<std::string> referenced_files(const boost::json::value& section, const std::string& folder) {
+  std::set<std::string> files;
+  if (const boost::json::object* mapping = section.if_object()) {
+    for (const auto& member : *mapping) files.merge(referenced_files(member.value(), folder));
+  } else if (const boost::json::array* list = section.if_array()) {
+    for (const boost::json::value& element : *list) files.merge(referenced_files(element, folder));
+  }
+  if (!section.is_string()) return files;
+  const std::string_view text = section.get_string();
+  const auto add = [&](std::string_view path) { files.insert((std::filesystem::path(folder) / path).string()); };
+  if (text.starts_with(config::internal::kFileReference)) {
+    const std::string_view path = text.substr(config::internal::kFileReference.size());
+    add(config::internal::expand_references(path, folder, nullptr).value_or(""));
+  }
+  constexpr std::string_view kStart = "${file:";
+  for (std::size_t at = text.find(kStart); at != std::string_view::npos; at = text.find(kStart, at + 1)) {
+    const std::string_view rest = text.substr(at + kStart.size());
+    add(rest.substr(0, rest.find('}')));
+  }
+  return files;
+}
+
+}  // namespace skerry::platform::gateway
