@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/load_balancing/dns_instances.h"
+
+#include <gtest/gtest.h>
+
+#include "platform/gateway/load_balancing/upstream.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/net/listener.h"
+#include "skerry/sim/simulation.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Gives DNS each of the answers in turn, and returns the instances after each. An empty answer is a failure.
+std::vector<std::string> instances_after(const std::string& host,
+                                         const std::vector<std::vector<std::string>>& answers) {
+  const UpstreamOptions options{
+      .scheme = "https", .resolver = std::make_shared<http::AuthorityResolver>(), .connect_timeout = 1s};
+  std::vector<std::string> answer;
+  const LookUpHost look_up([&](net::HostPort name) -> Task<std::vector<net::Address>> {
+    if (answer.empty()) co_return Error::unavailable("no answer");
+    std::vector<net::Address> found;
+    for (const std::string& ip : answer) found.push_back(*net::Address::from_ip(ip, name.port));
+    co_return found;
+  });
+  std::vector<std::string> seen;
+  sim::Simulation simulation;
+  (void)simulation.run([&] {
+    return with_scope([&](Scope& scope) -> Task<> {
+      const net::ListenAddress bound = co_await net::bind_listen_address(*net::Address::from_ip("127.0.0.1", 443));
+      const std::unique_ptr<net::Listener> listener = co_await net::Listener::open(bound);
+      const Live<http::Endpoints> endpoints = co_await options.resolver->resolve(host);
+      scope.go(follow_dns, options, endpoints, look_up);
+      for (const std::vector<std::string>& next : answers) {
+        answer = next;
+        co_await sleep(31s);
+        std::string& text = seen.emplace_back();
+        for (const http::Endpoint& endpoint : *endpoints.get()) text += endpoint.address.to_string() + " ";
+      }
+      scope.cancel();
+    });
+  });
+  return seen;
+}
+
+TEST(DnsInstances, follow_the_name_and_outlast_failed_lookups) {
+  EXPECT_EQ(instances_after("app.test", {{"127.0.0.1"}, {"127.0.0.2"}, {"127.0.0.3", "127.0.0.2"}, {}, {"127.0.0.3"}}),
+            (std::vector<std::string>{"app.test:0 ", "127.0.0.2:443 ", "127.0.0.2:443 127.0.0.3:443 ",
+                                      "127.0.0.2:443 127.0.0.3:443 ", "127.0.0.3:443 "}));
+}
+
+TEST(DnsInstances, are_of_one_kind_of_address_that_is_reachable) {
+  EXPECT_EQ(instances_after("app.test", {{"2001:db8::1", "127.0.0.1", "2001:db8::2", "127.0.0.2"}}),
+            std::vector<std::string>{"127.0.0.1:443 127.0.0.2:443 "});
+}
+
+TEST(DnsInstances, do_not_replace_an_address_or_localhost) {
+  for (const std::string host : {"127.0.0.9:80", "localhost:80"}) {
+    EXPECT_EQ(instances_after(host, {{"127.0.0.1", "127.0.0.2"}}), std::vector{host + " "});
+  }
+}
+
+}  // namespace
+}  // namespace skerry::platform::gateway
