@@ -23,6 +23,7 @@ skerry_library(platform_gateway
        settings/documents.cc settings/fields.cc
        request_gate.cc activation/activation_stage.cc
        routing/publish.cc forwarding/forwarding_headers.cc
+       load_balancing/dns_instances.cc settings/referenced_files.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::grpc skerry::grpc_services skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
@@ -45,6 +46,7 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(gateway_routing_test DEPS skerry::grpc skerry::platform_gateway_testing skerry::sim
     SRCS releases/releases_test.cc routing/advertised_routes_test.cc routing/routing_test.cc forwarding/host_test.cc
          forwarding/bounds_test.cc)
+  skerry_test(gateway_dns_test SRCS load_balancing/dns_instances_test.cc DEPS skerry::platform_gateway skerry::sim)
   skerry_test(gateway_activation_test SRCS activation/activation_test.cc DEPS skerry::platform_gateway_testing)
 endif()
 

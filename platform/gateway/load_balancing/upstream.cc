@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "platform/gateway/chain/setup.h"
+#include "platform/gateway/load_balancing/dns_instances.h"
 #include "platform/gateway/load_balancing/upstream_client.h"
 #include "platform/gateway/protection/health_checker.h"
 #include "platform/gateway/request_gate.h"
@@ -89,6 +90,7 @@ Task<> Upstream::run() {
   co_await with_scope([&](Scope& scope) -> Task<> {
     if (options_.settings.health_check) scope.go(run_health_checks, options_, instances_);
     Live<http::Endpoints>::Watcher watcher = source.watch();
+    scope.go(follow_dns, options_, source, LookUpHost(net::resolve));
     while (true) {
       update(source);
       (void)co_await watcher.changed();
