@@ -22,7 +22,7 @@ skerry_library(config_store
   DEPS skerry::config_subscription
   TESTS gray_release_test.cc secrets_test.cc formats/convert_test.cc formats/schema_set_test.cc
         subscription_test.cc
-  TEST_DEPS skerry::disk)
+  TEST_DEPS skerry::disk skerry::sim)
 target_include_directories(skerry_config_store SYSTEM PRIVATE ${SKERRY_TOML_HEADERS})
 
 skerry_fuzzer(config_formats SRC formats/convert_fuzzer.cc DEPS skerry::config_store

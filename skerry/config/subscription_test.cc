@@ -19,6 +19,7 @@
 #include "skerry/config/secrets.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/etcd/testing/fake_server.h"
+#include "skerry/sim/simulation.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::config {
@@ -176,6 +177,32 @@ TEST_F(SubscriptionStart, keeps_secrets_encrypted_and_cannot_use_the_copy_withou
   EXPECT_EQ(start(Start::kUnusable), "defaults");
 }
 // NOLINTEND(concurrency-mt-unsafe)
+
+// The fake server has no transactions, which stand for every write here.
+Task<> refuse_writes(grpc::ClientCall&, grpc::ClientNext next) {
+  Result<> ended = co_await next().result();
+  if (!ended && ended.error().code() == Code::kUnimplemented) co_await Error::resource_exhausted("too many requests");
+  co_await std::move(ended);
+}
+
+TEST(Subscriber, reports_ever_more_slowly_to_a_registry_that_grants_leases_but_refuses_writes) {
+  sim::Simulation simulation;
+  etcd::FakeStore store;
+  const etcd::LeaseId first_lease = store.next_lease;
+  const auto member = std::make_shared<etcd::FakeMember>(store);
+  auto dispatcher = std::make_shared<grpc::Dispatcher>();
+  dispatcher->add(grpc::ServiceTraits<etcdserverpb::KV>::definition(member));
+  dispatcher->add(grpc::ServiceTraits<etcdserverpb::Watch>::definition(member));
+  dispatcher->add(grpc::ServiceTraits<etcdserverpb::Lease>::definition(member));
+  const etcd::Client::Endpoint endpoint{"member",
+                                        grpc::local_channel(dispatcher, {grpc::ClientInterceptor(&refuse_writes)})};
+  Subscriber subscriber(std::make_shared<etcd::Client>(std::vector{endpoint}), {.instance = "a"});
+  Subscription subscription(subscriber, {.key = {.group = "shop", .data_id = "order"},
+                                         .apply = [](std::optional<std::string>) -> Task<> { co_return; }});
+  (void)simulation.run([&] { return with_timeout(20s, race(subscriber.run(), subscription.run())); });
+  EXPECT_GT(store.next_lease - first_lease, 3);
+  EXPECT_LT(store.next_lease - first_lease, 20);
+}
 
 }  // namespace
 }  // namespace skerry::config
