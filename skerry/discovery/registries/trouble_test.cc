@@ -12,6 +12,7 @@
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/server.h"
 #include "skerry/sim/simulation.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::discovery {
 namespace {
@@ -31,7 +32,8 @@ class RegistryInTrouble : public ::testing::Test {
       if (!state) failures_.push_back(state.error());
     };
     const Result<> ended = simulation_.run([&]() -> Task<> {
-      http::Server server([this](http::Request request) -> Task<http::Response> { co_return answer(request); });
+      http::Server server([this](http::Request request) -> Task<http::Response> { co_return answer(request); },
+                          {.tls = tls_});
       co_await server.listen(simulation_.test_host().address(80));
       co_await race(registry->watch(watcher), body());
     });
@@ -54,6 +56,7 @@ class RegistryInTrouble : public ::testing::Test {
   }
 
   sim::Simulation simulation_;
+  std::shared_ptr<net::TlsServer> tls_;
   int status_ = 200;
   int lists_ = 0;
   int watches_ = 0;
@@ -107,6 +110,23 @@ TEST_F(RegistryInTrouble, dns_is_asked_ever_more_slowly_while_it_fails) {
   ASSERT_GT(failures_.size(), 3U);
   EXPECT_LT(failures_.size(), 12U);
   EXPECT_TRUE(failures_[0].is_server_fault());
+}
+
+TEST_F(RegistryInTrouble, the_trusted_authority_follows_its_file) {
+  const skerry::testing::CertificateAuthority former("former");
+  const skerry::testing::CertificateAuthority present("present");
+  tls_ = *net::TlsServer::make({.certificates = {present.issue({.names = {"test"}})}});
+  const disk::TemporaryDirectory folder;
+  const std::string file = folder.path("ca.crt");
+  std::ofstream(file) << former.certificate();
+  watch("kubernetes://test:80?ca_file=" + file, [&]() -> Task<> {
+    co_await sleep(1s);
+    EXPECT_EQ(lists_, 0);
+    std::ofstream(file + ".new") << present.certificate();
+    std::filesystem::rename(file + ".new", file);
+    co_await sleep(20s);
+    EXPECT_EQ(lists_, 1);
+  });
 }
 
 TEST_F(RegistryInTrouble, the_consul_token_follows_its_file) {
