@@ -9,6 +9,7 @@
 #include "skerry/base/json.h"
 #include "skerry/saga/runner/state.h"
 #include "skerry/saga/runner/table.h"
+#include "skerry/saga/saga_state_machine.h"
 #include "skerry/telemetry/span_context.h"
 
 namespace skerry::saga {
@@ -24,6 +25,7 @@ std::string reason_of(const Progress& progress) {
 }
 
 SagaSummary summary_of(Runner& runner, const internal::SagaRow& row, const Progress& progress) {
+  const auto* definition = runner.shared().find(row.definition, row.version);
   return {.id = row.id,
           .saga = row.definition,
           .version = row.version,
@@ -32,7 +34,7 @@ SagaSummary summary_of(Runner& runner, const internal::SagaRow& row, const Progr
           .created_ms = row.created_ms,
           .changed_ms = row.changed_ms,
           .due_ms = row.due_ms,
-          .known = runner.shared().find(row.definition, row.version) != nullptr};
+          .known = definition != nullptr && fits(definition->plan, progress)};
 }
 
 /// A newer version may use a different progress format; the saga is then shown without steps.
@@ -74,13 +76,33 @@ Result<std::optional<State>> state_parameter(const http::Request& request) {
       "state: expected running, compensating, stuck, completed or cancelled, got \"{}\"", **text));
 }
 
+// Only its row shows that a saga has other steps. Such a saga never moves, so it is enough to look at the oldest ones.
+Task<std::vector<SagaSummary>> unknown_sagas(Runner& runner, std::int64_t limit) {
+  sql::Database& database = runner.shared().database();
+  std::vector<SagaSummary> sagas;
+  const std::vector<internal::OpenCount> counts = co_await internal::count_open(database);
+  for (const internal::OpenCount& open : counts) {
+    const auto rows = co_await internal::oldest_open(database, open, std::min(limit, kMaxListedSagas));
+    for (const internal::SagaRow& row : rows) {
+      SagaSummary summary = summary_of(runner, row, progress_of(row));
+      if (!summary.known) sagas.push_back(std::move(summary));
+    }
+  }
+  co_return sagas;
+}
+
 Task<http::Response> list(Runner& runner, http::Request request) {
   ListOptions options;
   options.state = co_await state_parameter(request);
   options.saga = co_await request.query_param("saga");
   options.limit = co_await number(request, "limit", options.limit);
   options.offset = co_await number(request, "offset", options.offset);
-  const std::vector<SagaSummary> sagas = co_await list_sagas(runner, std::move(options));
+  const std::optional<std::string> known = co_await request.query_param("known");
+  if (known && (*known != "false" || options.state || options.saga || options.offset > 0)) {
+    co_return Error::invalid_argument("known: expected false, with no other parameter than limit");
+  }
+  auto listing = known ? unknown_sagas(runner, options.limit) : list_sagas(runner, std::move(options));
+  const std::vector<SagaSummary> sagas = co_await std::move(listing);
   co_return http::json(fmt::format(R"({{"sagas":{}}})", to_json(sagas)));
 }
 

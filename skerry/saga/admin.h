@@ -6,6 +6,7 @@
 //   co_await saga::add_admin_routes(app.admin_routes(), *sagas);
 //
 //   GET  /debug/sagas?state=stuck&saga=order&limit=50&offset=0     {"sagas":[{"id":"o17","state":"stuck",...}]}
+//   GET  /debug/sagas?known=false                                  the oldest open sagas that this process cannot run
 //   GET  /debug/sagas/{id}                                         {"id":"o17",...,"data":{...},"steps":[...]}
 //   POST /debug/sagas/{id}/retry                                   {"id":"o17","state":"running"}
 //   POST /debug/sagas/{id}/compensate?reason=TEXT                  {"id":"o17","state":"compensating"}
@@ -45,7 +46,8 @@ struct SagaSummary {
   std::int64_t changed_ms = 0;
   /// When the saga next continues automatically.
   std::optional<std::int64_t> due_ms;
-  /// False if the definition is not registered in this process, which then does not run the saga.
+  /// False if the definition is not registered in this process, or has other steps there. The process then does not
+  /// run the saga.
   bool known = false;
 };
 BOOST_DESCRIBE_STRUCT(SagaSummary, (), (id, saga, version, state, reason, created_ms, changed_ms, due_ms, known))

@@ -74,6 +74,21 @@ TEST_F(SagaAdmin, shows_a_saga_with_its_data_and_steps) {
   });
 }
 
+TEST_F(SagaAdmin, finds_open_sagas_whose_version_or_steps_the_program_lacks) {
+  with_sagas([this](sql::Database& db, Runner&) -> Task<> {
+    const Answer none = co_await ask("GET", "/debug/sagas?known=false");
+    EXPECT_EQ(ids(none), Strings{});
+    co_await db.execute("update skerry_saga set version = 7 where id in ('o2', 'o3')");
+    co_await db.execute("update skerry_saga set progress = replace(progress, 'charge', 'pay') where id = 'o1'");
+    const Answer unknown = co_await ask("GET", "/debug/sagas?known=false");
+    EXPECT_EQ(ids(unknown), (Strings{"o1", "o3"}));
+    const Answer shown = co_await ask("GET", "/debug/sagas/o1");
+    EXPECT_FALSE(shown.body.at("known").as_bool());
+    const Answer bad = co_await ask("GET", "/debug/sagas?known=true");
+    EXPECT_EQ(bad.status, 400);
+  });
+}
+
 TEST_F(SagaAdmin, retries_stuck_saga) {
   with_sagas([this](sql::Database& db, Runner& runner) -> Task<> {
     Answer retried = co_await ask("POST", "/debug/sagas/o3/retry");

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The dashboard's routes for events, queues, sagas, configuration and the gateway, beside `skerry ctl`."""
 
+import contextlib
 import json
+import sqlite3
 import subprocess
 
 import on_events
@@ -76,6 +78,17 @@ class Routes(operating.Operating):
         self.assertIn("no dead task", self.post(f"queues/{QUEUE}/discard", {"ids": [second["id"]]}, 404))
         self.assertEqual(self.post(f"queues/{QUEUE}/discard", {"all": True}), {"discarded": 1})
         wait_until("no task has failed", lambda: self.get(f"queues/{QUEUE}")["failed"] == 0)
+
+    def test_a_saga_that_no_instance_can_run_is_reported(self) -> None:
+        name = "sagas/unknown/clinic/treatment/7"
+        self.stuck_saga("orphan")
+        with contextlib.closing(sqlite3.connect(self.shop.data / "services/clinic/clinic.db", timeout=60)) as database:
+            with database:
+                database.execute("update skerry_saga set version = 7, state = 'running' where id = 'orphan'")
+            self.assertEqual(self.problem(name)["title"], "No instance of clinic can run 1 open saga of treatment v7")
+            with database:
+                database.execute("delete from skerry_saga where id = 'orphan'")
+        wait_until("the problem is gone", lambda: name not in self.problems())
 
     def test_a_stuck_saga_is_reported_found_retried_and_compensated(self) -> None:
         self.stuck_saga("s/1")

@@ -72,6 +72,18 @@ TEST_F(SagaAdminTest, prefers_instance_with_the_definition) {
   });
 }
 
+TEST_F(SagaAdminTest, an_open_saga_is_unknown_only_if_no_instance_knows_it) {
+  const FakeSaga lost{.id = "lost", .known = false};
+  const FakeSaga ended{.id = "ended", .state = "completed", .known = false};
+  serve("order", {lost, ended, {.id = "o1", .known = false}});
+  serve("order", {lost, ended, {.id = "o1", .known = true}});
+  run([](SagaAdmin& admin) -> Task<> {
+    co_await admin.find_services("");
+    const auto unknown = co_await admin.unknown();
+    EXPECT_EQ(places(unknown), Places{"order/lost"});
+  });
+}
+
 TEST_F(SagaAdminTest, not_found_error_lists_alternatives) {
   serve("order", {{.id = "o1"}});
   serve_without_sagas("user");

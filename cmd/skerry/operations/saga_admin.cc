@@ -160,6 +160,25 @@ Task<SagaPage> SagaAdmin::page(SagaFilter filter) {
   co_return found;
 }
 
+// An instance that does not know the parameter lists its newest sagas, known or not.
+Task<std::vector<ListedSaga>> SagaAdmin::unknown() {
+  const std::string target = fmt::format("{}?known=false&limit={}", kSagasPath, kMaxUnknownSagas);
+  std::vector<ListedSaga> sagas;
+  for (const auto& [service, addresses] : hosts_) {
+    std::map<std::string, std::size_t> instances_by_id;
+    for (const std::string& address : addresses) {
+      const Answer answer = co_await ask(address, "GET", target);
+      if (answer.status != kOk) co_await error_of(answer.status, answer.body);
+      auto listed = co_await parse_json<ListAnswer>(answer.body, {.bytes_max = kMaxAdminAnswerBytes});
+      for (saga::SagaSummary& summary : listed.sagas) {
+        if (summary.known || summary.state == "completed" || summary.state == "cancelled") continue;
+        if (++instances_by_id[summary.id] == addresses.size()) sagas.push_back({std::move(summary), service});
+      }
+    }
+  }
+  co_return sagas;
+}
+
 Task<std::vector<ShownSaga>> SagaAdmin::find(std::string id) {
   std::map<std::string, ShownSaga> found;
   for (const auto& [service, addresses] : hosts_) {

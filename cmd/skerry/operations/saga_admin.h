@@ -30,6 +30,8 @@ namespace skerry::cmd {
 inline constexpr std::chrono::seconds kAdminLimit{5};
 /// Maximum response size.
 inline constexpr std::size_t kMaxAdminAnswerBytes = std::size_t{64} << 20;
+/// See SagaAdmin::unknown.
+inline constexpr std::size_t kMaxUnknownSagas = 100;
 
 struct ListedSaga : saga::SagaSummary {
   std::string service;
@@ -86,6 +88,8 @@ class SagaAdmin {
   Task<std::vector<ListedSaga>> list(SagaFilter filter);
   /// Like list(), and says whether there are more. The filter must have a limit.
   Task<SagaPage> page(SagaFilter filter);
+  /// The open sagas that no instance of their service can run: up to kMaxUnknownSagas of each definition and state.
+  Task<std::vector<ListedSaga>> unknown();
   /// The sagas with this id, at most one per service.
   Task<std::vector<ShownSaga>> find(std::string id);
   /// NOT_FOUND; FAILED_PRECONDITION when several services have a saga of this id.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 #include "cmd/skerry/ctl/text_table.h"
 
@@ -42,6 +43,19 @@ platform::dashboard::Problem stuck_problem(const std::vector<ListedSaga>& sagas,
           .since = time_text(saga::Time(std::chrono::milliseconds(oldest.changed_ms))),
           .link = is_single ? page_link({"sagas", oldest.service, oldest.id}) : "#/sagas" + all,
           .link_text = is_single ? "Show the saga" : "Show the sagas"};
+}
+
+// `sagas` are those of one version in one service.
+platform::dashboard::Problem unknown_problem(const std::vector<ListedSaga>& sagas) {
+  const ListedSaga& oldest = *std::ranges::min_element(sagas, {}, &ListedSaga::created_ms);
+  return {
+      .id = fmt::format("sagas/unknown/{}/{}/{}", oldest.service, oldest.saga, oldest.version),
+      .title = fmt::format("No instance of {} can run {}{} of {} v{}", oldest.service,
+                           sagas.size() >= kMaxUnknownSagas ? "at least " : "",
+                           counted(static_cast<std::int64_t>(sagas.size()), "open saga"), oldest.saga, oldest.version),
+      .cause = "that version is not registered, or its steps have changed; register it as it was until they have ended",
+      .link = page_link({"sagas", oldest.service, oldest.id}),
+      .link_text = "Show the oldest"};
 }
 
 }  // namespace
@@ -119,6 +133,10 @@ Task<Problems> SagaRoutes::problems() {
   }
   Problems found;
   for (const auto& [definition, sagas] : by_definition) found.push_back(stuck_problem(sagas, stuck.more));
+  std::map<std::tuple<std::string, std::string, int>, std::vector<ListedSaga>> by_version;
+  const std::vector<ListedSaga> unknown = co_await admin->unknown();
+  for (const ListedSaga& saga : unknown) by_version[{saga.service, saga.saga, saga.version}].push_back(saga);
+  for (const auto& [version, sagas] : by_version) found.push_back(unknown_problem(sagas));
   co_return found;
 }
 

@@ -185,4 +185,12 @@ Task<std::vector<OpenCount>> count_open(sql::Executor& executor) {
       "where state in ('running', 'compensating', 'stuck') group by definition, version, state");
 }
 
+// The list of states repeats the condition of the index.
+Task<std::vector<SagaRow>> oldest_open(sql::Executor& executor, OpenCount open, std::int64_t limit) {
+  return executor.query<SagaRow>(
+      "select * from skerry_saga where state in ('running', 'compensating', 'stuck') and definition = ? and "
+      "version = ? and state = ? order by created_ms limit ?",
+      std::move(open.definition), open.version, std::move(open.state), limit);
+}
+
 }  // namespace skerry::saga::internal

@@ -94,5 +94,7 @@ Task<> release_leases(sql::Database& database, std::string owner);
 Task<> release_lease(sql::Database& database, std::string owner, std::string id);
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms);
 Task<std::vector<OpenCount>> count_open(sql::Executor& executor);
+/// Returns up to `limit` of the sagas that `open` counts, oldest first.
+Task<std::vector<SagaRow>> oldest_open(sql::Executor& executor, OpenCount open, std::int64_t limit);
 
 }  // namespace skerry::saga::internal
