@@ -7,9 +7,6 @@
 #include "examples/shop/refusal.h"
 #include "examples/shop/service_config.h"
 
-#include "skerry/async/sleep.h"
-#include "skerry/telemetry/telemetry.h"
-
 namespace shop {
 
 using skerry::Code;
@@ -68,7 +65,7 @@ Task<> Participant::open(skerry::sql::Database& database) {
 }
 
 Task<> Participant::run() {
-  if (events_->bus() != nullptr) co_await prune_barrier();
+  if (events_->bus() != nullptr) co_await barrier_->keep_pruned();
 }
 
 Result<> Participant::check_broker() const {
@@ -88,16 +85,6 @@ Task<std::optional<StepRefused>> Participant::do_once(Transaction& tx, std::stri
   }
   if (reply.outcome == Reply::Outcome::kDone) co_return std::nullopt;
   co_return refused_for(reply.reason);
-}
-
-Task<> Participant::prune_barrier() {
-  for (;;) {
-    const Result<std::int64_t> pruned =
-        co_await barrier_->prune(std::chrono::system_clock::now() - kBarrierRetention).result();
-    if (!pruned) skerry::log::warning("failed to prune old saga steps", {{"error", pruned.error().to_string()}});
-    const bool more = pruned && *pruned == skerry::saga::kMaxPrunedKeys;
-    co_await skerry::sleep(more ? std::chrono::seconds(1) : std::chrono::seconds(kBarrierPruneInterval));
-  }
 }
 
 std::shared_ptr<Participant> lone_participant(std::string service) {

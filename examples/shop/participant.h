@@ -30,10 +30,6 @@
 
 namespace shop {
 
-/// Retention of executed and compensated steps. Far longer than that of finished sagas (RunnerOptions::keep_ended),
-/// since a saga may run for a long time.
-inline constexpr std::chrono::hours kBarrierRetention{24 * 90};
-inline constexpr std::chrono::hours kBarrierPruneInterval{1};
 /// Attempts before a command is dead-lettered, including those started by a process that was killed.
 inline constexpr std::uint32_t kMaxCommandAttempts = 30;
 
@@ -131,7 +127,6 @@ class Participant {
 
   /// Runs the work unless the step already ran or was compensated. Returns the reason and message if rejected.
   skerry::Task<std::optional<StepRefused>> do_once(skerry::sql::Transaction& tx, std::string step, skerry::Task<> work);
-  skerry::Task<> prune_barrier();
 
   const std::shared_ptr<skerry::events::ServiceBus> events_;
   const ParticipantOptions options_;

@@ -3,12 +3,16 @@
 
 #include <boost/describe/class.hpp>
 
+#include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/utf8.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::saga {
 namespace {
+
+constexpr std::chrono::seconds kBarrierPruneInterval{600};
 
 struct Remembered {
   std::string state;
@@ -87,6 +91,14 @@ Task<std::int64_t> Barrier::prune(std::chrono::system_clock::time_point horizon)
       "delete from skerry_saga_barrier where changed_ms < ? and run in "
       "(select run from skerry_saga_barrier where changed_ms < ? order by changed_ms limit ?)",
       to_ms(horizon), to_ms(horizon), kMaxPrunedKeys);
+}
+
+Task<> Barrier::keep_pruned(std::chrono::milliseconds retention) {
+  for (;;) {
+    const Result<std::int64_t> pruned = co_await prune(system_now() - retention).result();
+    if (!pruned) log::warning("cannot remove old saga steps", {{"error", pruned.error().to_string()}});
+    co_await sleep(pruned && *pruned == kMaxPrunedKeys ? std::chrono::seconds(1) : kBarrierPruneInterval);
+  }
 }
 
 }  // namespace skerry::saga

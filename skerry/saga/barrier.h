@@ -37,6 +37,9 @@ namespace skerry::saga {
 /// The maximum number of keys that one prune() removes, so that it does not hold up other writers.
 inline constexpr std::int64_t kMaxPrunedKeys = 5'000;
 
+/// The default of keep_pruned(). Far longer than RunnerOptions::keep_ended, since a saga may run for a long time.
+inline constexpr std::chrono::hours kDefaultBarrierRetention{24 * 90};
+
 /// Thread-safe. The database must outlive the barrier.
 class Barrier {
  public:
@@ -64,6 +67,9 @@ class Barrier {
   /// Removes up to kMaxPrunedKeys keys last used before `horizon` and returns their number. Keep `horizon` at least
   /// RunnerOptions::keep_ended in the past, because newer keys may be used again.
   Task<std::int64_t> prune(std::chrono::system_clock::time_point horizon);
+  /// Removes the keys that have not been used for `retention`, at once and then every ten minutes, until cancelled.
+  /// Without this or prune(), the table grows with every step. Logs failures.
+  Task<> keep_pruned(std::chrono::milliseconds retention = kDefaultBarrierRetention);
 
  private:
   /// Returns the reply if no work is needed. Also records a compensation that arrives before its run.

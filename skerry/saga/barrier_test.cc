@@ -116,6 +116,24 @@ TEST_F(SagaBarrier, prunes_old_entries) {
   });
 }
 
+TEST_F(SagaBarrier, keeps_itself_pruned_of_keys_beyond_the_retention) {
+  with_barrier([this]() -> Task<> {
+    co_await expect("old/charge", Reply::done(), 1);
+    co_await db_->execute("update skerry_saga_barrier set changed_ms = 0");
+    co_await expect("new/charge", Reply::done(), 2);
+    const Result<> ended = co_await with_scope([this](Scope& scope) -> Task<> {
+                             scope.go([this] { return barrier_->keep_pruned(); });
+                             co_await skerry::testing::eventually([this]() -> Task<bool> {
+                               const auto left = co_await db_->one<int>("select count(*) from skerry_saga_barrier");
+                               co_return left == 1;
+                             });
+                             scope.cancel();
+                           }).result();
+    EXPECT_EQ(ended.error().code(), Code::kCancelled);
+    co_await expect("new/charge", Reply::done(), 2);
+  });
+}
+
 TEST(SagaReply, converts_to_error_for_call_handlers) {
   EXPECT_TRUE(Reply::done().result());
   EXPECT_TRUE(is_refusal(Reply::refused("no").result().error()));
