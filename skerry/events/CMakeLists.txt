@@ -18,7 +18,8 @@ skerry_library(events
        replays.cc replay/publishing_guard.cc replay/replay_control.cc replay/replay_format.cc retry/retry_gate.cc
        retry/retry_queue.cc retry/retry_topic.cc schedule/schedule.cc schema.cc schemas.cc schema/schema_check.cc
        internal/contract.cc internal/schema_fields.cc
-       bus/pruning.cc
+       bus/pruning.cc dead_letters/letter_format.cc schema/schema_topic.cc
+       subscriber/data_fit.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc
@@ -27,6 +28,7 @@ skerry_library(events
         subscriber/ordering_guard_test.cc subscriber/ordering_test.cc subscriber/span_test.cc
         subscriber/subscriber_test.cc testing/simulated_kafka.cc
         replay/replay_test.cc retry/retry_test.cc schedule/schedule_test.cc schema_test.cc
+        subscriber/data_fit_test.cc subscriber/held_key_test.cc subscriber/interruption_test.cc
   ON_POSTGRES InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.handles_every*
   TEST_DEPS skerry::disk skerry_sql_testing skerry::kafka_testing skerry_events_guide_proto protobuf::libprotobuf)
 

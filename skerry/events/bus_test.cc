@@ -12,6 +12,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/events/bus/missing_topics.h"
+#include "skerry/events/bus/state.h"
 #include "skerry/kafka/testing/cluster.h"
 #include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
@@ -297,6 +298,25 @@ TEST_F(BusTest, accepts_events_while_the_broker_is_down_and_sends_them_when_it_i
       cluster_.bring_up();
       co_await eventually([&] { return handled == 5; });
     });
+  });
+}
+
+TEST_F(BusTest, a_rebalance_waits_longer_than_the_slowest_handler_may_take) {
+  run([this]() -> Task<> {
+    using std::chrono::minutes;
+    internal::BusState bus({.brokers = cluster_.brokers(), .source = "order"});
+    co_await bus.connect();
+    internal::Subscriptions::Topics topics;
+    topics["orders"].options = {};
+    EXPECT_GT(bus.consumer_options("payment", topics).revoke_limit, SubscribeOptions().handler_limit);
+    topics["reports"].options.handler_limit = minutes(20);
+    const kafka::ConsumerOptions slow = bus.consumer_options("payment", topics);
+    EXPECT_GT(slow.revoke_limit, minutes(20));
+    EXPECT_GT(slow.stall_limit, slow.revoke_limit);
+    topics["reports"].options.handler_limit = std::chrono::milliseconds::max();
+    EXPECT_LE(bus.consumer_options("payment", topics).stall_limit, std::chrono::hours(24));
+    topics["reports"].records.revoke_limit = minutes(2);
+    EXPECT_LT(bus.consumer_options("payment", topics).revoke_limit, minutes(3));
   });
 }
 

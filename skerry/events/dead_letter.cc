@@ -8,6 +8,7 @@
 #include <charconv>
 #include <utility>
 
+#include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/telemetry/attribute.h"
 
 namespace skerry::events {
@@ -84,7 +85,8 @@ void add_position(kafka::Record& record, const RecordPosition& position) {
 }
 
 bool is_death_header(const kafka::Header& header) {
-  return std::ranges::find(kDeathHeaders, header.name) != std::end(kDeathHeaders);
+  return std::ranges::find(kDeathHeaders, header.name) != std::end(kDeathHeaders) ||
+         header.name == internal::kRedriveRestHeader;
 }
 
 void drop_death_headers(kafka::Record& record) { std::erase_if(record.headers, is_death_header); }

@@ -2,9 +2,11 @@
 #include "skerry/events/dead_letters.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
+#include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/retry/retry_topic.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/producer.h"
@@ -15,7 +17,8 @@ namespace {
 
 constexpr std::string_view kSuffix = ".dlq";
 
-/// Reads one partition of a dead letter topic from the start and collects the unresolved letters.
+/// Reads one partition of a dead letter topic from the start and collects the unresolved letters, at most one for
+/// each event.
 class PartitionReader {
  public:
   PartitionReader(kafka::Admin& admin, kafka::TopicPartition partition)
@@ -37,22 +40,38 @@ class PartitionReader {
   }
 
  private:
-  static void take(kafka::Record record, std::map<std::int64_t, DeadLetter>& letters) {
+  void take(kafka::Record record, std::map<std::int64_t, DeadLetter>& letters) {
+    if (const std::string* event = internal::resolved_event(record)) {
+      if (const auto known = offsets_.extract(*event)) letters.erase(known.mapped());
+      return;
+    }
     if (const auto resolved = resolved_offset(record)) {
-      letters.erase(*resolved);
+      if (const auto known = letters.extract(*resolved)) offsets_.erase(internal::event_name(known.mapped().record));
       return;
     }
     const std::int64_t offset = record.offset;
     auto letter = exhume(std::move(record));
     if (letter) {
+      std::int64_t& latest = offsets_.try_emplace(internal::event_name(letter->record), offset).first->second;
+      if (const auto earlier = letters.extract(std::exchange(latest, offset))) {
+        inherit(letter->death, earlier.mapped().death);
+      }
       letters.emplace(offset, *std::move(letter));
     } else {
       log::warning("skipping an invalid record in a dead letter topic", {{"error", letter.error().to_string()}});
     }
   }
 
+  // An event that is delivered again after a crash is held by its own letter, which has the real cause.
+  static void inherit(DeathCertificate& death, const DeathCertificate& earlier) {
+    const bool key_held = death.key_held || earlier.key_held;
+    if (death.reason == DeadReason::kHeld) death = earlier;
+    death.key_held = key_held;
+  }
+
   kafka::Admin& admin_;
   const kafka::TopicPartition partition_;
+  std::map<std::string, std::int64_t> offsets_;  // of the unresolved letters, by event name
 };
 
 Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue) {
@@ -76,6 +95,19 @@ Task<kafka::Record> read_original(kafka::Admin& admin, DeathCertificate death) {
   co_return Error::failed_precondition(
       "the dead letter of {} was stored without its value, and the original record is gone: discard the letter",
       at.to_string());
+}
+
+Task<> send_back(kafka::Admin& admin, internal::RetryTopic& retries, DeadLetter letter, bool with_rest) {
+  if (letter.truncated) letter.record = co_await read_original(admin, letter.death);
+  kafka::Record record = redriven(letter);
+  if (with_rest) internal::redrive_rest(record);
+  co_await retries.send(std::move(record));
+}
+
+// The original is gone, or too large for the retry topic.
+bool concerns_one_letter(const Error& error) {
+  return error.code() == Code::kFailedPrecondition ||
+         (error.code() == Code::kResourceExhausted && error.detail("retry") != "yes");
 }
 
 }  // namespace
@@ -121,22 +153,39 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
   if (wanted != letters.end()) co_return std::vector<DeadLetter>{std::move(*wanted)};
   // Already resolved or never existed; show() distinguishes the two.
   (void)co_await show(topic, group, selection.one->partition, selection.one->offset);
-  co_return Error::failed_precondition("the dead letter at {}[{}]@{} was redriven or discarded already",
-                                       dead_letter_topic(topic, group), selection.one->partition,
-                                       selection.one->offset);
+  co_return Error::failed_precondition(
+      "the dead letter at {}[{}]@{} was redriven or discarded already, or its event has a later letter",
+      dead_letter_topic(topic, group), selection.one->partition, selection.one->offset);
 }
 
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
   auto letters = co_await selected(topic, group, selection);
   internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
+  std::map<std::optional<std::string>, std::size_t> left_of_key;
+  for (const DeadLetter& letter : letters) ++left_of_key[letter.record.key];
+  std::set<std::string> stopped_keys;
+  std::optional<Error> failure;
+  std::size_t count = 0;
   for (DeadLetter& letter : letters) {
+    const std::optional<std::string> key = letter.record.key;
+    if (key && stopped_keys.contains(*key)) continue;
+    const bool with_rest = --left_of_key[key] == 0 && !selection.one && letter.death.key_held;
     kafka::Record resolved = resolution(letter, "redriven");
-    if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
+    const std::string id = fmt::format("dead letter {}:{}", letter.partition, letter.offset);
     // Send sequentially to preserve order even if a send fails.
-    co_await retries.send(redriven(letter));
-    co_await producer_.send(std::move(resolved));
+    Result<> sent = co_await send_back(admin_, retries, std::move(letter), with_rest).result();
+    if (sent) {
+      co_await producer_.send(std::move(resolved));
+      ++count;
+      continue;
+    }
+    const bool others_may = concerns_one_letter(sent.error());
+    if (!failure || !others_may) failure = std::move(sent).error().annotate(id);
+    if (!others_may) break;
+    if (key) stopped_keys.insert(*key);
   }
-  co_return letters.size();
+  if (failure) co_return std::move(*failure).with_detail("redriven", std::to_string(count));
+  co_return count;
 }
 
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {

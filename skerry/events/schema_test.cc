@@ -104,6 +104,17 @@ TEST(EventSchema, only_a_new_version_is_judged_and_only_by_the_subscribers_of_it
   EXPECT_TRUE(internal::judge_schema({next, old, reader}, next)) << "a rollback";
 }
 
+TEST(EventSchema, a_field_that_is_read_but_not_sent_is_a_mismatch_unless_it_is_optional_and_new) {
+  const SchemaEntry old{"payments", SchemaRole::kPublisher, "bank", schema_of<Paid>()};
+  const SchemaEntry reader{"payments", SchemaRole::kSubscriber, "order", schema_of<Paid>()};
+  const auto writer = [](const char* lost) { return SchemaEntry{"payments", {}, "till", without(lost)}; };
+  EXPECT_EQ(internal::schema_mismatches({}, old, reader), Texts());
+  EXPECT_EQ(internal::schema_mismatches({}, writer("lines"), reader),
+            Texts{"Paid.lines is not sent, so it is read as its default"});
+  EXPECT_EQ(internal::schema_mismatches({reader}, writer("note"), reader), Texts());
+  EXPECT_EQ(internal::schema_mismatches({old}, writer("note"), reader).size(), 1U);
+}
+
 TEST(EventContract, refuses_changes_that_break_old_subscribers_or_old_events) {
   const disk::TemporaryDirectory folder;
   const std::string path = folder.path("events.json");

@@ -53,10 +53,12 @@ class Schemas {
   Schemas(const Schemas&) = delete;
   Schemas& operator=(const Schemas&) = delete;
 
-  /// Returns every version that was published, and the latest one of each subscriber, oldest first.
+  /// Returns every version that was published, and those of each subscriber that may be running, oldest first.
   Task<std::vector<SchemaEntry>> list();
-  /// Adds an entry, and creates the topic if it is missing. A subscriber's entry replaces its earlier one.
+  /// Adds an entry, and creates the topic if it is missing. A subscriber's entry replaces the one that was added
+  /// before. The versions that a bus records for its groups are kept beside it.
   Task<> add(SchemaEntry entry);
+  /// Removes a publisher's version, or all of a subscriber's versions of the type.
   Task<> remove(SchemaEntry entry);
 
   /// Records `name` as a subscriber to the latest version of each type in the topic, to protect a consumer that does
@@ -66,11 +68,8 @@ class Schemas {
   Task<std::size_t> forget(std::string topic, std::string name);
 
  private:
-  Task<bool> topic_exists();
-
   kafka::Producer& producer_;
   kafka::Admin& admin_;
-  const std::string topic_;
 };
 
 }  // namespace skerry::events

@@ -176,7 +176,9 @@ Task<> DeadLetterAdmin::settle(Settlement settlement, std::string topic, std::st
   for (const events::DeadLetterSelection& selection : selections) {
     auto settling = settlement == Settlement::kRedrive ? letters_.redrive(topic, group, selection)
                                                        : letters_.discard(topic, group, selection);
-    settled += co_await std::move(settling);
+    Result<std::size_t> count = co_await std::move(settling).result();
+    if (std::size_t some = 0; !count && read_id_number(count.error().detail("redriven"), some)) settled += some;
+    settled += co_await std::move(count);
   }
 }
 

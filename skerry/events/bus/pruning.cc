@@ -20,6 +20,7 @@ Task<bool> prune_some(const BusOptions* options) {
   const Time now = system_now();
   const std::int64_t ids = co_await inbox.prune(now - options->inbox_retention);
   co_await Attempts::prune(database, now - options->inbox_retention);
+  co_await HeldKeys::prune(database);
   const std::int64_t aggregates = co_await OrderingGuard::prune(database, now - options->ordering_retention);
   co_return ids == kMaxPrunedIds || aggregates == kMaxPrunedAggregates;
 }

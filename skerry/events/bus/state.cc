@@ -23,6 +23,12 @@ namespace {
 
 constexpr std::chrono::minutes kHoldCheckInterval{10};
 constexpr std::chrono::seconds kResendInterval{5};
+constexpr std::chrono::seconds kRetryQueueCheckInterval{10};
+// What a rebalance allows beyond a handler's own limit: first for recording its outcome, then for two commits.
+constexpr std::chrono::seconds kOutcomeMargin{5};
+constexpr std::chrono::seconds kHandOverMargin{15};
+// Kafka clients accept a rebalance timeout of at most a day.
+constexpr std::chrono::milliseconds kMaxRebalanceWait = std::chrono::hours(23);
 
 // Runs until cancelled, then closes the channel.
 Task<> close_when_cancelled(Channel<bool> stop) {
@@ -38,6 +44,33 @@ std::chrono::milliseconds session_timeout_of(const BusOptions& options, const ka
     std::from_chars(given->second.data(), given->second.data() + given->second.size(), ms);
   }
   return std::chrono::milliseconds(ms);
+}
+
+// How long a rebalance waits for the group's handlers.
+std::chrono::milliseconds revoke_limit_of(const Subscriptions::Topics& topics) {
+  std::chrono::milliseconds limit{0};
+  for (const auto& [topic, subscription] : topics) {
+    limit = std::max(limit, subscription.records.revoke_limit.value_or(subscription.options.handler_limit));
+  }
+  return std::min(limit, kMaxRebalanceWait) + kOutcomeMargin;
+}
+
+std::vector<SchemaEntry> subscribed_schemas(const std::string& group, const Subscriptions::Topics& topics) {
+  std::vector<SchemaEntry> entries;
+  for (const auto& [topic, subscription] : topics) {
+    for (const auto& [type, handler] : subscription.handlers) {
+      if (handler.schema != nullptr) entries.push_back({topic, SchemaRole::kSubscriber, group, *handler.schema});
+    }
+  }
+  return entries;
+}
+
+Task<> fold_retry_queue(const RetryQueue* queue, kafka::Admin& admin, std::string topic) {
+  const std::optional<std::int32_t> last = co_await queue->last_partition(topic);
+  if (last.value_or(0) == 0) co_return;
+  const kafka::TopicDescription description = co_await admin.topic(topic);
+  const auto partitions = static_cast<std::int32_t>(description.partitions.size());
+  if (partitions > 0 && partitions <= *last) co_await queue->fold_partitions(std::move(topic), partitions);
 }
 
 }  // namespace
@@ -123,6 +156,18 @@ Task<> BusState::check_holds(std::string topic, std::string group) {
   }
 }
 
+// A topic may be re-created with fewer partitions.
+Task<> BusState::check_retry_queue(std::string topic, std::string group) {
+  const RetryQueue queue(*options_.database, group);
+  for (;;) {
+    co_await sleep(kRetryQueueCheckInterval);
+    const Result<> checked = co_await fold_retry_queue(&queue, *admin_, topic).result();
+    if (checked) continue;
+    log::warning("cannot check whether the partitions in the retry queue still exist",
+                 {{"topic", topic}, {"group", group}, {"error", checked.error().to_string()}});
+  }
+}
+
 Task<> BusState::run() {
   co_await subscriptions_.check();
   Channel<bool> stop(1);
@@ -133,22 +178,26 @@ Task<> BusState::run() {
 }
 
 Task<> BusState::work(Scope& scope, Channel<bool> stop) {
-  scope.go([this] { return schema_check_->run(subscribed_schemas()); });
+  scope.go([this] { return schema_check_->run(); });
   if (outbox_) scope.go([this] { return relay(); });
   if (outbox_) scope.go([this] { return keep_pruned(&options_); });
   if (outbox_) scope.go([this] { return resend_dead_letters(); });
   for (const auto& [group, topics] : subscriptions_.groups()) {
     for (const auto& [topic, subscription] : topics) {
+      if (outbox_) scope.go([this, topic, group] { return check_retry_queue(topic, group); });
       if (!outbox_ || subscription.options.after_dead_letter != AfterDeadLetter::kHoldKey) continue;
       scope.go([this, topic, group] { return check_holds(topic, group); });
     }
-    scope.go([this, group, topics, stop] { return join_group(group, topics, stop); });
+    const Channel<bool> assigned(1);
+    scope.go(
+        [this, own = subscribed_schemas(group, topics), assigned] { return schema_check_->follow(own, assigned); });
+    scope.go([this, group, topics, stop, assigned] { return join_group(group, topics, stop, assigned); });
   }
   Event never;
   co_await never.wait();
 }
 
-Task<> BusState::join_group(std::string group, Topics topics, Channel<bool> stop) {
+Task<> BusState::join_group(std::string group, Topics topics, Channel<bool> stop, Channel<bool> assigned) {
   if (database_check_) co_await database_check_->verify(group, false);
   for (auto& [topic, subscription] : topics) {
     if (options_.database == nullptr || subscription.options.retry_queue) continue;
@@ -158,26 +207,21 @@ Task<> BusState::join_group(std::string group, Topics topics, Channel<bool> stop
     subscription.options.retry_queue = left.value_or(true);
   }
   // A member is shielded: it sees cancellation as `stop` and shuts down gracefully.
-  co_await shielded(std::chrono::nanoseconds::max(), serve_group(std::move(group), std::move(topics), std::move(stop)));
-}
-
-std::vector<SchemaEntry> BusState::subscribed_schemas() const {
-  std::vector<SchemaEntry> entries;
-  for (const auto& [group, topics] : subscriptions_.groups()) {
-    for (const auto& [topic, subscription] : topics) {
-      for (const auto& [type, handler] : subscription.handlers) {
-        if (handler.schema != nullptr) entries.push_back({topic, SchemaRole::kSubscriber, group, *handler.schema});
-      }
-    }
-  }
-  return entries;
+  co_await shielded(std::chrono::nanoseconds::max(),
+                    serve_group(std::move(group), std::move(topics), std::move(stop), std::move(assigned)));
 }
 
 kafka::ConsumerOptions BusState::consumer_options(const std::string& group, const Topics& topics) const {
   kafka::ConsumerOptions options{.connection = connection_, .group = group, .detect_recreated_topics = true};
   options.session_timeout = session_timeout_;
   options.heartbeat_interval = std::min(options.heartbeat_interval, session_timeout_ / 3);
-  options.stall_limit = std::max(options.stall_limit, session_timeout_);
+  // A member that is stopping confirms a revocation only after its handlers have ended.
+  options.revoke_limit =
+      std::max(revoke_limit_of(topics), std::min(options_.stop_limit, kMaxRebalanceWait)) + kHandOverMargin;
+  // This is also how long the broker waits for a member in a rebalance.
+  options.stall_limit = std::max<std::chrono::milliseconds>(
+      {options.stall_limit, session_timeout_, options.revoke_limit + kHandOverMargin});
+  schema_check_->label(options.connection, subscribed_schemas(group, topics));
   if (!options_.group_instance_id.empty()) {
     options.connection.properties.try_emplace("group.instance.id", options_.group_instance_id);
   }
@@ -189,7 +233,7 @@ kafka::ConsumerOptions BusState::consumer_options(const std::string& group, cons
   return options;
 }
 
-Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop) {
+Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop, Channel<bool> assigned) {
   kafka::ConsumerOptions options = consumer_options(group, topics);
   Admission admission;
   if (database_check_) {
@@ -198,16 +242,24 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   }
   std::unique_ptr<GroupStore> store;
   if (options_.database != nullptr) store = std::make_unique<GroupStore>(*options_.database, group);
+  const std::chrono::milliseconds revoke_limit = revoke_limit_of(topics);
+  const auto resolve = [this, group](kafka::Record record, std::string replay) {
+    return dead_letter_writer_->resolve_replayed(std::move(record), group, std::move(replay));
+  };
   GroupHandler handler({.group = std::move(group),
                         .topics = std::move(topics),
                         .store = store.get(),
                         .bury = [this](kafka::Record record) { return dead_letter_writer_->write(std::move(record)); },
                         .metrics = &metrics_,
-                        .inbox_retention = options_.inbox_retention});
+                        .inbox_retention = options_.inbox_retention,
+                        .resolve_replayed = resolve,
+                        .permits = permits_});
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
-  Subscriber subscriber(source_of(std::move(consumer), std::move(admission)), handler,
+  const auto on_assignment = [&assigned] { assigned.try_send(true); };
+  Subscriber subscriber(source_of(std::move(consumer), std::move(admission), on_assignment), handler,
                         {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},
-                         .stop_limit = options_.stop_limit});
+                         .stop_limit = options_.stop_limit,
+                         .revoke_limit = revoke_limit});
   co_await subscriber.run(std::move(stop));
 }
 

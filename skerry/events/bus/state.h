@@ -32,6 +32,8 @@ class BusState {
   Task<> connect();
   Task<> send(OutgoingEvent event);
   Task<> run();
+  /// Precondition: connect() has succeeded.
+  kafka::ConsumerOptions consumer_options(const std::string& group, const Subscriptions::Topics& topics) const;
 
   const BusOptions& options() const { return options_; }
   kafka::Admin& admin() { return *admin_; }
@@ -44,14 +46,13 @@ class BusState {
   using Topics = Subscriptions::Topics;
 
   Task<> work(Scope& scope, Channel<bool> stop);
-  Task<> join_group(std::string group, Topics topics, Channel<bool> stop);
-  Task<> serve_group(std::string group, Topics topics, Channel<bool> stop);
-  kafka::ConsumerOptions consumer_options(const std::string& group, const Topics& topics) const;
-  std::vector<SchemaEntry> subscribed_schemas() const;
+  Task<> join_group(std::string group, Topics topics, Channel<bool> stop, Channel<bool> assigned);
+  Task<> serve_group(std::string group, Topics topics, Channel<bool> stop, Channel<bool> assigned);
   Task<> relay();
   Task<> send_record(kafka::Record record);
   Task<> resend_dead_letters();
   Task<> check_holds(std::string topic, std::string group);
+  Task<> check_retry_queue(std::string topic, std::string group);
 
   const BusOptions options_;
   EventMetrics metrics_;
@@ -66,6 +67,7 @@ class BusState {
   std::unique_ptr<DeadLetterWriter> dead_letter_writer_;
   std::optional<DatabaseCheck> database_check_;
   Subscriptions subscriptions_;
+  const std::shared_ptr<Semaphore> permits_ = std::make_shared<Semaphore>(kAllHandlerPermits);
 };
 
 }  // namespace skerry::events::internal

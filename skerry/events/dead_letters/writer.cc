@@ -8,6 +8,8 @@
 
 #include "skerry/async/timeout.h"
 #include "skerry/events/dead_letter.h"
+#include "skerry/events/dead_letters.h"
+#include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/outbox/record_storage.h"
 #include "skerry/events/retry/retry_topic.h"
 #include "skerry/sql/internal/database_clock.h"
@@ -20,6 +22,7 @@ namespace {
 constexpr std::chrono::seconds kCreateQueueTimeout{3};
 // How long other processes on the same database leave a letter alone while one process sends it.
 constexpr std::chrono::milliseconds kUnsentLease{45'000};
+constexpr std::size_t kMaxReplayedLetters = 100'000;
 
 struct UnsentRow {
   std::int64_t id = 0;
@@ -110,6 +113,22 @@ Task<> DeadLetterWriter::write(kafka::Record letter) {
   }
   co_await database_->execute("insert into skerry_unsent_dead_letters (topic, record) values (?, ?)", letter.topic,
                               sql::Blob{store_record(letter)});
+}
+
+Task<> DeadLetterWriter::resolve_replayed(kafka::Record record, std::string group, std::string replay) {
+  const auto guard = co_await resolving_.lock();
+  ReplayedLetters& known = replayed_[dead_letter_topic(record.topic, group)];
+  if (known.replay != replay) {
+    known = {.replay = std::move(replay), .partitions = {}};
+    DeadLetters letters(producer_, admin_);
+    const std::vector<DeadLetter> unresolved = co_await letters.list(record.topic, group, kMaxReplayedLetters);
+    for (const DeadLetter& letter : unresolved) known.partitions.emplace(event_name(letter.record), letter.partition);
+  }
+  const auto letter = known.partitions.extract(event_name(record));
+  if (!letter) co_return;
+  kafka::Record resolved = event_resolution(record, group, "replayed");
+  resolved.partition = letter.mapped();
+  co_await write(std::move(resolved));
 }
 
 Task<std::int64_t> DeadLetterWriter::send_unsent() {

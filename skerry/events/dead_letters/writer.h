@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -31,8 +32,10 @@ class DeadLetterWriter {
       : producer_(producer), admin_(admin), database_(database), spec_(std::move(spec)) {}
 
   Task<> create_tables();
-  /// Returns once the letter, a result of bury(), is durable in Kafka or in the database.
+  /// Returns once the letter, a result of bury() or event_resolution(), is durable in Kafka or in the database.
   Task<> write(kafka::Record letter);
+  /// Resolves the group's letter of a record that a replay has handled, if it has one. Reads the letters once a replay.
+  Task<> resolve_replayed(kafka::Record record, std::string group, std::string replay);
   /// Sends the letters in the database that Kafka accepts now, and returns how many are left.
   Task<std::int64_t> send_unsent();
   /// Releases the group's holds whose dead letter has expired or was deleted.
@@ -59,6 +62,14 @@ class DeadLetterWriter {
   std::set<std::string> working_queues_;
   // The dead letter topics that prepare_redrive() has seen.
   std::set<std::string> prepared_queues_;
+
+  /// The letters that were unresolved when a replay reached this process.
+  struct ReplayedLetters {
+    std::string replay;
+    std::map<std::string, std::int32_t> partitions;  // by event name
+  };
+  Mutex resolving_;
+  std::map<std::string, ReplayedLetters> replayed_;  // by dead letter topic
 };
 
 }  // namespace skerry::events::internal

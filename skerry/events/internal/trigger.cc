@@ -16,6 +16,8 @@ namespace {
 
 // An attempt also waits for its turn and for its service to start. Each of its steps has a timeout of its own.
 constexpr std::chrono::hours kNoHandlerLimit{24 * 366};
+// How long a rebalance waits for those steps, in addition to the trigger's timeout.
+constexpr std::chrono::minutes kMaxPreparation{3};
 
 SubscribeOptions subscription_of(const Trigger& trigger) {
   SubscribeOptions options;
@@ -33,14 +35,14 @@ Task<> deliver_envelope(TriggerSender* sender, Result<Envelope> event) {
 }
 
 RecordHandler record_handler_of(TriggerSender* sender) {
-  return {
-      .describe = [sender](const kafka::Record& record) -> Result<std::optional<CloudEvent>> {
-        Result<Envelope> event = record_envelope(record);
-        if (!event) return fail(std::move(event));
-        if (!matches_filter(sender->trigger(), *event)) return std::nullopt;
-        return summary_of(*event);
-      },
-      .handle = [sender](const kafka::Record& record) { return deliver_envelope(sender, record_envelope(record)); }};
+  return {.describe = [sender](const kafka::Record& record) -> Result<std::optional<CloudEvent>> {
+            Result<Envelope> event = record_envelope(record);
+            if (!event) return fail(std::move(event));
+            if (!matches_filter(sender->trigger(), *event)) return std::nullopt;
+            return summary_of(*event);
+          },
+          .handle = [sender](const kafka::Record& record) { return deliver_envelope(sender, record_envelope(record)); },
+          .revoke_limit = sender->trigger().timeout + kMaxPreparation};
 }
 
 }  // namespace
@@ -76,6 +78,9 @@ Task<> run_triggers(TriggerOptions options) {
   bus_options.max_parallel =
       std::ranges::max_element(concurrency, {}, [](auto& group) { return group.second; })->second;
   bus_options.properties = options.kafka.properties;
+  // The endpoint may go on with a delivery that is cut off, while the next instance sends the key's next event.
+  bus_options.stop_limit =
+      std::max(bus_options.stop_limit, std::ranges::max_element(options.triggers, {}, &Trigger::timeout)->timeout);
   BusState bus(std::move(bus_options));
   co_await bus.connect();
   for (TriggerSender& sender : senders) {

@@ -39,4 +39,11 @@ Result<kafka::Record> load_record(std::string_view bytes) {
   return record;
 }
 
+// FNV-1a.
+std::int64_t key_hash(std::string_view key) {
+  std::uint64_t hash = 0xcbf29ce484222325;
+  for (const char c : key) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
+  return static_cast<std::int64_t>(hash);
+}
+
 }  // namespace skerry::events::internal

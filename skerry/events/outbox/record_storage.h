@@ -3,6 +3,7 @@
 // Serializes a Kafka record for a database column (skerry/events/stored_record.proto).
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -14,5 +15,8 @@ namespace skerry::events::internal {
 std::string store_record(const kafka::Record& record);
 /// DATA_LOSS for bytes that store_record did not write.
 Result<kafka::Record> load_record(std::string_view bytes);
+
+/// Stands for a key in indexes, for which the key itself may be too long. Part of the stored format.
+std::int64_t key_hash(std::string_view key);
 
 }  // namespace skerry::events::internal

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -38,10 +39,12 @@ Task<Outcome> RetryGate::handle_in_turn(Delivery delivery) {
 
 Task<bool> RetryGate::admit(Delivery& delivery) {
   if (delivery.queued) co_return co_await queue().resume(delivery);
-  const std::optional<std::int64_t> first = co_await queue().first_offset(delivery.record);
-  if (!first) co_return true;
+  // The holds keep the order of a held event, and the events in the queue came after it.
+  if (delivery.parked && is_held_copy(delivery.record)) co_return true;
+  if (!co_await queue().has_lane(delivery.record)) co_return true;
   // A parked event stays parked. The gap before it is not real while the missing event may be in the queue.
-  if (delivery.parked) co_return !delivery.gap_given_up && *first > delivery.record.offset;
+  if (delivery.parked && delivery.gap_given_up) co_return false;
+  if (delivery.parked) co_return co_await queue().goes_first(delivery);
   const bool joined = co_await queue().join(delivery);
   co_return !joined;
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <limits>
 
 #include "skerry/base/clock.h"
 #include "skerry/events/bus/wall_clock.h"
@@ -16,7 +17,11 @@
 namespace skerry::events::internal {
 namespace {
 
+// How often an event checks whether those of its key in another partition are done.
+constexpr std::int64_t kOtherPartitionPollMs = 2'000;
+
 struct RetryRow {
+  std::int64_t era = 0;
   std::optional<std::int64_t> due_at;
   std::uint32_t attempts = 0;
   std::uint32_t waits = 0;
@@ -24,15 +29,20 @@ struct RetryRow {
   bool gap_given_up = false;
   sql::Blob record;
 };
-BOOST_DESCRIBE_STRUCT(RetryRow, (), (due_at, attempts, waits, unavailable_since, gap_given_up, record))
+BOOST_DESCRIBE_STRUCT(RetryRow, (), (era, due_at, attempts, waits, unavailable_since, gap_given_up, record))
 
-// FNV-1a, because a key may be too long for an index. Part of the stored format.
+// Part of the stored format.
 std::int64_t retry_lane(const kafka::Record& record) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const char c : record.key ? "=" + *record.key : "@" + std::to_string(record.offset)) {
-    hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
-  }
-  return static_cast<std::int64_t>(hash);
+  return key_hash(record.key ? "=" + *record.key : "@" + std::to_string(record.offset));
+}
+
+RetryPlace place_in(std::int64_t era, const kafka::Record& record) {
+  return {era, record.offset, to_ms(record.timestamp), record.partition.value_or(0)};
+}
+
+// Such a delivery is not at the head of its partition's log, so a lower offset says nothing about the topic.
+bool goes_back_in_log(const Delivery& delivery) {
+  return delivery.parked || mark_of(delivery.record) || delivery.record.header("dlq_redrive") != nullptr;
 }
 
 Task<sql::StatementResult> run_statement(sql::Transaction& tx, sql::Statement statement) {
@@ -56,6 +66,12 @@ Task<> RetryQueue::create_tables(sql::Database& database) {
         "primary key (consumer, topic, partition, lane, record_offset, record_time)) {strict};"
         "create index skerry_retries_by_time on skerry_retries (consumer, topic, partition, due_at);");
   });
+  co_await database.fill_once("skerry_retries_2", [](sql::Transaction& tx) {
+    return sql::internal::portable_script(tx,
+                                          "alter table skerry_retries add column era {int64} not null default 0;"
+                                          "create index skerry_retries_in_order on skerry_retries "
+                                          "(consumer, topic, lane, era, record_offset, record_time, partition);");
+  });
 }
 
 sql::TransactionOptions RetryQueue::lane_lock(const kafka::Record& record) const {
@@ -73,25 +89,82 @@ sql::Statement RetryQueue::for_row(std::string_view sql, std::vector<sql::Value>
           std::move(arguments)};
 }
 
-Task<std::optional<std::int64_t>> RetryQueue::first_offset(kafka::Record& record) const {
-  return first_offset(database_, record);
+// Records without a key share a lane only by chance, with those of the same offset in other partitions.
+Task<std::optional<RetryPlace>> RetryQueue::end_of_lane(sql::Executor& executor, kafka::Record& record, End end) const {
+  const bool everywhere = record.key && (end == End::kFirst || end == End::kLast);
+  const bool first = end == End::kFirst || end == End::kFirstInPartition;
+  const std::string query = fmt::format(
+      "select era, record_offset, record_time, partition from skerry_retries where consumer = ? and topic = ? and "
+      "lane = ? and partition + 0 between ? and ? "  // the sum keeps the planner with the index that has this order
+      "order by era {0}, record_offset {0}, record_time {0}, partition {0} limit 1",
+      first ? "asc" : "desc");
+  const std::int32_t partition = record.partition.value_or(0);
+  co_return co_await executor.one<RetryPlace>(query, group_, record.topic, retry_lane(record),
+                                              everywhere ? 0 : partition,
+                                              everywhere ? std::numeric_limits<std::int32_t>::max() : partition);
 }
 
-Task<std::optional<std::int64_t>> RetryQueue::first_offset(sql::Executor& executor, kafka::Record& record) const {
-  return executor.one<std::int64_t>(
-      "select record_offset from skerry_retries where consumer = ? and topic = ? and partition = ? and lane = ? "
-      "order by record_offset limit 1",
-      group_, record.topic, record.partition.value_or(0), retry_lane(record));
+Task<bool> RetryQueue::has_lane(kafka::Record& record) const {
+  const std::optional<RetryPlace> first = co_await end_of_lane(database_, record, End::kFirst);
+  co_return first.has_value();
 }
 
-Task<> RetryQueue::insert(sql::Transaction& tx, Delivery& delivery) const {
+// Offsets decide within a partition's log. Between logs, only timestamps can tell.
+Task<RetryPlace> RetryQueue::place_of(sql::Transaction& tx, Delivery& delivery) const {
+  kafka::Record& record = delivery.record;
+  RetryPlace place = place_in(0, record);
+  const std::optional<RetryPlace> last = co_await end_of_lane(tx, record, End::kLast);
+  if (!last) co_return place;
+  const sql::StatementResult stored = co_await run_statement(tx, for_row("select era from skerry_retries", {}, record));
+  if (!stored.rows.empty()) {
+    place.era = co_await stored.rows.front().as<std::int64_t>();
+    co_return place;
+  }
+  std::optional<RetryPlace> neighbour = last;
+  if (last->partition != place.partition) neighbour = co_await end_of_lane(tx, record, End::kLastInPartition);
+  place.era = last->era + 1;
+  if (!neighbour) {
+    const RetryPlace first = (co_await end_of_lane(tx, record, End::kFirst)).value_or(*last);
+    if (place.record_time < first.record_time) place.era = first.era - 1;
+  } else if (place.record_offset <= neighbour->record_offset) {
+    const bool is_new_log = place.record_time > neighbour->record_time && !goes_back_in_log(delivery);
+    if (!is_new_log) place.era = neighbour->era;
+  } else if (neighbour == last || place.record_time <= last->record_time) {
+    place.era = neighbour->era;
+  }
+  co_return place;
+}
+
+Task<bool> RetryQueue::goes_first(sql::Transaction& tx, kafka::Record& record, RetryPlace place) const {
+  const std::optional<RetryPlace> first = co_await end_of_lane(tx, record, End::kFirst);
+  co_return !first || place < *first;
+}
+
+Task<bool> RetryQueue::goes_first(Delivery& delivery) const {
+  return database_.transaction(lane_lock(delivery.record), [this, &delivery](sql::Transaction& tx) -> Task<bool> {
+    const RetryPlace place = co_await place_of(tx, delivery);
+    co_return co_await goes_first(tx, delivery.record, place);
+  });
+}
+
+// Gives the first event of the record's lane and partition a due time, unless it has one.
+Task<> RetryQueue::wake_partition(sql::Transaction& tx, kafka::Record& record) const {
+  const std::optional<RetryPlace> first = co_await end_of_lane(tx, record, End::kFirstInPartition);
+  if (!first) co_return;
+  co_await tx.execute(
+      "update skerry_retries set due_at = 0 where due_at is null and consumer = ? and topic = ? and partition = ? and "
+      "lane = ? and record_offset = ? and record_time = ?",
+      group_, record.topic, first->partition, retry_lane(record), first->record_offset, first->record_time);
+}
+
+Task<> RetryQueue::insert(sql::Transaction& tx, Delivery& delivery, std::int64_t era) const {
   const kafka::Record& record = delivery.record;
   sql::Blob stored{store_record(record)};
   co_await tx.execute(
-      "insert into skerry_retries (consumer, topic, partition, lane, record_offset, record_time, gap_given_up, record) "
-      "values (?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing",
+      "insert into skerry_retries (consumer, topic, partition, lane, record_offset, record_time, era, gap_given_up, "
+      "record) values (?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing",
       group_, record.topic, record.partition.value_or(0), retry_lane(record), record.offset, to_ms(record.timestamp),
-      delivery.gap_given_up ? 1 : 0, std::move(stored));
+      era, delivery.gap_given_up ? 1 : 0, std::move(stored));
 }
 
 Task<> RetryQueue::postpone(Delivery& delivery, std::chrono::nanoseconds delay) const {
@@ -102,7 +175,10 @@ Task<> RetryQueue::postpone(Delivery& delivery, std::chrono::nanoseconds delay) 
     if (delivery.unavailable_since) {
       since = now - std::chrono::floor<milliseconds>(steady_now() - *delivery.unavailable_since).count();
     }
-    if (!delivery.queued) co_await insert(tx, delivery);
+    if (!delivery.queued) {
+      const RetryPlace place = co_await place_of(tx, delivery);
+      co_await insert(tx, delivery, place.era);
+    }
     const std::int64_t due_at = now + std::chrono::ceil<milliseconds>(delay).count();
     (void)co_await run_statement(
         tx, for_row("update skerry_retries set due_at = ?, attempts = ?, waits = ?, unavailable_since = ?",
@@ -112,9 +188,10 @@ Task<> RetryQueue::postpone(Delivery& delivery, std::chrono::nanoseconds delay) 
 
 Task<bool> RetryQueue::join(Delivery& delivery) const {
   return database_.transaction(lane_lock(delivery.record), [this, &delivery](sql::Transaction& tx) -> Task<bool> {
-    const std::optional<std::int64_t> first = co_await first_offset(tx, delivery.record);
-    if (!first || *first > delivery.record.offset) co_return false;
-    co_await insert(tx, delivery);
+    const RetryPlace place = co_await place_of(tx, delivery);
+    if (co_await goes_first(tx, delivery.record, place)) co_return false;
+    co_await insert(tx, delivery, place.era);
+    co_await wake_partition(tx, delivery.record);
     co_await pass_on_mark(tx, delivery.record);
     co_return true;
   });
@@ -137,17 +214,22 @@ Task<> RetryQueue::pass_on_mark(sql::Transaction& tx, kafka::Record& record) con
 Task<bool> RetryQueue::resume(Delivery& delivery) const {
   return database_.transaction(lane_lock(delivery.record), [this, &delivery](sql::Transaction& tx) -> Task<bool> {
     const sql::StatementResult found = co_await run_statement(
-        tx, for_row("select due_at, attempts, waits, unavailable_since, gap_given_up = 1 as gap_given_up, record "
+        tx, for_row("select era, due_at, attempts, waits, unavailable_since, gap_given_up = 1 as gap_given_up, record "
                     "from skerry_retries",
                     {}, delivery.record));
     if (found.rows.empty()) co_return false;
     const RetryRow row = co_await found.rows.front().as<RetryRow>();
     const std::int64_t now = co_await sql::internal::DatabaseClock::read(tx);
     if (!row.due_at || *row.due_at > now) co_return false;
-    const std::optional<std::int64_t> first = co_await first_offset(tx, delivery.record);
-    if (first != delivery.record.offset) {
-      // A redrive or a replay has put an earlier event ahead of this one.
-      (void)co_await run_statement(tx, for_row("update skerry_retries set due_at = null", {}, delivery.record));
+    const RetryPlace place = place_in(row.era, delivery.record);
+    const std::optional<RetryPlace> first = co_await end_of_lane(tx, delivery.record, End::kFirst);
+    if (first != place) {
+      // A redrive or a replay has put an earlier event ahead of this one, or the key has moved here.
+      const std::optional<RetryPlace> first_here = co_await end_of_lane(tx, delivery.record, End::kFirstInPartition);
+      const auto due_at = first_here == place ? std::optional(now + kOtherPartitionPollMs) : std::nullopt;
+      (void)co_await run_statement(
+          tx, for_row("update skerry_retries set due_at = ?", sql::values(due_at), delivery.record));
+      co_await wake_partition(tx, delivery.record);
       co_return false;
     }
     delivery.record = co_await load_record(row.record.bytes);
@@ -165,13 +247,17 @@ Task<std::optional<kafka::Record>> RetryQueue::remove(kafka::Record& record) con
   using Next = std::optional<kafka::Record>;
   return database_.transaction(lane_lock(record), [this, &record](sql::Transaction& tx) -> Task<Next> {
     (void)co_await run_statement(tx, for_row("delete from skerry_retries", {}, record));
+    const std::optional<RetryPlace> first = co_await end_of_lane(tx, record, End::kFirst);
+    if (!first) co_return std::nullopt;
+    if (first->partition != record.partition.value_or(0)) co_await wake_partition(tx, record);
+    // An event that has failed keeps its delay.
     const auto stored = co_await tx.one<sql::Blob>(
-        "select record from skerry_retries where consumer = ? and topic = ? and partition = ? and lane = ? "
-        "order by record_offset, record_time limit 1",
-        group_, record.topic, record.partition.value_or(0), retry_lane(record));
+        "update skerry_retries set due_at = case when attempts + waits = 0 then 0 else coalesce(due_at, 0) end "
+        "where consumer = ? and topic = ? and partition = ? and lane = ? and record_offset = ? and record_time = ? "
+        "returning record",
+        group_, record.topic, first->partition, retry_lane(record), first->record_offset, first->record_time);
     if (!stored) co_return std::nullopt;
     kafka::Record next = co_await load_record(stored->bytes);
-    (void)co_await run_statement(tx, for_row("update skerry_retries set due_at = coalesce(due_at, 0)", {}, next));
     co_return next;
   });
 }
@@ -198,6 +284,32 @@ Task<bool> RetryQueue::has_events(std::string topic) const {
   const auto found = co_await database_.one<std::int64_t>(
       "select 1 from skerry_retries where consumer = ? and topic = ? limit 1", group_, std::move(topic));
   co_return found.has_value();
+}
+
+Task<std::optional<std::int32_t>> RetryQueue::last_partition(std::string topic) const {
+  return database_.one<std::int32_t>(
+      "select partition from skerry_retries where consumer = ? and topic = ? order by partition desc limit 1", group_,
+      std::move(topic));
+}
+
+Task<> RetryQueue::fold_partitions(std::string topic, std::int32_t partitions) const {
+  for (;;) {
+    const auto rows = co_await database_.query<sql::Blob>(
+        "select record from skerry_retries where consumer = ? and topic = ? and partition >= ? "
+        "order by era, record_offset limit ?",
+        group_, topic, partitions, kMaxDueRetries);
+    if (rows.empty()) co_return;
+    for (const sql::Blob& row : rows) {
+      const kafka::Record record = co_await load_record(row.bytes);
+      kafka::Record moved = record;
+      moved.partition = record.partition.value_or(0) % partitions;
+      co_await database_.transaction(lane_lock(record), [&](sql::Transaction& tx) -> Task<> {
+        std::vector<sql::Value> values = sql::values(*moved.partition, sql::Blob{store_record(moved)});
+        (void)co_await run_statement(
+            tx, for_row("update skerry_retries set partition = ?, record = ?", std::move(values), record));
+      });
+    }
+  }
 }
 
 }  // namespace skerry::events::internal

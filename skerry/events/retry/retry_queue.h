@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // RetryQueue stores the events of one group that wait for another attempt, and the later events of their keys. A lane
-// is the events with one key in one partition, in the order of their offsets.
+// is the events with one key. It is divided into eras: a new one begins when the key moves to another partition, or the
+// topic is re-created. Within an era, events are in the order of their offsets.
 //
-// Invariant: the first event of a lane has a due time, so the sweep finds it. Transactions that change a lane hold its
-// lock.
+// Invariant: a lane's first event in each partition has a due time, so the sweep finds it. This also holds while it
+// waits for an event of another partition, because an instance that knows no eras would not wake it. Transactions that
+// change a lane hold its lock.
 #pragma once
 
+#include <boost/describe/class.hpp>
+
 #include <chrono>
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -22,17 +27,30 @@ namespace skerry::events::internal {
 /// The maximum number of events that one sweep takes from a partition's queue.
 inline constexpr std::int64_t kMaxDueRetries = 200;
 
+/// An event's place in its lane. Places compare in the order in which their events are handled.
+struct RetryPlace {
+  std::int64_t era = 0;
+  std::int64_t record_offset = 0;
+  std::int64_t record_time = 0;
+  std::int32_t partition = 0;
+
+  friend auto operator<=>(const RetryPlace&, const RetryPlace&) = default;
+};
+BOOST_DESCRIBE_STRUCT(RetryPlace, (), (era, record_offset, record_time, partition))
+
 /// Safe to use from any worker. Reference arguments must stay valid until the call completes.
 class RetryQueue {
  public:
   RetryQueue(sql::Database& database, std::string group) : database_(database), group_(std::move(group)) {}
   static Task<> create_tables(sql::Database& database);
 
-  /// The lowest offset in the record's lane, if it has any events.
-  Task<std::optional<std::int64_t>> first_offset(kafka::Record& record) const;
+  /// True if the record's lane has any events.
+  Task<bool> has_lane(kafka::Record& record) const;
+  /// True if the event belongs ahead of all those in its lane.
+  Task<bool> goes_first(Delivery& delivery) const;
   /// Stores an event that has failed, with its attempts, or updates it.
   Task<> postpone(Delivery& delivery, std::chrono::nanoseconds delay) const;
-  /// Stores the event if its lane has events up to its offset, and returns whether it did or the event was there.
+  /// Stores the event unless it goes first, and returns whether it did or the event was there.
   Task<bool> join(Delivery& delivery) const;
   /// Returns true and restores the record and its attempts if the event is stored, due and the first of its lane.
   Task<bool> resume(Delivery& delivery) const;
@@ -43,10 +61,19 @@ class RetryQueue {
   Task<std::vector<kafka::Record>> due(kafka::TopicPartition partition) const;
   Task<std::int64_t> count(kafka::TopicPartition partition) const;
   Task<bool> has_events(std::string topic) const;
+  /// The highest partition that has events.
+  Task<std::optional<std::int32_t>> last_partition(std::string topic) const;
+  /// Moves the events of partitions that the topic no longer has to existing ones, since no member would take them.
+  Task<> fold_partitions(std::string topic, std::int32_t partitions) const;
 
  private:
-  Task<std::optional<std::int64_t>> first_offset(sql::Executor& executor, kafka::Record& record) const;
-  Task<> insert(sql::Transaction& tx, Delivery& delivery) const;
+  enum class End : std::uint8_t { kFirst, kLast, kFirstInPartition, kLastInPartition };
+  Task<std::optional<RetryPlace>> end_of_lane(sql::Executor& executor, kafka::Record& record, End end) const;
+  /// Where the event is, or would be stored.
+  Task<RetryPlace> place_of(sql::Transaction& tx, Delivery& delivery) const;
+  Task<bool> goes_first(sql::Transaction& tx, kafka::Record& record, RetryPlace place) const;
+  Task<> insert(sql::Transaction& tx, Delivery& delivery, std::int64_t era) const;
+  Task<> wake_partition(sql::Transaction& tx, kafka::Record& record) const;
   Task<> pass_on_mark(sql::Transaction& tx, kafka::Record& record) const;
   sql::TransactionOptions lane_lock(const kafka::Record& record) const;
   /// A statement for the record's row: `sql` with a condition appended, and `arguments` followed by the condition's.

@@ -3,6 +3,7 @@
 // Tests of the retry queue and of the retry topic.
 #include <gtest/gtest.h>
 
+#include "skerry/events/outbox/record_storage.h"
 #include "skerry/events/testing/bench.h"
 
 namespace skerry::events {
@@ -33,6 +34,33 @@ class SubscriberRetryTest : public testing::EventsTest {
       const auto queued = co_await bench.database.one<int>("select count(*) from skerry_retries");
       co_return queued == count&& bench.kafka.all_committed();
     });
+  }
+  /// An event of the key "a".
+  static kafka::Record event_at(Bench& bench, const std::string& text, std::int32_t partition, std::int64_t ms) {
+    StringValue message;
+    message.set_value(text);
+    kafka::Record record = bench.record(message, "a");
+    record.partition = partition;
+    record.timestamp = kafka::Timestamp(std::chrono::milliseconds(ms));
+    return record;
+  }
+  /// Stores an event as an earlier log of the topic left it.
+  static Task<> leave_queued(Bench& bench, kafka::Record record, std::int64_t offset) {
+    record.offset = offset;
+    internal::Delivery delivery{.record = std::move(record)};
+    const bool joined = co_await bench.store.retries.join(delivery);
+    if (!joined) co_await bench.store.retries.postpone(delivery, 0ms);
+  }
+  Task<> expect_once_healed(Bench& bench, int queued, Texts expected) {
+    co_await bench.with_member([&]() -> Task<> {
+      co_await eventually([&bench] { return bench.kafka.all_committed(); });
+      const auto count = co_await bench.database.one<int>("select count(*) from skerry_retries");
+      EXPECT_EQ(count, queued);
+      healed_ = true;
+      co_await until_queued(bench, 0);
+    });
+    const Texts seen = co_await all_seen(bench.database);
+    EXPECT_EQ(seen, expected);
   }
 
   bool healed_ = false;
@@ -74,6 +102,79 @@ TEST_F(SubscriberRetryTest, a_queued_event_uses_up_its_attempts_and_lets_its_key
     EXPECT_EQ(seen, (Texts{"good"}));
     EXPECT_EQ(bench.buried.size(), 1u);
     EXPECT_EQ(exhume(bench.buried.at(0))->death.attempts, 3u);
+  });
+}
+
+TEST_F(SubscriberRetryTest, a_queued_key_keeps_its_order_when_it_moves_to_a_partition_of_another_member) {
+  run([this](Bench& bench) -> Task<> {
+    use_queue(bench);
+    subscribe(bench, Code::kUnavailable);
+    bench.kafka.append(event_at(bench, "bad", 0, 1));
+    co_await bench.with_member([&]() -> Task<> {
+      co_await until_queued(bench, 1);
+      bench.kafka.append(event_at(bench, "3", 1, 3));
+      bench.kafka.append(event_at(bench, "4", 1, 4));
+      co_await eventually([&bench] { return bench.kafka.all_committed(); });
+      bench.kafka.append(event_at(bench, "read late", 0, 2));
+      co_await expect_once_healed(bench, 4, {"bad", "read late", "3", "4"});
+    });
+  });
+}
+
+TEST_F(SubscriberRetryTest, the_events_of_a_recreated_topic_follow_the_queued_ones) {
+  run([this](Bench& bench) -> Task<> {
+    use_queue(bench);
+    subscribe(bench, Code::kUnavailable);
+    co_await leave_queued(bench, event_at(bench, "bad", 0, 1), 1);
+    co_await leave_queued(bench, event_at(bench, "old", 0, 2), 2);
+    for (const int number : {10, 11, 12}) bench.kafka.append(event_at(bench, std::to_string(number), 0, number));
+    co_await expect_once_healed(bench, 5, {"bad", "old", "10", "11", "12"});
+  });
+}
+
+TEST_F(SubscriberRetryTest, the_queued_events_of_a_partition_that_is_gone_move_to_another) {
+  run([this](Bench& bench) -> Task<> {
+    use_queue(bench);
+    subscribe(bench, Code::kUnavailable);
+    co_await leave_queued(bench, event_at(bench, "bad", 5, 1), 8);
+    bench.kafka.append(event_at(bench, "new", 0, 2));
+    const auto last = co_await bench.store.retries.last_partition("orders");
+    EXPECT_EQ(last, 5);
+    co_await bench.store.retries.fold_partitions("orders", 2);
+    co_await expect_once_healed(bench, 2, {"bad", "new"});
+  });
+}
+
+TEST_F(SubscriberRetryTest, a_queue_without_eras_is_migrated_and_can_still_be_written_without_them) {
+  run([this](Bench& current) -> Task<> {
+    const auto database = co_await databases_.open("first-format.db");
+    co_await database->fill_once("skerry_retries_1", [](sql::Transaction& tx) {
+      return sql::internal::portable_script(
+          tx,
+          "create table skerry_retries (consumer text not null, topic text not null, partition {int64} not null, "
+          "lane {int64} not null, record_offset {int64} not null, record_time {int64} not null, due_at {int64}, "
+          "attempts {int64} not null default 0, waits {int64} not null default 0, unavailable_since {int64}, "
+          "gap_given_up {int64} not null, record {blob} not null, "
+          "primary key (consumer, topic, partition, lane, record_offset, record_time)) {strict};"
+          "create table seen (n {serial}, value text) {strict}");
+    });
+    Bench bench(*database, current.telemetry);
+    const auto insert = [&bench](const std::string& text, std::int64_t offset, std::optional<int> due_at) {
+      constexpr std::int64_t kLaneOfA = 578214506447352363;
+      kafka::Record record = event_at(bench, text, 0, offset);
+      record.offset = offset;
+      return bench.database.execute(
+          "insert into skerry_retries (consumer, topic, partition, lane, record_offset, record_time, due_at, "
+          "gap_given_up, record) values ('payment', 'orders', 0, ?, ?, ?, ?, 0, ?)",
+          kLaneOfA, offset, offset, due_at, sql::Blob{internal::store_record(record)});
+    };
+    co_await insert("bad", 1, 0);
+    co_await bench.store.create_tables();
+    co_await insert("2", 2, std::nullopt);
+    use_queue(bench);
+    subscribe(bench, Code::kUnavailable);
+    bench.kafka.append(event_at(bench, "3", 1, 3));
+    co_await expect_once_healed(bench, 3, {"bad", "2", "3"});
   });
 }
 

@@ -2,16 +2,20 @@
 #include "skerry/events/retry/retry_topic.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/kafka/internal/topic_limit.h"
 
 namespace skerry::events::internal {
 namespace {
 
-// A cluster's brokers learn of a new topic one by one, and the producer believes the last one that it asked.
+// A cluster's brokers learn of a new topic or limit one by one, and the producer believes the last one that it asked.
 constexpr std::chrono::seconds kNewRetryTopicWait{5};
 constexpr std::chrono::milliseconds kNewRetryTopicPause{200};
+// The broker's limit applies to the batch around a record.
+constexpr std::int64_t kBatchMarginBytes = 64 * 1024;
 
 }  // namespace
 
@@ -45,10 +49,19 @@ Task<> RetryTopic::send(kafka::Record record) {
   // The original topic may have been re-created with fewer partitions.
   if (record.partition) *record.partition %= partitions;
   co_await producer_.prepare(name_);
-  for (const auto deadline = steady_now() + kNewRetryTopicWait;;) {
+  bool raised = false;
+  for (auto deadline = steady_now() + kNewRetryTopicWait;;) {
     const Result<kafka::Delivery> sent = co_await producer_.send(record).result();
     if (sent) co_return;
-    if (sent.error().code() != Code::kNotFound || steady_now() >= deadline) co_await sent.error();
+    const bool too_large = sent.error().code() == Code::kResourceExhausted && sent.error().detail("retry") != "yes";
+    if (too_large && !std::exchange(raised, true)) {
+      const std::int64_t bytes = static_cast<std::int64_t>(record.size_bytes()) + kBatchMarginBytes;
+      const Result<> set = co_await kafka::internal::raise_topic_limit(admin_.options(), name_, bytes).result();
+      if (!set) co_await Error::resource_exhausted("the record is too large for {}: {}", name_, set.error().message());
+      deadline = steady_now() + kNewRetryTopicWait;
+      continue;
+    }
+    if ((!too_large && sent.error().code() != Code::kNotFound) || steady_now() >= deadline) co_await sent.error();
     co_await sleep(kNewRetryTopicPause);
   }
 }

@@ -24,7 +24,8 @@ class RetryTopic {
 
   /// Creates or grows the topic if necessary, and returns its number of partitions.
   Task<std::int32_t> open();
-  /// Opens the topic, and sends the record there instead of to the original topic.
+  /// Opens the topic, and sends the record there instead of to the original topic. Raises the topic's size limit if
+  /// the record needs it.
   Task<> send(kafka::Record record);
 
  private:

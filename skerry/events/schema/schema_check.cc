@@ -6,10 +6,14 @@
 #include <algorithm>
 #include <sstream>
 
+#include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/encoding.h"
+#include "skerry/base/json.h"
 #include "skerry/kafka/admin.h"
+#include "skerry/resilience/backoff.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -23,6 +27,8 @@ constexpr std::chrono::seconds kSchemaTimeout{4};
 constexpr std::chrono::seconds kMaxSchemaAge{2};
 constexpr std::chrono::seconds kSchemaOutageDelay{5};
 constexpr std::chrono::seconds kSchemaRefusalDelay{300};
+constexpr std::string_view kSchemaLabel = ".skerry-schema-";
+constexpr std::size_t kSchemaVersionLength = 8;
 
 Task<> accept_at_once() { co_return; }
 
@@ -42,14 +48,22 @@ const SchemaEntry* last_version(const std::vector<SchemaEntry>& entries, const S
   return found == entries.rend() ? nullptr : &*found;
 }
 
-// Reports the counterparts of a new entry that it does not fit.
+std::string version_of(const std::vector<SchemaEntry>& subscribed) {
+  return fmt::format("{:0{}x}", crc32c(to_json(subscribed)), kSchemaVersionLength);
+}
+
+bool has_field(const EventSchema& schema, const std::string& id) {
+  return id.empty() || std::ranges::find(schema.fields, id, &SchemaField::id) != schema.fields.end();
+}
+
+// Reports the counterparts of an entry that it does not fit.
 void warn_of_mismatches(const std::vector<SchemaEntry>& entries, const SchemaEntry& added) {
   for (const SchemaEntry& other : entries) {
     if (other.role == added.role || !same_type_and_topic(other, added)) continue;
-    if (last_version(entries, other) != &other) continue;
+    if (other.role == SchemaRole::kPublisher && last_version(entries, other) != &other) continue;
     const auto& [writer, reader] =
         added.role == SchemaRole::kPublisher ? std::tie(added, other) : std::tie(other, added);
-    const std::vector<std::string> problems = incompatibilities(writer.schema, reader.schema);
+    const std::vector<std::string> problems = schema_mismatches(entries, writer, reader);
     if (problems.empty()) continue;
     log::warning("a subscriber cannot read all events of a publisher",
                  {{"topic", added.topic},
@@ -60,6 +74,22 @@ void warn_of_mismatches(const std::vector<SchemaEntry>& entries, const SchemaEnt
 }
 
 }  // namespace
+
+std::vector<std::string> schema_mismatches(const std::vector<SchemaEntry>& entries, const SchemaEntry& writer,
+                                           const SchemaEntry& reader) {
+  std::vector<std::string> problems = incompatibilities(writer.schema, reader.schema);
+  if (writer.schema.format != reader.schema.format) return problems;
+  for (const SchemaField& field : reader.schema.fields) {
+    if (field.required || has_field(writer.schema, field.id) || !has_field(writer.schema, field.parent)) continue;
+    const auto has_sent = [&](const SchemaEntry& entry) {
+      return entry.role == SchemaRole::kPublisher && same_type_and_topic(entry, reader) &&
+             has_field(entry.schema, field.id);
+    };
+    if (field.optional && std::ranges::none_of(entries, has_sent)) continue;
+    problems.push_back(fmt::format("{}.{} is not sent, so it is read as its default", reader.schema.type, field.name));
+  }
+  return problems;
+}
 
 Result<> judge_schema(const std::vector<SchemaEntry>& entries, const SchemaEntry& published) {
   const SchemaEntry* before = last_version(entries, published);
@@ -79,7 +109,7 @@ Result<> judge_schema(const std::vector<SchemaEntry>& entries, const SchemaEntry
 }
 
 SchemaCheck::SchemaCheck(kafka::Producer& producer, kafka::Admin& admin, std::string source)
-    : schemas_(producer, admin), admin_(admin), source_(std::move(source)) {}
+    : topic_(producer, admin), admin_(admin), source_(std::move(source)) {}
 
 Result<std::unique_ptr<SchemaCheck>> SchemaCheck::create(kafka::Producer& producer, kafka::Admin& admin,
                                                          std::string source) {
@@ -135,17 +165,22 @@ Task<> SchemaCheck::check_version(Version version, bool allowed) {
       co_return;
     }
     verdict = judge_schema(*entries_, published);
-    if ((verdict || allowed) && accepted_.insert(std::move(version)).second && !has_entry(*entries_, published)) {
-      warn_of_mismatches(*entries_, published);
-      unrecorded_.push_back(published);
-      wake_.try_send(true);
+    if ((verdict || allowed) && accepted_.insert(std::move(version)).second) {
+      // A version that returns in a rollback is recorded again, because the next change is compared with the last one.
+      const SchemaEntry* last = last_version(*entries_, published);
+      if (last != nullptr && *last == published) {
+        warn_of_mismatches(*entries_, published);
+      } else {
+        unrecorded_.push_back(published);
+        wake_.try_send(true);
+      }
     }
   }
   if (!allowed) co_await std::move(verdict);
 }
 
 // Short probes notice a refused connection early.
-Task<std::vector<SchemaEntry>> SchemaCheck::fetch() {
+Task<std::vector<SchemaRecord>> SchemaCheck::fetch() {
   const Clock::time_point deadline = steady_now() + kSchemaConnectTimeout;
   while (!admin_.connection().connected) {
     const auto probed = co_await with_timeout(kSchemaProbeTimeout, admin_.topics()).result();
@@ -153,7 +188,7 @@ Task<std::vector<SchemaEntry>> SchemaCheck::fetch() {
     if (probed || state.connected) break;
     if (state.last_error || steady_now() >= deadline) co_return Error::unavailable("no broker is reachable");
   }
-  co_return co_await with_timeout(kSchemaTimeout, schemas_.list());
+  co_return co_await with_timeout(kSchemaTimeout, topic_.read());
 }
 
 Task<> SchemaCheck::read(Clock::time_point asked_at) {
@@ -162,13 +197,14 @@ Task<> SchemaCheck::read(Clock::time_point asked_at) {
     std::lock_guard lock(mutex_);
     if (read_at_ > asked_at) co_return;
   }
-  Result<std::vector<SchemaEntry>> entries = co_await fetch().result();
+  Result<std::vector<SchemaRecord>> entries = co_await fetch().result();
   if (!entries) (void)note_failure(entries.error());
   {
     std::lock_guard lock(mutex_);
     read_at_ = steady_now();
     if (entries) {
-      entries_ = *std::move(entries);
+      records_ = *std::move(entries);
+      entries_ = entries_of(records_);
       retry_at_ = {};
       co_return;
     }
@@ -189,16 +225,19 @@ std::chrono::seconds SchemaCheck::note_failure(const Error& error) {
   return delay;
 }
 
-Task<> SchemaCheck::run(std::vector<SchemaEntry> subscribed) {
+Task<> SchemaCheck::run() {
   if (!enabled_) co_return;
   {
     std::lock_guard lock(mutex_);
     running_ = true;
   }
   for (;;) {
-    const Result<> recorded = co_await record_subscriptions(subscribed).result();
-    if (recorded) break;
-    co_await sleep(note_failure(recorded.error()));
+    const Result<> done = co_await read(steady_now()).result();
+    {
+      std::lock_guard lock(mutex_);
+      if (entries_) break;
+    }
+    co_await sleep(done ? kSchemaOutageDelay : note_failure(done.error()));
   }
   co_await check_late();
   for (;;) {
@@ -211,27 +250,87 @@ Task<> SchemaCheck::run(std::vector<SchemaEntry> subscribed) {
   }
 }
 
-Task<> SchemaCheck::record_subscriptions(std::vector<SchemaEntry> subscribed) {
-  co_await read(steady_now());
+void SchemaCheck::label(kafka::ConnectionOptions& connection, const std::vector<SchemaEntry>& subscribed) const {
+  if (!enabled_ || subscribed.empty()) return;
+  std::string& id = connection.properties.try_emplace("client.id", connection.client_id).first->second;
+  id.append(kSchemaLabel).append(version_of(subscribed));
+}
+
+Task<> SchemaCheck::follow(std::vector<SchemaEntry> subscribed, Channel<bool> assigned) {
+  if (!enabled_ || subscribed.empty()) co_return;
+  bool joined = false;
+  for (std::uint32_t failures = 0;;) {
+    Result<std::vector<SchemaRecord>> others = co_await record_subscriptions(subscribed, joined).result();
+    if (!others) {
+      co_await sleep(note_failure(others.error()));
+      continue;
+    }
+    Result<> retired;
+    if (joined && !others->empty()) retired = co_await retire(*std::move(others), version_of(subscribed)).result();
+    if (retired) {
+      failures = 0;
+      (void)co_await assigned.receive();
+      joined = true;
+      continue;
+    }
+    log::warning("cannot tell which versions of a subscriber still run, so all of them stay protected",
+                 {{"group", subscribed.front().owner}, {"error", retired.error().to_string()}});
+    const auto delay = backoff_delay({.first = kSchemaOutageDelay, .max = kSchemaRefusalDelay}, ++failures);
+    std::optional<bool> woken;
+    (void)co_await select(assigned.on_receive(woken), after(delay));
+  }
+}
+
+// Another member may have removed this version while this member was not in the group.
+Task<std::vector<SchemaRecord>> SchemaCheck::record_subscriptions(std::vector<SchemaEntry> subscribed, bool joined) {
+  // A read that is already under way may be too early to show that.
+  co_await read(joined ? Clock::time_point::max() : steady_now());
   std::optional<std::vector<SchemaEntry>> entries;
+  std::vector<SchemaRecord> records;
   {
     std::lock_guard lock(mutex_);
     entries = entries_;
+    records = records_;
   }
   if (!entries) co_await Error::unavailable("the schema topic could not be read");
+  const std::string version = version_of(subscribed);
   for (const SchemaEntry& entry : subscribed) {
-    if (has_entry(*entries, entry)) continue;
-    warn_of_mismatches(*entries, entry);
-    co_await with_timeout(kSchemaTimeout, schemas_.add(entry));
+    const SchemaRecord own{entry, version};
+    if (std::ranges::find(records, own) == records.end()) co_await with_timeout(kSchemaTimeout, topic_.write(own));
+    if (!joined) warn_of_mismatches(*entries, entry);
   }
-  // The types that a group no longer handles in a topic that it still reads.
-  for (const SchemaEntry& entry : *entries) {
-    const bool ours = std::ranges::any_of(subscribed, [&entry](const SchemaEntry& one) {
-      return one.role == entry.role && one.owner == entry.owner && one.topic == entry.topic;
-    });
-    if (ours && last_version(subscribed, entry) == nullptr) {
-      co_await with_timeout(kSchemaTimeout, schemas_.remove(entry));
-    }
+  // This includes the types that the group no longer handles in a topic that it still reads.
+  std::erase_if(records, [&](const SchemaRecord& record) {
+    return record.version == version || std::ranges::none_of(subscribed, [&record](const SchemaEntry& one) {
+             return one.role == record.entry.role && one.owner == record.entry.owner && one.topic == record.entry.topic;
+           });
+  });
+  co_return records;
+}
+
+// A member without a label has the empty version.
+Task<std::set<std::string>> SchemaCheck::running_versions(std::string group) {
+  std::set<std::string> versions;
+  for (const std::string& client : co_await admin_.group_clients(std::move(group), kSchemaConnectTimeout)) {
+    const std::size_t at = client.rfind(kSchemaLabel);
+    versions.insert(at == std::string::npos ? "" : client.substr(at + kSchemaLabel.size(), kSchemaVersionLength));
+  }
+  co_return versions;
+}
+
+Task<> SchemaCheck::retire(std::vector<SchemaRecord> others, std::string own_version) {
+  const std::string group = others.front().entry.owner;
+  std::set<std::string> running = co_await running_versions(group);
+  if (!running.contains(own_version)) co_await Error::unavailable("the brokers do not list this member of {}", group);
+  // A member without a label may rely on any of them, since it records no schema that is already there.
+  if (running.contains("")) co_return;
+  std::erase_if(others, [&running](const SchemaRecord& record) { return running.contains(record.version); });
+  if (others.empty()) co_return;
+  for (const SchemaRecord& record : others) co_await with_timeout(kSchemaTimeout, topic_.erase(record));
+  // A member that has joined meanwhile may still have found its version recorded.
+  running = co_await running_versions(group);
+  for (const SchemaRecord& record : others) {
+    if (running.contains(record.version)) co_await with_timeout(kSchemaTimeout, topic_.write(record));
   }
 }
 
@@ -251,15 +350,19 @@ Task<> SchemaCheck::check_late() {
 
 Task<> SchemaCheck::record_accepted() {
   for (;;) {
-    std::optional<SchemaEntry> entry;
+    SchemaRecord record;
+    bool outdated = false;
     {
       std::lock_guard lock(mutex_);
       if (unrecorded_.empty()) co_return;
-      entry = unrecorded_.front();
+      record.entry = unrecorded_.front();
+      outdated = running_ && steady_now() - read_at_ > kMaxSchemaAge;
     }
-    co_await with_timeout(kSchemaTimeout, schemas_.add(*entry));
+    co_await with_timeout(kSchemaTimeout, topic_.write(record));
+    // A subscriber that started after the last read, and before this write, could not warn of a mismatch.
+    if (outdated) (void)co_await read(steady_now()).result();
     std::lock_guard lock(mutex_);
-    std::erase(unrecorded_, *entry);
+    if (std::erase(unrecorded_, record.entry) > 0) warn_of_mismatches(*entries_, record.entry);
   }
 }
 

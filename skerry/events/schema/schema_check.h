@@ -5,7 +5,10 @@
 //
 // Only a version that the service has never published to the topic is judged. A recorded version stays accepted, so
 // neither a rollback nor a subscriber's deployment stops a publisher. The outbox must work without Kafka, so events
-// pass unchecked while the record cannot be read. Thread-safe.
+// pass unchecked while the record cannot be read.
+//
+// A subscriber's version stays recorded while a member of its group has it. Each consumer names its version in its
+// client id, and after a rebalance the members remove the versions that the group's description lacks. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -21,12 +24,17 @@
 #include "skerry/async/channel.h"
 #include "skerry/async/sync.h"
 #include "skerry/events/publish.h"
-#include "skerry/events/schemas.h"
+#include "skerry/events/schema/schema_topic.h"
 
 namespace skerry::events::internal {
 
 /// Returns an error if the publisher's new schema breaks one of the subscribers in `entries`, which are oldest first.
 Result<> judge_schema(const std::vector<SchemaEntry>& entries, const SchemaEntry& published);
+
+/// Returns why `reader` does not get all its fields from `writer`. An optional field counts only if a publisher in
+/// `entries` has sent it.
+std::vector<std::string> schema_mismatches(const std::vector<SchemaEntry>& entries, const SchemaEntry& writer,
+                                           const SchemaEntry& reader);
 
 class SchemaCheck {
  public:
@@ -36,8 +44,13 @@ class SchemaCheck {
 
   /// Waits for Kafka only for a version that it has not accepted before. FAILED_PRECONDITION for a breaking change.
   Task<> check(const OutgoingEvent& event);
-  /// Records the subscriptions' schemas, and then those that check() accepts, until cancelled.
-  Task<> run(std::vector<SchemaEntry> subscribed);
+  /// Records the schemas that check() accepts, until cancelled.
+  Task<> run();
+  /// Adds the version of one group's schemas to the client id of its consumer. Call before DatabaseCheck::label.
+  void label(kafka::ConnectionOptions& connection, const std::vector<SchemaEntry>& subscribed) const;
+  /// Records one group's schemas, and brings the group's versions up to date whenever it is `assigned`, until
+  /// cancelled.
+  Task<> follow(std::vector<SchemaEntry> subscribed, Channel<bool> assigned);
   /// Records the accepted schemas of a bus that only publishes and never runs. Logs a failure.
   Task<> record_unless_running();
 
@@ -51,14 +64,17 @@ class SchemaCheck {
   bool needs_reading(const SchemaEntry& published) const;
   /// Reads the record, unless another task has done so since `asked_at`.
   Task<> read(Clock::time_point asked_at);
-  Task<std::vector<SchemaEntry>> fetch();
-  Task<> record_subscriptions(std::vector<SchemaEntry> subscribed);
+  Task<std::vector<SchemaRecord>> fetch();
+  /// Returns the records of the group's other versions.
+  Task<std::vector<SchemaRecord>> record_subscriptions(std::vector<SchemaEntry> subscribed, bool joined);
+  Task<> retire(std::vector<SchemaRecord> others, std::string own_version);
+  Task<std::set<std::string>> running_versions(std::string group);
   Task<> check_late();
   Task<> record_accepted();
   /// Logs the first failure, and returns the time until the next attempt.
   std::chrono::seconds note_failure(const Error& error);
 
-  Schemas schemas_;
+  const SchemaTopic topic_;
   kafka::Admin& admin_;
   const std::string source_;
   bool enabled_ = true;
@@ -68,6 +84,7 @@ class SchemaCheck {
 
   mutable std::mutex mutex_;
   std::optional<std::vector<SchemaEntry>> entries_;
+  std::vector<SchemaRecord> records_;  // what entries_ was made of
   Clock::time_point read_at_ = {};
   // At most one for each event type and topic of the program.
   std::set<Version> accepted_;

@@ -3,9 +3,12 @@
 
 #include <boost/describe/class.hpp>
 
+#include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "skerry/events/bus/wall_clock.h"
+#include "skerry/events/outbox/record_storage.h"
 #include "skerry/events/publish.h"
 #include "skerry/sql/internal/portable_script.h"
 
@@ -19,6 +22,54 @@ struct HoldRow {
 };
 BOOST_DESCRIBE_STRUCT(HoldRow, (), (key, partition, offset))
 
+struct TurnRow {
+  std::int32_t partition = 0;
+  std::int64_t offset = 0;
+  std::optional<sql::Blob> record;
+};
+BOOST_DESCRIBE_STRUCT(TurnRow, (), (partition, offset, record))
+
+Task<std::uint32_t> add_attempts(sql::Transaction& tx, std::string consumer, RecordPosition position,
+                                 std::int32_t change) {
+  const auto attempts = co_await tx.one<std::int32_t>(
+      "insert into skerry_attempts values (?, ?, ?, ?, ?, ?) on conflict (consumer, topic, partition, \"offset\") "
+      "do update set attempts = skerry_attempts.attempts + ?, last_at = excluded.last_at returning attempts",
+      std::move(consumer), std::move(position.topic), position.partition, position.offset, std::max(change, 0),
+      now_ms(), change);
+  co_return static_cast<std::uint32_t>(std::max(attempts.value_or(0), 0));
+}
+
+// Compares the key of the hold `h` in a way that its primary key serves.
+std::string hold_key_is(sql::Engine engine, std::string_view key) {
+  return engine == sql::Engine::kSqlite ? fmt::format("h.key = {}", key) : fmt::format("h.digest = sha256({})", key);
+}
+
+// An instance that does not know skerry_held_events leaves the row there when it releases a hold.
+std::string is_still_held(sql::Engine engine) {
+  return fmt::format(
+      "exists (select 1 from skerry_held_keys h where h.consumer = e.consumer and h.topic = e.topic and {} and "
+      "h.partition = e.partition and h.\"offset\" = e.\"offset\")",
+      hold_key_is(engine, "e.key"));
+}
+
+Task<std::optional<TurnRow>> first_turn(sql::Executor& executor, std::string group, std::string topic,
+                                        std::string key) {
+  const std::string query = fmt::format(
+      "select partition, \"offset\", record from skerry_held_events e "
+      "where consumer = ? and topic = ? and lane = ? and key = ? and {} order by turn limit 1",
+      is_still_held(executor.engine()));
+  co_return co_await executor.one<TurnRow>(query, group, topic, key_hash(key), sql::Blob{key});
+}
+
+Task<> create_held_events(sql::Transaction& tx) {
+  return sql::internal::portable_script(
+      tx,
+      "create table skerry_held_events (consumer text not null, topic text not null, lane {int64} not null, "
+      "partition {int64} not null, \"offset\" {int64} not null, turn {int64} not null, key {blob} not null, "
+      "record {blob}, primary key (consumer, topic, lane, partition, \"offset\")) {strict};"
+      "create index skerry_held_events_by_turn on skerry_held_events (consumer, topic, lane, turn);");
+}
+
 }  // namespace
 
 Task<> Attempts::create_tables(sql::Database& database) {
@@ -31,27 +82,33 @@ Task<> Attempts::create_tables(sql::Database& database) {
   });
 }
 
-Task<std::uint32_t> Attempts::count(sql::Database& database, RecordPosition position) const {
-  return database.transaction([this, position = std::move(position)](sql::Transaction& tx) -> Task<std::uint32_t> {
-    const auto attempts = co_await tx.one<std::uint32_t>(
-        "insert into skerry_attempts values (?, ?, ?, ?, 1, ?) on conflict (consumer, topic, partition, \"offset\") "
-        "do update set attempts = skerry_attempts.attempts + 1, last_at = excluded.last_at returning attempts",
-        group_, position.topic, position.partition, position.offset, now_ms());
-    co_return attempts.value_or(1);
+Task<std::optional<Attempts::Started>> Attempts::start(sql::Database& database, RecordPosition position,
+                                                       bool alone) const {
+  using Answer = std::optional<Started>;
+  return database.transaction([this, position = std::move(position), alone](sql::Transaction& tx) -> Task<Answer> {
+    const std::uint32_t unended = co_await add_attempts(tx, running_, position, 1);
+    if (unended > 1 && !alone) {
+      (void)co_await add_attempts(tx, running_, position, -1);
+      co_return std::nullopt;
+    }
+    const std::uint32_t attempt = co_await add_attempts(tx, group_, position, 1);
+    co_return Started{.attempt = attempt, .interruptions = unended - 1};
   });
 }
 
-Task<> Attempts::uncount(sql::Database& database, RecordPosition position) const {
-  co_await database.execute(
-      "update skerry_attempts set attempts = attempts - 1 "
-      "where attempts > 0 and consumer = ? and topic = ? and partition = ? and \"offset\" = ?",
-      group_, std::move(position.topic), position.partition, position.offset);
+Task<std::uint32_t> Attempts::end(sql::Database& database, RecordPosition position, std::int32_t change) const {
+  return database.transaction([this, at = std::move(position), change](sql::Transaction& tx) -> Task<std::uint32_t> {
+    co_await tx.execute(
+        "delete from skerry_attempts where consumer = ? and topic = ? and partition = ? and \"offset\" = ?", running_,
+        at.topic, at.partition, at.offset);
+    co_return co_await add_attempts(tx, group_, at, change);
+  });
 }
 
 Task<> Attempts::forget(sql::Transaction& tx, RecordPosition position) const {
   co_await tx.execute(
-      "delete from skerry_attempts where consumer = ? and topic = ? and partition = ? and \"offset\" = ?", group_,
-      std::move(position.topic), position.partition, position.offset);
+      "delete from skerry_attempts where consumer in (?, ?) and topic = ? and partition = ? and \"offset\" = ?", group_,
+      running_, std::move(position.topic), position.partition, position.offset);
 }
 
 Task<std::int64_t> Attempts::prune(sql::Database& database, Time horizon) {
@@ -59,6 +116,7 @@ Task<std::int64_t> Attempts::prune(sql::Database& database, Time horizon) {
 }
 
 Task<> HeldKeys::create_tables(sql::Database& database) {
+  co_await database.fill_once("skerry_held_events_1", [](sql::Transaction& tx) { return create_held_events(tx); });
   if (database.engine() == sql::Engine::kPostgres) {
     // A record's key may be too long for a B-tree entry.
     co_await database.fill_once("skerry_held_keys_2", [](sql::Transaction& tx) {
@@ -98,14 +156,104 @@ Task<bool> HeldKeys::is_held(sql::Executor& executor, std::string topic, std::st
   co_return found.has_value();
 }
 
-Task<> HeldKeys::hold(sql::Transaction& tx, std::string key, RecordPosition died) const {
-  co_await tx.execute("insert into skerry_held_keys values (?, ?, ?, ?, ?) on conflict do nothing", group_,
-                      std::move(died.topic), sql::Blob{std::move(key)}, died.partition, died.offset);
+Task<bool> HeldKeys::has_hold(sql::Executor& executor, std::string key, RecordPosition died) const {
+  if (!check_topic(died.topic)) co_return false;
+  const std::string query = fmt::format(
+      "select 1 from skerry_held_keys h where consumer = ? and topic = ? and {} and partition = ? and \"offset\" = ?",
+      hold_key_is(executor.engine(), "?"));
+  const auto found =
+      co_await executor.one<std::int64_t>(query, group_, died.topic, sql::Blob{key}, died.partition, died.offset);
+  co_return found.has_value();
+}
+
+Task<bool> HeldKeys::has_turn(sql::Executor& executor, std::string key, RecordPosition died) const {
+  const auto found = co_await executor.one<std::int64_t>(
+      "select 1 from skerry_held_events where consumer = ? and topic = ? and lane = ? and partition = ? and "
+      "\"offset\" = ?",
+      group_, died.topic, key_hash(key), died.partition, died.offset);
+  co_return found.has_value();
+}
+
+Task<bool> HeldKeys::has_earlier(sql::Executor& executor, std::string key, RecordPosition died) const {
+  if (!co_await has_hold(executor, key, died)) co_return false;
+  const bool numbered = co_await has_turn(executor, key, died);
+  if (numbered) {
+    const std::optional<TurnRow> first = co_await first_turn(executor, group_, died.topic, key);
+    if (first && (first->partition != died.partition || first->offset != died.offset)) co_return true;
+  }
+  const std::string query = fmt::format(
+      "select \"offset\" from skerry_held_keys h where consumer = ? and topic = ? and {} and partition = ? and "
+      "\"offset\" < ? order by \"offset\" limit 1",
+      hold_key_is(executor.engine(), "?"));
+  const auto lowest =
+      co_await executor.one<std::int64_t>(query, group_, died.topic, sql::Blob{key}, died.partition, died.offset);
+  if (!lowest || !numbered) co_return lowest.has_value();
+  died.offset = *lowest;
+  const bool is_later = co_await has_turn(executor, key, died);
+  co_return !is_later;
+}
+
+Task<std::optional<kafka::Record>> HeldKeys::first_copy(sql::Executor& executor, std::string topic,
+                                                        std::string key) const {
+  const std::optional<TurnRow> first = co_await first_turn(executor, group_, topic, key);
+  if (!first || !first->record) co_return std::nullopt;
+  RecordPosition died{std::move(topic), first->partition, first->offset};
+  const bool blocked = co_await has_earlier(executor, std::move(key), std::move(died));
+  if (blocked) co_return std::nullopt;
+  co_return co_await load_record(first->record->bytes);
+}
+
+Task<> HeldKeys::hold(sql::Transaction& tx, std::string key, RecordPosition died,
+                      std::optional<kafka::Record> copy) const {
+  const std::int64_t lane = key_hash(key);
+  std::optional<sql::Blob> record;
+  if (copy) record = sql::Blob{store_record(*copy)};
+  const std::int64_t added =
+      co_await tx.execute("insert into skerry_held_keys values (?, ?, ?, ?, ?) on conflict do nothing", group_,
+                          died.topic, sql::Blob{key}, died.partition, died.offset);
+  if (added == 0) {
+    co_await tx.execute(
+        "update skerry_held_events set record = ? where consumer = ? and topic = ? and lane = ? and partition = ? and "
+        "\"offset\" = ?",
+        std::move(record), group_, died.topic, lane, died.partition, died.offset);
+    co_return;
+  }
+  const auto last = co_await tx.one<std::int64_t>(
+      "select turn from skerry_held_events where consumer = ? and topic = ? and lane = ? order by turn desc limit 1",
+      group_, died.topic, lane);
+  const std::int64_t turn = last.value_or(0) + 1;
+  co_await tx.execute(
+      "insert into skerry_held_events (consumer, topic, lane, partition, \"offset\", turn, key, record) "
+      "values (?, ?, ?, ?, ?, ?, ?, ?) on conflict (consumer, topic, lane, partition, \"offset\") "
+      "do update set turn = excluded.turn, record = excluded.record",
+      group_, died.topic, lane, died.partition, died.offset, turn, sql::Blob{key}, std::move(record));
+  if (turn <= kMaxHeldCopies) co_return;
+  co_await tx.execute(
+      "update skerry_held_events set record = null where consumer = ? and topic = ? and lane = ? and turn = ?", group_,
+      died.topic, lane, turn - kMaxHeldCopies);
+}
+
+Task<> HeldKeys::move(sql::Transaction& tx, std::string key, RecordPosition from, RecordPosition to) const {
+  if (from == to || from.topic != to.topic) co_return;
+  if (!co_await has_hold(tx, key, from)) co_return;
+  co_await release(tx, key, to);
+  co_await tx.execute(
+      "update skerry_held_keys set partition = ?, \"offset\" = ? "
+      "where consumer = ? and topic = ? and key = ? and partition = ? and \"offset\" = ?",
+      to.partition, to.offset, group_, from.topic, sql::Blob{key}, from.partition, from.offset);
+  co_await tx.execute(
+      "update skerry_held_events set partition = ?, \"offset\" = ? "
+      "where consumer = ? and topic = ? and lane = ? and partition = ? and \"offset\" = ?",
+      to.partition, to.offset, group_, from.topic, key_hash(key), from.partition, from.offset);
 }
 
 // The topic comes from a header. An invalid name holds no key, and may have bytes that PostgreSQL rejects.
 Task<> HeldKeys::release(sql::Transaction& tx, std::string key, RecordPosition died) const {
   if (!check_topic(died.topic)) co_return;
+  co_await tx.execute(
+      "delete from skerry_held_events where consumer = ? and topic = ? and lane = ? and partition = ? and "
+      "\"offset\" = ?",
+      group_, died.topic, key_hash(key), died.partition, died.offset);
   co_await tx.execute(
       "delete from skerry_held_keys where consumer = ? and topic = ? and key = ? and partition = ? and \"offset\" = ?",
       group_, std::move(died.topic), sql::Blob{std::move(key)}, died.partition, died.offset);
@@ -113,8 +261,15 @@ Task<> HeldKeys::release(sql::Transaction& tx, std::string key, RecordPosition d
 
 Task<> HeldKeys::release_all(sql::Transaction& tx, std::string topic, std::string key) const {
   if (!check_topic(topic)) co_return;
+  co_await tx.execute("delete from skerry_held_events where consumer = ? and topic = ? and lane = ? and key = ?",
+                      group_, topic, key_hash(key), sql::Blob{key});
   co_await tx.execute("delete from skerry_held_keys where consumer = ? and topic = ? and key = ?", group_,
                       std::move(topic), sql::Blob{std::move(key)});
+}
+
+Task<> HeldKeys::prune(sql::Database& database) {
+  const std::string statement = "delete from skerry_held_events as e where not " + is_still_held(database.engine());
+  co_await database.execute(statement);
 }
 
 Task<std::set<HeldKeys::Hold>> HeldKeys::list(sql::Executor& executor, std::string topic) const {

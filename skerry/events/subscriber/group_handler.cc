@@ -8,9 +8,12 @@
 #include "skerry/async/panic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/subscriber/plain_record.h"
 #include "skerry/events/subscriber/retry.h"
+#include "skerry/events/subscriber/tenure.h"
 #include "skerry/events/telemetry/flow.h"
 #include "skerry/events/telemetry/span.h"
 #include "skerry/resilience/backoff.h"
@@ -52,6 +55,8 @@ bool is_unsettled_transaction(const Error& error) {
   return !error.detail("sqlstate").empty() && (error.code() == Code::kAborted || error.code() == Code::kUnknown);
 }
 
+bool is_withdrawn(const Delivery& delivery) { return delivery.tenure != nullptr && delivery.tenure->is_ending(); }
+
 }  // namespace
 
 Task<Outcome> GroupHandler::handle(Delivery delivery) {
@@ -67,6 +72,11 @@ Outcome GroupHandler::postpone(Delivery delivery, const Error& error) {
 
 const SubscribeOptions& GroupHandler::options_for(const Delivery& delivery) const {
   return parts_.topics.at(delivery.record.topic).options;
+}
+
+bool GroupHandler::holds_keys(const Delivery& delivery) const {
+  return parts_.store != nullptr && delivery.record.key &&
+         options_for(delivery).after_dead_letter == AfterDeadLetter::kHoldKey;
 }
 
 Task<GroupHandler::Step> GroupHandler::process(Delivery& delivery) {
@@ -126,12 +136,8 @@ Task<std::optional<Fate>> GroupHandler::screen_replay(Delivery& delivery, CloudE
   if (!seen_before || redriven || delivery.queued || parts_.store == nullptr) co_return std::nullopt;
   // In these two cases the event is a dead letter already, and would become one again.
   if (!has_handler && topic.options.unknown_type == UnknownType::kDeadLetter) co_return Fate::kPassedOver;
-  if (delivery.record.key && topic.options.after_dead_letter == AfterDeadLetter::kHoldKey) {
-    GroupStore& store = *parts_.store;
-    const bool held = co_await store.held_keys.is_held(store.database, delivery.record.topic, *delivery.record.key);
-    if (held) co_return Fate::kPassedOver;
-  }
-  co_return std::nullopt;
+  const bool held = co_await is_held_back(delivery, std::nullopt);
+  co_return held ? std::optional(Fate::kPassedOver) : std::nullopt;
 }
 
 Task<GroupHandler::Step> GroupHandler::process_record(Delivery& delivery, std::optional<Redrive> redrive) {
@@ -165,26 +171,65 @@ Task<GroupHandler::Step> GroupHandler::process_discard(Delivery& delivery, Redri
 Task<GroupHandler::Step> GroupHandler::process_event(Delivery& delivery, CloudEvent event,
                                                      std::optional<Redrive> redrive) {
   const SubscribeOptions& options = options_for(delivery);
-  const ErasedHandler handler = co_await handler_for(delivery, event.type, redrive.has_value() || delivery.repeated);
+  const ErasedHandler handler = co_await handler_for(delivery, event.type, redrive);
+  const bool redriven = redrive.has_value();
   Handling handling(
       {.group = parts_.group, .store = parts_.store, .options = options, .handler = handler, .delivery = delivery},
       std::move(event), std::move(redrive));
-  if (!delivery.condemned) {
-    auto step = co_await attempt(delivery, handling);
-    if (step) co_return *std::move(step);
+  std::optional<Step> step;
+  if (!delivery.condemned) step = co_await attempt(delivery, handling);
+  if (step && step->pause) co_return *std::move(step);
+  if (!step) {
+    // If this write fails, only the write is retried, not the handler.
+    co_await write_dead_letter(delivery, &handling);
+    step = done(delivery, Fate::kDead, handling.take_released());
+  } else {
+    const bool ran = handling.fate() == Fate::kHandled || handling.fate() == Fate::kReplayed;
+    if (redriven ? is_held_copy(delivery.record) : ran && !delivery.replay.empty()) co_await resolve_letter(delivery);
   }
-  // If this write fails, only the write is retried, not the handler.
-  co_await write_dead_letter(delivery, &handling);
-  co_return done(delivery, Fate::kDead, handling.take_released());
+  if (redriven && holds_keys(delivery) && redrives_rest(delivery.record)) step->released = co_await next_held(delivery);
+  co_return *std::move(step);
 }
 
-Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string type, bool despite_hold) {
+// A redriven event waits only for the earlier letters of its key, and any other event for all of them.
+Task<bool> GroupHandler::is_held_back(Delivery& delivery, std::optional<Redrive> redrive) {
+  if (!holds_keys(delivery)) co_return false;
+  GroupStore& store = *parts_.store;
+  const std::string& key = *delivery.record.key;
+  if (redrive) co_return co_await store.held_keys.has_earlier(store.database, key, redrive->died);
+  co_return co_await store.held_keys.is_held(store.database, delivery.record.topic, key);
+}
+
+// The event was handled without a redrive of its own letter. If this fails, redriving that letter does no harm.
+// A letter stays if no inbox knows its event: the handler took it for a repeat, and may have left out part of its work.
+Task<> GroupHandler::resolve_letter(Delivery& delivery) {
+  Result<> resolved;
+  if (is_held_copy(delivery.record)) {
+    resolved = co_await parts_.bury(event_resolution(delivery.record, parts_.group, "redriven")).result();
+  } else if (const auto mark = mark_of(delivery.record);
+             parts_.resolve_replayed && mark && mark->past != ReplayMark::Past::kHandled) {
+    const bool held = co_await is_held_back(delivery, std::nullopt);
+    if (!held) resolved = co_await parts_.resolve_replayed(delivery.record, delivery.replay).result();
+  }
+  if (resolved) co_return;
+  log::warning("an event was handled, but its dead letter could not be resolved; discard the letter",
+               {{"position", position_of(delivery.record).to_string()},
+                {"group", parts_.group},
+                {"error", resolved.error().to_string()}});
+}
+
+// A busy key gets new letters while its redrive is under way. They run ahead of the key's new events, so it ends.
+Task<std::optional<kafka::Record>> GroupHandler::next_held(Delivery& delivery) {
+  GroupStore& store = *parts_.store;
+  co_return co_await store.held_keys.first_copy(store.database, delivery.record.topic, *delivery.record.key);
+}
+
+Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string type, std::optional<Redrive> redrive) {
   const TopicSubscription& topic = parts_.topics.at(delivery.record.topic);
   const bool stored = parts_.store != nullptr;
-  const std::optional<std::string>& key = delivery.record.key;
-  if (stored && !despite_hold && key && topic.options.after_dead_letter == AfterDeadLetter::kHoldKey) {
-    GroupStore& store = *parts_.store;
-    if (co_await store.held_keys.is_held(store.database, delivery.record.topic, *key)) {
+  if (!delivery.repeated && holds_keys(delivery)) {
+    const bool held = co_await is_held_back(delivery, std::move(redrive));
+    if (held) {
       co_return refusing(type, stored, DeadReason::kHeld,
                          Error::failed_precondition("an earlier event with the same key is a dead letter"));
     }
@@ -207,7 +252,7 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
   FlowGuard flow(handling.event());
   std::optional<PublishingGuard> silence;
   if (delivery.repeated && handling.options().on_replay == OnReplay::kHandleAgain) silence.emplace();
-  auto run = co_await run_handler(handling, span).result();
+  auto run = co_await run_in_turn(delivery, handling, span).result();
   describe_process(span, handling.event(), handling.position(), handling.key(), handling.group(), handling.attempt());
   if (!run) span.fail(run.error());
   std::optional<Failure> failure = co_await std::move(run);
@@ -225,18 +270,46 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
       co_return co_await wait_for_dependency(delivery, std::move(failure->error));
     }
   }
-  delivery.attempts = handling.counted_attempt();
+  delivery.attempts = handling.counted_attempt() - (handling.was_bystander() ? 1 : 0);
   const auto pause = co_await after_failure(delivery, *std::move(failure));
   if (pause) co_return Step{.pause = pause, .released = {}};
   span.set(kOutcomeAttribute, fate_name(Fate::kDead));
   co_return std::nullopt;
 }
 
+// An event whose last attempt was interrupted runs alone, so that the next crash is charged to the right one. Its
+// attempt is counted only when its turn has come.
+Task<std::optional<GroupHandler::Failure>> GroupHandler::run_in_turn(Delivery& delivery, Handling& handling,
+                                                                     telemetry::Span& span) {
+  Semaphore& permits = *parts_.permits;
+  const bool must_wait = !permits.try_acquire();
+  if (must_wait) co_await permits.acquire();
+  std::size_t taken = 1;
+  const Defer give_back([&] { permits.release(taken); });
+  if (must_wait && is_withdrawn(delivery)) co_await Error::aborted("the partition is being revoked");
+  if (!co_await handling.begin()) co_return std::nullopt;
+  if (handling.must_run_alone()) {
+    permits.release(std::exchange(taken, 0));
+    co_await permits.acquire(kAllHandlerPermits);
+    taken = kAllHandlerPermits;
+    if (is_withdrawn(delivery)) co_await Error::aborted("the partition is being revoked");
+    co_await handling.begin_alone();
+    log::warning("an event runs alone because its last attempt was interrupted",
+                 {{"position", handling.position().to_string()}, {"group", parts_.group}});
+  }
+  std::optional<Failure> failure = co_await run_handler(handling, span);
+  // The end must be on record before an event that runs alone can end the process.
+  if (failure && !failure->at_once && parts_.store != nullptr && delivery.suspect) {
+    const std::int32_t refund = handling.was_bystander() ? -1 : 0;
+    (void)co_await parts_.store->attempts.end(parts_.store->database, handling.position(), refund).result();
+  }
+  co_return failure;
+}
+
 // Returns the attempt's failure, if any. The task itself fails if the event must wait for the database or for Kafka.
 Task<std::optional<GroupHandler::Failure>> GroupHandler::run_handler(Handling& handling, telemetry::Span& span) {
   const SubscribeOptions& options = handling.options();
-  if (!co_await handling.begin()) co_return std::nullopt;
-  if (handling.counted_attempt() > options.retry.max_attempts) {
+  if (handling.counted_attempt() > options.retry.max_attempts && !handling.was_bystander()) {
     co_return Failure{.error = Error::unknown("the process exited while handling the event"), .at_once = true};
   }
   const auto started = steady_now();
@@ -276,7 +349,7 @@ GroupHandler::Failure GroupHandler::classified(Failure failure, const SubscribeO
 Task<GroupHandler::Step> GroupHandler::wait_for_dependency(Delivery& delivery, Error error) {
   const RecordPosition position = position_of(delivery.record);
   if (parts_.store != nullptr && delivery.suspect) {
-    co_await parts_.store->attempts.uncount(parts_.store->database, position);
+    (void)co_await parts_.store->attempts.end(parts_.store->database, position, -1);
   }
   ++delivery.waits;
   log::warning("an event is waiting for an unavailable dependency",
@@ -291,7 +364,8 @@ Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delive
   const skerry::RetryPolicy retry = to_policy(options_for(delivery).retry);
   const bool to_count = parts_.store != nullptr && !delivery.suspect && !failure.at_once;
   if (to_count) {
-    auto counted = co_await parts_.store->attempts.count(parts_.store->database, position_of(delivery.record)).result();
+    auto counted =
+        co_await parts_.store->attempts.end(parts_.store->database, position_of(delivery.record), 1).result();
     if (counted) delivery.attempts = std::max(delivery.attempts, *counted);
   }
   const bool last = failure.at_once || !retry.has_attempts_left(delivery.attempts);
@@ -309,10 +383,8 @@ Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delive
 }
 
 Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {
-  const SubscribeOptions& options = options_for(delivery);
   // An event that fails only when it is replayed must not stop the new events of its key.
-  const bool hold_key = !delivery.repeated && handling != nullptr && parts_.store != nullptr && delivery.record.key &&
-                        options.after_dead_letter == AfterDeadLetter::kHoldKey;
+  const bool hold_key = !delivery.repeated && handling != nullptr && holds_keys(delivery);
   const DeathCertificate death{.reason = delivery.condemned->reason,
                                .error = delivery.condemned->error,
                                .attempts = delivery.attempts + delivery.waits,
@@ -322,7 +394,9 @@ Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {
                                .died_at = system_now(),
                                .key_held = hold_key};
   co_await parts_.bury(bury(delivery.record, death));
-  if (handling != nullptr) co_await handling->record_death(hold_key);
+  std::optional<kafka::Record> copy;
+  if (hold_key && death.reason == DeadReason::kHeld) copy = held_copy(delivery.record, death);
+  if (handling != nullptr) co_await handling->record_death(hold_key, std::move(copy));
   log::warning("an event became a dead letter; list it with `skerry ctl dlq list`",
                {{"position", death.position.to_string()},
                 {"group", parts_.group},
@@ -336,8 +410,10 @@ GroupHandler::Step GroupHandler::obstacle(Delivery& delivery, const Error& error
   delivery.suspect = false;  // the attempt is already counted, and waiting does not add one
   const std::string position = position_of(delivery.record).to_string();
   const std::string text = error.to_string();
-  log::warning("an event is waiting for the database or for Kafka",
-               {{"position", position}, {"group", parts_.group}, {"error", text}});
+  if (!is_withdrawn(delivery)) {
+    log::warning("an event is waiting for the database or for Kafka",
+                 {{"position", position}, {"group", parts_.group}, {"error", text}});
+  }
   return {.pause = backoff_delay({.first = kFirstObstaclePause, .max = kMaxObstaclePause}, delivery.obstacles),
           .released = {}};
 }

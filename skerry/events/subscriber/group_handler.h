@@ -6,18 +6,23 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 
+#include "skerry/async/sync.h"
 #include "skerry/events/replay/replay_format.h"
 #include "skerry/events/subscriber/handling.h"
 #include "skerry/events/telemetry/metrics.h"
 #include "skerry/telemetry/span.h"
 
 namespace skerry::events::internal {
+
+/// The permits of GroupParts::permits. A handler takes one, or all of them to run alone.
+inline constexpr std::size_t kAllHandlerPermits = std::size_t{1} << 30;
 
 struct GroupParts {
   std::string group;
@@ -30,6 +35,10 @@ struct GroupParts {
   EventMetrics* metrics = nullptr;
   /// How long the inbox remembers an event.
   std::chrono::hours inbox_retention{24 * 14};
+  /// Resolves the dead letter, if there is one, of a record that this replay has handled. May be null.
+  std::function<Task<>(kafka::Record, std::string replay)> resolve_replayed = nullptr;
+  /// Shared by the groups of a bus, since a handler that ends the process interrupts them all.
+  std::shared_ptr<Semaphore> permits = std::make_shared<Semaphore>(kAllHandlerPermits);
 };
 
 /// The result of one delivery attempt.
@@ -37,7 +46,7 @@ struct Outcome {
   Delivery delivery;
   /// The delay before the retry, or nullopt if the delivery is done.
   std::optional<std::chrono::nanoseconds> pause;
-  /// The parked event that is due now.
+  /// The parked or held event that is due now.
   std::optional<kafka::Record> released;
   /// The key's next event in the retry queue.
   std::optional<kafka::Record> next_queued = {};
@@ -74,13 +83,18 @@ class GroupHandler {
   Task<std::optional<Fate>> screen_replay(Delivery& delivery, CloudEvent& event, ReplayMark mark, bool redriven);
   Task<Step> process_record(Delivery& delivery, std::optional<Redrive> redrive);
   Task<Step> process_discard(Delivery& delivery, Redrive redrive);
-  Task<ErasedHandler> handler_for(Delivery& delivery, std::string type, bool despite_hold);
+  Task<ErasedHandler> handler_for(Delivery& delivery, std::string type, std::optional<Redrive> redrive);
+  Task<bool> is_held_back(Delivery& delivery, std::optional<Redrive> redrive);
+  Task<> resolve_letter(Delivery& delivery);
+  Task<std::optional<kafka::Record>> next_held(Delivery& delivery);
   Task<std::optional<Step>> attempt(Delivery& delivery, Handling& handling);
+  Task<std::optional<Failure>> run_in_turn(Delivery& delivery, Handling& handling, telemetry::Span& span);
   Task<std::optional<Failure>> run_handler(Handling& handling, telemetry::Span& span);
   Failure classified(Failure failure, const SubscribeOptions& options) const;
   Task<std::optional<std::chrono::nanoseconds>> after_failure(Delivery& delivery, Failure failure);
   Task<Step> wait_for_dependency(Delivery& delivery, Error error);
   const SubscribeOptions& options_for(const Delivery& delivery) const;
+  bool holds_keys(const Delivery& delivery) const;
   Task<> write_dead_letter(Delivery& delivery, Handling* handling);
   Step obstacle(Delivery& delivery, const Error& error);
   Step done(const Delivery& delivery, Fate fate, std::optional<kafka::Record> released = std::nullopt);

@@ -3,6 +3,9 @@
 
 #include <utility>
 
+#include "skerry/events/subscriber/data_fit.h"
+#include "skerry/events/subscriber/plain_record.h"
+
 namespace skerry::events::internal {
 
 std::string_view fate_name(Fate fate) {
@@ -85,8 +88,9 @@ Task<> Handling::leave_order(sql::Transaction& tx) const {
       progress_.released = co_await store.ordering.parked(tx, aggregate(), *event_.sequence + 1);
     }
   }
-  if (parts_.delivery.suspect || parts_.delivery.attempts > 0) co_await store.attempts.forget(tx, position_);
-  if (redrive_) co_await store.held_keys.release(tx, key_, redrive_->died);
+  const Delivery& delivery = parts_.delivery;
+  if (delivery.suspect || delivery.attempts > 0 || delivery.obstacles > 0)
+    co_await store.attempts.forget(tx, position_);
 }
 
 Task<bool> Handling::claim(sql::Transaction& tx) const {
@@ -98,6 +102,7 @@ Task<bool> Handling::claim(sql::Transaction& tx) const {
     (void)co_await parts_.store->inbox.claim(tx, replay_consumer(), event_.source, event_.id);
   }
   co_await leave_order(tx);
+  if (redrive_) co_await parts_.store->held_keys.release(tx, key_, redrive_->died);
   progress_.fate = first ? Fate::kHandled : Fate::kDuplicate;
   if (!first) co_return false;
   tx.on_commit([this] { progress_.claimed = true; });
@@ -122,16 +127,31 @@ Task<bool> Handling::begin() {
   if (!co_await is_clear()) {
     const bool away = co_await parts_.store->database.transaction([this](sql::Transaction& tx) -> Task<bool> {
       if (co_await turn_away(tx)) co_return true;
-      co_return co_await Inbox::was_handled(tx, consumer(), event_.source, event_.id);
+      const bool handled = co_await Inbox::was_handled(tx, consumer(), event_.source, event_.id);
+      if (handled && redrive_) co_await parts_.store->held_keys.release(tx, key_, redrive_->died);
+      co_return handled;
     });
     if (away) co_return false;
   }
-  if (parts_.delivery.suspect) attempt_ = co_await parts_.store->attempts.count(parts_.store->database, position_);
+  if (parts_.delivery.suspect) co_await count_attempt(false);
   co_return true;
+}
+
+Task<> Handling::begin_alone() { return count_attempt(true); }
+
+Task<> Handling::count_attempt(bool alone) {
+  const auto started = co_await parts_.store->attempts.start(parts_.store->database, position_, alone);
+  must_run_alone_ = !started;
+  if (!started) co_return;
+  attempt_ = started->attempt;
+  interruptions_ = started->interruptions;
 }
 
 Task<> Handling::call_handler(sql::Transaction* tx) {
   in_handler_ = true;
+  if (const EventSchema* schema = parts_.handler.schema; schema != nullptr && event_.format == parts_.handler.format) {
+    co_await check_data_fits(*schema, event_, is_plain(parts_.delivery.record));
+  }
   co_await parts_.handler.handle(EventContext(*this), tx);
   in_handler_ = false;
 }
@@ -157,13 +177,16 @@ Task<> Handling::run() {
   co_await database.transaction([this](sql::Transaction& tx) -> Task<> { (void)co_await claim(tx); });
 }
 
-Task<> Handling::record_death(bool hold_key) {
+Task<> Handling::record_death(bool hold_key, std::optional<kafka::Record> copy) {
   progress_.fate = Fate::kDead;
   if (parts_.store == nullptr) co_return;
-  co_await parts_.store->database.transaction([this, hold_key](sql::Transaction& tx) -> Task<> {
+  co_await parts_.store->database.transaction([this, hold_key, &copy](sql::Transaction& tx) -> Task<> {
+    const HeldKeys& keys = parts_.store->held_keys;
     co_await enter_order(tx);
     co_await leave_order(tx);
-    if (hold_key) co_await parts_.store->held_keys.hold(tx, key_, position_);
+    if (redrive_ && !hold_key) co_await keys.release(tx, key_, redrive_->died);
+    if (redrive_ && hold_key) co_await keys.move(tx, key_, redrive_->died, position_);
+    if (hold_key) co_await keys.hold(tx, key_, position_, copy);
   });
 }
 

@@ -8,6 +8,7 @@
 // of this is stored and the handler is called for every delivery.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -28,6 +29,8 @@ struct RecordHandler {
   /// Returns the event's attributes, or nullopt to pass over the record. An error makes it a dead letter.
   std::function<Result<std::optional<CloudEvent>>(const kafka::Record&)> describe = nullptr;
   std::function<Task<>(const kafka::Record&)> handle = nullptr;
+  /// How long a rebalance waits for `handle`, in place of SubscribeOptions::handler_limit.
+  std::optional<std::chrono::milliseconds> revoke_limit = {};
 };
 
 /// A group's subscription to one topic.
@@ -80,14 +83,21 @@ class Handling final : public HandledEvent {
   /// Checks that the event is due, and counts the attempt up front if required. Returns false if there is nothing left
   /// to do: the event is a duplicate, is stale or was parked.
   Task<bool> begin();
+  /// True after begin() if the event's last attempt was interrupted. This one is not counted until begin_alone().
+  bool must_run_alone() const { return must_run_alone_; }
+  /// Precondition: no other handler runs until this attempt has ended.
+  Task<> begin_alone();
   /// Runs the handler. Precondition: begin() returned true.
   Task<> run();
   /// Records in one transaction that the event was dead-lettered. The event must already have been due.
-  Task<> record_death(bool hold_key);
+  /// `copy` is stored with the hold; see HeldKeys.
+  Task<> record_death(bool hold_key, std::optional<kafka::Record> copy);
 
   const SubscribeOptions& options() const { return parts_.options; }
   /// The number of this attempt among those that count towards RetryPolicy::max_attempts.
   std::uint32_t counted_attempt() const { return attempt_; }
+  /// True if the last attempt was interrupted while other events were running, which may have been the cause.
+  bool was_bystander() const { return interruptions_ == 1; }
   /// True while a failure of run() is the handler's own and counts as an attempt.
   bool in_handler() const { return in_handler_; }
   Fate fate() const { return is_replay() && progress_.fate == Fate::kHandled ? Fate::kReplayed : progress_.fate; }
@@ -117,6 +127,7 @@ class Handling final : public HandledEvent {
   Task<> leave_order(sql::Transaction& tx) const;
   Task<> call_handler(sql::Transaction* tx);
   Task<bool> is_clear() const;
+  Task<> count_attempt(bool alone);
 
   const HandlingParts parts_;
   const CloudEvent event_;
@@ -124,6 +135,8 @@ class Handling final : public HandledEvent {
   const RecordPosition position_;
   const std::optional<Redrive> redrive_;
   std::uint32_t attempt_;
+  std::uint32_t interruptions_ = 0;
+  bool must_run_alone_ = false;
   bool in_handler_ = false;
   // Changed by claim(), which handlers call on a const context.
   mutable Progress progress_;

@@ -1,11 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/subscriber/keyed_dispatcher.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "skerry/base/check.h"
 
 namespace skerry::events::internal {
+namespace {
+
+constexpr std::chrono::milliseconds kRereadPollInterval{20};
+
+bool is_from_log(const Delivery& delivery) { return !delivery.via && !delivery.parked && !delivery.queued; }
+
+bool overtakes(const Delivery& arriving, const Delivery& present) {
+  return is_from_log(arriving) && is_from_log(present) && arriving.record.partition != present.record.partition &&
+         arriving.record.timestamp < present.record.timestamp;
+}
+
+}  // namespace
 
 void KeyedDispatcher::assign(const kafka::TopicPartition& partition) { partitions_.try_emplace(partition); }
 
@@ -13,16 +27,44 @@ void KeyedDispatcher::revoke(const kafka::TopicPartition& partition) {
   const auto found = partitions_.find(partition);
   if (found == partitions_.end()) return;
   found->second.revoked = true;
-  for (auto lane = lanes_.begin(); lane != lanes_.end();) {
-    const bool of_partition = lane->second.partition == partition;
-    if (of_partition) lane->second.deliveries.clear();
-    if (!of_partition || lane->second.state == LaneState::kRunning) {
-      ++lane;
+  const std::int64_t end = found->second.offsets.end();
+  std::erase_if(dropped_,
+                [&](const auto& one) { return one.second.partition == partition && one.second.offset < end; });
+  for (auto next = lanes_.begin(); next != lanes_.end();) {
+    auto& [id, lane] = *next;
+    const bool was_waiting = lane.state == LaneState::kWaiting && lane.deliveries.front().origin() == partition;
+    drop_deliveries(lane, partition);
+    if (lane.deliveries.empty() && lane.state != LaneState::kRunning) {
+      lane_ids_.erase(lane.name);
+      next = lanes_.erase(next);  // its entries in ready_ and waiting_ are skipped
       continue;
     }
-    lane_ids_.erase(lane->second.name);
-    lane = lanes_.erase(lane);  // its entries in ready_ and waiting_ are skipped
+    if (was_waiting) make_ready(id, lane);
+    ++next;
   }
+}
+
+// Adding partitions causes a rebalance. The key's next records may then arrive before the dropped ones are read again.
+void KeyedDispatcher::drop_deliveries(Lane& lane, const kafka::TopicPartition& partition) {
+  for (const Delivery& delivery : lane.deliveries) {
+    if (!delivery.record.key || !is_from_log(delivery) || delivery.origin() != partition) continue;
+    Dropped& dropped = dropped_.try_emplace(lane.name, Dropped{.partition = partition}).first->second;
+    if (dropped.partition == partition) dropped.offset = std::max(dropped.offset, delivery.record.offset);
+  }
+  std::erase_if(lane.deliveries, [&partition](const Delivery& delivery) { return delivery.origin() == partition; });
+}
+
+// The wait has a limit because another member may have finished the dropped records in the meantime.
+bool KeyedDispatcher::awaits_reread(const Lane& lane, Moment now) {
+  const auto found = dropped_.find(lane.name);
+  if (found == dropped_.end()) return false;
+  Dropped& dropped = found->second;
+  const bool unread = assigned(dropped.partition) && offsets(dropped.partition).end() <= dropped.offset;
+  if (unread && lane.deliveries.front().record.where() == dropped.partition) return false;
+  if (!dropped.awaited_until) dropped.awaited_until = now + kMaxRereadDelay;
+  if (unread && now < *dropped.awaited_until) return true;
+  dropped_.erase(found);
+  return false;
 }
 
 void KeyedDispatcher::remove(const kafka::TopicPartition& partition) {
@@ -53,13 +95,16 @@ bool KeyedDispatcher::push(kafka::Record record, std::optional<RecordPosition> v
   ++partition.queued;
   partition.unfinished.emplace(offset, record.timestamp);
   if (!partition.suspect_end) partition.suspect_end = offset + static_cast<std::int64_t>(limits_.max_queued);
-  const std::uint64_t id = lane_of(record, where);
+  const std::uint64_t id = lane_of(record);
   Lane& lane = lanes_.at(id);
-  lane.deliveries.push_back({.record = std::move(record),
-                             .suspect = offset < *partition.suspect_end,
-                             .lane = id,
-                             .epoch = partition.epoch,
-                             .via = std::move(via)});
+  Delivery delivery{.record = std::move(record),
+                    .suspect = offset < *partition.suspect_end,
+                    .lane = id,
+                    .epoch = partition.epoch,
+                    .via = std::move(via)};
+  auto place = lane.deliveries.end();
+  while (place != lane.deliveries.begin() && overtakes(delivery, *std::prev(place))) --place;
+  lane.deliveries.insert(place, std::move(delivery));
   if (lane.state == LaneState::kReady && lane.deliveries.size() == 1) ready_.push_back(id);
   update_pause(where, partition);
   return rewound;
@@ -77,16 +122,19 @@ bool KeyedDispatcher::pass(const RecordPosition& position, bool done) {
 void KeyedDispatcher::push_parked(Delivery delivery) {
   const auto found = partitions_.find(delivery.record.where());
   if (found == partitions_.end() || found->second.revoked) return;
-  const std::uint64_t id = lane_of(delivery.record, found->first);
+  const std::uint64_t id = lane_of(delivery.record);
   Lane& lane = lanes_.at(id);
   delivery.lane = id;
   delivery.parked = !delivery.queued;
   const bool was_empty = lane.deliveries.empty();
   // A delivery that waits for its next attempt keeps its place.
   const auto place = lane.deliveries.begin() + (lane.state == LaneState::kWaiting ? 1 : 0);
-  if (delivery.queued && place != lane.deliveries.end() && place->queued) {
+  const auto older = std::find_if(place, lane.deliveries.end(), [&delivery](const Delivery& other) {
+    return delivery.queued && other.queued && other.record.partition == delivery.record.partition;
+  });
+  if (older != lane.deliveries.end()) {
     // The newer one is the key's first event in the queue.
-    *place = std::move(delivery);
+    *older = std::move(delivery);
     return;
   }
   lane.deliveries.insert(place, std::move(delivery));
@@ -97,9 +145,11 @@ bool KeyedDispatcher::idle(const kafka::Record& of_key) const { return !lane_ids
 
 std::optional<Delivery> KeyedDispatcher::take(Moment now) {
   while (!waiting_.empty() && waiting_.begin()->first <= now) {
-    const std::uint64_t id = waiting_.begin()->second;
+    const auto [due, id] = *waiting_.begin();
     waiting_.erase(waiting_.begin());
-    if (const auto lane = lanes_.find(id); lane != lanes_.end()) make_ready(id, lane->second);
+    const auto lane = lanes_.find(id);
+    if (lane == lanes_.end() || lane->second.state != LaneState::kWaiting || lane->second.retry_at != due) continue;
+    make_ready(id, lane->second);
   }
   if (running_ >= limits_.max_parallel) return std::nullopt;
   while (!ready_.empty()) {
@@ -107,9 +157,14 @@ std::optional<Delivery> KeyedDispatcher::take(Moment now) {
     ready_.pop_front();
     if (found == lanes_.end()) continue;
     Lane& lane = found->second;
+    if (awaits_reread(lane, now)) {
+      make_wait(found->first, lane, now + kRereadPollInterval);
+      continue;
+    }
     Delivery delivery = std::move(lane.deliveries.front());
     lane.deliveries.pop_front();
     lane.state = LaneState::kRunning;
+    lane.partition = delivery.origin();
     ++running_;
     ++partitions_.at(lane.partition).running;
     return delivery;
@@ -118,9 +173,8 @@ std::optional<Delivery> KeyedDispatcher::take(Moment now) {
 }
 
 void KeyedDispatcher::finish(const Delivery& delivery) {
-  const std::optional<RecordPosition>& via = delivery.via;
-  const kafka::TopicPartition where = via ? kafka::TopicPartition{via->topic, via->partition} : delivery.record.where();
-  const std::int64_t offset = via ? via->offset : delivery.record.offset;
+  const kafka::TopicPartition where = delivery.origin();
+  const std::int64_t offset = delivery.via ? delivery.via->offset : delivery.record.offset;
   Partition& partition = partitions_.at(where);
   const bool tracked = !delivery.parked && !delivery.queued;
   if (tracked) --partition.queued;
@@ -135,11 +189,16 @@ void KeyedDispatcher::finish(const Delivery& delivery) {
 void KeyedDispatcher::retry(Delivery delivery, Moment when) {
   const std::uint64_t id = delivery.lane;
   Lane& lane = lanes_.at(id);
-  if (partitions_.at(lane.partition).revoked) return end_run(id);
-  lane.deliveries.push_front(std::move(delivery));
+  if (partitions_.at(lane.partition).revoked) {
+    lane.deliveries.push_front(std::move(delivery));
+    drop_deliveries(lane, lane.partition);
+    return end_run(id);
+  }
+  auto place = lane.deliveries.begin();
+  while (place != lane.deliveries.end() && overtakes(*place, delivery)) ++place;
+  lane.deliveries.insert(place, std::move(delivery));
   count_end(lane);
-  lane.state = LaneState::kWaiting;
-  waiting_.emplace(when, id);
+  make_wait(id, lane, when);
 }
 
 std::optional<Moment> KeyedDispatcher::next_retry() const {
@@ -199,15 +258,14 @@ std::optional<kafka::Timestamp> KeyedDispatcher::oldest() const {
 
 // Each keyless record has its own lane, since their order is not guaranteed.
 std::string KeyedDispatcher::lane_name(const kafka::Record& record) {
-  std::string name = kafka::to_string(record.where());
-  return record.key ? name + "=" + *record.key : name + "@" + std::to_string(record.offset);
+  return record.key ? record.topic + "=" + *record.key : position_of(record).to_string();
 }
 
-std::uint64_t KeyedDispatcher::lane_of(const kafka::Record& record, const kafka::TopicPartition& partition) {
+std::uint64_t KeyedDispatcher::lane_of(const kafka::Record& record) {
   std::string name = lane_name(record);
   const auto [known, added] = lane_ids_.try_emplace(name, next_lane_);
   if (added) {
-    lanes_.emplace(next_lane_, Lane{.name = std::move(name), .partition = partition, .deliveries = {}});
+    lanes_.emplace(next_lane_, Lane{.name = std::move(name)});
     ++next_lane_;
   }
   return known->second;
@@ -216,6 +274,12 @@ std::uint64_t KeyedDispatcher::lane_of(const kafka::Record& record, const kafka:
 void KeyedDispatcher::make_ready(std::uint64_t id, Lane& lane) {
   lane.state = LaneState::kReady;
   ready_.push_back(id);
+}
+
+void KeyedDispatcher::make_wait(std::uint64_t id, Lane& lane, Moment until) {
+  lane.state = LaneState::kWaiting;
+  lane.retry_at = until;
+  waiting_.emplace(until, id);
 }
 
 void KeyedDispatcher::count_end(const Lane& lane) {

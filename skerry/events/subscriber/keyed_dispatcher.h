@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// KeyedDispatcher schedules deliveries. Those with the same key form a lane and run one at a time, while lanes run
-// concurrently up to a limit. It does no I/O: given records, completions and the time, it returns the deliveries to
-// start, the offsets to commit and the partitions to pause.
+// KeyedDispatcher schedules deliveries. Those with the same topic and key form a lane and run one at a time, while
+// lanes run concurrently up to a limit. It does no I/O: given records, completions and the time, it returns the
+// deliveries to start, the offsets to commit and the partitions to pause.
 //
 //   dispatcher.push(record);
 //   while (auto delivery = dispatcher.take(now)) start(*std::move(delivery));
@@ -12,7 +12,8 @@
 //  1. Only the first delivery of a lane can be running or waiting for a retry.
 //  2. A record counts as queued from push to finish. A partition is paused when it reaches one of the DispatcherLimits,
 //     and resumed at half of that limit.
-//  3. A record of the retry topic shares the lane of its original, so both partitions must be revoked together.
+//  3. A lane can hold records of several partitions: those of the retry topic, and those of a key that has moved
+//     because partitions were added. Each partition keeps its order, and timestamps decide between partitions.
 #pragma once
 
 #include <chrono>
@@ -32,6 +33,11 @@
 namespace skerry::events::internal {
 
 using Moment = std::chrono::steady_clock::time_point;
+
+class Tenure;
+
+/// How long a key's records wait for those that were unfinished in another partition before a rebalance.
+inline constexpr std::chrono::seconds kMaxRereadDelay{10};
 
 /// A final decision to dead-letter the record.
 struct Condemned {
@@ -71,6 +77,13 @@ struct Delivery {
   /// The id of the replay that delivers the record, if any, and whether the group has handled the event before.
   std::string replay = {};
   bool repeated = false;
+  /// Set by the subscriber while the delivery runs.
+  const Tenure* tenure = nullptr;
+
+  /// The partition that the delivery was read from.
+  kafka::TopicPartition origin() const {
+    return via ? kafka::TopicPartition{via->topic, via->partition} : record.where();
+  }
 };
 
 struct DispatcherLimits {
@@ -99,7 +112,7 @@ class KeyedDispatcher {
   /// Like push() for an offset that has no delivery. It is done at once, or else never.
   bool pass(const RecordPosition& position, bool done);
   /// Queues an event from the database ahead of all others with its key: a parked one, unless it is marked as queued.
-  /// A queued one replaces another that has not started. Ignored if its partition is not assigned.
+  /// A queued one replaces another of its partition that has not started. Ignored if its partition is not assigned.
   void push_parked(Delivery delivery);
   /// True if the dispatcher holds no delivery with this key.
   bool idle(const kafka::Record& of_key) const;
@@ -110,6 +123,8 @@ class KeyedDispatcher {
   void finish(const Delivery& delivery);
   /// Schedules a retry at `when`, blocking the lane until then. Dropped if the partition was revoked.
   void retry(Delivery delivery, Moment when);
+  /// The running delivery of this lane was cancelled. Precondition: its partition was revoked.
+  void abandon(std::uint64_t lane) { end_run(lane); }
   /// Returns when the next retry becomes available to take().
   std::optional<Moment> next_retry() const;
 
@@ -136,10 +151,10 @@ class KeyedDispatcher {
   enum class LaneState : std::uint8_t { kReady, kRunning, kWaiting };
   struct Lane {
     std::string name;
-    kafka::TopicPartition partition;
+    kafka::TopicPartition partition = {};  // the origin of the running delivery
     LaneState state = LaneState::kReady;
-    std::deque<Delivery> deliveries;  // without the running one
-    Moment retry_at = {};             // while it is waiting
+    std::deque<Delivery> deliveries = {};  // without the running one
+    Moment retry_at = {};                  // while it is waiting
   };
   struct Partition {
     OffsetTracker offsets;
@@ -153,10 +168,19 @@ class KeyedDispatcher {
     /// Records below this may have been running when a process died.
     std::optional<std::int64_t> suspect_end;
   };
+  /// The last record that a revocation took out of a lane.
+  struct Dropped {
+    kafka::TopicPartition partition;
+    std::int64_t offset = 0;
+    std::optional<Moment> awaited_until = {};
+  };
 
   static std::string lane_name(const kafka::Record& record);
   static bool start_offset(Partition& partition, std::int64_t offset);
-  std::uint64_t lane_of(const kafka::Record& record, const kafka::TopicPartition& partition);
+  std::uint64_t lane_of(const kafka::Record& record);
+  void drop_deliveries(Lane& lane, const kafka::TopicPartition& partition);
+  bool awaits_reread(const Lane& lane, Moment now);
+  void make_wait(std::uint64_t id, Lane& lane, Moment until);
   void make_ready(std::uint64_t id, Lane& lane);
   void count_end(const Lane& lane);
   void end_run(std::uint64_t id);
@@ -166,6 +190,7 @@ class KeyedDispatcher {
   std::map<kafka::TopicPartition, Partition> partitions_;
   std::unordered_map<std::uint64_t, Lane> lanes_;
   std::unordered_map<std::string, std::uint64_t> lane_ids_;
+  std::unordered_map<std::string, Dropped> dropped_;  // by lane name; at most max_queued for each partition
   std::uint64_t next_lane_ = 1;
   std::deque<std::uint64_t> ready_;
   std::multimap<Moment, std::uint64_t> waiting_;

@@ -47,13 +47,66 @@ TEST(KeyedDispatcher, does_not_order_keyless_records) {
   EXPECT_EQ(take_all(dispatcher), (std::vector<std::int64_t>{0, 1, 2}));
 }
 
-TEST(KeyedDispatcher, treats_same_key_in_two_partitions_as_distinct) {
+kafka::Record written_at(std::int64_t ms, kafka::Record record) {
+  record.timestamp = kafka::Timestamp(milliseconds(ms));
+  return record;
+}
+
+/// Takes and finishes one delivery after another.
+std::vector<std::int64_t> finish_all(KeyedDispatcher& dispatcher, Moment now) {
+  std::vector<std::int64_t> offsets;
+  while (const auto delivery = dispatcher.take(now)) {
+    EXPECT_FALSE(dispatcher.take(now));
+    offsets.push_back(delivery->record.offset);
+    dispatcher.finish(*delivery);
+  }
+  return offsets;
+}
+
+TEST(KeyedDispatcher, runs_a_key_of_two_partitions_one_at_a_time_and_oldest_first) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);
   dispatcher.assign(kSecond);
-  dispatcher.push(record(0, "a", 0));
+  dispatcher.push(written_at(30, record(0, "a", 1)));
+  dispatcher.push(written_at(20, record(7, "a", 0)));
+  dispatcher.push(written_at(10, record(8, "a", 0)));
+  EXPECT_EQ(finish_all(dispatcher, kNow), (std::vector<std::int64_t>{7, 8, 0}));
+}
+
+TEST(KeyedDispatcher, revoking_one_partition_of_a_key_leaves_the_records_of_the_other) {
+  KeyedDispatcher dispatcher({});
+  dispatcher.assign(kFirst);
+  dispatcher.assign(kSecond);
+  dispatcher.push(record(7, "a", 0));
   dispatcher.push(record(0, "a", 1));
-  EXPECT_EQ(take_all(dispatcher).size(), 2u);
+  dispatcher.retry(*dispatcher.take(kNow), kNow + milliseconds(5));
+  dispatcher.revoke(kFirst);
+  dispatcher.remove(kFirst);
+  const auto other = dispatcher.take(kNow);
+  EXPECT_EQ(other->record.where(), kSecond);
+  EXPECT_FALSE(dispatcher.take(kNow + milliseconds(5)));
+  dispatcher.finish(*other);
+}
+
+TEST(KeyedDispatcher, a_key_that_has_moved_waits_until_its_unfinished_records_are_read_again) {
+  for (const bool read_again : {true, false}) {
+    KeyedDispatcher dispatcher({});
+    dispatcher.assign(kFirst);
+    for (const std::int64_t offset : {7, 8}) dispatcher.push(written_at(offset, record(offset, "a", 0)));
+    dispatcher.retry(*dispatcher.take(kNow), kNow + milliseconds(5));
+    dispatcher.revoke(kFirst);
+    dispatcher.remove(kFirst);
+    dispatcher.assign(kFirst);
+    dispatcher.assign(kSecond);
+    dispatcher.push(written_at(30, record(0, "a", 1)));
+    EXPECT_FALSE(dispatcher.take(kNow));
+    if (read_again) {
+      for (const std::int64_t offset : {7, 8}) dispatcher.push(written_at(offset, record(offset, "a", 0)));
+      EXPECT_EQ(finish_all(dispatcher, kNow + kMaxRereadDelay / 2), (std::vector<std::int64_t>{7, 8, 0}));
+    } else {
+      EXPECT_EQ(finish_all(dispatcher, kNow + kMaxRereadDelay), (std::vector<std::int64_t>{0}));
+    }
+  }
 }
 
 TEST(KeyedDispatcher, runs_no_more_than_the_limit) {
@@ -143,7 +196,7 @@ TEST(KeyedDispatcher, revoke_drops_queued_and_finishes_running_deliveries) {
   dispatcher.push(record(0, "a"));
   dispatcher.push(record(1, "a"));
   dispatcher.push(record(2, "b"));
-  dispatcher.push(record(0, "a", 1));
+  dispatcher.push(record(0, "c", 1));
   const auto running = dispatcher.take(kNow);
   dispatcher.revoke(kFirst);
   EXPECT_EQ(dispatcher.running(kFirst), 1u);

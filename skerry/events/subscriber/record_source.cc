@@ -10,11 +10,12 @@ namespace {
 
 class KafkaSource final : public RecordSource {
  public:
-  KafkaSource(std::shared_ptr<kafka::Consumer> consumer, Admission admission)
-      : consumer_(std::move(consumer)), admission_(std::move(admission)) {}
+  KafkaSource(std::shared_ptr<kafka::Consumer> consumer, Admission admission, std::function<void()> on_assignment)
+      : consumer_(std::move(consumer)), admission_(std::move(admission)), on_assignment_(std::move(on_assignment)) {}
 
   Task<std::optional<kafka::Incoming>> receive() override {
     std::optional<kafka::Incoming> next = co_await consumer_->receive();
+    if (next && std::holds_alternative<kafka::Assigned>(*next)) on_assignment_();
     if (!next || !admission_) co_return next;
     // A consumer that the group has expelled comes back as a new member.
     if (const auto* revoked = std::get_if<kafka::Revoked>(&*next); revoked != nullptr && revoked->lost)
@@ -49,13 +50,15 @@ class KafkaSource final : public RecordSource {
 
   const std::shared_ptr<kafka::Consumer> consumer_;
   const Admission admission_;
+  const std::function<void()> on_assignment_;
   bool admitted_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer, Admission admission) {
-  return std::make_unique<KafkaSource>(std::move(consumer), std::move(admission));
+std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer, Admission admission,
+                                        std::function<void()> on_assignment) {
+  return std::make_unique<KafkaSource>(std::move(consumer), std::move(admission), std::move(on_assignment));
 }
 
 }  // namespace skerry::events::internal

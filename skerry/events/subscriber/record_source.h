@@ -36,7 +36,8 @@ class RecordSource {
 /// assignment. After an error, the consumer leaves its group and receive() returns the error.
 using Admission = std::function<Task<bool>()>;
 
-/// `admission` may be null.
-std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer, Admission admission);
+/// `admission` may be null. `on_assignment` is called whenever the consumer gets partitions.
+std::unique_ptr<RecordSource> source_of(std::shared_ptr<kafka::Consumer> consumer, Admission admission,
+                                        std::function<void()> on_assignment);
 
 }  // namespace skerry::events::internal

@@ -7,6 +7,7 @@
 #include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 #include "skerry/events/retry/retry_topic.h"
 #include "skerry/events/subscriber/database_check.h"
 #include "skerry/telemetry/log.h"
@@ -120,6 +121,7 @@ Task<> Subscriber::work(Scope& scope) {
     start_sweep(scope);
     start_commit(scope);
     co_await wait_for_something(true);
+    if (revoked_) cancel_overdue_handlers();
     if (revoked_) co_await finish_revocation();
     if (!revoked_) start_replays();
   }
@@ -128,6 +130,7 @@ Task<> Subscriber::work(Scope& scope) {
 // Finishes running deliveries. Drops queued ones, which are uncommitted and will be redelivered.
 Task<> Subscriber::drain() {
   for (const kafka::TopicPartition& partition : dispatcher_.partitions()) dispatcher_.revoke(partition);
+  for (auto& [partition, tenure] : tenures_) tenure.announce_end();
   stopping_ = true;
   while (dispatcher_.running() > 0 || committing_ || sweeping_) co_await wait_for_something(false);
 }
@@ -172,7 +175,7 @@ Task<> Subscriber::wait_for_something(bool accept) {
 
 Moment Subscriber::next_wake() const {
   if (stopping_) return Moment::max();
-  Moment wake = next_tick_;
+  Moment wake = std::min(next_tick_, cancel_handlers_at_);
   if (const auto retry = dispatcher_.next_retry()) wake = std::min(wake, *retry);
   if (!to_commit_.empty() && !committing_) wake = std::min(wake, next_commit_);
   return wake;
@@ -183,13 +186,22 @@ void Subscriber::start_handlers(Scope& scope) {
   Runtime& runtime = Runtime::current();
   while (std::optional<Delivery> delivery = dispatcher_.take(now)) {
     Worker& worker = on_one_worker_ ? *Worker::current() : runtime.worker(delivery->lane % runtime.worker_count());
-    scope.go_on(worker, [this](Delivery taken) { return run_handler(std::move(taken)); }, *std::move(delivery));
+    Tenure* const tenure = &tenures_[delivery->origin()];
+    scope.go_on(
+        worker, [this, tenure](Delivery taken) { return run_handler(std::move(taken), tenure); }, *std::move(delivery));
   }
 }
 
-Task<> Subscriber::run_handler(Delivery delivery) {
-  Outcome outcome = co_await gate_.handle(std::move(delivery));
-  co_await signals_.send(Handled{std::move(outcome)});
+Task<> Subscriber::run_handler(Delivery delivery, Tenure* tenure) {
+  Signal signal = Cancelled{delivery.lane};
+  delivery.tenure = tenure;
+  (void)co_await with_scope([&](Scope& scope) -> Task<> {
+    tenure->enter(scope);
+    const Defer leave([&] { tenure->leave(scope); });
+    Outcome outcome = co_await gate_.handle(std::move(delivery));
+    signal = Handled{std::move(outcome)};
+  }).result();
+  co_await signals_.send(std::move(signal));
 }
 
 void Subscriber::start_commit(Scope& scope) {
@@ -270,7 +282,11 @@ void Subscriber::take_in(Received received) {
     next_tick_ = steady_now();  // events parked in these partitions may be due
   } else {
     revoked_ = std::get<kafka::Revoked>(std::move(received.incoming));
-    for (const kafka::TopicPartition& partition : revoked_->partitions) dispatcher_.revoke(partition);
+    for (const kafka::TopicPartition& partition : revoked_->partitions) {
+      dispatcher_.revoke(partition);
+      tenures_[partition].announce_end();
+    }
+    cancel_handlers_at_ = steady_now() + (revoked_->lost ? std::chrono::milliseconds(0) : options_.revoke_limit);
   }
 }
 
@@ -326,6 +342,7 @@ void Subscriber::note_rewind(const RecordPosition& position) {
 
 void Subscriber::take_in(Signal signal) {
   if (auto* handled = std::get_if<Handled>(&signal)) return end(std::move(handled->outcome));
+  if (const auto* cancelled = std::get_if<Cancelled>(&signal)) return dispatcher_.abandon(cancelled->lane);
   if (auto* swept = std::get_if<Swept>(&signal)) return take_sweep(std::move(*swept));
   auto& committed = std::get<Committed>(signal);
   committing_ = false;
@@ -344,7 +361,8 @@ void Subscriber::take_sweep(Swept swept) {
   for (Release& release : swept.releases) {
     // If the key is busy, the preceding event releases this one anyway.
     if (!dispatcher_.idle(release.record)) continue;
-    dispatcher_.push_parked({.record = std::move(release.record), .gap_given_up = release.gap_given_up});
+    dispatcher_.push_parked(
+        {.record = std::move(release.record), .gap_given_up = release.gap_given_up, .suspect = true});
   }
   for (kafka::Record& record : swept.due_retries) {
     dispatcher_.push_parked({.record = std::move(record), .suspect = true, .queued = true});
@@ -396,13 +414,25 @@ void Subscriber::end(Outcome outcome) {
   }
   // After an outage, more events are due than one sweep takes.
   if (outcome.delivery.queued && ++retries_since_sweep_ >= kMaxDueRetries) next_tick_ = steady_now();
-  if (outcome.released) dispatcher_.push_parked({.record = *std::move(outcome.released)});
+  if (outcome.released) dispatcher_.push_parked({.record = *std::move(outcome.released), .suspect = true});
   dispatcher_.finish(outcome.delivery);
 }
 
 void Subscriber::apply_pauses() {
   if (const auto pauses = dispatcher_.take_pauses(); !pauses.empty()) source_->pause(pauses);
   if (const auto resumes = dispatcher_.take_resumes(); !resumes.empty()) source_->resume(resumes);
+}
+
+// Otherwise the partition's next owner would handle a key while this member is still at work on it.
+void Subscriber::cancel_overdue_handlers() {
+  if (steady_now() < cancel_handlers_at_) return;
+  cancel_handlers_at_ = Moment::max();
+  for (const kafka::TopicPartition& partition : revoked_->partitions) {
+    if (dispatcher_.running(partition) == 0) continue;
+    log::warning("cancelling handlers because their partition moves; its next owner handles their events again",
+                 {{"partition", kafka::to_string(partition)}, {"group", handler_.parts().group}});
+    tenures_[partition].cancel_handlers();
+  }
 }
 
 Task<> Subscriber::finish_revocation() {
@@ -415,6 +445,7 @@ Task<> Subscriber::finish_revocation() {
   for (const kafka::TopicPartition& partition : partitions) {
     dispatcher_.remove(partition);
     to_commit_.erase(partition);
+    tenures_.erase(partition);
     replays_.remove(partition);
     replay_orders_.erase(partition);
     const std::string number = std::to_string(partition.partition);
@@ -424,6 +455,7 @@ Task<> Subscriber::finish_revocation() {
   }
   source_->confirm(*revoked_);
   revoked_.reset();
+  cancel_handlers_at_ = Moment::max();
 }
 
 // A failed commit only causes redelivery.

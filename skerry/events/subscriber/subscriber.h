@@ -8,7 +8,8 @@
 // Invariants:
 //  1. Only the loop uses the dispatcher and the source, except for the source's receive().
 //  2. Nothing is read from the source while a revocation is pending. It is confirmed once the handlers of its
-//     partitions have finished and their offsets are committed. Lost partitions are not committed.
+//     partitions have finished and their offsets are committed. Handlers that outlast revoke_limit are cancelled.
+//     Those of lost partitions are cancelled at once, and nothing is committed.
 //  3. A replay request stops its partition and the retry topic's like a revocation. Once their handlers have finished,
 //     both are read again, and count as unassigned until the source announces them. The request's own offset is thus
 //     committed no earlier than the replay's state.
@@ -28,6 +29,7 @@
 #include "skerry/events/subscriber/group_handler.h"
 #include "skerry/events/subscriber/keyed_dispatcher.h"
 #include "skerry/events/subscriber/record_source.h"
+#include "skerry/events/subscriber/tenure.h"
 
 namespace skerry::events::internal {
 
@@ -39,6 +41,8 @@ struct SubscriberOptions {
   /// How often parked and queued events are scanned and gauges updated.
   std::chrono::milliseconds tick{1'000};
   std::chrono::milliseconds max_in_place_delay = kMaxInPlaceDelay;
+  /// How long a revocation waits for running handlers before it cancels them.
+  std::chrono::milliseconds revoke_limit{35'000};
 };
 
 class Subscriber {
@@ -56,6 +60,9 @@ class Subscriber {
   struct Handled {
     Outcome outcome;
   };
+  struct Cancelled {
+    std::uint64_t lane = 0;
+  };
   struct Committed {
     std::vector<kafka::PartitionOffset> offsets;
     Result<> result;
@@ -70,7 +77,7 @@ class Subscriber {
     /// For an assignment: the partitions' committed offsets.
     std::vector<kafka::PartitionOffset> committed = {};
   };
-  using Signal = std::variant<Handled, Committed, Swept>;
+  using Signal = std::variant<Handled, Cancelled, Committed, Swept>;
 
   Task<> work(Scope& scope);
   Task<> drain();
@@ -82,7 +89,7 @@ class Subscriber {
   void start_handlers(Scope& scope);
   void start_commit(Scope& scope);
   void start_sweep(Scope& scope);
-  Task<> run_handler(Delivery delivery);
+  Task<> run_handler(Delivery delivery, Tenure* tenure);
   Task<> run_commit(std::vector<kafka::PartitionOffset> offsets);
   Task<> run_sweep(std::vector<kafka::TopicPartition> partitions);
   Task<> sweep_parked(kafka::TopicPartition partition, Swept& swept);
@@ -97,6 +104,7 @@ class Subscriber {
   void note_rewind(const RecordPosition& position);
   void end(Outcome outcome);
   void apply_pauses();
+  void cancel_overdue_handlers();
   Task<> finish_revocation();
   Task<> commit_now(std::chrono::milliseconds limit);
   void gather_commits();
@@ -120,6 +128,8 @@ class Subscriber {
   Channel<bool> stop_;
   bool stopping_ = false;
   std::optional<kafka::Revoked> revoked_;
+  Moment cancel_handlers_at_ = Moment::max();
+  std::map<kafka::TopicPartition, Tenure> tenures_;
   std::map<kafka::TopicPartition, std::int64_t> to_commit_;
   bool committing_ = false;
   Moment next_commit_ = {};

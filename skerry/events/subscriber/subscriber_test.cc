@@ -215,7 +215,7 @@ TEST_F(SubscriberTest, drains_running_handlers_before_releasing_partition) {
       --running;
     });
     for (int partition = 0; partition < 2; ++partition) {
-      kafka::Record record = bench.record(StringValue(), "k");
+      kafka::Record record = bench.record(StringValue(), "k" + std::to_string(partition));
       record.partition = partition;
       bench.kafka.append(record);
     }

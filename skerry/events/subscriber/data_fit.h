@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Recognizes data that has nothing to do with its handler's type. Parsers skip unknown fields and give missing ones
+// their defaults, so such data would reach the handler as an empty event.
+#pragma once
+
+#include "skerry/base/result.h"
+#include "skerry/events/cloud_event.h"
+#include "skerry/events/schema.h"
+
+namespace skerry::events::internal {
+
+/// Fails with INVALID_ARGUMENT and kUndecodableDetail if the data has fields and the type knows none of them. An event
+/// that names its type passes if that type may be empty. A `plain` record does not, and also fails if it is the
+/// envelope of a well-known producer. Malformed data is left to the parser.
+Result<> check_data_fits(const EventSchema& schema, const CloudEvent& event, bool plain);
+
+}  // namespace skerry::events::internal

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/events/subscriber/data_fit.h"
+
+#include <gtest/gtest.h>
+
+#include "skerry/events/testing/bench.h"
+
+namespace skerry::events::data_fit_test {
+
+struct Paid {
+  std::string id;
+  int cents = 0;
+};
+BOOST_DESCRIBE_STRUCT(Paid, (), (id, cents))
+
+struct Noted {
+  std::optional<std::string> note;
+};
+BOOST_DESCRIBE_STRUCT(Noted, (), (note))
+
+struct Wrapped {
+  Paid payload;
+};
+BOOST_DESCRIBE_STRUCT(Wrapped, (), (payload))
+
+template <class T>
+bool fits(std::string data, bool plain) {
+  CloudEvent event;
+  event.format = schema_of<T>().format == "json" ? DataFormat::kJson : DataFormat::kProtobuf;
+  event.data = std::move(data);
+  return internal::check_data_fits(schema_of<T>(), event, plain).has_value();
+}
+
+TEST(DataFit, accepts_data_that_the_type_knows_in_part_or_that_is_empty) {
+  for (const bool plain : {true, false}) {
+    for (const char* json : {R"({"cents":7})", R"({ "new":1,"cents":7})", "{}", R"({"id":"after","data":1})"}) {
+      EXPECT_TRUE(fits<Paid>(json, plain)) << json;
+    }
+    EXPECT_TRUE(fits<Wrapped>(R"({"schema":{},"payload":{"cents":7}})", plain));
+    EXPECT_TRUE(fits<testing::StringValue>("\x10\x01\x0a\x01x", plain));
+    EXPECT_TRUE(fits<testing::StringValue>("", plain));
+  }
+}
+
+TEST(DataFit, unknown_fields_alone_pass_only_in_a_named_event_whose_type_may_be_empty) {
+  EXPECT_FALSE(fits<Paid>(R"({"amount":7})", false));
+  EXPECT_FALSE(fits<Noted>(R"({"amount":7})", true));
+  EXPECT_TRUE(fits<Noted>(R"({"amount":7})", false));
+  EXPECT_FALSE(fits<testing::StringValue>("\x10\x01", true));
+  EXPECT_FALSE(fits<testing::StringValue>("\x08\x01", true)) << "a number in place of the string";
+  EXPECT_TRUE(fits<testing::StringValue>("\x10\x01", false));
+}
+
+class SubscriberDataFitTest : public testing::EventsTest {};
+
+TEST_F(SubscriberDataFitTest, a_plain_record_in_an_envelope_becomes_a_dead_letter) {
+  run([](testing::Bench& bench) -> Task<> {
+    bench.options.accept_plain_records = true;
+    std::vector<int> handled;
+    bench.on<Paid>([&handled](Paid paid) -> Task<> {
+      handled.push_back(paid.cents);
+      co_return;
+    });
+    for (const char* json : {R"({"schema":{},"payload":{"cents":1}})", R"({"before":null,"after":{"cents":2}})",
+                             R"({"id":"e1","specversion":"1.0","data":{"cents":3}})", R"({"cents":4})"}) {
+      bench.kafka.append({.topic = "orders", .key = "a", .value = json});
+    }
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_EQ(handled, std::vector<int>{4});
+    EXPECT_EQ(bench.buried.size(), 3U);
+    const DeathCertificate death = exhume(bench.buried.at(1))->death;
+    EXPECT_EQ(death.reason, DeadReason::kNotAnEvent);
+    EXPECT_TRUE(death.error.contains("Debezium")) << death.error;
+  });
+}
+
+}  // namespace skerry::events::data_fit_test
