@@ -18,7 +18,7 @@ skerry_library(events
        replays.cc replay/publishing_guard.cc replay/replay_control.cc replay/replay_format.cc retry/retry_gate.cc
        retry/retry_queue.cc retry/retry_topic.cc schedule/schedule.cc schema.cc schemas.cc schema/schema_check.cc
        internal/contract.cc internal/schema_fields.cc
-       bus/pruning.cc dead_letters/letter_format.cc schema/schema_topic.cc
+       bus/pruning.cc dead_letters/letter_format.cc internal/unsent_events.cc schema/schema_topic.cc
        subscriber/data_fit.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage

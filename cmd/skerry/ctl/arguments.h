@@ -7,6 +7,7 @@
 //   skerry ctl dlq redrive TOPIC GROUP ID...   skerry ctl saga retry ID...
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
+//   skerry ctl outbox list SERVICE | discard SERVICE ID...
 //   skerry ctl replay start TOPIC GROUP --since DURATION | status [TOPIC [GROUP]] | cancel TOPIC GROUP
 //   skerry ctl schemas list [TOPIC] | pin TOPIC NAME | forget TOPIC NAME
 //   skerry ctl gateway [enable KIND NAME | disable KIND NAME | set KIND NAME POSITION]
@@ -34,6 +35,7 @@
 #include "cmd/skerry/ctl/gateway_command.h"
 #include "cmd/skerry/ctl/keys_command.h"
 #include "cmd/skerry/ctl/logs_command.h"
+#include "cmd/skerry/ctl/outbox_command.h"
 #include "cmd/skerry/ctl/query_command.h"
 #include "cmd/skerry/ctl/replay_command.h"
 #include "cmd/skerry/ctl/schemas_command.h"
@@ -86,6 +88,7 @@ class CtlArguments {
   /// own fallback would apply the variable for every subcommand sharing the option, overriding it.)
   std::optional<DeadLetterArguments> dead_letters() const;
   std::optional<ConfigArguments> config() const;
+  std::optional<OutboxArguments> outbox() const;
   std::optional<ReplayArguments> replay() const;
   std::optional<SchemasArguments> schemas() const;
   std::optional<KeysArguments> keys() const;
@@ -106,6 +109,7 @@ class CtlArguments {
 
   DeadLetterArguments dead_letters_;
   ConfigArguments config_;
+  OutboxArguments outbox_;
   ReplayArguments replay_;
   SchemasArguments schemas_;
   KeysArguments keys_;
@@ -117,6 +121,7 @@ class CtlArguments {
   LogsArguments logs_;
   CLI::App* dead_letter_command_ = nullptr;
   CLI::App* config_command_ = nullptr;
+  CLI::App* outbox_command_ = nullptr;
   CLI::App* replay_command_ = nullptr;
   CLI::App* schemas_command_ = nullptr;
   CLI::App* keys_command_ = nullptr;

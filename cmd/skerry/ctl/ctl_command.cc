@@ -39,6 +39,10 @@ int run_ctl(const CtlArguments& arguments) {
     const Result<> outcome = runtime.run([&] { return run_dead_letter_command(*dead_letters, output); });
     return finish_ctl("dlq", outcome, output);
   }
+  if (const auto outbox = arguments.outbox()) {
+    const Result<> outcome = runtime.run([&] { return run_outbox_command(*outbox, output); });
+    return finish_ctl("outbox", outcome, output);
+  }
   if (const auto replay = arguments.replay()) {
     const Result<> outcome = runtime.run([&] { return run_replay_command(*replay, output); });
     return finish_ctl("replay", outcome, output);

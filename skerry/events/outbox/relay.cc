@@ -170,7 +170,11 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
       end.error = Error::aborted("the outbox lease has expired");
       break;
     }
-    Result<> sent = co_await send_(std::move(row.record)).result();
+    if (!row.record) {
+      end.error = row.record.error();
+      break;
+    }
+    Result<> sent = co_await send_(*std::move(row.record)).result();
     if (!sent) {
       end.error = std::move(sent).error();
       break;
@@ -209,8 +213,11 @@ void OutboxRelay::end_lane(LaneEnd end) {
     metrics_.outbox_failures.increment();
     const auto pause = backoff_delay({.first = options_.first_retry, .max = options_.max_retry}, state.failures);
     state.retry_at = steady_now() + pause;
-    log::warning("cannot send an outbox event; retrying",
-                 {{"lane", end.lane}, {"failures", state.failures}, {"error", end.error->to_string()}});
+    log::warning("cannot send an outbox event; retrying until it is sent or removed with `skerry ctl outbox discard`",
+                 {{"id", end.positions.at(end.acknowledged)},
+                  {"lane", end.lane},
+                  {"failures", state.failures},
+                  {"error", end.error->to_string()}});
     return;
   }
   const bool more = state.passed_over;

@@ -110,8 +110,8 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor c
   std::vector<OutboxRow> rows;
   rows.reserve(stored.size());
   for (const StoredRow& row : stored) {
-    kafka::Record record = co_await load_record(row.record.bytes);
-    std::string lane = lane_of(row.position, record);
+    Result<kafka::Record> record = load_record(row.record.bytes);
+    std::string lane = record ? lane_of(row.position, *record) : "@" + std::to_string(row.position);
     rows.push_back(
         {.position = row.position, .lane = std::move(lane), .lane_hash = row.lane, .record = std::move(record)});
   }

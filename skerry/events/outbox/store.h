@@ -26,7 +26,8 @@ struct OutboxRow {
   std::string lane;
   /// PostgreSQL: identifies the lane in queries. Lanes with the same hash wait for each other.
   std::int64_t lane_hash = 0;
-  kafka::Record record;
+  /// An error if the row is corrupt.
+  Result<kafka::Record> record;
 };
 
 /// The rows that a relay does not need to read again.

@@ -1,0 +1,323 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What an operator relies on, with buses on the platform's broker: its groups, topic limits and refusals are real.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <atomic>
+#include <functional>
+#include <mutex>
+#include <set>
+
+#include "cmd/skerry/ctl/dead_letter_command.h"
+#include "cmd/skerry/ctl/outbox_command.h"
+
+#include "platform/kafka/server.h"
+#include "skerry/async/runtime.h"
+#include "skerry/async/scope.h"
+#include "skerry/events/bus.h"
+#include "skerry/events/schemas.h"
+#include "skerry/kafka/admin.h"
+#include "skerry/kafka/producer.h"
+#include "skerry/sql/testing/test_databases.h"
+#include "skerry/telemetry/telemetry.h"
+#include "skerry/testing/eventually.h"
+
+namespace skerry::cmd::events_on_broker_test {
+
+using namespace std::chrono_literals;
+using events::Bus;
+using Texts = std::vector<std::string>;
+
+struct Paid {
+  std::string order;
+  int cents = 0;
+};
+BOOST_DESCRIBE_STRUCT(Paid, (), (order, cents))
+
+struct PaidWithoutCents {
+  std::string order;
+  static constexpr std::string_view kEventType = "Paid";
+};
+BOOST_DESCRIBE_STRUCT(PaidWithoutCents, (), (order))
+
+class KeptLog final : public telemetry::LogSink {
+ public:
+  void write(std::string_view line) override {
+    const std::lock_guard lock(mutex_);
+    lines_.emplace_back(line);
+  }
+  std::ptrdiff_t count(std::string_view text) {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::count_if(lines_, [text](const std::string& line) { return line.contains(text); });
+  }
+
+ private:
+  std::mutex mutex_;
+  Texts lines_;
+};
+
+template <class Condition>
+Task<> until(Condition condition, std::source_location caller = std::source_location::current()) {
+  return skerry::testing::eventually(std::move(condition), {.poll_interval = 20ms}, caller);
+}
+
+/// Runs the body beside the task, then cancels the task.
+Task<> beside(std::function<Task<>()> task, std::function<Task<>()> body) {
+  const Result<> ended = co_await with_scope([&](Scope& scope) -> Task<> {
+                           scope.go(task);
+                           co_await body();
+                           scope.cancel();
+                         }).result();
+  if (ended.error().code() != Code::kCancelled) co_await ended.error();
+}
+
+class EventsOnBroker : public ::testing::Test {
+ protected:
+  /// Runs the body on one worker, with the topic "orders".
+  void run(const std::function<Task<>()>& body, const std::string& max_message_bytes = "1000000") {
+    auto sink = std::make_unique<KeptLog>();
+    log_ = sink.get();
+    telemetry::Telemetry telemetry({.log = {.sink = std::move(sink)}});
+    Runtime runtime({.workers = 1});
+    const Result<> ended = runtime.run([&]() -> Task<> {
+      const telemetry::AttachTelemetry attached(telemetry);
+      platform::kafka::ServerOptions options{.data_directory = directory_.path("kafka"),
+                                             .listen = *net::Address::from_ip("127.0.0.1", 0)};
+      options.groups.initial_rebalance_delay = 0ms;
+      const auto server = co_await platform::kafka::Server::open(std::move(options));
+      Result<> outcome;
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        scope.go([&] { return server->run(); });
+        broker_ = server->address().to_string();
+        outcome = co_await with_clients(body, max_message_bytes).result();
+        co_await server->stop(5s);
+      });
+      co_await std::move(outcome);
+    });
+    EXPECT_TRUE(ended) << ended.error().to_string();
+  }
+
+  Task<std::unique_ptr<Bus>> bus(std::string source, sql::Database* database = nullptr) {
+    events::BusOptions options{.brokers = broker_, .source = std::move(source), .database = database};
+    options.outbox.max_retry = 200ms;
+    options.properties = {{"heartbeat.interval.ms", "100"}};
+    return Bus::create(std::move(options));
+  }
+  /// Runs the body beside a member of the group "order" that reads T.
+  template <class T>
+  Task<> with_subscriber(std::function<Task<>()> body) {
+    const auto member = co_await bus("order");
+    member->subscribe<T>("orders", "order", [](T) -> Task<> { co_return; });
+    co_await beside([&] { return member->run(); }, std::move(body));
+  }
+  /// Waits until the recorded entries of the role have these numbers of fields.
+  Task<> until_recorded(events::SchemaRole role, std::multiset<std::size_t> wanted) {
+    events::Schemas schemas(*producer_, *admin_);
+    co_await until([&]() -> Task<bool> {
+      std::multiset<std::size_t> found;
+      const std::vector<events::SchemaEntry> entries = co_await schemas.list();
+      for (const events::SchemaEntry& entry : entries) {
+        if (entry.role == role) found.insert(entry.schema.fields.size());
+      }
+      co_return found == wanted;
+    });
+  }
+  Task<> record(events::SchemaRole role, std::string owner, events::EventSchema schema) {
+    events::Schemas schemas(*producer_, *admin_);
+    events::SchemaEntry entry{"orders", role, std::move(owner), std::move(schema)};
+    co_await schemas.add(std::move(entry));
+  }
+  Task<> until_members(std::size_t count) {
+    co_await until([&]() -> Task<bool> {
+      const kafka::GroupDescription group = co_await admin_->describe_group("order");
+      co_return group.state == "Stable" && group.members.size() == count;
+    });
+  }
+  /// Writes a record and its dead letter, whose original is gone if `lost`.
+  Task<> write_letter(std::string key, std::size_t bytes, bool truncated, bool lost = false) {
+    kafka::Record record{.topic = "orders", .partition = 0, .key = std::move(key), .value = std::string(bytes, 'x')};
+    record.timestamp = std::chrono::floor<std::chrono::milliseconds>(system_now());
+    record.offset = (co_await producer_->send(record)).offset;
+    const events::DeathCertificate death{
+        .position = events::position_of(record), .timestamp = record.timestamp - (lost ? 1h : 0h), .group = "order"};
+    kafka::Record letter = events::bury(std::move(record), death);
+    if (truncated) letter = events::truncate_letter(std::move(letter));
+    co_await producer_->prepare(letter.topic);
+    co_await producer_->send(std::move(letter));
+  }
+  Task<Texts> keys_in(std::string topic) {
+    Texts keys;
+    const auto records = co_await admin_->read_range({std::move(topic), 0}, 0, 100);
+    for (const kafka::Record& record : records) keys.push_back(record.key.value_or(""));
+    co_return keys;
+  }
+
+  disk::TemporaryDirectory directory_;
+  sql::TestDatabases databases_;
+  KeptLog* log_ = nullptr;
+  std::string broker_;
+  std::shared_ptr<kafka::Admin> admin_;
+  std::shared_ptr<kafka::Producer> producer_;
+
+ private:
+  Task<> with_clients(std::function<Task<>()> body, std::string max_message_bytes) {
+    const kafka::AdminOptions reading{.connection = {.brokers = broker_}};
+    const kafka::ProducerOptions writing{.connection = reading.connection,
+                                         .max_record_bytes = events::kMaxDeadLetterBytes};
+    admin_ = co_await kafka::Admin::create(reading);
+    producer_ = co_await kafka::Producer::create(writing);
+    const kafka::TopicSpec orders{.name = "orders", .config = {{"max.message.bytes", std::move(max_message_bytes)}}};
+    co_await admin_->ensure_topic(orders);
+    Result<> ended = co_await body().result();
+    admin_.reset();
+    producer_.reset();
+    co_await std::move(ended);
+  }
+};
+
+TEST_F(EventsOnBroker, a_subscriber_version_is_recorded_while_a_member_has_it) {
+  run([this]() -> Task<> {
+    constexpr auto kSubscriber = events::SchemaRole::kSubscriber;
+    // As a program that does not tell its version leaves it.
+    co_await record(kSubscriber, "order", {.type = "Paid", .format = "json"});
+    co_await with_subscriber<Paid>([this]() -> Task<> {
+      co_await until_recorded(kSubscriber, {2});
+      co_await with_subscriber<PaidWithoutCents>([this]() -> Task<> {
+        co_await until_members(2);
+        co_await until_recorded(kSubscriber, {1, 2});
+      });
+      co_await until_recorded(kSubscriber, {2});
+    });
+    co_await with_subscriber<PaidWithoutCents>([this] { return until_recorded(events::SchemaRole::kSubscriber, {1}); });
+  });
+}
+
+TEST_F(EventsOnBroker, a_field_that_is_read_but_not_sent_is_logged_by_whichever_side_starts) {
+  run([this]() -> Task<> {
+    static constexpr std::string_view kWarning = "Paid.cents is not sent";
+    co_await record(events::SchemaRole::kSubscriber, "order", events::schema_of<Paid>());
+    co_await record(events::SchemaRole::kPublisher, "bank", events::schema_of<PaidWithoutCents>());
+    co_await with_subscriber<Paid>([this] { return until([this] { return log_->count(kWarning) == 1; }); });
+    const auto till = co_await bus("till");
+    co_await beside([&] { return till->run(); },
+                    [&]() -> Task<> {
+                      co_await till->publish(PaidWithoutCents{}, "k", {.topic = "orders"});
+                      co_await until([this] { return log_->count(kWarning) == 2; });
+                    });
+  });
+}
+
+TEST_F(EventsOnBroker, a_publisher_that_is_rolled_back_is_the_last_version_again) {
+  run([this]() -> Task<> {
+    co_await record(events::SchemaRole::kPublisher, "bank", events::schema_of<Paid>());
+    co_await record(events::SchemaRole::kPublisher, "bank", events::schema_of<PaidWithoutCents>());
+    const auto bank = co_await bus("bank");
+    events::Schemas schemas(*producer_, *admin_);
+    co_await beside([&] { return bank->run(); },
+                    [&]() -> Task<> {
+                      co_await bank->publish(Paid{}, "k", {.topic = "orders"});
+                      co_await until([&]() -> Task<bool> {
+                        const std::vector<events::SchemaEntry> entries = co_await schemas.list();
+                        co_return entries.back().schema == events::schema_of<Paid>();
+                      });
+                    });
+  });
+}
+
+TEST_F(EventsOnBroker, a_large_letter_is_redriven_and_a_lost_one_stops_only_its_key) {
+  const auto body = [this]() -> Task<> {  // tidy: allow(capture) outlives run()
+    co_await write_letter("lost", 1, true, true);
+    co_await write_letter("large", 2'000'000, true);
+    co_await write_letter("lost", 1, false);
+    co_await write_letter("small", 1, false);
+    DeadLetterArguments arguments;
+    arguments.kafka = broker_;
+    arguments.action = DeadLetterAction::kRedrive;
+    arguments.topic = "orders";
+    arguments.group = "order";
+    arguments.all = true;
+    std::string output;
+    const Result<> ended = co_await run_dead_letter_command(arguments, output).result();
+    EXPECT_TRUE(ended.error().message().contains("dead letter 0:0")) << ended.error().to_string();
+    EXPECT_EQ(output, "redriven 2 dead letters of orders for order\n");
+    const Texts keys = co_await keys_in("orders.order.retry");
+    EXPECT_EQ(keys, (Texts{"large", "small"}));
+  };
+  run(body, "3000000");
+}
+
+TEST_F(EventsOnBroker, an_event_has_one_letter_which_the_replay_that_handles_it_resolves) {
+  run([this]() -> Task<> {
+    const auto database = co_await databases_.open("order");
+    const auto order = co_await bus("order", database.get());
+    const kafka::TopicSpec retries{.name = "orders.order.retry"};
+    co_await admin_->ensure_topic(retries);
+    std::atomic<bool> healed = false;
+    order->subscribe<Paid>("orders", "order", [&healed](Paid) -> Task<> {
+      if (!healed) co_await Error::invalid_argument("not yet");
+    });
+    const auto until_letters = [&](std::ptrdiff_t deaths, std::size_t listed) {
+      return until([&, deaths, listed]() -> Task<bool> {
+        if (log_->count("became a dead letter") != deaths) co_return false;
+        const auto letters = co_await order->dead_letters().list("orders", "order");
+        co_return letters.size() == listed;
+      });
+    };
+    co_await beside(
+        [&] { return order->run(); },
+        [&]() -> Task<> {
+          co_await order->publish(Paid{}, "k", {.topic = "orders"});
+          co_await until_letters(1, 1);
+          co_await until([this]() -> Task<bool> { co_return !(co_await admin_->committed("order")).empty(); });
+          co_await order->replays().start("orders", "order", {});
+          co_await until_letters(2, 1);
+          healed = true;
+          co_await order->replays().start("orders", "order", {});
+          co_await until_letters(2, 0);
+        });
+  });
+}
+
+TEST_F(EventsOnBroker, an_operator_discards_an_outbox_event_that_the_broker_refuses) {
+  const auto body = [this]() -> Task<> {  // tidy: allow(capture) outlives run()
+    const sql::DatabaseOptions options = databases_.options("bank");
+    const auto database = co_await sql::Database::open(options);
+    const auto bank = co_await bus("bank", database.get());
+    co_await database->transaction([&](sql::Transaction& tx) -> Task<> {
+      for (const char* key : {"corrupt", "stuck", "stuck", "free"}) {
+        const auto stored = co_await tx.one<int>("select count(*) from skerry_outbox");
+        const Paid paid{.order = std::string(stored == 1 ? 50'000 : 1, 'x')};
+        co_await bank->outbox().publish(tx, paid, key, {.topic = key == std::string("free") ? "others" : "orders"});
+      }
+      co_await tx.execute("update skerry_outbox set record = ? where position = 1", sql::Blob{"\xff"});
+    });
+    const auto until_unsent = [&](std::int64_t count) {
+      return until([&, count]() -> Task<bool> { co_return (co_await bank->outbox().backlog()).events == count; });
+    };
+    OutboxArguments arguments;
+    arguments.service = options.schema;
+    arguments.database = options.url.empty() ? options.path : options.url;
+    std::string output;
+    co_await beside([&] { return bank->run(); },
+                    [&]() -> Task<> {
+                      co_await until_unsent(3);
+                      co_await run_outbox_command(arguments, output);
+                      EXPECT_TRUE(output.contains("(corrupt)") && output.contains("stuck  Paid  50")) << output;
+                      arguments.ids = {1, 99, 2};
+                      const Result<> ended = co_await run_outbox_command(arguments, output).result();
+                      EXPECT_EQ(ended.error().code(), Code::kNotFound);
+                      EXPECT_TRUE(output.ends_with("discarded 2 events\n")) << output;
+                      co_await until_unsent(0);
+                    });
+    const Texts keys = co_await keys_in("orders");
+    EXPECT_TRUE(!keys.empty() && keys.back() == "stuck");
+    arguments.service = "misspelt";
+    if (options.url.empty()) arguments.database += ".misspelt";
+    const Result<> misspelt = co_await run_outbox_command(arguments, output).result();
+    EXPECT_EQ(misspelt.error().code(), Code::kNotFound);
+  };
+  run(body, "20000");
+}
+
+}  // namespace skerry::cmd::events_on_broker_test
