@@ -131,6 +131,15 @@ TEST_F(TraceRetentionTest, startup_and_lookups_do_not_read_unrelated_sealed_segm
   EXPECT_EQ(open_files() - before, 2);
 }
 
+TEST_F(TraceRetentionTest, senders_that_come_and_go_leave_no_files_open) {
+  open();
+  const std::ptrdiff_t before = open_files();
+  for (std::uint64_t i = 1; i <= 20; ++i) append("job-" + std::to_string(i), {{.trace = i, .span = i}});
+  store_->expire(system_now() + 2min);
+  EXPECT_EQ(open_files(), before);
+  EXPECT_TRUE(has(20));
+}
+
 TEST_F(TraceRetentionTest, keeps_a_bounded_number_of_segments_open) {
   open();
   for (std::uint64_t i = 1; i <= 3 * kMaxOpenSealedSegments; ++i) {

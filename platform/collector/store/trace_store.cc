@@ -31,6 +31,8 @@ constexpr std::uint64_t kMinSegmentBytes = 16 * 1024;
 constexpr std::uint64_t kMaxSegmentBytes = 4 * 1024 * 1024;
 /// A segment is sealed after this time even if it is not full, so that it can expire.
 constexpr std::chrono::milliseconds kMaxSegmentAge = std::chrono::hours(1);
+/// A name that has come and gone must not keep a file open. Later segments stay open, or a rare sender would get many.
+constexpr std::chrono::milliseconds kFirstSegmentIdleTimeout = std::chrono::minutes(1);
 /// The number of segments that one write may evict to get space on a full disk.
 constexpr int kMaxEvictionsPerWrite = 4;
 constexpr std::uint64_t kEndOfTime = std::numeric_limits<std::uint64_t>::max();
@@ -342,7 +344,8 @@ void TraceStore::expire(std::chrono::system_clock::time_point now) {
     const std::chrono::milliseconds max_age =
         std::min(kMaxSegmentAge, service->retention() / static_cast<int>(kSegmentsPerQuota));
     const bool has_clock_gone_back = service->active_since() > system_now() + kMinClockJump;
-    if (service->active() != nullptr && (age(service->active_since()) >= max_age || has_clock_gone_back))
+    const bool has_left = !service->oldest_sealed(now) && age(service->last_written()) >= kFirstSegmentIdleTimeout;
+    if (service->active() != nullptr && (age(service->active_since()) >= max_age || has_clock_gone_back || has_left))
       service->seal();
     while (age(service->oldest_sealed(now).value_or(now)) > service->retention()) forget_oldest(*service);
   }
