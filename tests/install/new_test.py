@@ -60,7 +60,7 @@ class NewTest(unittest.TestCase):
             source.write_text(source.read_text().replace("Hello, ", "Ahoy, "))
             wait_until("the new answer", lambda: b"Ahoy, world!" in dev.request("GET", "/hello/world").body, limit=300)
 
-    @unittest.skipUnless("clang" in COMPILER, "only clang has the check")  # tidy: allow(skip)
+    @unittest.skipUnless("clang" in COMPILER, "needs clang")  # tidy: allow(skip) GCC has no such check
     def test_the_tests_find_a_handler_whose_task_outlives_its_parameter(self) -> None:
         self.command(self.folder, "skerry", "new", "dangling")
         project = self.folder / "dangling"
