@@ -152,7 +152,10 @@ class Authority(unittest.TestCase):
         wait_until("the certificate expires", has_expired)
         # Open connections go on; lazy has none for HTTP yet.
         self.assertEqual(project.request("GET", "/grpc").body, b"by grpc")
-        self.assertIn("the certificate of echo expired on", project.request("GET", "/http").error["message"])
+        refused = project.request("GET", "/http")
+        self.assertEqual(refused.status, 503)
+        self.assertNotIn("certificate", refused.error["message"])
+        wait_until("the cause is logged", lambda: "the certificate of echo expired on" in project.output())
         (self.folder / "away").rename(project.data / "mtls/authority")
         wait_until("calls work again", lambda: project.request("GET", "/http").body == b"echo")
         wait_until("the problem is gone", lambda: "ca.crt" not in problems())
