@@ -25,8 +25,9 @@ def project(folder, instances=1):
     """The shop's project with orders on events, and with so many instances of each service (of inventory two)."""
     text = SHOP.read_text().replace("mode: sync", "mode: events")
     if instances > 1:
-        text = re.sub(r"program: shop-(\w+)}", rf"program: shop-\1, instances: {instances}}}", text)
+        text = re.sub(r"(program: shop-\w+)(?=}|, env:)", rf"\1, instances: {instances}", text)
         text = text.replace("program: shop-order\n", f"program: shop-order\n    instances: {instances}\n")
+        assert text.count("instances: ") == text.count("program: "), text
     path = pathlib.Path(folder) / "skerry.yaml"
     path.write_text(text)
     return path
