@@ -20,7 +20,11 @@ SagaMetrics::SagaMetrics(telemetry::Metrics& metrics)
 void SagaMetrics::count_changes(const std::string& saga, const Progress& before, const Progress& after) {
   for (std::size_t i = 0; i < after.steps.size(); ++i) {
     const StepProgress& step = after.steps[i];
-    if (step.state == before.steps[i].state) continue;
+    if (step.state == before.steps[i].state) {
+      // After a short pause, the next attempt starts in the turn that ended the last one.
+      if (step.attempts > before.steps[i].attempts) retries_.with({saga, step.name}).increment();
+      continue;
+    }
     switch (step.state) {
       case StepState::kDone:
       case StepState::kRefused:

@@ -194,6 +194,17 @@ TEST_F(RunnerTelemetry, counts_steps_outcomes_compensations_retries_and_ignored_
   EXPECT_EQ(metric("skerry_saga_replies_ignored_total", {"unknown"}), 1);
 }
 
+TEST_F(RunnerTelemetry, counts_a_retry_that_starts_in_the_turn_of_the_failure) {
+  internal::SagaMetrics metrics(telemetry_.metrics());
+  Progress before;
+  before.steps.push_back({.name = "reserve", .state = StepState::kRunning, .attempts = 1});
+  Progress after = before;
+  after.steps[0].attempts = 2;
+  metrics.count_changes("order", before, after);
+  metrics.count_changes("order", after, after);
+  EXPECT_EQ(metric("skerry_saga_retries_total", {"order", "reserve"}), 1);
+}
+
 TEST_F(RunnerTelemetry, reports_open_sagas_their_age_and_unknown_definitions) {
   internal::SagaMetrics metrics(telemetry_.metrics());
   const Plan order{"order", 1, {}};
