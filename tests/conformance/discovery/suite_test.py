@@ -157,8 +157,13 @@ class Suite(DiscoveryTest):
         running.wait_until("the instance is called", is_called)
         running.wait_until("its entry has expired", lambda: self.ctl("instances", "list", "silent") == "no instances\n")
         self.assertEqual(answers(caller, "/call/silent", 24), {"lost": 24})
+        logged = len(caller.output())
         lost.close()
-        running.wait_until("the dead instance is dropped", lambda: b"no endpoint" in caller.get("/call/silent").body)
+
+        def is_dropped() -> bool:
+            return caller.get("/call/silent").status == 503 and "no endpoint for silent" in caller.output()[logged:]
+
+        running.wait_until("the dead instance is dropped", is_dropped)
 
     def test_a_service_and_a_gateway_start_during_an_outage(self) -> None:
         self.instance("kept", "a")
