@@ -61,6 +61,9 @@ class Network:
     def _is_cut(self, source: int | None, target: int) -> bool:
         return source != target and (source in self.cut_off or target in self.cut_off)
 
+    def _member_with_port(self, local_port: int) -> int | None:
+        return next((member for member, pid in list(self.pids.items()) if owns_connection(pid, local_port)), None)
+
     async def _listen(self, member: int, port: int) -> None:
         address = advertised_address(member)
         await asyncio.start_server(functools.partial(self._relay_connection, member, port), address, port)
@@ -77,8 +80,8 @@ class Network:
                                 writer: asyncio.StreamWriter) -> None:
         with contextlib.closing(writer), contextlib.suppress(OSError):
             source_port = writer.get_extra_info("peername")[1]
-            members = list(self.pids.items())
-            source = next((member for member, pid in members if owns_connection(pid, source_port)), None)
+            # With many sockets on the machine this takes long enough to hold up the members' heartbeats.
+            source = await asyncio.to_thread(self._member_with_port, source_port)
             far_reader, far_writer = await asyncio.open_connection(real_address(target), port)
 
             async def copy(origin: asyncio.StreamReader, destination: asyncio.StreamWriter) -> None:
