@@ -34,7 +34,7 @@ TEST(DiskProblems, a_disk_without_inodes_is_full) {
 
 TEST(DiskProblems, measures_each_disk_under_the_data_directory_once) {
   const disk::TemporaryDirectory temporary;
-  const std::filesystem::path data = temporary.path();
+  const std::filesystem::path& data = temporary.path();
   std::filesystem::create_directories(data / "services" / "order");
   std::filesystem::create_directory_symlink("/proc/self", data / "services" / "elsewhere");
   const std::vector<DiskUsage> disks = disks_under(data).value();

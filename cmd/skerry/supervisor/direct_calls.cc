@@ -13,7 +13,6 @@
 #include <cerrno>
 #include <charconv>
 #include <cstddef>
-#include <cstring>
 #include <filesystem>
 #include <set>
 #include <string>
@@ -51,7 +50,7 @@ static_assert(offsetof(KernelTcpInfo, last_data_recv) == offsetof(tcp_info, tcpi
 template <class T>
 T read_kernel_struct(std::string_view bytes) {
   T value{};
-  std::memcpy(&value, bytes.data(), std::min(sizeof value, bytes.size()));
+  bytes.copy(reinterpret_cast<char*>(&value), sizeof value);
   return value;
 }
 

@@ -204,7 +204,7 @@ TEST_F(AmqpClient, restores_an_auto_delete_queue_only_while_it_has_a_consumer) {
     Consumer cancelling = co_await client.consume(cancelled);
     cancelling.cancel();
     for (const std::string& name : {queue_, left}) co_await client.consume(name);
-    const auto until_deleted = [](Client asking, std::string name) {
+    const auto until_deleted = [](const Client& asking, const std::string& name) {
       return times_out_with(Code::kNotFound, name, [=]() -> Task<> { co_await asking.queue_status(name); });
     };
     for (const std::string& name : {left, cancelled}) co_await until_deleted(client, name);
