@@ -119,7 +119,7 @@ bool KeyedDispatcher::pass(const RecordPosition& position, bool done) {
   return rewound;
 }
 
-void KeyedDispatcher::push_parked(Delivery delivery) {
+void KeyedDispatcher::push_parked(Delivery delivery, bool last) {
   const auto found = partitions_.find(delivery.record.where());
   if (found == partitions_.end() || found->second.revoked) return;
   const std::uint64_t id = lane_of(delivery.record);
@@ -137,7 +137,7 @@ void KeyedDispatcher::push_parked(Delivery delivery) {
     *older = std::move(delivery);
     return;
   }
-  lane.deliveries.insert(place, std::move(delivery));
+  lane.deliveries.insert(last ? lane.deliveries.end() : place, std::move(delivery));
   if (lane.state == LaneState::kReady && was_empty) ready_.push_back(id);
 }
 

@@ -113,7 +113,8 @@ class KeyedDispatcher {
   bool pass(const RecordPosition& position, bool done);
   /// Queues an event from the database ahead of all others with its key: a parked one, unless it is marked as queued.
   /// A queued one replaces another of its partition that has not started. Ignored if its partition is not assigned.
-  void push_parked(Delivery delivery);
+  /// With `last`, it goes behind the others instead.
+  void push_parked(Delivery delivery, bool last = false);
   /// True if the dispatcher holds no delivery with this key.
   bool idle(const kafka::Record& of_key) const;
 

@@ -37,6 +37,24 @@ TEST(KeyedDispatcher, runs_sequentially_per_key_and_concurrently_across_keys) {
   EXPECT_EQ(take_all(dispatcher), (std::vector<std::int64_t>{1}));
 }
 
+TEST(KeyedDispatcher, a_retry_that_is_always_due_does_not_starve_new_events_of_its_key) {
+  KeyedDispatcher dispatcher({});
+  dispatcher.assign(kFirst);
+  const auto sweep = [&] { dispatcher.push_parked({.record = record(0, "a"), .queued = true}, /*last=*/true); };
+  sweep();
+  dispatcher.push(record(1, "a"));
+  dispatcher.push(record(2, "a"));
+  std::vector<std::int64_t> taken;
+  for (int i = 0; i < 4; ++i) {
+    const auto delivery = dispatcher.take(kNow);
+    ASSERT_TRUE(delivery);
+    taken.push_back(delivery->record.offset);
+    sweep();
+    dispatcher.finish(*delivery);
+  }
+  EXPECT_EQ(taken, (std::vector<std::int64_t>{0, 1, 2, 0}));
+}
+
 TEST(KeyedDispatcher, does_not_order_keyless_records) {
   KeyedDispatcher dispatcher({});
   dispatcher.assign(kFirst);

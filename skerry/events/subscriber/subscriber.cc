@@ -364,8 +364,9 @@ void Subscriber::take_sweep(Swept swept) {
     dispatcher_.push_parked(
         {.record = std::move(release.record), .gap_given_up = release.gap_given_up, .suspect = true});
   }
+  // An event that is due again at every sweep must not keep the key's new events from joining the queue.
   for (kafka::Record& record : swept.due_retries) {
-    dispatcher_.push_parked({.record = std::move(record), .suspect = true, .queued = true});
+    dispatcher_.push_parked({.record = std::move(record), .suspect = true, .queued = true}, /*last=*/true);
   }
   for (const auto& [partition, full] : swept.queue_is_full) dispatcher_.set_blocked(partition, full);
 }
