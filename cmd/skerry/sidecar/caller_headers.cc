@@ -4,24 +4,17 @@
 #include <algorithm>
 
 #include "skerry/auth/identity_headers.h"
+#include "skerry/http/internal/header_spelling.h"
 #include "skerry/process/internal/caller_rules.h"
 
 namespace skerry::cmd {
 namespace {
 
+using http::internal::reads_as_header;
+using http::internal::remove_headers_if;
+
 const net::TlsInfo* tls_of(const http::Request& request) {
   return request.connection ? request.connection->tls.get() : nullptr;
-}
-
-/// `matches` gets each name as the program might read it. Returns whether any header was removed.
-template <class Matches>
-bool remove_headers_if(http::Headers& headers, const Matches& matches) {
-  std::vector<std::string> names;
-  for (const http::Headers::Field field : headers) {
-    if (matches(internal::folded_header_name(field.name))) names.emplace_back(field.name);
-  }
-  for (const std::string& name : names) headers.remove(name);
-  return !names.empty();
 }
 
 }  // namespace
@@ -31,7 +24,7 @@ void name_caller(http::Request& request) {
   // Without mutual TLS of its own, the sidecar may be behind a proxy that describes the client's certificate.
   const bool has_verified = tls != nullptr && tls->peer;
   remove_headers_if(request.headers, [has_verified](std::string_view name) {
-    return name == kCallerHeader || (has_verified && name == "x-forwarded-client-cert");
+    return reads_as_header(name, kCallerHeader) || (has_verified && reads_as_header(name, "x-forwarded-client-cert"));
   });
   // An ID that is not a valid header value leaves the caller unnamed.
   if (const auto id = internal::spiffe_id_of(tls)) (void)request.headers.add(kCallerHeader, *id);
@@ -43,8 +36,9 @@ bool remove_untrusted_auth_headers(http::Request& request, const std::vector<std
     return entry == "*" || entry == *id || entry == id->substr(id->rfind('/') + 1);
   };
   if (!id || std::ranges::any_of(trusted, names_caller)) return false;
-  return remove_headers_if(request.headers,
-                           [](std::string_view name) { return name.starts_with(auth::kIdentityHeaderPrefix); });
+  return remove_headers_if(request.headers, [](std::string_view name) {
+    return reads_as_header(name.substr(0, auth::kIdentityHeaderPrefix.size()), auth::kIdentityHeaderPrefix);
+  });
 }
 
 }  // namespace skerry::cmd

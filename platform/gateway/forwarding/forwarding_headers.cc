@@ -38,15 +38,6 @@ bool matches_one_of(std::span<const std::string_view> patterns, std::string_view
   return std::ranges::any_of(patterns, [&](std::string_view pattern) { return header_name_matches(pattern, name); });
 }
 
-template <class Predicate>
-void remove_headers_if(http::Headers& headers, const Predicate& is_removed) {
-  std::vector<std::string> names;
-  for (const http::Headers::Field field : headers) {
-    if (is_removed(field.name)) names.emplace_back(field.name);
-  }
-  for (const std::string& name : names) headers.remove(name);
-}
-
 }  // namespace
 
 bool is_forwarding_header(std::string_view name) { return matches_one_of(kForwardingHeaders, name); }
@@ -58,7 +49,7 @@ bool is_replaced_when_forwarded(std::string_view name) {
 }
 
 void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy) {
-  remove_headers_if(headers, [&](std::string_view name) {
+  http::internal::remove_headers_if(headers, [&](std::string_view name) {
     if (!is_forwarding_header(name)) return is_override_header(name);
     // No proxy sends a spelling such as X_Forwarded_For.
     return !from_trusted_proxy ||
@@ -68,7 +59,7 @@ void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy) {
 
 void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy,
                               const std::vector<std::string>& trusted_headers) {
-  remove_headers_if(headers, [&](std::string_view name) {
+  http::internal::remove_headers_if(headers, [&](std::string_view name) {
     if (std::ranges::count(trusted_headers, name) > 0) return !from_trusted_proxy;
     return is_forwarding_header(name) || is_override_header(name) || matches_one_of(kVendorHeaders, name) ||
            std::ranges::any_of(trusted_headers,

@@ -1,23 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// CGI, PHP and WSGI read X_User and X.User as X-User, so a check of a header's name must cover those spellings.
+// Patterns and kinds of header names, in every spelling that an upstream may accept.
 #pragma once
 
 #include <algorithm>
 #include <string_view>
 
-#include "skerry/http/internal/characters.h"
+#include "skerry/http/internal/header_spelling.h"
 
 namespace skerry::platform::gateway {
 
-/// Compares names, ignoring case and treating all punctuation alike.
-inline bool reads_as_header(std::string_view name, std::string_view other) {
-  const auto folded = [](char character) {
-    const char lower = http::internal::to_lower(character);
-    return (lower >= 'a' && lower <= 'z') || (lower >= '0' && lower <= '9') ? lower : '-';
-  };
-  return std::ranges::equal(name, other, {}, folded, folded);
-}
+using http::internal::reads_as_header;
 
 /// Like reads_as_header(), but a final "*" in the pattern matches any rest.
 inline bool header_name_matches(std::string_view pattern, std::string_view name) {

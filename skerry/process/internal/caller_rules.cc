@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "skerry/http/internal/header_spelling.h"
+
 namespace skerry::internal {
 namespace {
 
@@ -33,11 +35,10 @@ struct Readings {
 Readings readings_of(std::string_view method, std::string_view path, const http::Headers& headers) {
   Readings readings{{method}, {path}};
   for (const auto [name, value] : headers) {
-    if (!name.starts_with('x') && !name.starts_with('X')) continue;
-    const std::string folded = folded_header_name(name);
-    if (folded == "x-http-method-override" || folded == "x-http-method" || folded == "x-method-override") {
+    const auto is = [&name](std::string_view known) { return http::internal::reads_as_header(name, known); };
+    if (is("x-http-method-override") || is("x-http-method") || is("x-method-override")) {
       readings.methods.push_back(value);
-    } else if (folded == "x-original-url" || folded == "x-rewrite-url") {
+    } else if (is("x-original-url") || is("x-rewrite-url")) {
       readings.paths.push_back(value.substr(0, value.find('?')));
     }
   }
@@ -71,15 +72,6 @@ std::optional<std::string_view> spiffe_id_of(const net::TlsInfo* tls) {
     return std::nullopt;
   }
   return tls->peer->uris[0];
-}
-
-std::string folded_header_name(std::string_view name) {
-  std::string folded(name);
-  for (char& c : folded) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    if ((c < 'a' || c > 'z') && (c < '0' || c > '9')) c = '-';
-  }
-  return folded;
 }
 
 }  // namespace skerry::internal

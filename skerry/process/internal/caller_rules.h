@@ -35,7 +35,4 @@ Result<> check_caller(const std::vector<CallerRule>& rules, const net::TlsInfo* 
 /// The peer's SPIFFE ID, if its certificate has exactly one URI and that is one. `tls` may be null.
 std::optional<std::string_view> spiffe_id_of(const net::TlsInfo* tls);
 
-/// The name as a program with CGI's conventions reads it: in lower case, with all punctuation as "-".
-std::string folded_header_name(std::string_view name);
-
 }  // namespace skerry::internal
