@@ -60,6 +60,7 @@ Task<> follow_dns(UpstreamOptions upstream, Live<http::Endpoints> endpoints, Loo
   HostSet chosen;
   bool stands_for_name = true;
   bool was_failing = false;
+  bool was_cut = false;
   for (Backoff pause(kDnsPause);; co_await sleep(pause.next())) {
     Result<std::vector<net::Address>> found = co_await look_up(name).result();
     if (!std::exchange(was_failing, !found) && !found) {
@@ -68,7 +69,12 @@ Task<> follow_dns(UpstreamOptions upstream, Live<http::Endpoints> endpoints, Loo
     }
     if (!found) continue;
     pause.reset();
-    if (found->size() > kMaxDnsInstances) found->resize(kMaxDnsInstances);
+    const bool is_cut = found->size() > kMaxDnsInstances;
+    if (!std::exchange(was_cut, is_cut) && is_cut) {
+      log::warning("an upstream's name has too many addresses; using only the first ones",
+                   {{"host", name.host}, {"addresses", found->size()}, {"limit", kMaxDnsInstances}});
+    }
+    if (is_cut) found->resize(kMaxDnsInstances);
     if (HostSet answer = hosts_of(*found); answer != answered) {
       Result<HostSet> reachable = co_await reachable_kind(*found, upstream.connect_timeout).result();
       if (!reachable) continue;
