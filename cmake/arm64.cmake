@@ -1,4 +1,5 @@
-# A toolchain file that cross-compiles for arm64 with clang, against Debian's arm64 packages (docs/installation.md).
+# A toolchain file that cross-compiles for arm64 with clang, against Debian's arm64 packages.
+# See docs/operate/installation.md.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_LIBRARY_ARCHITECTURE aarch64-linux-gnu)

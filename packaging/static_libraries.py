@@ -56,7 +56,8 @@ LIBRARIES = (
             ("./configure --no-download --enable-ssl --enable-zlib --enable-zstd --enable-lz4-ext --disable-gssapi"
              " --disable-curl --disable-debug-symbols", "make $JOBS -C src librdkafka.a"), ("src/librdkafka.a",)),
 )
-# Debian 12's librdkafka 2.0.2 has faults (docs/kafka.md), so this is the source of Debian 13's. Its ABI is the same.
+# Debian 12's librdkafka 2.0.2 has faults (docs/operate/kafka.md), so this is the source of Debian 13's.
+# Its ABI is the same.
 RDKAFKA_VERSION = "2.8.0"
 RDKAFKA_SOURCE = f"pool/main/libr/librdkafka/librdkafka_{RDKAFKA_VERSION}.orig.tar.gz"
 RDKAFKA_SHA256 = "5bd1c46f63265f31c6bfcedcde78703f77d28238eadf23821c2b43fc30be3e25"

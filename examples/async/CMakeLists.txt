@@ -1,4 +1,4 @@
-# The samples of docs/async.md: the same programs in Skerry and in Go, each with its tests.
+# The samples of docs/learn/async.md: the same programs in Skerry and in Go, each with its tests.
 if(NOT SKERRY_BUILD_TESTS)
   return()
 endif()
@@ -16,5 +16,5 @@ if(SKERRY_GO)
   set_tests_properties(async_guide.go PROPERTIES TIMEOUT 300
     ENVIRONMENT "GOCACHE=${CMAKE_CURRENT_BINARY_DIR}/go;GOPROXY=off;GOTOOLCHAIN=local")
 else()
-  message(STATUS "go is missing (package golang-go): the Go samples of docs/async.md are not run")
+  message(STATUS "go is missing (package golang-go): the Go samples of docs/learn/async.md are not run")
 endif()

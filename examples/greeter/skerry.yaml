@@ -1,4 +1,4 @@
-# Step 2 of docs/tutorial.md: skerry dev examples/greeter/skerry.yaml
+# Step 2 of docs/learn/tutorial.md: skerry dev examples/greeter/skerry.yaml
 gateway:
   trusted_headers: [x-forwarded-for, x-forwarded-proto]
   defaults: {preserve_host: true}

@@ -1,4 +1,4 @@
-# Step 3 of docs/tutorial.md: skerry dev examples/mailer/skerry.yaml
+# Step 3 of docs/learn/tutorial.md: skerry dev examples/mailer/skerry.yaml
 gateway:
   trusted_headers: [x-forwarded-for, x-forwarded-proto]
   defaults: {preserve_host: true}

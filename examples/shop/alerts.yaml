@@ -1,5 +1,6 @@
-# The shop with objectives and alerts, for the walk-through in docs/observability/alerts.md. The windows are seconds
-# long, so that a fault shows at once. A real project keeps the defaults, and needs only the `slo` lines and a receiver.
+# The shop with objectives and alerts, for the walk-through in docs/operate/observability/alerts.md. The windows
+# are seconds long, so that a fault shows at once. A real project keeps the defaults, and needs only the `slo` lines
+# and a receiver.
 telemetry:
   min_free_space: 512MiB
   metrics:

@@ -1,4 +1,4 @@
-# The shop with logins, limits and a canary release; docs/shop.md shows how to sign in.
+# The shop with logins, limits and a canary release; docs/learn/shop.md shows how to sign in.
 #   SHOP_ADMIN_PASSWORD=... skerry dev examples/shop/secured.yaml
 telemetry:
   min_free_space: 512MiB

@@ -1,4 +1,4 @@
-# Step 1 of docs/tutorial.md: skerry dev examples/todo/skerry.yaml
+# Step 1 of docs/learn/tutorial.md: skerry dev examples/todo/skerry.yaml
 gateway:
   trusted_headers: [x-forwarded-for, x-forwarded-proto]
   defaults: {preserve_host: true}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A fault in the shop raises one alert that names it. This is the walk-through of docs/observability/alerts.md."""
+"""A fault in the shop raises one alert that names it: the walk-through of docs/operate/observability/alerts.md."""
 
 import contextlib
 import os

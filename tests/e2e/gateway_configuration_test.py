@@ -107,7 +107,7 @@ class Configuration(Standalone):
     def test_the_documented_configurations_are_valid(self) -> None:
         registry = self.server("etcd", "--data", str(self.folder / "etcd"))
         for page in ["gateway.md", "gateway/routing.md", "gateway/releases.md", "gateway/configuration.md"]:
-            samples = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs" / page).read_text(), re.DOTALL)
+            samples = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/operate" / page).read_text(), re.DOTALL)
             self.assertTrue(samples, page)
             for sample in samples:
                 (self.folder / "sample.yaml").write_text(sample)
@@ -117,8 +117,8 @@ class Configuration(Standalone):
     def test_the_reference_matches_the_schema(self) -> None:
         printed = self.start(binary("skerry"), "gateway", "reference")
         self.assertEqual(printed.wait(), 0)
-        self.assertEqual((ROOT / "docs/gateway/reference.md").read_text(), printed.output(),
-                         "run: skerry gateway reference > docs/gateway/reference.md")
+        self.assertEqual((ROOT / "docs/operate/gateway/reference.md").read_text(), printed.output(),
+                         "run: skerry gateway reference > docs/operate/gateway/reference.md")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The requests of docs/tutorial.md, through the gateway and the broker."""
+"""The requests of docs/learn/tutorial.md, through the gateway and the broker."""
 
 import subprocess
 from pathlib import Path

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The two rules that keep a coroutine's frame from outliving what it refers to (docs/adr/0002-coroutine-runtime.md).
+"""Two rules that keep a coroutine's frame from outliving what it refers to (docs/adr/0002-own-coroutine-runtime.md).
 
 1. A capturing lambda coroutine is the direct argument of a call, which then owns it: its captures live in the lambda
    and not in the frame, so a lambda in a variable, or called where it stands, may be gone when the frame resumes. The

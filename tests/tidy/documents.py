@@ -124,7 +124,7 @@ def check_samples_outlive_set_up(tree: Tree) -> Iterator[Problem]:
 
 def check_limits_are_documented(tree):
     """Each number in the options of an HTTP server stands in the guide, by its name."""
-    guide = tree.files.get("docs/http.md")
+    guide = tree.files.get("docs/build/http.md")
     for file in tree.ending(".h"):
         if not file.path.startswith("skerry/http/"):
             continue
@@ -132,7 +132,8 @@ def check_limits_are_documented(tree):
             for member in MEMBER.finditer(options.group(1)):
                 if guide is None or f"`{member.group(1)}`" not in guide.text:
                     line = file.code.count("\n", 0, options.start(1) + member.start(1)) + 1
-                    yield Problem(file.path, line, f"{member.group(1)} is missing among the limits in docs/http.md")
+                    yield Problem(file.path, line,
+                                  f"{member.group(1)} is missing among the limits in docs/build/http.md")
 
 
 def contains(lines, part):

@@ -86,12 +86,13 @@ class LimitsTest(unittest.TestCase):
                "  std::uint64_t max_body_bytes = 1;\n  std::chrono::milliseconds idle_timeout{1};\n};\n")
 
     def check(self, guide):
-        return problems(documents.check_limits_are_documented, {"skerry/http/a.h": self.OPTIONS, "docs/http.md": guide})
+        return problems(documents.check_limits_are_documented,
+                        {"skerry/http/a.h": self.OPTIONS, "docs/build/http.md": guide})
 
     def test_a_limit_that_the_guide_does_not_name_is_found(self):
         self.assertEqual(self.check("`max_body_bytes`, `idle_timeout`\n"), [])
         self.assertEqual(self.check("`max_body_bytes`\n"),
-                         ["skerry/http/a.h:5: idle_timeout is missing among the limits in docs/http.md"])
+                         ["skerry/http/a.h:5: idle_timeout is missing among the limits in docs/build/http.md"])
 
 
 class SampleCapturesTest(unittest.TestCase):

@@ -109,7 +109,8 @@ class Tree:
 def walk(folder):
     for path in sorted(folder.iterdir()):
         if path.is_dir() and not path.is_symlink():
-            if path.name not in SKIPPED_FOLDERS:
+            # docs/build holds the guides to building a service, not the output of a build.
+            if path.name not in SKIPPED_FOLDERS or (folder.name, path.name) == ("docs", "build"):
                 yield from walk(path)
         elif path.is_file():
             yield path

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The Go side of docs/async.md. Its other side is ../basics_test.cc, with the same names in the same order.
+// The Go side of docs/learn/async.md. Its other side is ../basics_test.cc, with the same names in the same order.
 package async
 
 import (

@@ -1,4 +1,4 @@
-# The messages of the samples in docs/events.md.
+# The messages of the samples in docs/build/events.md.
 skerry_proto_library(skerry_events_guide_proto
   ROOT ${PROJECT_SOURCE_DIR}
   PROTOS guide.proto)

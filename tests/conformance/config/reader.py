@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads and watches a configuration document as docs/configuration.md describes; prints what go/config/main.go prints.
+"""Reads and watches a configuration document as docs/build/configuration.md describes.
+
+Prints what go/config/main.go prints.
 
     SKERRY_SECRET_KEYS=KEY reader.py URL[,URL...] KEY
 """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The roles that docs/configuration.md lists are enough, and a service with fewer rights still runs."""
+"""The roles that docs/build/configuration.md lists are enough, and a service with fewer rights still runs."""
 
 import fixture
 import running

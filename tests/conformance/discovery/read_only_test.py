@@ -92,7 +92,7 @@ class Kubernetes(DiscoveryTest):
         cls.program = peers.program("kube-apiserver")
 
     def service_account(self) -> None:
-        """What a pod finds in its service account folder, for the role in docs/discovery.md."""
+        """What a pod finds in its service account folder, for the role in docs/operate/discovery.md."""
         rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop"
         self.api("POST", "/api/v1/namespaces", {"metadata": {"name": "shop"}})
         self.api("POST", "/api/v1/namespaces/shop/serviceaccounts", {"metadata": {"name": "app"}})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Programs in other languages read and watch the keys in docs/discovery.md, in the embedded registry and in etcd."""
+"""Programs in other languages read and watch the keys in docs/operate/discovery.md, in Skerry and in etcd."""
 
 import sys
 

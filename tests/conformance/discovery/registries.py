@@ -16,7 +16,7 @@ from harness import ROOT, peers, running, standalone
 
 NEWEST_ETCD = pathlib.Path(os.environ.get("ETCD_PROGRAMS", ROOT / "build/etcd-clients/bin")) / "etcd"
 MASTER_TOKEN = "0b0e5a52-6f3c-4c59-9a53-000000000001"
-# The policy in docs/discovery.md.
+# The policy in docs/operate/discovery.md.
 POLICY = """service_prefix "" { policy = "write" }
 node_prefix "" { policy = "read" }
 key_prefix "skerry/discovery/" { policy = "write" }"""

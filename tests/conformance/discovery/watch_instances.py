@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Prints the addresses that may be called for a service, and again after each change, as docs/discovery.md describes.
+"""Prints the addresses that may be called for a service, and again after each change (docs/operate/discovery.md).
 Uses etcd's JSON gateway and only the standard library.
 
     watch_instances.py URL SERVICE

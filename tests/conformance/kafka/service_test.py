@@ -353,7 +353,7 @@ def apache_broker(programs: pathlib.Path, folder: pathlib.Path) -> Iterator[Setu
                 "super.users=User:ANONYMOUS"]
     with apache_kafka.ApacheKafka(settings, listeners=["SASL_SSL", "SASL_PLAINTEXT"]) as kafka:
         client = WireClient(kafka.address)
-        # Exactly the permissions that docs/kafka.md lists.
+        # Exactly the permissions that docs/operate/kafka.md lists.
         for prefix in ("test.", "shop.", "payment"):
             client.allow("service", TOPIC, prefix, READ, WRITE, CREATE)
             client.allow("service", GROUP, prefix, READ)

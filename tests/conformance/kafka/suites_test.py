@@ -5,8 +5,8 @@
     suites_test.py BIN_DIRECTORY embedded|one|three [STAGE...]
 
 `embedded` is `skerry kafka` with TLS and SCRAM. `one` and `three` are that many nodes of Apache Kafka, where the user
-has only the permissions that docs/events.md lists. Of three, the next node restarts during each stage. The suites get
-the brokers' address and a file of client properties, and nothing else. Ends with 77 where a peer is missing.
+has only the permissions that docs/build/events.md lists. Of three, the next node restarts during each stage. The suites
+get the brokers' address and a file of client properties, and nothing else. Ends with 77 where a peer is missing.
 
 `embedded` needs no peer, so `./dev test` runs it too. It then runs one stage, and all with SKERRY_KAFKA_ALL_SUITES.
 """

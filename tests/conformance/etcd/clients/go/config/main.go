@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Reads and watches a configuration document as docs/configuration.md describes, and prints a line for each value:
+// Reads and watches a configuration document as docs/build/configuration.md describes, and prints a line for each value:
 // the field "limit" and the decrypted field "password", or "deleted".
 //
 //	SKERRY_SECRET_KEYS=KEY go_config URL[,URL...] KEY

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Prints the addresses that may be called for a service, and again after each change, as docs/discovery.md describes.
+// Prints the addresses that may be called for a service, and again after each change, as docs/operate/discovery.md describes.
 //
 //	go_instances URL SERVICE
 package main
