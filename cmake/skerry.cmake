@@ -12,6 +12,10 @@
 #
 # Tests that the samples in the module's public headers compile. tests/tidy/samples.py keeps the copies identical.
 #
+# skerry_long_tests(NAME...)
+#
+# Starts these tests before all others, so that the short ones fill the time in which they wait.
+#
 # skerry_fuzzer(NAME SRC DEPS ... [CORPUS DIR])
 #
 # One libFuzzer target. In an ordinary build it is linked with a driver that runs over its seed corpus and over random
@@ -95,6 +99,13 @@ if(SKERRY_SANITIZE STREQUAL "thread")
   add_library(skerry_tsan_librdkafka OBJECT ${CMAKE_CURRENT_LIST_DIR}/tsan_librdkafka.cc)
 endif()
 
+# Goes before the command of a test that only computes, such as a compilation, so that tests with deadlines come first.
+set(SKERRY_IN_BACKGROUND nice -n 5)
+
+function(skerry_long_tests)
+  set_tests_properties(${ARGN} PROPERTIES COST 60)
+endfunction()
+
 # The test program of a folder: PREFIX names the ctest entries, so that two folders may have tests of the same name.
 # With ONE_PROCESS the whole program is one entry, called NAME, so that its cases can share a server that starts slowly.
 # ON_POSTGRES is a filter for the cases that run again on PostgreSQL (skerry/sql/testing/test_databases.h), in the one
@@ -113,6 +124,7 @@ function(skerry_test name)
   if(arg_ONE_PROCESS)
     add_test(NAME ${name} COMMAND ${name})
     set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT})
+    skerry_long_tests(${name})
     return()
   endif()
   # `./dev test NAME` looks up test names in these sources, to build only the programs that contain them.
@@ -121,6 +133,7 @@ function(skerry_test name)
   if(arg_ON_POSTGRES)
     add_test(NAME ${name}.postgres COMMAND ${name} --gtest_filter=*OnPostgres.*:${arg_ON_POSTGRES})
     set_tests_properties(${name}.postgres PROPERTIES TIMEOUT 600 ENVIRONMENT SKERRY_TEST_ENGINE=postgres)
+    skerry_long_tests(${name}.postgres)
     set(filter TEST_FILTER -*OnPostgres.*)
   endif()
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST ${filter}
@@ -157,7 +170,7 @@ function(skerry_syntax_test name source)
     return()
   endif()
   add_test(NAME ${name}_test.${source} COMMAND_EXPAND_LISTS
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror -fsyntax-only ${ARGN}
+    COMMAND ${SKERRY_IN_BACKGROUND} ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror -fsyntax-only ${ARGN}
       "-I$<JOIN:$<TARGET_PROPERTY:${name}_test,INCLUDE_DIRECTORIES>,;-I>" ${CMAKE_CURRENT_SOURCE_DIR}/${source})
   # This Ninja target generates headers without compiling the test program.
   set_tests_properties(${name}_test.${source} PROPERTIES SKERRY_NEEDS cmake_object_order_depends_target_${name}_test)

@@ -14,7 +14,7 @@ if(SKERRY_GO)
   add_test(NAME async_guide.go
     COMMAND ${SKERRY_GO} test -count=1 ./... WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/go)
   set_tests_properties(async_guide.go PROPERTIES TIMEOUT 300
-    ENVIRONMENT "GOCACHE=${CMAKE_CURRENT_BINARY_DIR}/go;GOPROXY=off;GOTOOLCHAIN=local")
+    ENVIRONMENT "GOPROXY=off;GOTOOLCHAIN=local")
 else()
   message(STATUS "go is missing (package golang-go): the Go samples of docs/learn/async.md are not run")
 endif()

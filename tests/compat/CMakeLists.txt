@@ -6,6 +6,7 @@ set_tests_properties(compat.data_test PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONP
 if(NOT SKERRY_SANITIZE)
   add_test(NAME compat.programs_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/programs_test.py
     ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER})
+  skerry_long_tests(compat.programs_test)
   set_tests_properties(compat.programs_test PROPERTIES ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/e2e
     TIMEOUT 1800 SKERRY_NEEDS skerry_installable)
 endif()

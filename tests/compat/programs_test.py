@@ -46,7 +46,7 @@ class ReleasedPrograms(on_events.WithShop):
         run("cmake", "-S", HERE / "support", "-B", BUILD, "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={PREFIX}",
             f"-DCMAKE_CXX_COMPILER={COMPILER}")
         run("ninja", "-C", BUILD, "greeter_proto_contract")
-        run("ninja", "-C", BUILD, JOBS, "-k0")
+        run("nice", "-n", "5", "ninja", "-C", BUILD, JOBS, "-k0")
 
     @classmethod
     def tearDownClass(cls) -> None:

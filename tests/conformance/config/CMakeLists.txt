@@ -14,6 +14,7 @@ function(skerry_config_test name script etcd members)
     SKERRY_TEST_NEEDS=${ARGN} SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
   set_tests_properties(conformance.config.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77
     ENVIRONMENT "${environment}" SKERRY_NEEDS "skerry;config-probe")
+  skerry_long_tests(conformance.config.${name})
 endfunction()
 
 skerry_config_test(embedded centre_test.py "" 1)

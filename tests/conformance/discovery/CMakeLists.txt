@@ -9,6 +9,7 @@ function(skerry_discovery_test name script)
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${ARGN})
   set_tests_properties(conformance.discovery.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77
     SKERRY_NEEDS "skerry;discovery-peer" ENVIRONMENT "SKERRY_TEST_REGISTRY=${name}")
+  skerry_long_tests(conformance.discovery.${name})
 endfunction()
 
 foreach(registry embedded etcd etcd_cluster newest_etcd newest_etcd_cluster consul consul_cluster consul_acl)
