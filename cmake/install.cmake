@@ -84,6 +84,19 @@ function(skerry_install_headers)
   endforeach()
 endfunction()
 
+# A program that was written for one release builds with every later one, so the package answers to earlier versions.
+function(skerry_write_version_file path)
+  write_basic_package_version_file(${path} COMPATIBILITY AnyNewerVersion)
+  file(READ ${path} standard_checks)
+  file(WRITE ${path} [[
+# The projects that `skerry new` 0.1.0 wrote ask for exactly that version, and would otherwise fetch it.
+if(NOT PACKAGE_FIND_VERSION_RANGE AND PACKAGE_FIND_VERSION VERSION_EQUAL 0.1.0 AND PACKAGE_FIND_VERSION_COUNT EQUAL 3)
+  set(PACKAGE_VERSION_EXACT TRUE)
+endif()
+
+]] "${standard_checks}")
+endfunction()
+
 function(skerry_install)
   set(libraries)
   skerry_libraries_of(${PROJECT_SOURCE_DIR}/skerry libraries)
@@ -115,8 +128,7 @@ function(skerry_install)
   endif()
   configure_package_config_file(${PROJECT_SOURCE_DIR}/cmake/skerryConfig.cmake.in
     ${PROJECT_BINARY_DIR}/package/skerryConfig.cmake INSTALL_DESTINATION ${package_folder} PATH_VARS static_folder)
-  write_basic_package_version_file(${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake
-    COMPATIBILITY SameMinorVersion)
+  skerry_write_version_file(${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake)
   install(FILES
     ${PROJECT_BINARY_DIR}/package/skerryConfig.cmake ${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake
     ${PROJECT_SOURCE_DIR}/cmake/dependencies.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_protobuf.cmake

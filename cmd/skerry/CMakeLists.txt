@@ -34,7 +34,13 @@ add_subdirectory(operations)
 add_subdirectory(sidecar)
 add_subdirectory(scaling)
 
-add_executable(skerry main.cc)
+set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/commit.cc)
+add_custom_target(skerry_commit BYPRODUCTS ${commit_source} COMMENT "Reading the commit" VERBATIM
+  COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DOUTPUT=${commit_source}
+          -P ${PROJECT_SOURCE_DIR}/cmake/write_commit.cmake)
+
+add_executable(skerry main.cc ${commit_source})
+add_dependencies(skerry skerry_commit)
 target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_alerts skerry::cmd_ctl skerry::cmd_new CLI11::CLI11)
 target_link_libraries(skerry PRIVATE skerry::cmd_console skerry::cmd_control skerry::cmd_deploy skerry::cmd_sidecar)
 if(NOT SKERRY_SANITIZE)

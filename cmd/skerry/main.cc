@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "cmd/skerry/alerts/alerting_commands.h"
+#include "cmd/skerry/commit.h"
 #include "cmd/skerry/console/console_commands.h"
 #include "cmd/skerry/console/dashboard_command.h"
 #include "cmd/skerry/control/control_commands.h"
@@ -287,6 +288,11 @@ int run_gateway_command(const CLI::App& command, const GatewayCommand& options) 
   return kWrongUse;
 }
 
+std::string version_text() {
+  const std::string commit = source_commit();
+  return std::string(skerry::kVersion) + (commit.empty() ? "" : " (commit " + commit + ")");
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -294,7 +300,7 @@ int main(int argc, char** argv) {
   skerry::report_crashes();
   if (const std::optional<int> exit_code = run_service_command(argc, argv)) return *exit_code;
   CLI::App app("Skerry: a microservices platform in one process", "skerry");
-  app.set_version_flag("--version", std::string(skerry::kVersion));
+  app.set_version_flag("--version", version_text());
   app.require_subcommand(1);
   app.failure_message(CLI::FailureMessage::help);
 
