@@ -8,7 +8,8 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(sys.argv.pop(1)).resolve()
-COMMANDS = ["run", "build", "test", "check", "bench", "lint", "fmt", "messages", "fuzz", "conformance", "sim"]
+COMMANDS = ["run", "build", "test", "check", "bench", "lint", "fmt", "messages", "fuzz", "conformance", "sim",
+            "docs"]
 
 
 def dev(*arguments):
@@ -25,7 +26,7 @@ class DevTest(unittest.TestCase):
 
     def test_wrong_use_prints_the_usage_and_exits_with_2(self):
         for arguments in ([], ["what"], ["test", "--what"], ["test", "a", "b"], ["build", "--what"], ["lint", "--what"],
-                          ["fmt", "x"], ["fuzz"], ["fuzz", "json"], ["fuzz", "json", "x"], ["sim", "x"],
+                          ["fmt", "x"], ["fuzz"], ["fuzz", "json"], ["fuzz", "json", "x"], ["sim", "x"], ["docs", "x"],
                           ["check", "--what"], ["check", "--within"], ["check", "--within", "soon"],
                           ["conformance", "a", "b"], ["bench", "--what"], ["bench", "http", "--what"]):
             result = dev(*arguments)
