@@ -16,6 +16,9 @@ ROOT = library.ROOT
 OUTPUT = ROOT / "build/docs"
 SCRIPTS = {"scripts/mermaid.js": "@mermaid-js/tiny/dist/mermaid.tiny.js",
            "scripts/iframe-worker.js": "iframe-worker/shim/index.js"}
+# A search should lead to a guide before a design record or a list of names.
+SEARCH_BOOSTS = {"adr/": 0.1, "source/": 0.3, "reference/": 0.3, "learn/questions.md": 2.0}
+CODE = re.compile(r"`[^`]*`")
 # Code comes first, so that what looks like a link inside it is left alone.
 LINK = re.compile(r"^```.*?^```|`[^`\n]*`|(?P<text>\[(?:`[^`]*`|[^\[\]`])*\])\((?P<target>[^)\s]+)\)",
                   re.DOTALL | re.MULTILINE)
@@ -93,6 +96,11 @@ def on_files(files: Files, config: MkDocsConfig) -> None:
 
 
 def on_page_markdown(markdown: str, page: Page, **_: Any) -> str:
+    for prefix, boost in SEARCH_BOOSTS.items():
+        if page.file.src_uri.startswith(prefix):
+            page.meta.setdefault("search", {})["boost"] = boost
+    # In the repository, code in a table needs a backslash before a bar. MkDocs would show it.
+    markdown = re.sub(r"(?m)^\|.*", lambda row: CODE.sub(lambda code: code[0].replace("\\|", "|"), row[0]), markdown)
     return f"{markdown}\n\n{library.index(OUTPUT)}" if page.file.src_uri == "reference/library.md" else markdown
 
 

@@ -6,7 +6,9 @@ exclude_docs: /tools/
 strict: true
 hooks: [hooks.py]
 plugins:
-  - search: {separator: '[\s\-,:!=\[\]()"`/<>]+|\.(?!\d)'}
+  - search:
+      separator: '[\s\-,:!?=\[\]()"`/<>]+|\.(?!\d)'
+      pipeline: [stopWordFilter]
   - offline
 theme:
   name: material
