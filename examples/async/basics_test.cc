@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The Skerry samples of docs/async.md. go/basics_test.go has the Go versions, with the same names and order.
+// The Skerry samples of docs/learn/async.md. go/basics_test.go has the Go versions, with the same names and order.
 #include <gtest/gtest.h>
 
 #include <string>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings under `telemetry.queries`: the limits of PromQL queries. docs/observability/queries.md is the reference.
+// The settings under `telemetry.queries`: the limits of PromQL queries. docs/operate/observability/queries.md is the
+// reference.
 #pragma once
 
 #include <boost/describe/class.hpp>

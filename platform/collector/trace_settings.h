@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings under `telemetry.traces` and `telemetry.analysis`. docs/observability/traces.md and analysis.md are the
-// reference.
+// The settings under `telemetry.traces` and `telemetry.analysis`. docs/operate/observability/traces.md and analysis.md
+// are the reference.
 #pragma once
 
 #include <boost/describe/class.hpp>

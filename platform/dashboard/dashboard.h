@@ -11,8 +11,8 @@
 //   co_await shutdown.wait();
 //   co_await dashboard->stop(5s);
 //
-// docs/dashboard-api.md lists the routes under /api, which come from API groups (api_group.h). Any other path is the
-// web UI.
+// docs/reference/dashboard-api.md lists the routes under /api, which come from API groups (api_group.h). Any other path
+// is the web UI.
 //
 // The dashboard does not trace its own requests, which would fill the trace store with the UI's queries.
 #pragma once

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The results of /api/overview, /api/search and /api/changes, as the dashboard returns them and `skerry ctl` reads
-// them. docs/dashboard-api.md describes the fields.
+// them. docs/reference/dashboard-api.md describes the fields.
 #pragma once
 
 #include <map>

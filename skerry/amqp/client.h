@@ -29,7 +29,7 @@
 namespace skerry::amqp {
 
 struct ClientOptions {
-  /// amqp[s]://[USER:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/VHOST][?PARAMETERS]; see docs/queues.md.
+  /// amqp[s]://[USER:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/VHOST][?PARAMETERS]; see docs/build/queues.md.
   std::string url;
   /// The name of the connections in the broker's log and management pages.
   std::string name = "skerry";

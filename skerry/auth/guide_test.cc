@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The samples of docs/auth.md.
+// The samples of docs/build/auth.md.
 #include <gtest/gtest.h>
 
 #include "skerry/async/leak_check.h"

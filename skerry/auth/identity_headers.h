@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The headers in which the gateway tells a service who is calling (docs/gateway/authentication.md). The gateway removes
-// them from every client's request, so a service can trust them if outsiders can reach it only through the gateway.
+// The headers in which the gateway tells a service who is calling (docs/operate/gateway/authentication.md). The gateway
+// removes them from every client's request, so a service can trust them if outsiders can reach it only through the
+// gateway.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A cache in front of a slow source: in memory, on Redis, or both. Guide: docs/cache.md.
+// A cache in front of a slow source: in memory, on Redis, or both. Guide: docs/build/cache.md.
 //
 //   const auto users = co_await cache::Cache<User>::make({.name = "users"});
 //   User user = co_await users.get(id, [&] { return load(id); });

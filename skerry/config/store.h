@@ -2,7 +2,7 @@
 //
 // Store publishes configuration documents on any etcd v3 server, with schema checks, history, rollback and gray
 // releases; it is the library behind `skerry ctl config`. Each change is one transaction, and it takes effect exactly
-// once even if the registry fails over meanwhile. Link skerry::config_store. See docs/configuration.md.
+// once even if the registry fails over meanwhile. Link skerry::config_store. See docs/build/configuration.md.
 //
 //   config::Store store(client);
 //   config::ConfigKey key{.group = "shop", .data_id = "order"};

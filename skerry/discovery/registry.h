@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Registry is the interface to the place where instances are listed: etcd, Consul, Kubernetes, DNS or a file. A URL
-// chooses the implementation (docs/discovery.md). Directory follows a registry; the other methods are for the process
-// that registers itself and for operators' tools.
+// chooses the implementation (docs/operate/discovery.md). Directory follows a registry; the other methods are for the
+// process that registers itself and for operators' tools.
 //
 //   std::shared_ptr<discovery::Registry> registry = co_await discovery::open_registry("consul://127.0.0.1:8500");
 //   co_await registry->add({.id = "legacy-1", .service = "legacy", .address = "10.0.0.7:80"});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Bus publishes a service's events and subscribes to those of other services. Create one per process. It owns the Kafka
-// clients, and keeps the outbox and the inbox in the service's database. See docs/events.md.
+// clients, and keeps the outbox and the inbox in the service's database. See docs/build/events.md.
 //
 //   std::shared_ptr bus = co_await events::Bus::create({.brokers = brokers, .source = "order", .database = &db});
 //   bus->subscribe<shop::Charged>("shop.payments", "order",

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs the docs/events.md samples together: an order is accepted, charged by another service, and paid.
+// Runs the docs/build/events.md samples together: an order is accepted, charged by another service, and paid.
 #include <gtest/gtest.h>
 
 #include "skerry/async/runtime.h"

@@ -2,7 +2,7 @@
 //
 // Replays makes one consumer group read a topic again from a point in time, while its instances keep running. Other
 // groups and the topic are not affected. SubscribeOptions::on_replay decides what happens to the events that the group
-// has handled before. New events of a partition wait until its replay has reached them. See docs/events.md.
+// has handled before. New events of a partition wait until its replay has reached them. See docs/build/events.md.
 //
 //   Replays replays(producer, admin);
 //   co_await replays.start("shop.orders", "reports", system_now() - std::chrono::hours(2));

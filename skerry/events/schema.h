@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // EventSchema lists the fields of an event type, and the functions here compare two versions of it. The bus uses them
-// to refuse a change that breaks a subscriber, and skerry_event_contract to fail the build; see docs/events.md. Does no
-// I/O.
+// to refuse a change that breaks a subscriber, and skerry_event_contract to fail the build; see docs/build/events.md.
+// Does no I/O.
 //
 //   auto problems = events::incompatibilities(events::schema_of<Paid>(), events::schema_of<Ship>());
 #pragma once

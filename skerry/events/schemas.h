@@ -2,7 +2,7 @@
 //
 // Schemas is the record of the event schemas that services publish and subscribe to. It lives in one Kafka topic, so
 // it needs no schema registry. Every Bus adds its own schemas, and refuses to publish a changed one that breaks a
-// recorded subscriber; see docs/events.md.
+// recorded subscriber; see docs/build/events.md.
 //
 //   Schemas schemas(producer, admin);
 //   co_await schemas.forget("shop.orders", "retired-service");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The code of docs/grpc.md.
+// The code of docs/build/grpc.md.
 #include <gtest/gtest.h>
 
 #include "guide.skerry.h"

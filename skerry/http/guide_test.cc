@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The samples in docs/http.md, combined into a bookshop.
+// The samples in docs/build/http.md, combined into a bookshop.
 #include <gtest/gtest.h>
 
 #include <fstream>

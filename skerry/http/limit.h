@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Reports that a limit was hit. http_server_limits_total counts each hit, labeled with the name of the option or
-// function that sets the limit, so that operators can spot an attack or a limit that is too low. docs/http.md lists the
-// built-in limits.
+// function that sets the limit, so that operators can spot an attack or a limit that is too low. docs/build/http.md
+// lists the built-in limits.
 //
 //   // Counted when the error becomes a response:
 //   co_return limit_error("max_message_bytes", 413, "the message is larger than {} bytes", limit);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Queue<T> hands tasks to workers in any process, through RabbitMQ, Kafka or the embedded broker (docs/queues.md). A
-// task runs at least once, so its handler must tolerate duplicates. Failed tasks are retried and finally set aside.
+// Queue<T> hands tasks to workers in any process, through RabbitMQ, Kafka or the embedded broker
+// (docs/build/queues.md). A task runs at least once, so its handler must tolerate duplicates. Failed tasks are retried
+// and finally set aside.
 //
 //   co_await emails.push({.to = "buyer@example.com"});
 //   co_await emails.work([](SendEmail email) { return send(std::move(email)); });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The samples of docs/diagnostics.md.
+// The samples of docs/operate/diagnostics.md.
 #include <fmt/core.h>
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Definition<T> describes a saga's steps and how to undo each one. T is the saga's data: a described struct that is
-// stored as JSON in the saga's row. See docs/sagas.md.
+// stored as JSON in the saga's row. See docs/build/sagas.md.
 //
 //   saga::Definition<Order> order_saga(Stock& stock, events::Outbox& outbox) {
 //     saga::Definition<Order> order("order", 1);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs the code in docs/sagas.md. The outbox, events and participants are fakes with the same interfaces as the real
-// ones.
+// Runs the code in docs/build/sagas.md. The outbox, events and participants are fakes with the same interfaces as the
+// real ones.
 #include "skerry/http/routes.h"
 #include "skerry/saga/admin.h"
 #include "skerry/saga/barrier.h"

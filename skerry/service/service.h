@@ -182,7 +182,7 @@ class Service {
   }
 
   /// Returns a work queue for tasks of type T, on RabbitMQ if --amqp is set and otherwise on the Kafka broker. Include
-  /// skerry/queue/queue.h and link skerry::service_queue (docs/queues.md). Call before run() or in on_start.
+  /// skerry/queue/queue.h and link skerry::service_queue (docs/build/queues.md). Call before run() or in on_start.
   template <class T>
   queue::Queue<T> queue(std::string name, typename queue::Queue<T>::Options options = {}) {
     return queue::Queue<T>(queue_broker(), std::move(name), options);
@@ -255,7 +255,7 @@ class Service {
   /// Returns the live configuration, merged from the defaults, `skerry.yaml`, the environment and the registry, in
   /// increasing precedence (skerry/config/layers.h). The key's data id defaults to the service name. The value is
   /// updated whenever the registry's document changes. Gray releases, secrets and the schema that the service publishes
-  /// for T are described in docs/configuration.md.
+  /// for T are described in docs/build/configuration.md.
   template <class T>
   Live<T> config(config::ConfigKey key = {.group = "default"}, T defaults = {}) {
     config::ConfigurationStart<T> start{.defaults = std::move(defaults), .file = {}, .environment = {}, .reporter = {}};

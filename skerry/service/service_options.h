@@ -33,7 +33,7 @@
 //   --weight N       SKERRY_WEIGHT                  1
 //   --tags A,B       SKERRY_TAGS
 //   --metadata K=V,K=V    SKERRY_METADATA
-//   --check KIND     SKERRY_CHECK                   none; http, tcp or grpc (docs/discovery.md)
+//   --check KIND     SKERRY_CHECK                   none; http, tcp or grpc (docs/operate/discovery.md)
 //   --require-config SKERRY_REQUIRE_CONFIG          off; on: does not start without its documents or copies of them
 //
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from

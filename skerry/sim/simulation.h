@@ -14,7 +14,7 @@
 // Computation takes no simulated time: the clock advances, to the next timer or packet, only when no task can run.
 // After `co_await sleep(1ms)`, everything that needs no waiting has therefore happened. The code under test must use
 // steady_now() and system_now() for time, skerry/base/ids.h for randomness, skerry/net for connections and a disk::Disk
-// for files, and no threads except through blocking(f). Guide: docs/simulation.md.
+// for files, and no threads except through blocking(f). Guide: docs/build/simulation.md.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The samples of docs/simulation.md.
+// The samples of docs/build/simulation.md.
 #include <gtest/gtest.h>
 
 #include <array>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Database is an SQLite or PostgreSQL database for coroutines; DatabaseOptions::url selects the engine. Transactions
-// are serializable by default, and a write is on disk when it returns. See docs/sql.md.
+// are serializable by default, and a write is on disk when it returns. See docs/build/sql.md.
 //
 //   auto db = co_await sql::Database::open({.path = "shop.db"});
 //   co_await db->migrate({{1, "stock", "create table stock (sku text primary key, amount int) strict"}});

@@ -14,8 +14,8 @@
 //
 // Errors of all calls: ALREADY_EXISTS for a UNIQUE or primary key violation; FAILED_PRECONDITION for other constraints;
 // UNAVAILABLE for a locked file or an unreachable server; RESOURCE_EXHAUSTED for a full disk or too many rows; INTERNAL
-// for invalid SQL or mismatched types; UNKNOWN if a write may or may not have committed. docs/sql.md has the full list.
-// Their messages are private: a server logs them and does not send them to its clients.
+// for invalid SQL or mismatched types; UNKNOWN if a write may or may not have committed. docs/build/sql.md has the full
+// list. Their messages are private: a server logs them and does not send them to its clients.
 //
 // A statement that the database rejects changes nothing. In a Transaction, a write whose returned rows do not fit the
 // call has already run: let the error propagate to roll it back.

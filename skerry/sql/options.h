@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The options of a Database and of its transactions. See docs/sql.md.
+// The options of a Database and of its transactions. See docs/build/sql.md.
 #pragma once
 
 #include <chrono>

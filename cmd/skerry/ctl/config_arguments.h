@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The command line of `skerry ctl config`; see docs/configuration.md.
+// The command line of `skerry ctl config`; see docs/build/configuration.md.
 #pragma once
 
 #include <cstdint>

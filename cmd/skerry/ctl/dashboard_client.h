@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Calls the dashboard's API (docs/dashboard-api.md) with its token, and with the user's name for the change log.
+// Calls the dashboard's API (docs/reference/dashboard-api.md) with its token, and with the user's name for the change
+// log.
 #pragma once
 
 #include <string>

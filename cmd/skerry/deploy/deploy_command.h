@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry deploy FILE` prints the Kubernetes manifests of a project. It contacts no cluster. See docs/kubernetes.md.
+// `skerry deploy FILE` prints the Kubernetes manifests of a project. It contacts no cluster. See
+// docs/operate/kubernetes.md.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // `skerry new NAME` creates the project of one service from the templates in this folder, which are compiled into the
-// program. See docs/tutorial.md.
+// program. See docs/learn/tutorial.md.
 #pragma once
 
 #include <filesystem>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The project file of `skerry dev`: the services and their instance counts, the gateway's routes, and any external
-// platform components. docs/project-file.md is the reference.
+// platform components. docs/reference/project-file.md is the reference.
 //
 //   platform: {etcd: "http://127.0.0.1:2379", kafka: "127.0.0.1:9092"}       # absent: embedded
 //   gateway:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Autoscaler decides how many instances a service needs, and says why. It follows the rules of Knative's pod autoscaler
-// for requests, and KEDA's for consumer lag (docs/serverless.md). It is pure: load and time in, a decision out.
+// for requests, and KEDA's for consumer lag (docs/build/serverless.md). It is pure: load and time in, a decision out.
 //
 //   Autoscaler scaler(policy, now);
 //   ScaleDecision decision = scaler.decide(later, {.concurrency = 120, .is_active = true}, ready_instances);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // ScalePolicy is a service's `scale` setting in the form that the autoscaler and the gateway use. See
-// docs/serverless.md.
+// docs/build/serverless.md.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The options of `skerry sidecar` beyond those of every service. docs/sidecar.md is the reference.
+// The options of `skerry sidecar` beyond those of every service. docs/build/sidecar.md is the reference.
 #pragma once
 
 #include <chrono>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The dashboard's routes under /api/project: the status of the services and the commands to the supervisor
-// (docs/dashboard-api.md).
+// (docs/reference/dashboard-api.md).
 #pragma once
 
 #include <functional>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the supervisor reports about the services, as GET /api/project/services returns it (docs/dashboard-api.md).
-// Times are in RFC 3339 format.
+// What the supervisor reports about the services, as GET /api/project/services returns it
+// (docs/reference/dashboard-api.md). Times are in RFC 3339 format.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace skerry::cmd {
 
-/// The state of an instance or a service, worst first. docs/dev.md explains each.
+/// The state of an instance or a service, worst first. docs/operate/dev.md explains each.
 enum class RunState : std::uint8_t {
   kCrashLoop,
   kStuck,

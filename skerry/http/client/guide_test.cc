@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The client samples in docs/http.md.
+// The client samples in docs/build/http.md.
 #include <gtest/gtest.h>
 
 #include "skerry/http/compress.h"

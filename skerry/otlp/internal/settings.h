@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads OpenTelemetry's standard OTEL_* environment variables (docs/telemetry.md). An unsupported value is ignored with
-// a warning, because the same variables are often set for programs that use other SDKs.
+// Reads OpenTelemetry's standard OTEL_* environment variables (docs/build/telemetry.md). An unsupported value is
+// ignored with a warning, because the same variables are often set for programs that use other SDKs.
 //
 //   const Settings settings = co_await read_settings("https://collector:4317", process_variable);
 //   std::unique_ptr<Exporter> exporter = start_export(telemetry, settings);

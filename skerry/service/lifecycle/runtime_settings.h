@@ -2,7 +2,7 @@
 //
 // RuntimeSettings applies the document public/runtime/{service}, which every Service follows: the log level, limits on
 // requests, and the credentials and pool of the database. A field that is absent has the value that the service was
-// started with. See docs/configuration.md.
+// started with. See docs/build/configuration.md.
 #pragma once
 
 #include <atomic>

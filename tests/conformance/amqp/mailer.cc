@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The service of docs/queues.md.
+// The service of docs/build/queues.md.
 #include "skerry/queue/queue.h"
 #include "skerry/service/service.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs the samples of docs/sql.md.
+// Runs the samples of docs/build/sql.md.
 #include <boost/describe/class.hpp>
 
 #include "tests/conformance/postgres/fixture.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Caches of several instances on one redis-server. Holds the samples of docs/cache.md.
+// Caches of several instances on one redis-server. Holds the samples of docs/build/cache.md.
 #include "skerry/cache/cache.h"
 
 #include <google/protobuf/wrappers.pb.h>

@@ -20,7 +20,7 @@ using testing::eventually;
 /// A timeout that a loaded machine does not reach.
 inline constexpr std::chrono::seconds kPatience{60};
 
-/// A line of redis.conf for the user "cache", with only the permissions that docs/cache.md lists.
+/// A line of redis.conf for the user "cache", with only the permissions that docs/build/cache.md lists.
 inline constexpr const char* kCacheUser =
     "user cache on nopass ~cache:* &cache:* +@read +@write +@scripting +@pubsub +time +select +role +asking "
     "+cluster|slots";

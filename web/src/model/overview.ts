@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The responses of /api/overview, /api/map, /api/search and /api/changes (docs/dashboard-api.md).
+// The responses of /api/overview, /api/map, /api/search and /api/changes (docs/reference/dashboard-api.md).
 
 export interface Problem {
   id: string;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Parses the part of LogQL that docs/observability/logs.md lists: log queries, and metric queries that count lines.
+// Parses the part of LogQL that docs/operate/observability/logs.md lists: log queries, and metric queries that count
+// lines.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // PrometheusApi serves the query endpoints of Prometheus's HTTP API, with the same parameters, envelope and status
-// codes. docs/observability/queries.md lists them. Queries run on the blocking pool, a limited number at a time, and
-// stop when their client disconnects.
+// codes. docs/operate/observability/queries.md lists them. Queries run on the blocking pool, a limited number at a
+// time, and stop when their client disconnects.
 #pragma once
 
 #include <atomic>
