@@ -56,6 +56,16 @@ def check_links(tree):
                     yield Problem(file.path, number, f"dead link: {target} has no heading #{anchor}")
 
 
+def check_mentioned_pages(tree: Tree) -> Iterator[Problem]:
+    """A page that a comment or a script names by its path exists. The checks' own tests make up theirs."""
+    for file in tree.files.values():
+        if file.path.startswith(("tests/tidy/", "docs/tools/")):
+            continue
+        for match in re.finditer(r"(?<![\w/])docs/[\w/-]+\.md", file.text):
+            if match[0] not in tree.paths:
+                yield Problem(file.path, file.text.count("\n", 0, match.start()) + 1, f"{match[0]} does not exist")
+
+
 def anchors(file):
     found = set()
     for _, line in outside_fences(file):

@@ -32,6 +32,10 @@ class LinksTest(unittest.TestCase):
             files = {"docs/a.md": f"# A\n[x]({link})\n", "docs/b.md": "# B\n"}
             self.assertEqual(len(problems(documents.check_links, files)), 1, link)
 
+    def test_a_comment_names_only_pages_that_exist(self) -> None:
+        files = {"a.h": "// docs/b.md, https://x.y/docs/c.md\n// docs/gone.md\n", "docs/b.md": "# B\n"}
+        self.assertEqual(problems(documents.check_mentioned_pages, files), ["a.h:2: docs/gone.md does not exist"])
+
 
 class CompiledCodeTest(unittest.TestCase):
     SOURCE = "// licence\nint main() {\n  return 0;\n}\n"
