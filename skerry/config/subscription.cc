@@ -204,6 +204,8 @@ Task<> Subscription::read_copy() {
     state_->had_document = copy->value.has_value();
     state_->copy = *std::move(copy);
   } else if (copy.error().code() != Code::kNotFound) {
+    // Whatever it held, the defaults are probably wrong.
+    state_->had_document = copy.error().code() == Code::kDataLoss;
     log::warning("ignoring the copy of a configuration",
                  {{"key", options_.key.path()}, {"error", copy.error().message()}});
   }
@@ -211,7 +213,8 @@ Task<> Subscription::read_copy() {
 
 Task<> Subscription::keep_copy(Offer accepted) {
   const std::optional<Offer>& copy = state_->copy;
-  if (options_.copy_file.empty() || (!accepted.value && !copy && !options_.copies_absence)) co_return;
+  const bool has_file = copy || state_->had_document;
+  if (options_.copy_file.empty() || (!accepted.value && !has_file && !options_.copies_absence)) co_return;
   // A value that outlasts a loss of the registry's data keeps its number.
   if (copy && copy->value == accepted.value && accepted.version == 0) accepted.version = copy->version;
   if (copy == accepted && !state_->is_copy_failing) co_return;
@@ -268,7 +271,7 @@ Task<> Subscription::apply_wanted() {
   Offer stable{.value = {}, .version = document.version()};
   if (document.value) stable.value = document.value->value;
   // A deletion leaves a record with a higher version.
-  const bool is_lost = state_->may_be_lost && !document.value && state_->had_document &&
+  const bool is_lost = state_->may_be_lost && !document.value && state_->had_document && state_->copy &&
                        state_->copy->version > document.release.last_version;
   state_->may_be_lost = is_lost;
   if (is_lost) stable = *state_->copy;

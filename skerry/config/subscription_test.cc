@@ -152,15 +152,25 @@ TEST_F(SubscriptionStart, keeps_a_gray_release_out_of_the_copy) {
   EXPECT_EQ(start(), "stable");
 }
 
-TEST_F(SubscriptionStart, ignores_a_copy_that_is_damaged_or_from_another_registry) {
+TEST_F(SubscriptionStart, ignores_a_copy_from_another_registry) {
   publish("first");
   start();
   member_->down = true;
   options_.copy_source = "another";
   EXPECT_EQ(start(Start::kUnknown), "defaults");
-  options_.copy_source = "one";
+}
+
+TEST_F(SubscriptionStart, cannot_start_with_a_damaged_copy_until_the_registry_answers) {
+  publish("first");
+  start();
   std::ofstream(options_.copy_file, std::ios::app) << "x";
-  EXPECT_EQ(start(Start::kUnknown), "defaults");
+  member_->down = true;
+  start(Start::kUnusable);
+  member_->down = false;
+  publish(std::nullopt);
+  EXPECT_EQ(start(), "no document");
+  member_->down = true;
+  EXPECT_EQ(start(), "no document");
 }
 
 // NOLINTBEGIN(concurrency-mt-unsafe): no other thread runs between two starts
