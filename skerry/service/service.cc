@@ -111,7 +111,10 @@ void Service::follow_config(config::ConfigKey key, internal::ConfigurationApply 
 
 Live<std::string> Service::config_text(config::ConfigKey key, std::string fallback) {
   Live<std::string> text(fallback);
-  const auto apply = [text, fallback = std::move(fallback)](const std::optional<std::string>& document) -> Result<> {
+  const auto apply = [text, fallback = std::move(fallback),
+                      check = state_->embedding() ? state_->embedding()->check_text
+                                                  : nullptr](const std::optional<std::string>& document) -> Result<> {
+    if (Result<> valid = check && document ? check(*document) : Result<>(); !valid) return valid;
     text.set(document.value_or(fallback));
     return {};
   };

@@ -277,6 +277,9 @@ class InAProject(unittest.TestCase):
     def test_the_configuration_follows_the_registry(self) -> None:
         running.etcdctl(self.dev.endpoints["etcd"], "put", "/skerry/config/public/default/caller", '{"mode": "b"}')
         wait_until("the change", lambda: request(self.api, "GET", "/config").json == {"limit": 3, "mode": "b"})
+        running.etcdctl(self.dev.endpoints["etcd"], "put", "/skerry/config/public/default/caller", '{"mode": ')
+        wait_until("the rejection", lambda: "last valid configuration: expected a JSON object" in self.dev.output())
+        self.assertEqual(request(self.api, "GET", "/config").json, {"limit": 3, "mode": "b"})
 
 
 if __name__ == "__main__":

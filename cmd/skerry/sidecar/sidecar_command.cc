@@ -61,6 +61,12 @@ std::string take_service_name(std::vector<std::string>& arguments) {
   return name;
 }
 
+Result<> check_config_document(const std::string& text) {
+  const Result<boost::json::value> document = parse_json_value(without_bom(text));
+  if (document && document->is_object()) return {};
+  return fail(Error::invalid_argument("expected a JSON object"));
+}
+
 // The registry's document over the project file's `config`.
 Result<std::string> merged_config(const std::string& file, const std::string& registry) {
   boost::json::value merged = boost::json::object();
@@ -152,6 +158,7 @@ int run_sidecar(std::vector<std::string> arguments) {
   SidecarProgram* program = nullptr;
   skerry::internal::Embedding embedding = process_embedding("sidecar", std::move(arguments));
   embedding.proxy = [&program](http::Request request) { return program->handle(std::move(request)); };
+  embedding.check_text = check_config_document;
   embedding.environment.erase("SKERRY_SERVICE_CONFIG");
   // One worker relays far more than one program can answer. The check lets callers avoid an unhealthy program.
   embedding.environment.insert({{"SKERRY_WORKERS", "1"}, {"SKERRY_CHECK", "http"}});

@@ -24,6 +24,8 @@ struct Embedding {
   bool owns_process = false;
   /// For the sidecar: takes every request of the service port, also gRPC calls, except /health and /ready.
   http::Handler proxy = nullptr;
+  /// For the sidecar: with INVALID_ARGUMENT, rejects a version of a document that config_text() follows.
+  std::function<Result<>(const std::string&)> check_text = nullptr;
 };
 
 }  // namespace skerry::internal

@@ -38,6 +38,7 @@ namespace skerry::internal {
 class ServiceState {
  public:
   ServiceState(std::string service, const std::vector<std::string>& arguments, std::optional<Embedding> embedding);
+  const std::optional<Embedding>& embedding() const { return embedding_; }
   ~ServiceState();
   ServiceState(const ServiceState&) = delete;
   ServiceState& operator=(const ServiceState&) = delete;
