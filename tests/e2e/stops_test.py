@@ -10,9 +10,9 @@ import signal
 import socket
 import urllib.parse
 
-from running import LIMIT_SECONDS, Answer, is_alive, main, request, wait_until
+from running import LIMIT_SECONDS, Answer, Running, free_ports, is_alive, main, request, wait_until
 from standalone import Standalone, binary
-from supervision import Supervised, app
+from supervision import Json, Supervised, app
 
 QUICK = {"idle_timeout": "300ms", "window": "1s"}
 QUICK_CHECK = {"kind": "http", "path": "/health", "interval_ms": 100, "timeout_ms": 1000, "failures": 2}
@@ -130,6 +130,14 @@ class Restarts(Stops):
         self.assertFalse(is_alive(old))
         self.assertEqual(self.dev.request("GET", "/overlap/a").status, 200)
 
+    def test_a_service_whose_instances_are_all_out_of_rotation_is_a_problem(self) -> None:
+        (instance,) = (one["id"] for one in self.wait_for("hello", state="ready")["instances"])
+        for change, undo in (["drain"], ["undrain"]), (["weight", "0"], ["weight", "default"]):
+            self.ctl("instances", change[0], "hello", instance, *change[1:])
+            self.wait_for_problem("hello", "hello gets no requests")
+            self.ctl("instances", undo[0], "hello", instance, *undo[1:])
+            wait_until("the problem is gone", lambda: not self.problems("hello"))
+
     def test_a_process_that_does_not_respond_is_restarted(self) -> None:
         pid = self.wait_for("frozen", state="ready")["instances"][0]["pid"]
         os.kill(pid, signal.SIGSTOP)
@@ -163,6 +171,53 @@ class Shutdown(Stops):
         holds[1].unlink()
         self.assertEqual(relayed.result().status, 200)
         self.assertEqual(self.dev.process.wait(LIMIT_SECONDS), 0)
+
+
+class OwnProject(Standalone):
+    def run_dev(self, *services: Json, options: tuple[str, ...] = ()) -> Running:
+        routes = [{"path_prefix": "/" + service["name"], "service": service["name"]} for service in services]
+        project = self.folder / "skerry.yaml"
+        project.write_text(json.dumps({"gateway": {"routes": routes}, "services": services}))
+        return self.enterContext(Running(project, pathlib.Path(binary("skerry")).parent, options, self.folder / "data"))
+
+    def test_a_restart_reads_the_files_of_secrets_again(self) -> None:
+        token, properties = self.folder / "token", self.folder / "kafka.properties"
+        token.write_text("old")
+        properties.write_text("client.id=old")
+        dev = self.run_dev(app("single", env={"TOKEN": "${file:token}"}), options=("--kafka-config", str(properties)))
+
+        def variables_after_restart() -> str:
+            dev.request("POST", "/api/project/services/single/restart", {}, to="dashboard")
+            path = "/api/project/services/single"
+            wait_until("it is replaced", lambda: not dev.request("GET", path, to="dashboard").json["changing"])
+            return pathlib.Path(f"/proc/{dev.request('GET', '/single/a').json['pid']}/environ").read_text()
+
+        token.write_text("new")
+        properties.write_text("client.id=new")
+        found = variables_after_restart()
+        self.assertEqual(("TOKEN=new" in found, "client.id=new" in found), (True, True))
+        token.unlink()
+        self.assertTrue("TOKEN=new" in variables_after_restart())
+        wait_until("the warning", lambda: "restarting with the previous secrets" in dev.output())
+
+    def test_after_a_crash_a_port_does_not_lead_to_its_former_service(self) -> None:
+        (port,) = free_ports(1)
+        self.run_dev(app("former", port=port)).kill()
+        dev = self.run_dev(app("former"), app("heir", port=port))
+        self.assertEqual(len(dev.instances("former")), 1)
+        heir = dev.request("GET", "/heir/a").json["pid"]
+        self.assertNotIn(heir, {dev.request("GET", "/former/a").json["pid"] for _ in range(20)})
+
+    def test_a_restart_keeps_the_old_instance_while_no_new_one_could_register(self) -> None:
+        etcd = self.server("etcd")
+        dev = self.run_dev(app("single"), options=("--etcd", etcd.url))
+        pid = dev.request("GET", "/single/a").json["pid"]
+        etcd.process.kill()
+        etcd.wait()
+        refused = dev.request("POST", "/api/project/services/single/restart", {}, to="dashboard")
+        self.assertEqual(refused.status, 409)
+        self.assertIn("the registry does not answer", refused.error["message"])
+        self.assertEqual(dev.request("GET", "/single/a").json["pid"], pid)
 
 
 class WithoutSupervisor(Standalone):

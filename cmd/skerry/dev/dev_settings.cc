@@ -126,12 +126,11 @@ void add_embedded_collector(Environment& environment, const Endpoints& endpoints
   }
 }
 
-}  // namespace
-
-Result<DevSettings> read_dev_settings(const DevOptions& options, const Environment& inherited) {
-  Result<ProjectFile> project = read_project_file(options.project_file);
+Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptions& options,
+                                     const Environment& inherited) {
   if (!project) return fail(std::move(project));
   DevSettings settings;
+  settings.options = options;
   settings.project_file = options.project_file;
   settings.project = *std::move(project);
   settings.data = options.data.empty()
@@ -164,6 +163,16 @@ Result<DevSettings> read_dev_settings(const DevOptions& options, const Environme
     return fail(std::move(applied).error().annotate(fmt::format("{}: services[{}].env", options.project_file, index)));
   }
   return settings;
+}
+
+}  // namespace
+
+Result<DevSettings> read_dev_settings(const DevOptions& options, const Environment& inherited) {
+  return combine_settings(read_project_file(options.project_file), options, inherited);
+}
+
+Result<DevSettings> with_current_secrets(const DevSettings& settings) {
+  return combine_settings(expand_again(settings.project, settings.project_file), settings.options, settings.inherited);
 }
 
 bool exports_logs_to_platform(const ServiceEntry& service) {

@@ -34,10 +34,14 @@ struct DevSettings {
   bool watch = false;
   std::string dashboard_listen = {};
   std::vector<std::string> allowed_hosts = {};
+  DevOptions options = {};
 };
 
 /// Reads the project file and the Kafka properties. INVALID_ARGUMENT names an `env` entry that cannot take effect.
 Result<DevSettings> read_dev_settings(const DevOptions& options, const Environment& inherited);
+
+/// The same settings with the present contents of the secret files and of the files of Kafka properties.
+Result<DevSettings> with_current_secrets(const DevSettings& settings);
 
 /// Fills `environment` and `withheld`. The service's `env` overrides what the platform sets, which in turn overrides
 /// inherited variables. `service` must be an entry of the project in `settings`.

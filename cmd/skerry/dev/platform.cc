@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/dev/platform.h"
 
+#include "cmd/skerry/dev/supervised_instance.h"
 #include "cmd/skerry/operations/operation_groups.h"
 #include "cmd/skerry/servers/drain_timeout.h"
 #include "cmd/skerry/servers/gateway_events.h"
 #include "cmd/skerry/servers/port_access.h"
 #include "cmd/skerry/servers/registry_access.h"
 #include "cmd/skerry/servers/server_process.h"
+#include "cmd/skerry/supervisor/activator.h"
 #include "cmd/skerry/supervisor/supervisor_context.h"
 
 #include "platform/dashboard/etcd_registry.h"
@@ -79,6 +81,19 @@ Task<std::vector<dashboard::RegistryEntry>> directory_entries_of(std::shared_ptr
 
 dashboard::ReadRegistry read_directory(std::shared_ptr<discovery::Directory> directory) {
   return [directory = std::move(directory)] { return directory_entries_of(directory); };
+}
+
+// The instances of a `skerry dev` that was killed died with it, but their entries last until their leases expire, and
+// their ports may go to other services before that. A live instance would register again.
+Task<> remove_entries_of_killed_instances(std::shared_ptr<etcd::Client> registry) {
+  const etcd::RangeResult entries = co_await registry->list(etcd::KeyRange::prefix(discovery::namespace_prefix()));
+  for (const etcd::KeyValue& entry : entries.key_values) {
+    const Result<discovery::Instance> found = discovery::parse_instance(entry.key, entry.value);
+    if (!found || entry.lease == 0) continue;
+    if (is_supervised_id(found->service, found->id) || found->metadata.contains(kActivatorMetadata)) {
+      co_await registry->remove(entry.key);
+    }
+  }
 }
 
 }  // namespace
@@ -239,6 +254,8 @@ Task<> Platform::register_gateway() {
 
 Task<> Platform::follow_registry() {
   const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  // In an external registry, they may belong to another `skerry dev`.
+  if (etcd_ != nullptr) (void)co_await remove_entries_of_killed_instances(registry_).result();
   co_await with_scope([this](Scope& scope) -> Task<> {
     if (supervised_ != nullptr) scope.go([this] { return supervised_->run(); });
     scope.go([this] { return check_health_beside(directory_, options_.service_tls); });

@@ -630,7 +630,12 @@ Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use) {
   if (!text) return fail(text.error());
   Result<ProjectFile> project = project_of(*text, std::filesystem::absolute(path).parent_path(), use);
   if (!project) return fail(std::move(project).error().annotate(path));
+  project->text = *text;
   return project;
+}
+
+Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path) {
+  return project_of(project.text, std::filesystem::absolute(path).parent_path(), ProjectUse::kEverything);
 }
 
 }  // namespace skerry::cmd

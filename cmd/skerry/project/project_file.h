@@ -118,6 +118,8 @@ struct ProjectFile {
   skerry::platform::collector::TelemetrySettings telemetry = {};
   /// May hold secrets.
   std::vector<events::internal::Trigger> triggers = {};
+  /// The file as read_project_file() read it.
+  std::string text = {};
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ProjectFile, (), (platform, gateway, services))
@@ -132,6 +134,9 @@ enum class ProjectUse : std::uint8_t { kEverything, kGateway, kCollector, kTrigg
 
 /// Reads and parses the file. NOT_FOUND says which file is missing.
 Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use = ProjectUse::kEverything);
+
+/// Parses `project.text` again, with the present contents of the files that it refers to.
+Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path);
 
 /// Replaces each kPortReference in the arguments of a command.
 void insert_port(std::vector<std::string>& arguments, std::uint16_t port);

@@ -35,6 +35,11 @@ bool has_fixed_port(const ServiceEntry& service) {
 
 }  // namespace
 
+// Any route may lead to the service, through other services.
+std::chrono::milliseconds Supervision::drain_timeout_behind(std::chrono::milliseconds gateway) const {
+  return drain_timeout.value_or(std::min<std::chrono::milliseconds>(std::max(gateway, longest_call), kMaxDrainDelay));
+}
+
 Result<> check_supervision(const ServiceEntry& service) {
   const std::string& order = service.restart_order;
   if (!order.empty() && order != "start_first" && order != "stop_first") {

@@ -20,6 +20,9 @@ struct ServiceEntry;
 inline constexpr std::array<std::string_view, 3> kSupervisionKeys{"restart_order", "unresponsive_timeout",
                                                                   "drain_timeout"};
 
+/// What a program needs after its requests, for its hooks and its last telemetry.
+inline constexpr std::chrono::seconds kTimeAfterDrain{5};
+
 struct Supervision {
   /// Whether a restart starts the new instance before it stops the old one.
   bool starts_first = false;
@@ -31,6 +34,9 @@ struct Supervision {
   std::chrono::milliseconds longest_call{0};
   /// The time that a sidecar gives its program after the requests have ended.
   std::chrono::milliseconds sidecar_stop_timeout{0};
+
+  /// The time that an instance gets for its requests, if the gateway needs `gateway` for its own.
+  std::chrono::milliseconds drain_timeout_behind(std::chrono::milliseconds gateway) const;
 };
 
 /// INVALID_ARGUMENT names the key.

@@ -24,8 +24,6 @@ using platform::dashboard::format_time;
 
 // From SIGTERM to SIGKILL, for a process that has no requests left.
 constexpr std::chrono::seconds kInstanceStopGrace{15};
-// What a program needs after its requests, for its hooks and its last telemetry.
-constexpr std::chrono::seconds kTimeAfterDrain{5};
 constexpr std::chrono::milliseconds kDirectCallPollInterval{50};
 constexpr std::chrono::milliseconds kHangPollInterval{250};
 // The time for callers to notice that an entry has left the registry.

@@ -7,6 +7,7 @@
 #include "cmd/skerry/supervisor/service_problems.h"
 
 #include "skerry/async/scope.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 
 namespace skerry::cmd {
@@ -15,6 +16,7 @@ namespace {
 constexpr std::chrono::seconds kSlowStartTime{10};
 // The first listing loads the program's symbols.
 constexpr std::chrono::seconds kTaskListTimeout{60};
+constexpr std::chrono::seconds kRegistryCheckTimeout{5};
 constexpr std::size_t kMaxScaleRequestBytes = 1024;
 
 Task<> call_as_task(const std::function<void()>* work) {
@@ -54,7 +56,7 @@ void ProjectRoutes::add_routes(http::Routes& routes) {
       return control(name, fmt::format("{} {}", done, name), command);
     });
   };
-  add_command("/{name}/restart", "restarted", restart_service);
+  group.post("/{name}/restart", [this](http::Request request) { return restart(request.param("name")); });
   add_command("/{name}/stop", "stopped", stop_service);
   add_command("/{name}/start", "started", start_service);
   group.post("/{name}/scale", [this](http::Request request) { return scale(std::move(request)); });
@@ -88,6 +90,28 @@ Task<http::Response> ProjectRoutes::control(std::string name, std::string done, 
   co_await on_supervisor([&] { outcome = command(*supervisor_.find(name)); });
   co_await std::move(outcome);
   co_return platform::dashboard::describe_change(http::json(to_json(co_await show(name))), done);
+}
+
+// A new instance gets requests only once it has registered, so during an outage nothing would replace the old one.
+Task<http::Response> ProjectRoutes::restart(std::string name) {
+  const ProjectService before = co_await show(name);
+  std::shared_ptr<discovery::Registry> registry;
+  co_await on_supervisor([&] {
+    if (!before.managed || before.ready == 0) return;
+    const ServiceEntry& entry = supervisor_.find(name)->entry();
+    if (entry.restart_order != "start_first" && entry.health_check != kNoHealthCheck) registry = supervisor_.registry();
+  });
+  if (registry != nullptr) {
+    const Result<discovery::RegistryListing> listed =
+        co_await with_timeout(kRegistryCheckTimeout, registry->list(name)).result();
+    if (!listed) {
+      co_await Error::failed_precondition(
+          "{} keeps running, because the registry does not answer and a new instance could not register; try again "
+          "later, or stop and start it",
+          name);
+    }
+  }
+  co_return co_await control(name, "restarted " + name, restart_service);
 }
 
 Task<http::Response> ProjectRoutes::scale(http::Request request) {

@@ -32,6 +32,7 @@ class ProjectRoutes final : public platform::dashboard::ApiGroup {
   Task<ProjectService> show(std::string name);
   /// `done` is for the change log, as in "restarted order".
   Task<http::Response> control(std::string name, std::string done, Command command);
+  Task<http::Response> restart(std::string name);
   Task<http::Response> scale(http::Request request);
   Task<http::Response> tasks(http::Request request);
 

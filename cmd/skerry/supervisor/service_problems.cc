@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/supervisor/service_problems.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -46,6 +47,10 @@ std::optional<StateProblem> problem_in_state(const ProjectService& service, cons
   }
 }
 
+bool is_out_of_rotation(const ProcessStatus& instance) {
+  return instance.registration && (instance.registration->drained || instance.registration->weight == 0);
+}
+
 }  // namespace
 
 std::vector<Problem> problems_of(const ProjectService& service, const std::string& slow_since) {
@@ -64,6 +69,10 @@ std::vector<Problem> problems_of(const ProjectService& service, const std::strin
   if (const std::optional<StateProblem> found = problem_in_state(service, slow_since)) {
     const Severity severity = found->severity.value_or(service.ready == 0 ? Severity::kCritical : Severity::kError);
     add("down", severity, found->title, service.reason, service.since);
+  } else if (service.state == RunState::kReady && !service.instances.empty() &&
+             std::ranges::all_of(service.instances, is_out_of_rotation)) {
+    add("drained", Severity::kWarning, "gets no requests",
+        "every instance is drained or has weight 0; see skerry ctl instances list " + service.name, "");
   } else if (service.recent_restarts >= kFrequentRestarts && !service.exits.empty()) {
     const ExitStatus& last = service.exits.front();
     add("restarts", Severity::kWarning, fmt::format("has restarted {} times in 10 minutes", service.recent_restarts),

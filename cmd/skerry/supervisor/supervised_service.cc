@@ -10,7 +10,6 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::cmd {
 namespace {
@@ -71,10 +70,7 @@ Task<> SupervisedService::run(LaunchPlan plan, kafka::ConnectionOptions broker) 
 }
 
 std::chrono::milliseconds SupervisedService::drain_timeout() const {
-  if (supervision_.drain_timeout) return *supervision_.drain_timeout;
-  // Any route may lead to the service, through other services.
-  const std::chrono::milliseconds needed = std::max(context_.gateway_drain_timeout(), supervision_.longest_call);
-  return std::min<std::chrono::milliseconds>(needed, kMaxDrainDelay);
+  return supervision_.drain_timeout_behind(context_.gateway_drain_timeout());
 }
 
 std::uint32_t SupervisedService::desired() const {
@@ -267,7 +263,19 @@ void SupervisedService::command(std::string_view text) {
   changed_.set();
 }
 
+void SupervisedService::read_secrets_again() {
+  if (!context_.current_environment) return;
+  const Result<Environment> current = context_.current_environment(entry_.name);
+  if (!current) {
+    context_.terminal->note(entry_.name, "restarting with the previous secrets: " + current.error().message(),
+                            Tone::kWarning);
+    return;
+  }
+  for (const auto& [name, value] : *current) plan_.instance.program.environment[name] = value;
+}
+
 void SupervisedService::restart() {
+  read_secrets_again();
   is_restarting_ = is_restarting_ || std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
   for (const auto& instance : instances_) {
     instance->is_outdated = true;

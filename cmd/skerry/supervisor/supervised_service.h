@@ -76,6 +76,7 @@ class SupervisedService {
   void replace_hanging();
   void direct_requests();
   void hold_requests_during_restart();
+  void read_secrets_again();
   Task<> keep_scaling();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);
   void record_exit(ExitStatus exit);

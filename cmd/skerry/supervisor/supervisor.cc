@@ -91,6 +91,13 @@ std::chrono::milliseconds Supervisor::gateway_drain_timeout() const {
 
 Result<> Supervisor::plan(const Endpoints& endpoints) {
   broker_ = endpoints.kafka;
+  context_.current_environment = [this, endpoints](const std::string& name) -> Result<Environment> {
+    const Result<DevSettings> current = with_current_secrets(settings_);
+    if (!current) return fail(current.error());
+    const auto entry = std::ranges::find(current->project.services, name, &ServiceEntry::name);
+    if (entry == current->project.services.end()) return fail(Error::not_found("the service has another name now"));
+    return service_environment(*current, *entry, endpoints).environment;
+  };
   for (const auto& service : services_) {
     Result<LaunchPlan> planned = plan_launch(settings_, service->entry(), endpoints);
     if (!planned) return fail(std::move(planned));

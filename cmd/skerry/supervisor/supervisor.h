@@ -60,6 +60,8 @@ class Supervisor {
   /// Whether `pid` is the process of an instance.
   bool owns(pid_t pid) const;
   Prober& prober() { return context_.prober; }
+  /// Where the instances register. Precondition: follow() has been called.
+  std::shared_ptr<discovery::Registry> registry() const { return context_.directory->registry(); }
 
  private:
   void add_in_order(const ServiceEntry& entry);

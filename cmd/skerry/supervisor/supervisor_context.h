@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "cmd/skerry/dev/process.h"
 #include "cmd/skerry/dev/terminal.h"
 #include "cmd/skerry/supervisor/prober.h"
 
@@ -22,6 +23,8 @@ struct SupervisorContext {
   discovery::Directory* directory = nullptr;
   /// How long the requests that the gateway has just sent may take. Set together with `directory`.
   std::function<std::chrono::milliseconds()> gateway_drain_timeout = {};
+  /// A service's variables, with the present contents of the files that they come from. Null until it can start.
+  std::function<Result<Environment>(const std::string& service)> current_environment = {};
   Prober prober = {};
   /// The admin address of the entries that the supervisor registers. Scrapes and readiness probes go there, so they
   /// neither wake a service nor reach a program that does not expect them.
