@@ -8,6 +8,7 @@
 #include "cmd/skerry/deploy/pod_checks.h"
 #include "cmd/skerry/deploy/secret_references.h"
 #include "cmd/skerry/deploy/storage.h"
+#include "cmd/skerry/project/sidecar_entry.h"
 
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
@@ -107,6 +108,7 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   auto read = read_triggers(triggers, plan.folder);
   if (!read) return fail(std::move(read).error().annotate(options.project_file));
   plan.triggers = *std::move(read);
+  plan.project.triggers = plan.triggers;
   json::array pairs;
   for (const std::string& pair : options.env) pairs.emplace_back(pair);
   plan.shared_env = pairs_of(pairs);
@@ -145,6 +147,13 @@ std::optional<std::string> Plan::variable_of(const ServiceEntry& service, const 
   if (uses_library(service) && shared_env.contains(name)) return shared_env.at(name);
   const std::string platform = key.empty() ? "" : text_at(fmt::format("/platform/{}", key));
   return platform.empty() ? std::nullopt : std::optional(as_reference(platform));
+}
+
+int Plan::serving_port(const ServiceEntry& service) {
+  if (!uses_library(service)) return service.port != 0 ? service.port : kServicePort;
+  int port = kServicePort;
+  while (port == service.port || std::to_string(port) == sidecar_option(service, "--api-port")) ++port;
+  return port;
 }
 
 std::string Plan::kafka_brokers() const {

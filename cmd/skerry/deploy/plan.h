@@ -66,6 +66,8 @@ class Plan {
   /// Whether the service takes Skerry's options, serves HTTP/2, and has an admin port.
   static bool uses_library(const ServiceEntry& service) { return registers_itself(service); }
   static bool speaks_http2(const ServiceEntry& service) { return uses_library(service) || service.protocol == "http2"; }
+  /// The port at which the pod takes requests. A sidecar leaves the usual one to a program that insists on it.
+  static int serving_port(const ServiceEntry& service);
   /// Knative counts and routes requests itself, so its services must not be called directly.
   bool registers(const ServiceEntry& service) const { return uses_library(service) && !is_knative(service); }
   /// As written, or the embedded broker.

@@ -6,6 +6,7 @@
 
 #include "cmd/skerry/deploy/manifests.h"
 #include "cmd/skerry/deploy/pod_checks.h"
+#include "cmd/skerry/deploy/stop_times.h"
 
 namespace skerry::cmd::deploy {
 namespace {
@@ -93,8 +94,10 @@ void add_gateway(Plan& plan) {
   pod.set_collector();
   pod.set_kafka();
   pod.mount_identity(kPlatformIdentity);
-  pod.add(from_pattern("{args: [gateway, $0, $1, $2, --drain-delay=10s]}", file,
-                       on_all_addresses("listen", kServicePort), on_all_addresses("admin", kAdminPort)));
+  pod.add(from_pattern("{args: [gateway, $0, $1, $2, $3]}", file, on_all_addresses("listen", kServicePort),
+                       on_all_addresses("admin", kAdminPort),
+                       fmt::format("--drain-delay={}s", kGatewayDrainDelay.count())));
+  let_gateway_finish(plan, pod);
   pod.probe_admin_port();
   pod.add_workload("Deployment", from_pattern("{replicas: $0}", kGatewayReplicas));
   const bool tls = !plan.at("/gateway/tls").is_null();
@@ -121,6 +124,7 @@ void add_triggers(Plan& plan) {
   pod.set_kafka();
   pod.mount_identity(kPlatformIdentity);
   pod.add(from_pattern("{args: [triggers, $0, $1]}", file, on_all_addresses("admin", kAdminPort)));
+  let_triggers_finish(plan, pod);
   pod.probe_admin_port();
   pod.add_workload("Deployment", from_pattern("{replicas: 1}"));
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "cmd/skerry/deploy/secret_references.h"
+#include "cmd/skerry/project/supervision.h"
 
 #include "skerry/config/internal/references.h"
 #include "skerry/kafka/properties.h"
@@ -17,7 +18,6 @@ namespace {
 
 // The user of Skerry's own image.
 constexpr int kUserId = 65532;
-constexpr int kTerminationGraceSeconds = 30;
 
 // Kubernetes reads $(NAME) as a reference and $$ as a dollar sign; the project file reads $${ as ${.
 std::string escape_dollars(std::string_view text) {
@@ -188,6 +188,10 @@ void Pod::probe_admin_port() {
                    kAdminPort));
 }
 
+void Pod::allow_for_stop(std::chrono::milliseconds time) {
+  grace_period_ = std::max(grace_period_, std::chrono::ceil<std::chrono::seconds>(time) + kTimeAfterDrain);
+}
+
 json::value Pod::spec() const {
   json::value container = container_;
   merge_json(container, from_pattern("{env: $0, volumeMounts: $1}", variables_, mounts_));
@@ -198,7 +202,7 @@ json::value Pod::spec() const {
 void Pod::add_workload(std::string_view kind, const json::value& extra) const {
   json::value pod = spec();
   merge_json(pod, from_pattern("{terminationGracePeriodSeconds: $0, securityContext: {fsGroup: $1}}",
-                               kTerminationGraceSeconds, kUserId));
+                               grace_period_.count(), kUserId));
   json::value workload = extra;
   merge_json(workload, from_pattern(R"({selector: {matchLabels: {app.kubernetes.io/name: $0}},
                                 template: {metadata: {labels: {app.kubernetes.io/name: $0}}, spec: $1}})",

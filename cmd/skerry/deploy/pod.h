@@ -3,6 +3,7 @@
 // Pod collects the settings of a pod with one container. References in values become references to the Secret.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <set>
 #include <string>
@@ -51,6 +52,8 @@ class Pod {
   void add(const json::value& keys) { merge_json(container_, keys); }
   /// Declares the admin port, and probes it.
   void probe_admin_port();
+  /// Makes the grace period long enough for requests that end this long after the pod was told to stop.
+  void allow_for_stop(std::chrono::milliseconds time);
 
   /// The pod's `spec`, with only the keys that Knative allows.
   json::value spec() const;
@@ -70,6 +73,8 @@ class Pod {
   json::array variables_;
   json::array mounts_;
   json::array volumes_;
+  /// Starts at the default of Kubernetes.
+  std::chrono::seconds grace_period_{30};
 };
 
 }  // namespace skerry::cmd::deploy

@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "cmd/skerry/deploy/secret_references.h"
+#include "cmd/skerry/sidecar/option_checks.h"
 
 #include "platform/collector/telemetry_settings.h"
 #include "platform/gateway/route_table.h"
@@ -107,6 +108,40 @@ Result<> check_section(json::value section, Result<> (*read)(const json::value&)
   return has_stand_ins || names_file ? Result<>() : checked;
 }
 
+// Reads the variables as the library does, apart from those that may hold secrets or name files.
+Result<> check_library_variables(const Plan& plan, const ServiceEntry& service) {
+  const ReadEnvironment known = [&](const std::string& name) -> std::optional<std::string> {
+    const std::string value = plan.variable_of(service, name).value_or("");
+    if (value.empty() || name.starts_with("SKERRY_KAFKA") || find_reference(as_reference(value))) return std::nullopt;
+    return value;
+  };
+  const Result<ServiceAddresses> options = check_service_variables(service.name, known);
+  if (!options) return fail(options.error());
+  const auto misses = [](const net::HostPort& address, int port) {
+    return address.port != port || (address.host != "0.0.0.0" && address.host != "::");
+  };
+  if (known("SKERRY_LISTEN") && !known("SKERRY_ADVERTISE") && misses(options->listen, Plan::serving_port(service))) {
+    return fail(invalid_field("SKERRY_LISTEN", "callers would not reach the pod there; remove the variable"));
+  }
+  if (known("SKERRY_ADMIN") && plan.registers(service) && misses(options->admin, kAdminPort)) {
+    return fail(invalid_field("SKERRY_ADMIN", "the probes would not reach the pod there; remove the variable"));
+  }
+  return {};
+}
+
+Result<> check_own_options(const Plan& plan, const ServiceEntry& service) {
+  if (!Plan::uses_library(service)) return {};
+  for (const std::string& word : service.sidecar.value_or(std::vector<std::string>())) {
+    if (find_reference(word)) continue;
+    if (Result<> checked = check_sidecar_option(word); !checked) {
+      return fail(std::move(checked).error().annotate("the sidecar of " + service.name));
+    }
+  }
+  Result<> checked = check_library_variables(plan, service);
+  if (!checked) return fail(std::move(checked).error().annotate("the environment of " + service.name));
+  return {};
+}
+
 void warn_of_missing_credentials(Plan& plan) {
   const std::vector<ServiceEntry>& services = plan.project.services;
   const auto is_set_here = [](const char* name) { return !process_variable(name).value_or("").empty(); };
@@ -164,6 +199,7 @@ Result<> check_pods_can_start(Plan& plan) {
     if (Result<> checked = check_etcd_url(url); !checked) {
       return fail(std::move(checked).error().annotate("SKERRY_ETCD of " + service.name));
     }
+    if (Result<> checked = check_own_options(plan, service); !checked) return checked;
   }
   for (const std::string& url : registries_of(plan)) {
     if (Result<> checked = check_registry_url(plan, url); !checked) {

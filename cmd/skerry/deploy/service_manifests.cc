@@ -5,8 +5,10 @@
 
 #include "cmd/skerry/deploy/manifests.h"
 #include "cmd/skerry/deploy/secret_references.h"
+#include "cmd/skerry/deploy/stop_times.h"
 #include "cmd/skerry/deploy/storage.h"
 #include "cmd/skerry/project/sidecar_entry.h"
+#include "cmd/skerry/project/supervision.h"
 
 #include "skerry/discovery/instance_traits.h"
 #include "skerry/process/internal/caller_rules.h"
@@ -14,14 +16,15 @@
 namespace skerry::cmd::deploy {
 namespace {
 
+constexpr std::chrono::seconds kLivenessPeriod{10};
+
 void set_library_variables(Plan& plan, const ServiceEntry& service, Pod& pod) {
   pod.set_shared();
   if (plan.registers(service)) {
     pod.define_pod_ip();
-    pod.set_verbatim("SKERRY_LISTEN", fmt::format("0.0.0.0:{}", kServicePort));
-    pod.set_verbatim("SKERRY_ADVERTISE", fmt::format("{}:{}", kPodIp, kServicePort));
+    pod.set_verbatim("SKERRY_LISTEN", fmt::format("0.0.0.0:{}", Plan::serving_port(service)));
+    pod.set_verbatim("SKERRY_ADVERTISE", fmt::format("{}:{}", kPodIp, Plan::serving_port(service)));
     pod.set_verbatim("SKERRY_ADMIN", fmt::format("{}:{}", kPodIp, kAdminPort));
-    pod.set("SKERRY_DRAIN_DELAY", "2s");
   } else {
     pod.set("SKERRY_REGISTRY", "none");
   }
@@ -81,7 +84,7 @@ void set_command(Plan& plan, const ServiceEntry& service, Pod& pod) {
   if (!plan.is_knative(service) && !service.sidecar) pod.set("PORT", std::to_string(port_of(service)));
 }
 
-void probe_command(const ServiceEntry& service, Pod& pod) {
+void probe_command(const Plan& plan, const ServiceEntry& service, Pod& pod) {
   if (service.health_check == kNoHealthCheck) return;
   const auto traits = discovery::parse_traits({.check = service.health_check});
   const discovery::HealthCheck check = traits->check.value_or(discovery::HealthCheck());
@@ -94,6 +97,13 @@ void probe_command(const ServiceEntry& service, Pod& pod) {
     probe = from_pattern("{grpc: {service: $0, port: $1}}", check.path, port);
   }
   pod.add(from_pattern("{readinessProbe: $0}", probe));
+  const std::chrono::milliseconds limit = supervision_of(plan.project, service).unresponsive_timeout;
+  if (limit.count() == 0 || plan.is_knative(service)) return;
+  // The delay is the start timeout of `skerry dev`. The first failure starts the time.
+  merge_json(probe,
+             from_pattern("{initialDelaySeconds: 60, timeoutSeconds: 5, periodSeconds: $0, failureThreshold: $1}",
+                          kLivenessPeriod.count(), (limit - std::chrono::milliseconds(1)) / kLivenessPeriod + 2));
+  pod.add(from_pattern("{livenessProbe: $0}", probe));
 }
 
 void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
@@ -112,6 +122,12 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
     pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
   }
   if (Plan::uses_library(service)) pod.probe_admin_port();
+  let_service_finish(plan, service, pod);
+  if (service.restart_order == "stop_first" && !has_volume) {
+    plan.warnings.insert(service.name +
+                         " starts a new pod before an old one stops, despite restart_order; if it must "
+                         "run only once, patch its strategy to Recreate");
+  }
   const bool is_scaled = service.scale && add_keda_scaling(plan, service, has_volume ? 1 : service.scale->max, pod);
   const json::value strategy =
       from_pattern(has_volume ? "{type: Recreate}" : "{rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}");
@@ -119,8 +135,7 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   pod.add_workload("Deployment", from_pattern("{replicas: $0, strategy: $1}",
                                               is_scaled ? json::value() : json::value(replicas), strategy));
   if (service.health_check == kNoHealthCheck) return;
-  pod.add_service(from_pattern("[{name: http, port: 80, targetPort: $0}]",
-                               Plan::uses_library(service) ? kServicePort : port_of(service)));
+  pod.add_service(from_pattern("[{name: http, port: 80, targetPort: $0}]", Plan::serving_port(service)));
 }
 
 }  // namespace
@@ -132,7 +147,7 @@ void add_service(Plan& plan, const ServiceEntry& service) {
   if (Plan::uses_library(service)) {
     set_library_variables(plan, service, pod);
   } else {
-    probe_command(service, pod);
+    probe_command(plan, service, pod);
   }
   pod.set_kafka();
   pod.set_collector();
@@ -147,7 +162,7 @@ void add_service(Plan& plan, const ServiceEntry& service) {
     plan.warnings.insert(service.name + " is not woken by its lag under Knative; give it an entry in `triggers`");
   }
   pod.add(from_pattern("{ports: [{name: $0, containerPort: $1}]}", Plan::speaks_http2(service) ? "h2c" : "http1",
-                       Plan::uses_library(service) ? kServicePort : port_of(service)));
+                       Plan::serving_port(service)));
   add_knative_service(plan, service, pod);
 }
 

@@ -160,6 +160,12 @@ class Manifests(standalone.Standalone):
                 ("platform: {etcd: 'http://a:${PASSWORD}@etcd:2379'}", "--env SKERRY_ETCD_USER"),
                 ("services: [{name: a, program: x, env: {SKERRY_ETCD: 'etcd'}}]", "SKERRY_ETCD of a"),
                 ("platform: {registry: 'consul://a:hunter2@consul'}", "--env CONSUL_HTTP_TOKEN"),
+                ("services: [{name: a, program: x, env: {SKERRY_LOG_LEVEL: loud}}]", "environment of a: --log-level"),
+                ("services: [{name: a, program: x, env: {SKERRY_DRAIN_TIMEOUT: '5'}}]", "SKERRY_DRAIN_TIMEOUT"),
+                ("services: [{name: a, program: x, env: {SKERRY_LISTEN: '127.0.0.1:8080'}}]", "SKERRY_LISTEN"),
+                ("services: [{name: a, program: x, env: {SKERRY_ADMIN: '0.0.0.0:9000'}}]", "SKERRY_ADMIN"),
+                ("services: [{name: a, command: x, sidecar: {call_timeout: soon}}]", "sidecar of a: --call-timeout"),
+                ("services: [{name: a, command: x, sidecar: {call_attempts: 0}}]", "sidecar of a: --call-attempts"),
                 ("platform: {registry: 'nacos://a'}", "unknown scheme"),
                 ("platform: {registry: 'file:instances.yaml'}", "do not get this file"),
                 ("gateway: {routes: [{path_prefix: api, service: a}]}", "path_prefix"),
@@ -170,6 +176,37 @@ class Manifests(standalone.Standalone):
         # Only the pod has these values and files.
         for section in ("{routes: [{path_prefix: /, url: '${URL}'}]}", "{tls: {cert: /tls/a.crt, key: a.key}}"):
             self.assertIsNotNone(self.deploy(f"gateway: {section}").find("Deployment", "skerry-gateway"))
+
+    def test_the_pods_get_the_time_that_their_requests_need(self) -> None:
+        deployed = self.deploy("""
+            gateway: {routes: [{path_prefix: /, url: '${URL}', deadline_ms: 120000}]}
+            triggers: [{name: t, topic: t, service: fed, timeout: 5m}]
+            services:
+              - {name: routed, program: x, env: {SKERRY_WORKERS: '${WORKERS}'}}
+              - {name: fed, program: x}
+              - {name: own, program: x, drain_timeout: 10m, env: {SKERRY_DRAIN_DELAY: 1m}}
+              - {name: beside, command: x, drain_timeout: 1m, sidecar: {stop_timeout: 20s}}
+              - {name: plain, command: x}""")
+        expected = {"skerry-gateway": 136, "skerry-triggers": 305, "routed": 128, "fed": 307, "own": 665, "beside": 87,
+                    "plain": 131}
+        pods = {name: deployed.find("Deployment", name)["spec"]["template"]["spec"] for name in expected}
+        self.assertEqual({name: pod["terminationGracePeriodSeconds"] for name, pod in pods.items()}, expected)
+        self.assertEqual(deployed.environment("Deployment", "routed")["SKERRY_DRAIN_TIMEOUT"], "121000ms")
+        self.assertEqual(deployed.container("Deployment", "plain")["lifecycle"], {"preStop": {"sleep": {"seconds": 5}}})
+
+    def test_a_command_that_hangs_is_restarted_on_request(self) -> None:
+        deployed = self.deploy("services: [{name: a, command: x, health_check: 'http:/up', unresponsive_timeout: 1m},"
+                               " {name: b, command: x, restart_order: stop_first}]")
+        probe = deployed.container("Deployment", "a")["livenessProbe"]
+        self.assertEqual((probe["httpGet"]["path"], probe["periodSeconds"], probe["failureThreshold"]), ("/up", 10, 7))
+        self.assertNotIn("livenessProbe", deployed.container("Deployment", "b"))
+        self.assertIn("b starts a new pod before an old one stops", deployed.done.stderr)
+
+    def test_a_sidecar_leaves_port_8080_to_its_program(self) -> None:
+        deployed = self.deploy("services: [{name: a, command: x, port: 8080, sidecar: {http_proxy: true}}]")
+        found = deployed.environment("Deployment", "a")
+        self.assertEqual((found["SKERRY_LISTEN"], found["SKERRY_ADVERTISE"]), ("0.0.0.0:8081", "127.0.0.1:8081"))
+        self.assertEqual(deployed.find("Service", "a")["spec"]["ports"][0]["targetPort"], 8081)
 
     def test_the_pods_get_their_permissions_and_credentials(self) -> None:
         text = "platform: {etcd: 'https://etcd:2379', registry: 'kubernetes://'}\nservices: [{name: a, program: x}]"
