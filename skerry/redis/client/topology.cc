@@ -11,6 +11,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/redis/protocol/command_traits.h"
 #include "skerry/redis/protocol/number.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::redis::internal {
 namespace {
@@ -113,16 +114,22 @@ Task<> Topology::keep_current() {
 
 Task<> Topology::ask(net::HostPort informant) {
   const bool is_cluster = settings_->deployment == Deployment::kCluster;
-  const Command question = is_cluster ? Command("CLUSTER", "SLOTS")
-                                      : Command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", settings_->primary_name);
+  const std::vector<Command> questions =
+      is_cluster ? std::vector{Command("CLUSTER", "SLOTS")}
+                 : std::vector{Command("SENTINEL", "MASTER", settings_->primary_name),
+                               Command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", settings_->primary_name)};
   const std::shared_ptr<Node> node = node_at(informant, is_cluster ? ServerRole::kData : ServerRole::kSentinel);
-  Reply reply;
-  co_await node->send({.commands = {&question, 1}, .replies = {&reply, 1}});
+  std::vector<Reply> replies(questions.size());
+  co_await node->send({.commands = questions, .replies = replies});
+  const Reply& reply = replies.back();
   if (reply.is_error())
     co_await reply.error().annotate("cannot discover the Redis servers through " + informant.to_string());
   const std::vector<std::shared_ptr<Node>> previous = primaries();
-  Result<> applied = is_cluster ? apply_slots(reply, informant) : apply_primary(reply);
-  co_await std::move(applied);
+  if (is_cluster) {
+    co_await apply_slots(reply, informant);
+  } else {
+    co_await apply_primary(reply, parse_number<std::int64_t>(replies.front().field("config-epoch").text()));
+  }
   abandon_replaced(previous);
 }
 
@@ -133,13 +140,34 @@ void Topology::abandon_replaced(const std::vector<std::shared_ptr<Node>>& previo
   }
 }
 
-Result<> Topology::apply_primary(const Reply& reply) {
+Task<> Topology::apply_primary(Reply reply, std::optional<std::int64_t> epoch) {
   if (reply.elements().size() != 2) {
-    return fail(Error::failed_precondition("the sentinels monitor no primary called \"{}\"; check the Redis URL",
-                                           settings_->primary_name));
+    co_await Error::failed_precondition("the sentinels monitor no primary called \"{}\"; check the Redis URL",
+                                        settings_->primary_name);
   }
-  ranges_[kSlotCount - 1] = node_at({reply[0].text(), static_cast<std::uint16_t>(reply[1].integer())});
-  return {};
+  const net::HostPort named{reply[0].text(), static_cast<std::uint16_t>(reply[1].integer())};
+  const std::shared_ptr<Node> known = is_known() ? ranges_.begin()->second : nullptr;
+  if (known && known->address() != named) {
+    // Sentinels that are set up anew also have a low epoch, so it alone does not make an answer outdated.
+    if (epoch && *epoch < epoch_ && named == replaced_) co_await refuse_while_primary(known);
+    replaced_ = known->address();
+    epoch_ = 0;
+    has_warned_ = false;
+  }
+  epoch_ = std::max(epoch_, epoch.value_or(0));
+  ranges_[kSlotCount - 1] = node_at(named);
+}
+
+Task<> Topology::refuse_while_primary(std::shared_ptr<Node> successor) {
+  const Command question("ROLE");
+  Reply role;
+  const Result<> asked = co_await successor->send({.commands = {&question, 1}, .replies = {&role, 1}}).result();
+  if (!asked || role[0].text() != "master") co_return;
+  if (!std::exchange(has_warned_, true)) {
+    log::warning("a Redis sentinel has missed a failover and is ignored; check that it reaches the other sentinels",
+                 {{"replaced", replaced_.to_string()}, {"primary", successor->address().to_string()}});
+  }
+  co_await Error::unavailable("a Redis sentinel names {}, which was replaced", replaced_.to_string());
 }
 
 Result<> Topology::apply_slots(const Reply& reply, const net::HostPort& informant) {

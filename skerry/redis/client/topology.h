@@ -45,7 +45,9 @@ class Topology : public std::enable_shared_from_this<Topology> {
 
  private:
   Task<> ask(net::HostPort informant);
-  Result<> apply_primary(const Reply& reply);
+  /// `epoch` is missing if an ACL rule hides it.
+  Task<> apply_primary(Reply reply, std::optional<std::int64_t> epoch);
+  Task<> refuse_while_primary(std::shared_ptr<Node> successor);
   Result<> apply_slots(const Reply& reply, const net::HostPort& informant);
   void abandon_replaced(const std::vector<std::shared_ptr<Node>>& previous_primaries) const;
   std::shared_ptr<Node> node_at(const net::HostPort& address, ServerRole role = ServerRole::kData);
@@ -56,6 +58,10 @@ class Topology : public std::enable_shared_from_this<Topology> {
   std::map<std::int64_t, std::shared_ptr<Node>> ranges_;
   /// The servers to ask, starting with the one that answered last.
   std::deque<net::HostPort> informants_;
+  /// The sentinels' configuration epoch for the known primary, and the primary before it.
+  std::int64_t epoch_ = 0;
+  net::HostPort replaced_;
+  bool has_warned_ = false;
   Mutex refreshing_;
   std::uint64_t rounds_ = 0;
   Result<> last_round_;

@@ -203,6 +203,33 @@ TEST_F(RedisSentinel, a_quiet_client_writes_nothing_to_a_primary_that_was_replac
   });
 }
 
+// The pause makes the call wait for the sentinels.
+Task<std::int64_t> port_in_use(Client client) {
+  co_await sleep(2 * internal::kMaxSentinelViewAge);
+  co_return (co_await client.call("CONFIG", "GET", "port")).field("port").integer();
+}
+
+TEST_F(RedisSentinel, ignores_a_sentinel_that_missed_the_failover_while_the_new_primary_runs) {
+  run([&]() -> Task<> {
+    // These sentinels cannot hear of each other, because their servers share nothing.
+    replica.cli({"REPLICAOF", "NO", "ONE"});
+    const auto monitor = [](const TestServer& primary, int epoch) {
+      return fmt::format("sentinel monitor main 127.0.0.1 {} 1\nsentinel config-epoch main {}", primary.port(), epoch);
+    };
+    TestServer stale(monitor(server, 0));
+    TestServer current(monitor(replica, 1));
+    const Client client = client_for(fmt::format("redis+sentinel://{},{}/main", stale.address(), current.address()));
+    EXPECT_EQ(co_await port_in_use(client), server.port());
+    stale.process().kill();
+    EXPECT_EQ(co_await port_in_use(client), replica.port());
+    current.process().kill();
+    stale.restart();
+    EXPECT_EQ(co_await port_in_use(client), replica.port());
+    replica.process().kill();
+    EXPECT_EQ(co_await port_in_use(client), server.port());
+  });
+}
+
 TEST_F(RedisSentinel, ends_a_blocking_call_when_its_frozen_primary_is_replaced) {
   run([&]() -> Task<> {
     const Client client = co_await start();
