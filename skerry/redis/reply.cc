@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/redis/reply.h"
 
+#include <atomic>
 #include <cmath>
 #include <optional>
 
 #include "skerry/redis/protocol/number.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::redis {
 namespace {
@@ -69,6 +71,17 @@ Error unexpected_reply(const Reply& reply, std::string_view expected) {
   return Error::failed_precondition("the Redis reply is not {}; read it with text()", expected).as_server_fault();
 }
 
+// A missing value counts as 0, as it does for INCR. Any other is worth one warning.
+template <class T>
+T number_or_zero(const Reply& reply, std::optional<T> number) {
+  if (number && !reply.is_error()) return *number;
+  static std::atomic<bool> has_warned = false;
+  if (!reply.is_null() && !has_warned.exchange(true)) {
+    log::warning("a Redis reply that is no number of the wanted kind was read as 0; use to_integer() or to_real()");
+  }
+  return 0;
+}
+
 bool holds_pairs(const Reply& reply) { return reply.type() != Reply::Type::kMap && reply[0].elements().size() == 2; }
 
 }  // namespace
@@ -83,9 +96,9 @@ Result<double> Reply::to_real() const {
   return fail(unexpected_reply(*this, "a number"));
 }
 
-std::int64_t Reply::integer() const { return is_error() ? 0 : whole_number(text_).value_or(0); }
+std::int64_t Reply::integer() const { return number_or_zero(*this, whole_number(text_)); }
 
-double Reply::real() const { return is_error() ? 0 : internal::parse_number<double>(text_).value_or(0); }
+double Reply::real() const { return number_or_zero(*this, internal::parse_number<double>(text_)); }
 
 const Reply& Reply::operator[](std::size_t index) const {
   static const Reply kNull;

@@ -71,6 +71,7 @@ CommandTraits::CommandTraits(std::string_view name) : read_only_(is_listed(name,
   if (is_listed(name, kThirdArgumentIsKey)) key_index_ = 3;
   if (is_listed(name, kStatefulCommands)) kind_ = Kind::kStateful;
   if (is_listed(name, "CLIENT")) kind_ = Kind::kClient;
+  if (is_listed(name, "SCRIPT")) kind_ = Kind::kScript;
   if (is_listed(name, "BLMOVE BLPOP BRPOP BRPOPLPUSH BZPOPMAX BZPOPMIN")) kind_ = Kind::kSecondsLast;
   if (is_listed(name, "BLMPOP BZMPOP")) kind_ = Kind::kSecondsFirst;
   if (is_listed(name, "WAIT WAITAOF")) kind_ = Kind::kMillisLast;
@@ -78,6 +79,7 @@ CommandTraits::CommandTraits(std::string_view name) : read_only_(is_listed(name,
 }
 
 bool CommandTraits::changes_connection(const Command& command) const {
+  if (kind_ == Kind::kScript) return is_listed(command[1], "DEBUG");
   return kind_ == Kind::kStateful || (kind_ == Kind::kClient && is_listed(command[1], "CACHING REPLY TRACKING"));
 }
 

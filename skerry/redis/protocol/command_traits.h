@@ -36,7 +36,16 @@ class CommandTraits {
   std::optional<std::chrono::milliseconds> block_time(const Command& command) const;
 
  private:
-  enum class Kind : std::uint8_t { kPlain, kStateful, kClient, kSecondsLast, kSecondsFirst, kMillisLast, kStreamRead };
+  enum class Kind : std::uint8_t {
+    kPlain,
+    kStateful,
+    kClient,
+    kScript,
+    kSecondsLast,
+    kSecondsFirst,
+    kMillisLast,
+    kStreamRead
+  };
 
   Kind kind_ = Kind::kPlain;
   bool read_only_ = false;

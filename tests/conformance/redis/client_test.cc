@@ -151,7 +151,8 @@ TEST_F(RedisClient, keeps_blocking_commands_off_the_shared_connection) {
 TEST_F(RedisClient, rejects_commands_that_would_change_the_shared_connection) {
   run([&]() -> Task<> {
     const Client client = client_for(server.url());
-    for (const Command& command : {Command("multi"), Command("SELECT", 1), Command("CLIENT", "reply", "off")}) {
+    for (const Command& command : {Command("multi"), Command("SELECT", 1), Command("CLIENT", "reply", "off"),
+                                   Command("script", "debug", "yes")}) {
       EXPECT_CONTAINS(co_await outcome_of(client.call(command)), "would change a shared Redis connection");
     }
     EXPECT_CONTAINS(co_await outcome_of(client.call("GET key")), "separate argument");
