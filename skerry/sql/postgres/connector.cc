@@ -106,6 +106,7 @@ Task<std::unique_ptr<Session>> Connector::open_session(Host host) {
     co_return Error::unavailable("PostgreSQL at {}:{} did not accept a connection within {} ms", host.name, host.port,
                                  timeout.count());
   }
+  if (session && role() == Role::kPrimary && primaries_.size() > 1) co_await timelines_->check(**session, timeout);
   co_return co_await std::move(session);
 }
 

@@ -10,6 +10,7 @@
 
 #include "skerry/net/dns_cache.h"
 #include "skerry/sql/postgres/session.h"
+#include "skerry/sql/postgres/timelines.h"
 
 namespace skerry::sql::internal::postgres {
 
@@ -28,6 +29,8 @@ class Connector {
 
   /// Whether both connect to the same hosts, database and schema.
   bool has_same_target(const Connector& other) const;
+  /// Shares what `previous` knows of failovers. Call it before the first connect().
+  void succeed(const Connector& previous) { timelines_ = previous.timelines_; }
 
   const DatabaseOptions& options() const { return options_; }
   Role role() const { return replicas_.empty() ? Role::kPrimary : Role::kReplica; }
@@ -44,6 +47,7 @@ class Connector {
   std::atomic<std::size_t> last_primary_{0};
   std::atomic<std::size_t> next_replica_;
   net::DnsCache names_;
+  std::shared_ptr<Timelines> timelines_ = std::make_shared<Timelines>();
 };
 
 }  // namespace skerry::sql::internal::postgres

@@ -71,6 +71,7 @@ class PostgresBackend final : public Backend {
     if (!next->has_same_target(*current)) {
       co_return Error::invalid_argument("the hosts, the database and the schema cannot change without a restart");
     }
+    next->succeed(*current);
     const bool has_new_url = next->options().url != current->options().url ||
                              next->options().postgres.replica_url != current->options().postgres.replica_url;
     if (has_new_url) co_await next->connect();

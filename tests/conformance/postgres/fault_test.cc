@@ -114,6 +114,26 @@ TEST_F(PostgresFault, writes_move_to_a_promoted_standby_under_load) {
   EXPECT_TRUE(await(listener->next()).reconnected);
 }
 
+TEST_F(PostgresFault, writes_do_not_return_to_a_primary_that_was_replaced) {
+  PostgresServer old;
+  PostgresServer successor("", &old);
+  old.kill();
+  PostgresServer::psql(successor.url(), "select pg_promote()");
+  const DatabaseOptions options{.url = PostgresServer::url_at(old.address() + "," + successor.address()),
+                                .postgres = {.acquire_timeout = 1s}};
+  Database& db = open_impatient(options);
+  old.start();
+  insist([&] { return db.reconfigure(options); });
+  successor.kill();
+  wait_until([&] {
+    const Error refused = expect_error(Code::kUnavailable, db.query("select 1"));
+    return refused.message().contains("was replaced");
+  });
+  successor.start();
+  insist([&] { return db.execute("create table if not exists later ()"); });
+  EXPECT_EQ(PostgresServer::psql(successor.url(), "select count(*) from later"), "0");
+}
+
 TEST_F(PostgresFault, writes_leave_a_server_that_becomes_read_only) {
   const PostgresServer first;
   const PostgresServer second;
