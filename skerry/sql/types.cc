@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstdlib>
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
@@ -15,17 +16,24 @@ namespace {
 constexpr std::array<std::size_t, 4> kUuidHyphens{8, 13, 18, 23};
 constexpr std::size_t kUuidLength = 36;
 
+// The calendar repeats itself after 400 years. That takes std::chrono::year, which has 16 bits, through all Timestamps.
+constexpr int kYearsPerEra = 400;
+constexpr std::chrono::days kEra{146'097};
+constexpr unsigned kMaxYear = 290'000;
+
 // Reads "2026-01-31[ 12:30:00[.123456][Z|+01[:30[:15]]]]". A T may replace the space.
 class TimestampParser {
  public:
   explicit TimestampParser(std::string_view text) : rest_(text) {}
 
   std::optional<Timestamp> parse() {
-    const std::chrono::year year(static_cast<int>(number(4, 9999)));
+    const int sign = skip('-') ? -1 : 1;
+    const int full_year = sign * static_cast<int>(number(std::clamp<std::size_t>(rest_.find('-'), 4, 6), kMaxYear));
+    const std::chrono::year year(full_year % kYearsPerEra);
     const std::chrono::month month(skip('-') ? number(2, 12) : 0);
     const std::chrono::day day(skip('-') ? number(2, 31) : 0);
     if (!(year / month / day).ok()) return std::nullopt;
-    Timestamp time = std::chrono::sys_days(year / month / day);
+    Timestamp time = std::chrono::sys_days(year / month / day) + full_year / kYearsPerEra * kEra;
     if (skip(' ') || skip('T')) {
       time += time_of_day();
       if (skip('.')) time += fraction();
@@ -147,14 +155,17 @@ Result<Decimal> Codec<Decimal>::decode(const Value& value) {
   return number;
 }
 
-// The width is fixed, so that SQLite sorts the text by time.
+// The width is fixed in the years 0 to 9999, so that SQLite sorts the text by time.
 Value Codec<Timestamp>::encode(Timestamp time) {
   if (time == Timestamp::min()) return "-infinity";
   if (time == Timestamp::max()) return "infinity";
+  const std::int64_t eras = time.time_since_epoch() / kEra;
+  time -= eras * kEra;
   const auto midnight = std::chrono::floor<std::chrono::days>(time);
   const std::chrono::year_month_day date(midnight);
   const std::chrono::hh_mm_ss clock(time - midnight);
-  return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}.{:06}Z", static_cast<int>(date.year()),
+  const std::int64_t year = static_cast<int>(date.year()) + eras * kYearsPerEra;
+  return fmt::format("{}{:04}-{:02}-{:02} {:02}:{:02}:{:02}.{:06}Z", year < 0 ? "-" : "", std::abs(year),
                      static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), clock.hours().count(),
                      clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
 }
@@ -165,7 +176,7 @@ Result<Timestamp> Codec<Timestamp>::decode(const Value& value) {
   if (*text == "-infinity") return Timestamp::min();
   if (*text == "infinity") return Timestamp::max();
   if (const auto time = TimestampParser(*text).parse()) return *time;
-  return fail(Error::internal("expected an ISO 8601 date or timestamp in the years 1 to 9999"));
+  return fail(Error::internal("expected an ISO 8601 date or timestamp"));
 }
 
 std::string internal::format_array(const std::vector<Value>& elements, TextKind kind) {

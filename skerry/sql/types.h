@@ -15,7 +15,7 @@
 
 namespace skerry::sql {
 
-/// For timestamptz, timestamp (taken as UTC) and date columns, in the years 1 to 9999. min() and max() stand for
+/// For timestamptz, timestamp (taken as UTC) and date columns. SQLite sorts the years 0 to 9999. min() and max() are
 /// -infinity and infinity. Every other time point of the system clock works too, and is rounded down.
 using Timestamp = std::chrono::sys_time<std::chrono::microseconds>;
 
