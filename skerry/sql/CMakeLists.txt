@@ -7,11 +7,11 @@ skerry_library(sql
     postgres/pool_metrics.cc postgres/socket_watch.cc postgres/statement_text.cc postgres/text_format.cc
     postgres/libpq.cc sqlite/wal_reset_watch.cc backend/error_marks.cc backend/lists.cc backend/tokens.cc
     sqlite/adapted_text.cc sqlite/decimals.cc sqlite/foreign_keys.cc sqlite/rollback_watch.cc
-    postgres/timelines.cc
+    backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
-    sqlite/wal_reset_watch_test.cc arguments_test.cc errors_test.cc
+    sqlite/wal_reset_watch_test.cc arguments_test.cc errors_test.cc hazards_test.cc
   TEST_DEPS skerry::disk skerry::telemetry SQLite::SQLite3)
 # Only its headers: libpq is loaded at run time, so the installed package does not depend on it.
 target_include_directories(skerry_sql SYSTEM PRIVATE ${libpq_INCLUDE_DIRS})

@@ -126,5 +126,30 @@ TEST_F(ArgumentsTest, the_decimal_collation_compares_text_by_value) {
   }));
 }
 
+TEST_F(ArgumentsTest, a_column_with_a_type_of_postgres_does_not_round_text_to_a_number) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("create table kinds (a jsonb, b uuid, c bytea, d bigint, e double precision, f text)");
+    const std::string digits = "12345678901234567890123";
+    for (const std::string column : {"a", "b", "c"}) {
+      co_await expect_refusal(db.execute("insert into kinds (" + column + ") values (?)", digits),
+                              Code::kInvalidArgument, "kinds." + column);
+    }
+    co_await db.execute("insert into kinds (e) values (?)", digits);
+    co_await db.execute("insert into kinds (d, f) values (1, ?)", Decimal{"1.000000000000000001"});
+  }));
+}
+
+TEST_F(ArgumentsTest, a_distant_time_keeps_its_year) {
+  const auto at = [](std::int64_t seconds) { return Timestamp(std::chrono::seconds(seconds)); };
+  EXPECT_EQ(Codec<Timestamp>::encode(at(2'069'872'000'000)), Value("67561-08-19 20:26:40.000000Z"));
+  for (const Timestamp time : {at(253'402'300'800), at(2'069'872'000'000), at(-62'198'755'200), at(-2'069'872'000'000),
+                               at(9'000'000'000'000), at(-9'000'000'000'000)}) {
+    EXPECT_TRUE(Codec<Timestamp>::decode(Codec<Timestamp>::encode(time)) == time) << time.time_since_epoch().count();
+  }
+  for (const char* text : {"999999-01-01", "123-01-01", "1234567-01-01", "2100-02-29", "0001-01-01 BC"}) {
+    EXPECT_FALSE(Codec<Timestamp>::decode(text).has_value()) << text;
+  }
+}
+
 }  // namespace
 }  // namespace skerry::sql

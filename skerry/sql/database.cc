@@ -4,11 +4,15 @@
 #include <boost/describe/class.hpp>
 
 #include <algorithm>
+#include <span>
 
 #include "skerry/base/encoding.h"
 #include "skerry/sql/backend/error_marks.h"
+#include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/lists.h"
+#include "skerry/sql/postgres/migration_script.h"
 #include "skerry/sql/postgres/postgres_backend.h"
+#include "skerry/sql/sqlite/migration_script.h"
 #include "skerry/sql/sqlite/sqlite_backend.h"
 
 namespace skerry::sql {
@@ -63,7 +67,21 @@ Result<> check_steps(const std::vector<Migration>& steps) {
   return {};
 }
 
-Task<> apply_step(Transaction& tx, Migration step) {
+// A new database would run the steps in another order, and may end up with other data. Precondition: they are sorted.
+Task<> check_order(Transaction& tx, std::span<const Migration> steps, bool strict) {
+  const Migration* pending = nullptr;
+  for (const Migration& step : steps) {
+    const auto applied = co_await tx.one("select 1 from skerry_migrations where version = ?", step.version);
+    if (!applied && pending == nullptr) pending = &step;
+    if (!applied || pending == nullptr) continue;
+    co_return co_await internal::report_hazard(
+        strict, fmt::format("migration {} ({}) is new, but migration {} ({}) has already been applied; give a new "
+                            "migration the highest version",
+                            pending->version, pending->name, step.version, step.name));
+  }
+}
+
+Task<> apply_step(Transaction& tx, Migration step, bool strict) {
   if (tx.engine() == Engine::kPostgres && !step.postgres_script.empty()) step.script = std::move(step.postgres_script);
   const std::int64_t checksum = crc32c(step.script);
   const auto applied = co_await tx.one<AppliedStep>(
@@ -74,7 +92,9 @@ Task<> apply_step(Transaction& tx, Migration step) {
         "migration {} ({}) was changed after it had been applied; restore it and add a new migration", step.version,
         applied->name);
   }
-  Result<> done = co_await tx.script(step.script).result();
+  Task<> script = tx.engine() == Engine::kSqlite ? internal::run_sqlite_migration(tx, step.script, strict)
+                                                 : internal::postgres::run_migration(tx, step.script);
+  Result<> done = co_await script.result();
   if (!done) co_await std::move(done).error().annotate(fmt::format("migration {} ({})", step.version, step.name));
   // A migration must do the same whether or not it shares its transaction with the one before.
   if (tx.engine() == Engine::kSqlite) co_await tx.execute("pragma foreign_keys = on");
@@ -186,12 +206,13 @@ Task<> Database::migrate(std::vector<Migration> steps) {
   std::sort(steps.begin(), steps.end(), [](const auto& a, const auto& b) { return a.version < b.version; });
   return set_up([this, steps = std::move(steps)]() -> Task<> {
     co_await check_steps(steps);
-    co_await run_transaction(schema_change(), [&steps](Transaction& tx) -> Task<> {
+    co_await run_transaction(schema_change(), [this, &steps](Transaction& tx) -> Task<> {
       co_await create_own_table(
           tx, "skerry_migrations",
           fmt::format("version integer primary key, name text not null, checksum {} not null, applied_at text not null",
                       tx.engine() == Engine::kSqlite ? "integer" : "bigint"));
-      for (const Migration& step : steps) co_await apply_step(tx, step);
+      co_await check_order(tx, steps, options_.strict);
+      for (const Migration& step : steps) co_await apply_step(tx, step, options_.strict);
     });
   });
 }

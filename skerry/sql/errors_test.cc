@@ -44,6 +44,14 @@ TEST_F(ErrorsTest, a_violated_constraint_is_private_but_not_the_servers_fault) {
   }));
 }
 
+TEST_F(ErrorsTest, no_write_is_confirmed_after_the_file_was_replaced) {
+  expect_ran(with_table([this](Database& db) -> Task<> {
+    std::filesystem::copy_file(path(), path("backup"));
+    std::filesystem::rename(path("backup"), path());
+    co_await expect_mark("fault", db.execute("insert into t values ('a', 1)"));
+  }));
+}
+
 TEST_F(ErrorsTest, mistakes_and_missing_resources_are_the_servers_fault) {
   expect_ran(with_table([this](Database& db) -> Task<> {
     co_await db.execute("insert into t values ('a', 1), ('b', 2)");

@@ -62,6 +62,8 @@ struct DatabaseOptions {
   /// PostgreSQL: the schema for the tables, created if it is missing. Ignored if the URL sets a search_path.
   std::string schema = {};
   PostgresOptions postgres = {};
+  /// Refuses SQL that is valid but seldom meant, where the default is a warning; see "Hazards" in the SQL guide.
+  bool strict = false;
 };
 
 /// These options apply to PostgreSQL. SQLite runs each transaction once, on its single writer.

@@ -350,6 +350,23 @@ TEST_F(TransactionTest, full_database_returns_resource_exhausted_without_partial
   }));
 }
 
+TEST_F(TransactionTest, after_the_disk_was_full_no_transaction_fails_with_another) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    const char* too_large = "insert into t values (hex(zeroblob(1000000)), 1)";
+    co_await db.execute("pragma max_page_count = 20");
+    EXPECT_FALSE((co_await db.execute(too_large).result()).has_value());
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (int i = 0; i < 10; ++i) {
+        scope.go(
+            [&db, i] { return db.transaction([i](Transaction& tx) { return insert_row(tx, std::to_string(i)); }); });
+        scope.go([&]() -> Task<> { EXPECT_FALSE((co_await db.execute(too_large).result()).has_value()); });
+      }
+      co_return;
+    });
+    co_await expect_equal(count_rows(db), 10);
+  }));
+}
+
 TEST_F(TransactionTest, waits_for_other_connections_lock_then_returns_unavailable) {
   expect_ran(with_table([this](Database& db) -> Task<> {
     auto other = co_await Database::open({.path = path(), .busy_limit = milliseconds(30)});

@@ -13,6 +13,7 @@ namespace {
 constexpr auto kSqlstateCodes = std::to_array<std::pair<std::string_view, Code>>({
     {"08P01", Code::kInternal},            // protocol violation
     {"08", Code::kUnavailable},            // connection exception
+    {"2200H", Code::kResourceExhausted},   // a sequence has reached its limit
     {"22", Code::kInvalidArgument},        // data exception
     {"23505", Code::kAlreadyExists},       // unique violation
     {"23", Code::kFailedPrecondition},     // other constraints

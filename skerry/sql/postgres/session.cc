@@ -88,6 +88,17 @@ bool is_utc(const char* zone) {
   return zone == nullptr || std::ranges::find(kNames, zone) != kNames.end();
 }
 
+// The types arrive with the statement's first result, so it is too late to refuse it.
+void warn_of_conversions(CachedStatement& cached, std::span<const Value> arguments) {
+  for (std::size_t i = 0; !cached.has_warned && i < std::min(cached.parameter_types.size(), arguments.size()); ++i) {
+    const std::string_view problem = surprising_conversion(cached.parameter_types[i], arguments[i]);
+    if (problem.empty()) continue;
+    cached.has_warned = true;
+    log::warning("PostgreSQL changes an argument to fit the type of its parameter",
+                 {{"statement", cached.text.summary}, {"argument", i + 1}, {"problem", problem}});
+  }
+}
+
 bool starts_copy(const PGresult* reply) {
   const ExecStatusType status = libpq().PQresultStatus(reply);
   return status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH;
@@ -322,6 +333,7 @@ Task<> Session::read_replies() {
   co_await flush();
   for (Request& request : queue_) {
     if (request.prepares) co_await read_preparation(&request);
+    warn_of_conversions(*request.statement, request.arguments);
     // Single-row mode costs three allocations per row, but without it libpq would buffer any number of rows.
     if (!is_limited_to(max_rows_, request.statement->text.limit, request.arguments))
       libpq().PQsetSingleRowMode(handle_);

@@ -40,6 +40,7 @@ struct CachedStatement {
   /// The types that the server inferred for its parameters then.
   std::vector<unsigned> parameter_types = {};
   Columns columns;
+  bool has_warned = false;
 };
 
 class Session {

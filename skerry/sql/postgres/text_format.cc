@@ -29,7 +29,9 @@ enum class TypeOid : unsigned {
   kVarcharArray = 1015,
   kInt8Array = 1016,
   kVarchar = 1043,
+  kDate = 1082,
   kTimestamp = 1114,
+  kTimestampTz = 1184,
   kNumeric = 1700,
   kUuid = 2950,
   kFirstUserDefined = 16384,
@@ -123,6 +125,23 @@ bool holds_unchanged(unsigned oid, const Value& value) {
     default:
       return false;
   }
+}
+
+std::string_view surprising_conversion(unsigned oid, const Value& value) {
+  const auto type = static_cast<TypeOid>(oid);
+  if (const auto* text = std::get_if<std::string>(&value)) {
+    if (type == TypeOid::kBytea && text->contains('\\'))
+      return "bytea decodes the backslashes of a string; pass an sql::Blob";
+    const bool cuts_time = type == TypeOid::kDate && text->ends_with('Z') && !text->ends_with(" 00:00:00.000000Z");
+    return cuts_time ? "a date drops the time of day, also in a comparison; pass a std::chrono::sys_days" : "";
+  }
+  constexpr std::array kNumbersAndTimes{TypeOid::kBool,      TypeOid::kInt2,       TypeOid::kInt4,    TypeOid::kInt8,
+                                        TypeOid::kFloat4,    TypeOid::kFloat8,     TypeOid::kNumeric, TypeOid::kDate,
+                                        TypeOid::kTimestamp, TypeOid::kTimestampTz};
+  if (std::holds_alternative<Blob>(value) && std::ranges::find(kNumbersAndTimes, type) != kNumbersAndTimes.end()) {
+    return "a Blob is taken for the binary form of a number or a time; pass the value in its own type";
+  }
+  return {};
 }
 
 bool is_timestamp_without_zone(unsigned oid) { return static_cast<TypeOid>(oid) == TypeOid::kTimestamp; }

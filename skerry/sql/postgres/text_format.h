@@ -32,6 +32,8 @@ void append_text(std::string& out, const Value& value);
 void append_plain_text(std::string& out, const Value& value);
 /// Whether a parameter of this type takes the value as it is, so that nothing is lost if its column has another type.
 bool holds_unchanged(unsigned oid, const Value& value);
+/// Says how a parameter of this type alters the value and what to do instead. Empty if nothing is known against it.
+std::string_view surprising_conversion(unsigned oid, const Value& value);
 bool is_timestamp_without_zone(unsigned oid);
 /// Appends one line of COPY's text format.
 void append_copy_row(std::string& out, std::span<const Value> row);

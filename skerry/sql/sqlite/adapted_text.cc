@@ -39,6 +39,27 @@ Result<AdaptedText> adapt_text(std::string_view sql) {
   return out;
 }
 
+std::string with_backticks(std::string_view sql) {
+  if (!sql.contains('"')) return {};
+  const std::vector<Token> tokens = tokenize(sql, Engine::kSqlite);
+  // Compiling these has effects, and they name no columns.
+  const auto first = std::ranges::find_if(tokens, &Token::is_word);
+  if (first == tokens.end() || first->is({"PRAGMA", "DROP", "EXPLAIN"})) return {};
+  Rewriter rewriter(sql);
+  bool replaced = false;
+  for (const Token& token : tokens) {
+    if (token.text[0] != '"') continue;
+    std::string name = "`";
+    for (std::size_t i = 1; i + 1 < token.text.size(); ++i) {
+      name.append(token.text[i] == '`' ? 2 : 1, token.text[i]);
+      if (token.text[i] == '"') ++i;
+    }
+    rewriter.replace(token, name + '`');
+    replaced = true;
+  }
+  return replaced ? std::move(rewriter).finish() : std::string();
+}
+
 bool mentions_rollback(std::string_view sql) {
   return std::ranges::any_of(tokenize(sql, Engine::kSqlite), is_rollback);
 }

@@ -22,6 +22,10 @@ struct AdaptedText {
 
 Result<AdaptedText> adapt_text(std::string_view sql);
 
+/// SQLite takes an unknown name in double quotes for a string. Returns the statement with backticks, which it never
+/// does that for, or an empty string if there is nothing to replace.
+std::string with_backticks(std::string_view sql);
+
 /// Whether the text has the keyword ROLLBACK.
 bool mentions_rollback(std::string_view sql);
 /// Whether the text has only white space, comments and semicolons.

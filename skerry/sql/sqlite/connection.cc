@@ -12,6 +12,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/postgres/text_format.h"
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
@@ -214,6 +215,26 @@ Result<> Connection::check_member() {
   return foreign_keys_.check();
 }
 
+Result<> Connection::check_file() {
+  int moved = 0;
+  sqlite3_file_control(handle_, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
+  if (moved == 0) return {};
+  return fail(Error::internal("the database file {} was moved, replaced or deleted while in use; restart the service",
+                              options_.path));
+}
+
+Result<> Connection::note_hazard(std::string problem) {
+  if (options_.strict) return fail(hazard_error(std::move(problem)));
+  if (hazards_.size() < kMaxLoggedHazards && std::ranges::find(hazards_, problem) == hazards_.end()) {
+    hazards_.push_back(std::move(problem));
+  }
+  return {};
+}
+
+void Connection::log_hazards() {
+  while (logged_hazards_ < hazards_.size()) log_hazard(hazards_[logged_hazards_++]);
+}
+
 void Connection::end_member() {
   must_roll_back_ = false;
   foreign_keys_.end();
@@ -236,6 +257,20 @@ Result<sqlite3_stmt*> Connection::compile(std::string_view sql, std::size_t* use
   return statement;
 }
 
+// Precondition: the statement compiles.
+Result<> Connection::check_quoted_names(std::string_view sql) {
+  if (options_.read_only && !options_.strict) return {};
+  const std::string probe = with_backticks(sql);
+  if (probe.empty()) return {};
+  sqlite3_stmt* statement = nullptr;
+  const int code = sqlite3_prepare_v2(handle_, probe.c_str(), -1, &statement, nullptr);
+  const std::string problem = code == SQLITE_OK ? "" : sqlite3_errmsg(handle_);
+  sqlite3_finalize(statement);
+  if (!problem.starts_with("no such column")) return {};
+  return note_hazard(problem +
+                     "; SQLite takes this name in double quotes for a string, so correct it or use single quotes");
+}
+
 Result<Answer> Connection::run_new(std::string_view sql, std::span<const Value> parameters, bool may_keep) {
   auto text = adapt_text(sql);
   if (!text) return fail(std::move(text));
@@ -245,6 +280,10 @@ Result<Answer> Connection::run_new(std::string_view sql, std::span<const Value> 
   if (*handle == nullptr || !has_no_statement(std::string_view(text->sql).substr(used))) {
     sqlite3_finalize(*handle);
     return fail(Error::internal("expected exactly one SQL statement: {}", sql));
+  }
+  if (Result<> named = check_quoted_names(text->sql); !named) {
+    sqlite3_finalize(*handle);
+    return fail(std::move(named));
   }
   declared_rollback_ = declared_rollback_ || text->declares_rollback;
   Statement statement{std::string(sql), *handle, controlling_, text->rolls_back};
@@ -310,7 +349,9 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
       // query_only rejects a write before it takes the write lock. sqlite3_stmt_readonly() would also reject pragmas
       // that work on a reader but not inside a transaction, such as wal_checkpoint.
       if (code == SQLITE_READONLY && options_.read_only) return Answer{{}, true};
-      return fail(last_error("execute"));
+      Error error = last_error("execute");
+      if (error.code() == Code::kResourceExhausted && code != SQLITE_TOOBIG) out_of_space_at_ = steady_now();
+      return fail(std::move(error));
     }
     if (columns == nullptr) {
       std::vector<std::string> names;
@@ -335,9 +376,10 @@ Result<Answer> Connection::step_without_rounding(sqlite3_stmt* statement, std::s
   auto answer = step_to_end(statement);
   if (!answer) return answer;
   for (const RoundingWatch::Column& column : watch.columns()) {
-    // Whoever declares a column as real expects it to round.
+    // Whoever declares a column as real expects it to round, and an integer may equal the rounded value by chance.
     const auto names = own_query<std::string>(
-        "select name from pragma_table_xinfo(?) where cid = ? and substr(lower(type), 1, 3) in ('num', 'dec')",
+        "select name from pragma_table_xinfo(?) where cid = ? "
+        "and substr(lower(type), 1, 3) in ('num', 'dec', 'jso', 'uui', 'byt')",
         values(column.table, column.index));
     if (names && names->empty()) continue;
     must_roll_back_ = true;
@@ -421,7 +463,9 @@ Result<> Connection::run_script(std::string_view sql, Deadline deadline) {
     if (*handle == nullptr) continue;  // a comment
     const auto text = adapt_text(source);
     const bool unchanged = text && text->sql == source;
-    if (!unchanged) sqlite3_finalize(*handle);
+    Result<> named = unchanged ? check_quoted_names(source) : Result<>();
+    if (!unchanged || !named) sqlite3_finalize(*handle);
+    if (!named) return named;
     declared_rollback_ = declared_rollback_ || (text && text->declares_rollback);
     Statement statement{{}, *handle, false, false};
     auto answer = unchanged ? execute_once(statement, {}) : run_new(source, {}, false);

@@ -30,6 +30,9 @@ inline constexpr std::size_t kMaxCachedStatements = 128;
 /// A statement with more parameters, as for a long list, is too large to keep.
 inline constexpr int kMaxCachedParameters = 2'000;
 
+/// A connection logs each hazard once, and at most this many.
+inline constexpr std::size_t kMaxLoggedHazards = 100;
+
 /// A statement is "quick" after a run that took at most this long, which is about the cost of a round trip to another
 /// thread. Most statements find their data in memory and are faster.
 inline constexpr std::chrono::microseconds kQuickRun{50};
@@ -46,6 +49,7 @@ struct ConnectionOptions {
   std::chrono::milliseconds busy_limit{5'000};
   /// The maximum number of rows in one result.
   std::size_t max_rows = 100'000;
+  bool strict = false;
 };
 
 class Connection {
@@ -85,12 +89,21 @@ class Connection {
   bool in_transaction() const;
   /// True if a statement of the current member of a group commit failed in a way that only its rollback undoes.
   bool must_roll_back() const { return must_roll_back_; }
+  /// Whether a statement or a commit has run out of disk space or memory after `time`.
+  bool ran_out_of_space_since(Deadline time) const { return out_of_space_at_ > time; }
   /// Fails if the member must not commit. Left to the commit, a violated foreign key would fail the whole group.
   Result<> check_member();
   /// Keeps the member's pragmas for foreign keys from reaching the next member.
   void end_member();
   /// True once this connection has been asked to create a trigger or a constraint that can roll back.
   bool has_declared_rollback() const { return declared_rollback_; }
+
+  /// Fails if the database is strict, and otherwise keeps the problem for log_hazards().
+  Result<> note_hazard(std::string problem);
+  /// Call it from a task.
+  void log_hazards();
+  /// Fails if the path no longer leads to the open file, so that a commit would be lost.
+  Result<> check_file();
 
   ForeignKeys& foreign_keys() { return foreign_keys_; }
   /// Unlike the pragma, this works inside a transaction.
@@ -120,6 +133,7 @@ class Connection {
   Result<Answer> run_new(std::string_view sql, std::span<const Value> parameters, bool may_keep);
   Result<Answer> run_unlimited(std::string_view sql, std::span<const Value> parameters);
   Result<sqlite3_stmt*> compile(std::string_view sql, std::size_t* used, bool keep);
+  Result<> check_quoted_names(std::string_view sql);
   Result<> bind(sqlite3_stmt* statement, std::span<const Value> parameters);
   Result<Answer> execute(Statement& statement, std::span<const Value> parameters);
   Result<Answer> execute_once(Statement& statement, std::span<const Value> parameters);
@@ -134,10 +148,13 @@ class Connection {
   sqlite3* handle_ = nullptr;
   Deadline deadline_ = Deadline::max();
   Deadline busy_end_ = Deadline::max();
+  Deadline out_of_space_at_ = Deadline::min();
   bool controlling_ = false;
   bool must_roll_back_ = false;
   bool declared_rollback_ = false;
   bool defers_foreign_keys_ = false;
+  std::vector<std::string> hazards_;
+  std::size_t logged_hazards_ = 0;
   Compiled compiled_;
   ForeignKeys foreign_keys_{*this};
   std::list<Statement> statements_;  // most recently used first

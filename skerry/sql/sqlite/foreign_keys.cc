@@ -37,7 +37,7 @@ void ForeignKeys::set(const std::string& value) {
 }
 
 Result<> ForeignKeys::before_drop(const std::string& table) {
-  if (!changes_schema_ && !was_ever_off_) return {};
+  if (!changes_schema_ && !was_ever_off_) return note_cascades(table);
   auto children = connection_.own_query<std::string>(
       "select s.name from sqlite_schema s, pragma_foreign_key_list(s.name) k "
       R"(where s.type = 'table' and s.name <> ?1 and k."table" = ?1 collate nocase limit 1)",
@@ -45,6 +45,20 @@ Result<> ForeignKeys::before_drop(const std::string& table) {
   if (!children) return fail(std::move(children));
   if (!children->empty()) turn_off();
   return {};
+}
+
+Result<> ForeignKeys::note_cascades(const std::string& table) {
+  auto children = connection_.own_query<std::string>(
+      "select s.name from sqlite_schema s, pragma_foreign_key_list(s.name) k "
+      R"(where s.type = 'table' and s.name <> ?1 and k."table" = ?1 collate nocase )"
+      "and k.on_delete not in ('NO ACTION', 'RESTRICT') limit 1",
+      values(table));
+  if (!children) return fail(std::move(children));
+  if (children->empty()) return {};
+  return connection_.note_hazard(fmt::format(
+      "dropping the table {} deletes or changes the rows of {} that refer to it; drop that table first, or rebuild "
+      "this one in a migration",
+      table, children->front()));
 }
 
 void ForeignKeys::after_drop() { connection_.enforce_foreign_keys(!is_off_); }

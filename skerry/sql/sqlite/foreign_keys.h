@@ -40,6 +40,7 @@ class ForeignKeys {
 
  private:
   void turn_off();
+  Result<> note_cascades(const std::string& table);
 
   Connection& connection_;
   // By table. A file that another program has written may have some, which are not this transaction's fault.

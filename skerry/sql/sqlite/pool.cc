@@ -11,7 +11,11 @@ Pool::Pool(DatabaseOptions options, std::unique_ptr<Connection> writer)
     : options_(std::move(options)), writer_(std::move(writer)), readers_(options_.max_readers) {}
 
 ConnectionOptions Pool::connection_options(const DatabaseOptions& options, bool read_only) {
-  return {.path = options.path, .read_only = read_only, .busy_limit = options.busy_limit, .max_rows = options.max_rows};
+  return {.path = options.path,
+          .read_only = read_only,
+          .busy_limit = options.busy_limit,
+          .max_rows = options.max_rows,
+          .strict = options.strict};
 }
 
 std::unique_ptr<Connection> Pool::take_idle() {

@@ -6,6 +6,7 @@
 #include "skerry/async/internal/fiber.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/sql/sqlite/error.h"
 
@@ -13,6 +14,8 @@ namespace skerry::sql::internal {
 namespace {
 
 constexpr std::chrono::milliseconds kFullPoolPause{2};
+// A full disk can undo a whole group, so transactions commit alone for this long after it.
+constexpr std::chrono::minutes kFullDiskCaution{1};
 constexpr const char* kBegin = "begin immediate";
 
 // A commit or rollback must run, so retry while the blocking pool is full.
@@ -145,6 +148,7 @@ Task<> Writer::Turn::finish(bool succeeded) {
   auto guard = co_await one_at_a_time_.lock();
   finished_ = true;
   if (group_ == nullptr) co_return;
+  writer_.connection_->log_hazards();
   const bool alone = kind_ != TransactionKind::kShared || writer_.queued_.load(std::memory_order_relaxed) == 0;
   const bool commit_now = alone || group_->succeeded + 1 >= kMaxGroup || (succeeded && !writer_.may_keep_group_open());
   if (succeeded && !commit_now) {
@@ -200,6 +204,7 @@ Result<> Writer::begin(Turn& turn, Connection::Deadline deadline) {
 
 bool Writer::may_keep_group_open() {
   return connection_->in_transaction() && !connection_->foreign_keys().needs_check() &&
+         !connection_->ran_out_of_space_since(steady_now() - kFullDiskCaution) &&
          rollback_watch_.allows_group(*connection_);
 }
 
@@ -238,7 +243,8 @@ void Writer::end(Turn& turn, bool succeeded, bool commit_now) {
 }
 
 void Writer::commit() {
-  Result<> committed = connection_->control("commit", Connection::Deadline::max());
+  Result<> committed = connection_->check_file();
+  if (committed) committed = connection_->control("commit", Connection::Deadline::max());
   if (!committed) return roll_back(std::move(committed));
   commits_.fetch_add(1, std::memory_order_relaxed);
   transactions_.fetch_add(open_group_->succeeded, std::memory_order_relaxed);

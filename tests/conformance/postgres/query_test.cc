@@ -8,6 +8,7 @@
 #include "tests/support/ports.h"
 
 #include "skerry/async/parallel_map.h"
+#include "skerry/sql/testing/captured_log.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::sql {
@@ -54,6 +55,16 @@ class CommonSql : public PostgresTest, public ::testing::WithParamInterface<std:
 };
 INSTANTIATE_TEST_SUITE_P(On, CommonSql, ::testing::Values("sqlite", "postgres", "session", "transaction"),
                          [](const auto& test) { return test.param; });
+
+TEST_P(CommonSql, a_strict_database_refuses_a_migration_below_an_applied_one) {
+  DatabaseOptions strict = options();
+  strict.strict = true;
+  Database& db = open(strict);
+  const Migration fill{3, "fill", "insert into t values ('n', 1)"};
+  await(db.migrate({fill}));
+  expect_error(Code::kFailedPrecondition, db.migrate({{2, "clear", "delete from t"}, fill}));
+  EXPECT_EQ(counter(db), 1);
+}
 
 TEST_P(CommonSql, values_survive_parameters_and_copy) {
   Database& db = open(options());
@@ -448,6 +459,43 @@ TEST_F(Postgres, a_timestamp_column_in_a_local_session_is_reported_once) {
     co_await db.query("select now()::timestamp");
   });
   EXPECT_EQ(warnings, 1);
+}
+
+TEST_F(Postgres, an_argument_that_its_parameter_type_changes_is_reported_once) {
+  Database& db = open({.postgres = {.max_connections = 1}});
+  CapturedLog log;
+  run_all(1, [&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(log.telemetry());
+    const Timestamp midnight = std::chrono::sys_days(std::chrono::days(20'000));
+    co_await db.query("select current_date < ?", midnight);
+    co_await db.query("select ?::bytea, ?::bytea, ?::text", "plain", Blob{"a\\b"}, Blob{"text"});
+    EXPECT_EQ(log.take(), "");
+    for (const Statement& changed :
+         {Statement{"select current_date < ?", values(midnight + 1h)}, Statement{"select ?::bytea", values(R"(a\\b)")},
+          Statement{"select ?::bigint", values(Blob{"12345678"})}}) {
+      co_await db.query(changed.sql, changed.arguments);
+      EXPECT_TRUE(log.take().contains("changes an argument")) << changed.sql;
+      co_await db.query(changed.sql, changed.arguments);
+      EXPECT_EQ(log.take(), "");
+    }
+  });
+}
+
+TEST_F(Postgres, an_exhausted_sequence_is_the_servers_fault) {
+  Database& db = open();
+  psql("create sequence ids maxvalue 2 start 2; select nextval('ids')");
+  EXPECT_EQ(mark_of(expect_error(Code::kResourceExhausted, db.execute("select nextval('ids')"))), "fault");
+}
+
+TEST_F(Postgres, a_migration_that_leaves_its_schema_affects_neither_the_record_nor_the_next) {
+  open();
+  Database& db = open({.schema = "own", .postgres = {.max_connections = 1}});
+  await(db.migrate({{2, "elsewhere", "set search_path = public"}}));
+  await(db.migrate(
+      {{3, "dump", "select pg_catalog.set_config('search_path', '', false)"}, {4, "next", "create table later ()"}}));
+  EXPECT_EQ(psql("select count(*) from public.skerry_migrations"), "1");
+  EXPECT_EQ(psql("select count(*) from own.skerry_migrations left join own.later on true"), "4");
+  EXPECT_EQ(await(db.one<std::string>("select current_schema()")), "own");
 }
 
 TEST_F(Postgres, errors_say_what_a_client_may_learn) {

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A migration may change the search path, as the output of pg_dump does, and so hide the table of applied migrations.
+#pragma once
+
+#include <string>
+
+#include "skerry/sql/transaction.h"
+
+namespace skerry::sql::internal::postgres {
+
+/// Runs the script, and restores the search path if skerry_migrations no longer names the same table.
+Task<> run_migration(Transaction& tx, std::string script);
+
+}  // namespace skerry::sql::internal::postgres

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/sqlite/migration_script.h"
+
+#include <boost/describe/class.hpp>
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "skerry/sql/backend/hazard.h"
+#include "skerry/sql/backend/tokens.h"
+
+namespace skerry::sql::internal {
+namespace {
+
+// Each snapshot is one JSON object, to which max_rows does not apply.
+constexpr const char* kGuardSnapshot =
+    "select json_group_object(name, tbl_name) from sqlite_schema where type = 'trigger' or sql like 'create unique %'";
+constexpr const char* kCounterSnapshot = "select json_group_object(name, seq) from sqlite_sequence";
+
+struct LostGuard {
+  std::string name;
+  std::string owner;
+};
+BOOST_DESCRIBE_STRUCT(LostGuard, (), (name, owner))
+
+bool has_word(std::span<const Token> tokens, std::string_view word) {
+  return std::ranges::any_of(tokens, [word](const Token& token) {
+    std::string_view text = token.text;
+    if (!token.is_word() && text.size() > 2) text = text.substr(1, text.size() - 2);  // in quotes
+    return std::ranges::equal(text, word, {}, to_upper, to_upper);
+  });
+}
+
+}  // namespace
+
+Task<> run_sqlite_migration(Transaction& tx, std::string script, bool strict) {
+  const std::vector<Token> tokens = tokenize(script, Engine::kSqlite);
+  if (!has_word(tokens, "drop")) co_return co_await tx.script(script);
+  const auto guards = co_await tx.one<std::string>(kGuardSnapshot);
+  std::optional<std::string> counters;
+  if (has_word(tokens, "rename") && !has_word(tokens, "sqlite_sequence")) {
+    const auto has_counters = co_await tx.one("select 1 from sqlite_schema where name = 'sqlite_sequence'");
+    if (has_counters) counters = co_await tx.one<std::string>(kCounterSnapshot);
+  }
+  co_await tx.script(script);
+  if (counters) {
+    co_await tx.execute("update sqlite_sequence set seq = value from json_each(?) where key = name and value > seq",
+                        counters);
+  }
+  const auto lost = co_await tx.query<LostGuard>(
+      "select key as name, value as owner from json_each(?) where key not in (select name from sqlite_schema) "
+      "and value collate nocase in (select name from sqlite_schema where type = 'table')",
+      guards);
+  for (const LostGuard& guard : lost) {
+    if (has_word(tokens, guard.name)) continue;
+    co_await report_hazard(
+        strict, fmt::format("a migration loses the trigger or unique index {} of the table {}; create it again, or "
+                            "drop it by name",
+                            guard.name, guard.owner));
+  }
+}
+
+}  // namespace skerry::sql::internal

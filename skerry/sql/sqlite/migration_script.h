@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// When a migration rebuilds a table, SQLite drops its indexes, its triggers and its AUTOINCREMENT counter with it.
+#pragma once
+
+#include <string>
+
+#include "skerry/sql/transaction.h"
+
+namespace skerry::sql::internal {
+
+/// Runs the script and keeps the counters of the tables that it rebuilds. It is a hazard if a table loses a trigger or
+/// a unique index that the script does not name.
+Task<> run_sqlite_migration(Transaction& tx, std::string script, bool strict);
+
+}  // namespace skerry::sql::internal
