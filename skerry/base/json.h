@@ -20,7 +20,7 @@
 //   double, float               a number that the type can hold
 //   std::string                 a string
 //   described enum              a string: the enumerator, kRoundRobin being "round_robin"
-//   std::optional<T>            T; null and a missing key are nullopt, and nullopt is not written
+//   std::optional<T>            T; null is nullopt, which is written only if the member's default has a value
 //   std::vector<T>              an array
 //   std::map, unordered_map     an object, where the key is std::string
 //   described struct            an object; a trailing underscore of a member is not part of its key (namespace_)

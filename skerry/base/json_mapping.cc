@@ -67,14 +67,21 @@ Error mismatch(const JsonPlace& place, std::string_view expected) {
                      fmt::format("expected {}, got {}", expected, shown(document_of(element_of(place.value)))));
 }
 
+// From 2^53 on, a double stands for several integers. It is trusted only if it has the few digits that survive parsing.
+bool may_be_rounded(double number) {
+  if (std::abs(number) < 0x1p53) return false;
+  return fmt::format("{:.0f}", std::abs(number)).find_last_not_of('0') >= std::numeric_limits<double>::digits10;
+}
+
 // Returns the number as an integer if it is integral: accepts 2, 2.0 and 2e0.
 template <class T>
 std::optional<T> whole_number(const JsonPlace& place) {
   T number{};
   if (!element_of(place.value).get(number)) return number;
   json::error_code ec;
-  number = document_of(element_of(place.value)).to_number<T>(ec);
-  if (ec) return std::nullopt;
+  const json::value value = document_of(element_of(place.value));
+  number = value.to_number<T>(ec);
+  if (ec || (value.is_double() && may_be_rounded(value.get_double()))) return std::nullopt;
   return number;
 }
 

@@ -299,13 +299,24 @@ Result<> read_json(const JsonPlace& place, T& out) {
 template <class T>
 void write_json(const T& source, JsonWriter& out);
 
+/// Whether an optional member starts with a value, which a missing key would bring back.
+template <class T, auto kMember>
+bool has_default_value() {
+  if constexpr (std::default_initializable<T>) {
+    static const bool kHasValue = (T{}.*kMember).has_value();
+    return kHasValue;
+  } else {
+    return false;
+  }
+}
+
 template <class T>
 void write_struct(const T& source, JsonWriter& out) {
   out.begin_object();
   boost::mp11::mp_for_each<JsonMembers<T>>([&](auto descriptor) {
     const auto& field = source.*descriptor.pointer;
     if constexpr (kIsOptional<std::remove_cvref_t<decltype(field)>>) {
-      if (!field) return;
+      if (!field && !has_default_value<T, decltype(descriptor)::pointer>()) return;
     }
     out.key(json_key(decltype(descriptor)::name));
     write_json(field, out);

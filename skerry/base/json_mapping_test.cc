@@ -193,6 +193,26 @@ TEST(JsonMapping, accepts_exactly_the_range_of_each_integer_type) {
   }
 }
 
+TEST(JsonMapping, a_large_integer_that_a_double_has_rounded_is_refused) {
+  for (const char* text : {"9007199254740993.0", "-9007199254740993.0", "1.234567890123e18"}) {
+    EXPECT_NE(json_mapping_problem<std::int64_t>(text), "no error") << text;
+  }
+  EXPECT_EQ(parse_json<std::int64_t>("9007199254740991.0").value(), 9'007'199'254'740'991);
+  EXPECT_EQ(parse_json<std::int64_t>("1.5e18").value(), 1'500'000'000'000'000'000);
+}
+
+struct OptionalLimits {
+  std::optional<int> preset = 5;
+  std::optional<int> plain;
+};
+BOOST_DESCRIBE_STRUCT(OptionalLimits, (), (preset, plain))
+
+TEST(JsonMapping, an_emptied_optional_does_not_get_its_default_back) {
+  const std::string text = to_json(OptionalLimits{.preset = std::nullopt, .plain = std::nullopt});
+  EXPECT_EQ(text, R"({"preset":null})");
+  EXPECT_EQ(parse_json<OptionalLimits>(text).value().preset, std::nullopt);
+}
+
 TEST(JsonMapping, a_number_without_a_fraction_is_an_integer_in_every_notation) {
   EXPECT_EQ(parse_json<int>("2.0").value(), 2);
   EXPECT_EQ(parse_json<int>("1e3").value(), 1'000);
