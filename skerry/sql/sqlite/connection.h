@@ -33,14 +33,21 @@ inline constexpr int kMaxCachedParameters = 2'000;
 /// A connection logs each hazard once, and at most this many.
 inline constexpr std::size_t kMaxLoggedHazards = 100;
 
+/// A sanitizer slows SQLite's allocations so much that no statement would run on a worker.
+#if defined(SKERRY_SANITIZED)
+inline constexpr int kSlowdown = 10;
+#else
+inline constexpr int kSlowdown = 1;
+#endif
+
 /// A statement is "quick" after a run that took at most this long, which is about the cost of a round trip to another
 /// thread. Most statements find their data in memory and are faster.
-inline constexpr std::chrono::microseconds kQuickRun{50};
+inline constexpr std::chrono::microseconds kQuickRun{50 * kSlowdown};
 /// It stays quick for this many longer runs in a row, unless one exceeds kRunAtOnceLimit. A page split or a cache miss
 /// makes an occasional run of any write take longer.
 inline constexpr int kMaxSlowRuns = 4;
 /// A quick read that exceeds this time on a worker is interrupted and restarted on the blocking pool.
-inline constexpr std::chrono::milliseconds kRunAtOnceLimit{1};
+inline constexpr std::chrono::milliseconds kRunAtOnceLimit{kSlowdown};
 
 struct ConnectionOptions {
   std::string path;
