@@ -68,11 +68,14 @@ struct StepProgress {
   std::string error;
   /// When the state last changed.
   std::int64_t changed_ms = 0;
+  /// How often in a row the process died or froze during the call.
+  int interruptions = 0;
 
   friend bool operator==(const StepProgress&, const StepProgress&) = default;
 };
 BOOST_DESCRIBE_STRUCT(StepProgress, (),
-                      (name, state, attempts, round, dispatched, uncertain, done_seen, due_ms, error, changed_ms))
+                      (name, state, attempts, round, dispatched, uncertain, done_seen, due_ms, error, changed_ms,
+                       interruptions))
 
 struct Progress {
   State state = State::kRunning;

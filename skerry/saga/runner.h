@@ -50,6 +50,8 @@ struct RunnerOptions {
   std::chrono::hours keep_ended{24 * 7};
   /// Overrides the wall clock in tests.
   std::function<Time()> now = nullptr;
+  /// A saga is stuck once its process has died or frozen during one call this many times in a row. 0 means no limit.
+  int max_interruptions = 8;
 };
 
 enum class ReplyResult : std::uint8_t {

@@ -37,6 +37,9 @@ class Machine {
 
   Applied apply(const SagaEvent& event) {
     const bool changed = handle(event);
+    const bool outcome =
+        event.kind == EventKind::kDone || event.kind == EventKind::kRefused || event.kind == EventKind::kFailed;
+    if (changed && outcome) at(event.step).interruptions = 0;
     if (changed) advance();
     hand_out();
     return {.changed = changed || !effects_.empty(), .effects = std::move(effects_)};
@@ -53,7 +56,8 @@ class Machine {
   bool compensation_failed(std::size_t step, int round, const std::string& reason);
   // Events that affect the whole saga.
   bool fire_timers();
-  bool lose_calls();
+  bool lose_calls(bool interrupted);
+  void count_interruption(std::size_t step);
   bool turn_round(const std::string& reason);
   bool retry();
   // Follow-up transitions.
@@ -75,9 +79,9 @@ class Machine {
     at(step).due_ms = due_ms;
     at(step).changed_ms = to_ms(conditions_.now);
   }
-  std::int64_t next_attempt_ms(std::size_t step) const {
+  std::int64_t next_attempt_ms(std::size_t step, int failures) const {
     const std::uint64_t seed = conditions_.jitter_seed + (static_cast<std::uint64_t>(step) << 32);
-    return to_ms(conditions_.now) + delay_ms(plan_.steps[step].retry, progress_.steps[step].attempts, seed);
+    return to_ms(conditions_.now) + delay_ms(plan_.steps[step].retry, failures, seed);
   }
   /// A command needs a due time for its timeout; a call times out by itself.
   std::optional<std::int64_t> give_up_ms(std::size_t step) const {
@@ -111,7 +115,8 @@ bool Machine::handle(const SagaEvent& event) {
     case EventKind::kTimer:
       return fire_timers();
     case EventKind::kClaim:
-      return lose_calls();
+    case EventKind::kTakeOver:
+      return lose_calls(event.kind == EventKind::kTakeOver);
     case EventKind::kCancel:
       return !progress_.cancelling && turn_round(event.reason);
     case EventKind::kRetry:
@@ -162,7 +167,7 @@ bool Machine::failed(std::size_t step, const std::string& reason) {
   at(step).error = reason;
   const StepPlan& plan = plan_.steps[step];
   if (!progress_.cancelling && to_policy(plan.retry).has_attempts_left(at(step).attempts)) {
-    set(step, StepState::kRetrying, next_attempt_ms(step));
+    set(step, StepState::kRetrying, next_attempt_ms(step, at(step).attempts));
     return true;
   }
   set(step, StepState::kFailed);
@@ -193,7 +198,7 @@ bool Machine::compensation_refused(std::size_t step, int round, const std::strin
 bool Machine::compensation_failed(std::size_t step, int round, const std::string& reason) {
   if (at(step).round != round || at(step).state != StepState::kCompensating) return false;
   at(step).error = reason;
-  set(step, StepState::kCompensationRetrying, next_attempt_ms(step));
+  set(step, StepState::kCompensationRetrying, next_attempt_ms(step, at(step).attempts));
   return true;
 }
 
@@ -221,16 +226,32 @@ bool Machine::fire_timers() {
   return changed;
 }
 
-bool Machine::lose_calls() {
+bool Machine::lose_calls(bool interrupted) {
   bool changed = false;
   for (std::size_t step = 0; step < progress_.steps.size(); ++step) {
     StepProgress& s = at(step);
     if (!is_active(s.state) || !s.dispatched || mode(step) != Mode::kCall) continue;
     s.dispatched = false;
     s.uncertain = s.uncertain || s.state == StepState::kRunning;
+    if (interrupted) count_interruption(step);
     changed = true;
   }
   return changed;
+}
+
+// Any of the calls that were running may have killed the process. Varied delays separate them, so that the others end.
+void Machine::count_interruption(std::size_t step) {
+  constexpr int kRepeatedAtOnce = 2;
+  if (conditions_.max_interruptions <= 0) return;
+  StepProgress& s = at(step);
+  const bool run = s.state == StepState::kRunning;
+  if (++s.interruptions >= conditions_.max_interruptions) {
+    s.error = fmt::format("the process died or froze during this call {} times in a row", s.interruptions);
+    set(step, run ? StepState::kFailed : StepState::kCompensationFailed);
+  } else if (s.interruptions > kRepeatedAtOnce && !(run && progress_.cancelling)) {
+    s.error = "the process died or froze during this call";
+    set(step, run ? StepState::kRetrying : StepState::kCompensationRetrying, next_attempt_ms(step, s.interruptions));
+  }
 }
 
 bool Machine::turn_round(const std::string& reason) {
@@ -255,6 +276,7 @@ bool Machine::retry() {
     const bool backwards = state == StepState::kCompensationRetrying || state == StepState::kCompensationFailed;
     if (!forwards && !backwards) continue;
     at(step).attempts = 0;
+    at(step).interruptions = 0;
     begin_attempt(step);
     changed = true;
   }
@@ -317,6 +339,7 @@ void Machine::begin_compensation(std::size_t step) {
   at(step).due_ms = give_up_ms(step);
   at(step).dispatched = false;
   at(step).attempts = 1;
+  at(step).interruptions = 0;
   ++at(step).round;
 }
 

@@ -37,7 +37,8 @@ enum class EventKind : std::uint8_t {
   kTimer,    ///< Time has passed: see next_due.
   kClaim,    ///< A new owner has taken over the saga, so no call is running.
   kCancel,
-  kRetry,  ///< An operator restarts the waiting or stuck steps.
+  kRetry,     ///< An operator restarts the waiting or stuck steps.
+  kTakeOver,  ///< Like kClaim, but the previous owner let its lease expire: a call may have killed it.
 };
 
 struct SagaEvent {
@@ -67,6 +68,8 @@ struct Conditions {
   bool may_call = false;
   /// Seeds the jitter of retry delays. Use the same value for all events of one saga.
   std::uint64_t jitter_seed = 0;
+  /// See RunnerOptions::max_interruptions.
+  int max_interruptions = 0;
 };
 
 struct Applied {

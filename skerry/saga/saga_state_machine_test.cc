@@ -70,6 +70,22 @@ TEST(SagaRetry, retries_failed_attempt_with_backoff) {
   EXPECT_EQ(saga.done("reserve"), Effects{"run charge"});
 }
 
+TEST(SagaRetry, interrupted_calls_are_delayed_and_then_stuck_in_both_directions) {
+  Driven saga(shop_plan(call_step));
+  saga.start();
+  for (int stops = 0; stops < 9; ++stops) EXPECT_EQ(saga.claim(), Effects{"run reserve"});
+  for (const char* call : {"run reserve", "compensate reserve 1"}) {
+    EXPECT_EQ(saga.take_over(), Effects{call});
+    EXPECT_EQ(saga.take_over(), Effects{call});
+    EXPECT_EQ(saga.take_over(), Effects{});
+    EXPECT_EQ(saga.next_timer(), Effects{call});
+    EXPECT_EQ(saga.take_over(), Effects{});
+    EXPECT_EQ(saga.progress().state, State::kStuck);
+    EXPECT_EQ(saga.progress().cancelling ? saga.retry() : saga.cancel(), Effects{"compensate reserve 1"});
+  }
+  EXPECT_EQ(saga.done("reserve", 1), Effects{"ended cancelled"});
+}
+
 TEST(SagaRetry, command_without_reply_fails_on_timeout) {
   Driven saga(shop_plan());
   saga.start();

@@ -68,6 +68,31 @@ TEST_F(RunnerRecovery, stopped_runner_releases_its_sagas_immediately) {
   });
 }
 
+TEST_F(RunnerRecovery, a_call_whose_process_keeps_dying_leaves_its_saga_stuck) {
+  Shop shop;
+  skerry::Event gate;
+  const auto call = [&shop, &gate](Call<Order>& of) -> Task<> {  // tidy: allow(capture) copied
+    co_await shop.call(of.key);
+    co_await gate.wait();
+  };
+  Definition<Order> definition("order", 1);
+  definition.step("wait").run(call).retry(kFastRetry).timeout(std::chrono::hours(1));
+  run_with(definition,
+           [&](sql::Database& db, Runner& runner) -> Task<> {
+             co_await start(db, runner, "o1");
+             for (int deaths = 1; deaths <= 8; ++deaths) {
+               co_await until_called(shop, "o1/wait", deaths);
+               co_await db.execute("update skerry_saga set owner = 'dead', lease_until_ms = 1");
+             }
+             co_await until(db, runner, "o1", State::kStuck);
+             EXPECT_EQ(shop.count("o1/wait"), 8);
+             gate.set();
+             co_await retry_saga(runner, "o1");
+             co_await until(db, runner, "o1", State::kCompleted);
+           },
+           {.sweep = milliseconds(5)});
+}
+
 TEST_F(RunnerRecovery, discards_result_after_lease_is_lost) {
   run([&]() -> Task<> {
     auto db = co_await open();

@@ -110,10 +110,11 @@ Task<bool> Turn::claim() {
   if (row_.owner && row_.lease_until_ms.value_or(0) > now) co_return false;
   // Another instance may have done the work since this one found it due.
   if (!row_.owner && row_.due_ms.value_or(kNever) > now) co_return false;
+  const EventKind kind = row_.owner ? EventKind::kTakeOver : EventKind::kClaim;
   row_.owner = state_->owner();
   ++row_.fence;
   may_call_ = true;
-  co_await feed({EventKind::kClaim});
+  co_await feed({kind});
   co_return true;
 }
 
@@ -129,8 +130,10 @@ Result<> Turn::check(const Change& change) const {
 }
 
 Task<bool> Turn::feed(SagaEvent event, Change change) {
-  const Conditions conditions{
-      .now = state_->now(), .may_call = may_call_, .jitter_seed = std::hash<std::string>()(row_.id)};
+  const Conditions conditions{.now = state_->now(),
+                              .may_call = may_call_,
+                              .jitter_seed = std::hash<std::string>()(row_.id),
+                              .max_interruptions = state_->options().max_interruptions};
   event.reason = fit_for_row(event.reason);
   const Applied applied = apply(definition_->plan, progress_, event, conditions);
   if (!applied.changed) co_return false;

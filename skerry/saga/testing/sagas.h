@@ -55,6 +55,7 @@ class Driven {
   Effects cancel() { return feed({EventKind::kCancel, 0, 0, "changed my mind"}); }
   Effects retry() { return feed({EventKind::kRetry}); }
   Effects claim() { return feed({EventKind::kClaim}); }
+  Effects take_over() { return feed({EventKind::kTakeOver}); }
   /// Advances the clock to the next due time.
   Effects next_timer() {
     const auto due = next_due(progress_);
@@ -69,7 +70,7 @@ class Driven {
 
   Effects feed(const SagaEvent& event) {
     const Progress before = progress_;
-    const Applied applied = apply(plan_, progress_, event, {.now = now_, .may_call = may_call});
+    const Applied applied = apply(plan_, progress_, event, {.now = now_, .may_call = may_call, .max_interruptions = 4});
     EXPECT_EQ(applied.changed, progress_ != before || !applied.effects.empty());
     Effects texts;
     for (const Effect& effect : applied.effects) texts.push_back(text(effect));
