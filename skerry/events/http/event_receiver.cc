@@ -106,7 +106,7 @@ Task<> EventReceiver::attempt(Handling& handling, GroupStore* store) {
   span.set(kOutcomeAttribute, fate_name(handling.fate()));
   if (handling.fate() != Fate::kParked) co_return;
   // The sender delivers it again, so nothing would ever release this copy.
-  const AggregateKey aggregate{.topic = topic, .source = event.source, .subject = event.subject};
+  const AggregateKey aggregate = handling.aggregate();
   co_await store->database.transaction(
       [&](sql::Transaction& tx) { return store->ordering.unpark(tx, aggregate, *event.sequence); });
 }

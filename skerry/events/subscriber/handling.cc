@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "skerry/base/utf8.h"
+#include "skerry/events/outbox/record_storage.h"
 #include "skerry/events/subscriber/data_fit.h"
 #include "skerry/events/subscriber/plain_record.h"
 
@@ -36,7 +38,12 @@ bool Handling::ordered() const { return !redrive_ && !is_replay() && is_ordered(
 std::string Handling::replay_consumer() const { return parts_.group + " replay " + parts_.delivery.replay; }
 
 AggregateKey Handling::aggregate() const {
-  return {.topic = position_.topic, .source = event_.source, .subject = event_.subject};
+  std::string subject = event_.subject.empty() ? key_ : event_.subject;
+  if (subject.size() > kMaxAttributeBytes || subject.contains('\0') || !is_utf8(subject)) {
+    // A control character keeps it apart from real subjects.
+    subject = fmt::format("\t{}", key_hash(subject));
+  }
+  return {.topic = position_.topic, .source = event_.source, .subject = std::move(subject)};
 }
 
 Verdict Handling::judge(const AggregatePosition& position) const {
@@ -61,17 +68,33 @@ Task<bool> Handling::turn_away(sql::Transaction& tx) const {
     const Verdict verdict = judge(progress_.position);
     if (verdict == Verdict::kEarly) {
       co_await store.ordering.park(tx, aggregate(), *event_.sequence, parts_.delivery.record);
+      co_await unpark_shared(tx);
       progress_.fate = Fate::kParked;
       co_return true;
     }
     if (verdict == Verdict::kStale) {
       const bool handled = co_await Inbox::was_handled(tx, consumer(), event_.source, event_.id);
-      if (parts_.delivery.parked) co_await store.ordering.unpark(tx, aggregate(), *event_.sequence);
+      co_await unpark(tx);
       progress_.fate = handled ? Fate::kDuplicate : Fate::kStale;
       co_return true;
     }
   }
   co_return false;
+}
+
+Task<> Handling::unpark(sql::Transaction& tx) const {
+  if (!parts_.delivery.parked) co_return;
+  co_await parts_.store->ordering.unpark(tx, aggregate(), *event_.sequence);
+  co_await unpark_shared(tx);
+}
+
+// Older versions parked the events without a subject in one aggregate, whatever their keys.
+Task<> Handling::unpark_shared(sql::Transaction& tx) const {
+  if (!parts_.delivery.parked || !event_.subject.empty() || key_.empty()) co_return;
+  const OrderingGuard& ordering = parts_.store->ordering;
+  const AggregateKey shared{.topic = position_.topic, .source = event_.source, .subject = {}};
+  const std::optional<kafka::Record> record = co_await ordering.parked(tx, shared, *event_.sequence);
+  if (record && record->key == key_) co_await ordering.unpark(tx, shared, *event_.sequence);
 }
 
 // The event is done: advances its aggregate and deletes the state stored for it. Follows enter_order().
@@ -83,7 +106,7 @@ Task<> Handling::leave_order(sql::Transaction& tx) const {
       progress_.gave_up_gap = *event_.sequence > position.sequence + 1;
     }
     co_await store.ordering.set_position(tx, aggregate(), advanced(parts_.options.ordering, position, event_));
-    if (parts_.delivery.parked) co_await store.ordering.unpark(tx, aggregate(), *event_.sequence);
+    co_await unpark(tx);
     if (parts_.options.ordering == Ordering::kBySequence) {
       progress_.released = co_await store.ordering.parked(tx, aggregate(), *event_.sequence + 1);
     }

@@ -93,6 +93,8 @@ class Handling final : public HandledEvent {
   /// `copy` is stored with the hold; see HeldKeys.
   Task<> record_death(bool hold_key, std::optional<kafka::Record> copy);
 
+  /// For an event without a subject, the key names the aggregate.
+  AggregateKey aggregate() const;
   const SubscribeOptions& options() const { return parts_.options; }
   /// The number of this attempt among those that count towards RetryPolicy::max_attempts.
   std::uint32_t counted_attempt() const { return attempt_; }
@@ -120,10 +122,11 @@ class Handling final : public HandledEvent {
   std::string replay_consumer() const;
   /// The name under which the inbox records this delivery.
   std::string consumer() const { return is_replay() ? replay_consumer() : parts_.group; }
-  AggregateKey aggregate() const;
   Verdict judge(const AggregatePosition& position) const;
   Task<> enter_order(sql::Transaction& tx) const;
   Task<bool> turn_away(sql::Transaction& tx) const;
+  Task<> unpark(sql::Transaction& tx) const;
+  Task<> unpark_shared(sql::Transaction& tx) const;
   Task<> leave_order(sql::Transaction& tx) const;
   Task<> call_handler(sql::Transaction* tx);
   Task<bool> is_clear() const;

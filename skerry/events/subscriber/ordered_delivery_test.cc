@@ -202,5 +202,47 @@ TEST_F(SubscriberOrderingTest, early_event_does_not_reach_non_transactional_hand
   });
 }
 
+kafka::Record without_subject(Bench& bench, const std::string& text, std::string key, std::int64_t sequence) {
+  StringValue message;
+  message.set_value(text);
+  kafka::Record record = bench.record(message, "k", {.sequence = sequence});
+  std::erase_if(record.headers, [](const kafka::Header& header) { return header.name == "ce_subject"; });
+  record.key = std::move(key);
+  record.partition = 0;
+  return record;
+}
+
+TEST_F(SubscriberOrderingTest, the_key_names_the_aggregate_of_an_event_without_a_subject) {
+  run([](Bench& bench) -> Task<> {
+    by_sequence(bench);
+    for (const std::string& key : Texts{"a", "b", "\xff\1", "\xff\2", std::string(5'000, 'c')}) {
+      for (const int version : {1, 2, 1}) bench.kafka.append(without_subject(bench, "x", key, version));
+    }
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_EQ(bench.count("handled"), 10);
+    EXPECT_EQ(bench.count("stale"), 5);
+  });
+}
+
+TEST_F(SubscriberOrderingTest, releases_events_that_were_parked_under_the_empty_subject) {
+  run([](Bench& bench) -> Task<> {
+    by_sequence(bench);
+    bench.options.park_limit = 1ms;
+    co_await bench.database.transaction([&](sql::Transaction& tx) -> Task<> {
+      const internal::AggregateKey shared{.topic = "orders", .source = "order", .subject = ""};
+      co_await bench.store.ordering.set_position(tx, shared, {.sequence = 2});
+      for (const int version : {3, 5}) {
+        kafka::Record record = without_subject(bench, std::to_string(version), "a", version);
+        record.offset = version;
+        co_await bench.store.ordering.park(tx, shared, version, std::move(record));
+      }
+    });
+    co_await bench.with_member(
+        [&] { return eventually([&]() -> Task<bool> { co_return co_await parked(bench) == 0; }); });
+    const Texts seen = co_await all_seen(bench.database);
+    EXPECT_EQ(seen, (Texts{"3", "5"}));
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events
