@@ -95,6 +95,8 @@ Task<> OutboxRelay::sweep() {
   }
   // Rows that were awaiting a retry and are now gone were sent by another relay.
   std::erase_if(lanes_, [](const auto& lane) { return lane.second.retry_at == Moment(); });
+  // Restarting a long pass would keep it from reaching the end.
+  if (unread_) co_return;
   const std::vector<OutboxRow> first = co_await store_.rows(shard_, {}, 1);
   if (first.empty()) co_return;
   unread_ = true;
@@ -134,6 +136,7 @@ Task<> OutboxRelay::read_on(Scope& scope) {
   }
   std::vector<OutboxRow> rows = co_await store_.rows(shard_, std::move(cursor), options_.max_batch);
   unread_ = rows.size() == options_.max_batch;
+  if (!unread_) may_retry_ = true;
   std::map<std::string, std::deque<OutboxRow>> batch;
   for (OutboxRow& row : rows) {
     cursor_ = row.position;
@@ -208,6 +211,7 @@ void OutboxRelay::end_lane(LaneEnd end) {
   const auto lane = lanes_.find(end.lane);
   LaneState& state = lane->second;
   state.busy = false;
+  if (end.acknowledged > 0) may_retry_ = true;
   if (end.error) {
     ++state.failures;
     metrics_.outbox_failures.increment();
@@ -229,9 +233,11 @@ void OutboxRelay::end_lane(LaneEnd end) {
 
 // Rereads the lanes whose retry backoff has elapsed.
 void OutboxRelay::wake_lanes(Moment now) {
+  if (!may_retry_) return;
   for (auto& [name, lane] : lanes_) {
     if (lane.busy || lane.retry_at == Moment() || lane.retry_at > now) continue;
     lane.retry_at = Moment();
+    may_retry_ = false;
     unread_ = true;
     cursor_ = 0;
   }
@@ -242,7 +248,7 @@ OutboxRelay::Moment OutboxRelay::next_wake() const {
   if (leased_) wake = std::min(wake, lease_end_ - options_.lease / 2);
   if (!leased_ && unread_) wake = std::min(wake, std::max(lease_end_, steady_now()));
   for (const auto& [name, lane] : lanes_) {
-    if (lane.retry_at != Moment()) wake = std::min(wake, lane.retry_at);
+    if (may_retry_ && lane.retry_at != Moment()) wake = std::min(wake, lane.retry_at);
   }
   return wake;
 }

@@ -100,6 +100,9 @@ class OutboxRelay {
   bool leased_ = false;
   Moment lease_end_ = {};  // when our lease expires, or when to retry if another process holds it
   bool unread_ = false;    // there may be rows after the cursor
+  // Retries restart the cursor. So that they cannot starve later rows, the next ones wait until the cursor has reached
+  // the end or Kafka has acknowledged a row.
+  bool may_retry_ = true;
   std::int64_t cursor_ = 0;
   std::unordered_map<std::string, LaneState> lanes_;
   std::unordered_set<std::int64_t> in_flight_;

@@ -41,6 +41,42 @@ class OutboxRelayTest : public testing::OutboxBench {
   }
 };
 
+TEST_F(OutboxRelayTest, refused_keys_that_are_always_due_do_not_starve_later_keys) {
+  run([this]() -> Task<> {
+    OutboxOptions options = quick_options();
+    options.max_batch = 1;
+    options.first_retry = options.max_retry = 0ms;
+    OutboxUser user = co_await join(options);
+    RecordingKafka kafka;
+    for (const std::string& key : numbers(50)) {
+      kafka.refused_keys.insert(key);
+      co_await user.publish("refused", key);
+    }
+    co_await user.publish("sound", "k");
+    co_await relaying(user, kafka, [&]() -> Task<> {
+      co_await eventually([&] { return kafka.records.size() == 1; });
+      kafka.refused_keys.clear();
+      co_await until_empty(user);
+    });
+    EXPECT_EQ(kafka.records.size(), 51U);
+  });
+}
+
+TEST_F(OutboxRelayTest, a_refused_key_with_more_rows_than_a_sweep_interval_reads_does_not_starve_later_keys) {
+  run([this]() -> Task<> {
+    OutboxOptions options = quick_options();
+    options.max_batch = 1;
+    options.sweep_interval = 1ms;
+    options.first_retry = options.max_retry = 1h;
+    OutboxUser user = co_await join(options);
+    RecordingKafka kafka;
+    kafka.refused_keys.insert("refused");
+    for (const std::string& text : numbers(200)) co_await user.publish(text, "refused");
+    co_await user.publish("sound", "k");
+    co_await relaying(user, kafka, [&] { return eventually([&] { return kafka.records.size() == 1; }); });
+  });
+}
+
 TEST_F(OutboxRelayTest, two_relays_on_one_database_preserve_per_key_order) {
   run([this]() -> Task<> {
     OutboxUser first = co_await join();
