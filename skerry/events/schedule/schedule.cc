@@ -18,26 +18,47 @@ namespace skerry::events::internal {
 namespace {
 
 constexpr std::chrono::milliseconds kScheduleRetryDelay{500};
+constexpr std::chrono::milliseconds kUnreadableEventDelay = std::chrono::hours(1);
 
 struct ScheduledRow {
   std::int64_t due_at = 0;
   std::int64_t position = 0;
+  std::string name;
+  std::string topic;
   sql::Blob record;
 };
-BOOST_DESCRIBE_STRUCT(ScheduledRow, (), (due_at, position, record))
+BOOST_DESCRIBE_STRUCT(ScheduledRow, (), (due_at, position, name, topic, record))
+
+Result<OutgoingEvent> event_of_row(const ScheduledRow& row) {
+  Result<kafka::Record> record = load_record(row.record.bytes);
+  if (!record) return fail(std::move(record));
+  Result<CloudEvent> event = decode_event(record->headers, std::move(record->value).value_or(""));
+  if (!event) return fail(std::move(event));
+  return OutgoingEvent{.topic = std::move(record->topic), .key = record->key.value_or(""), .event = *std::move(event)};
+}
+
+Task<> put_back(sql::Transaction& tx, ScheduledRow row, Error cause, std::int64_t now) {
+  log::error("cannot read a scheduled event; retrying in an hour. To drop it, delete its row in skerry_scheduled",
+             {{"name", row.name}, {"topic", row.topic}, {"error", cause.to_string()}});
+  co_await tx.execute("insert into skerry_scheduled (name, topic, due_at, record) values (?, ?, ?, ?)",
+                      std::move(row.name), std::move(row.topic), now + kUnreadableEventDelay.count(),
+                      std::move(row.record));
+}
 
 // The outer condition is checked again if a concurrent transaction has rescheduled the event.
 Task<> release_batch(sql::Transaction& tx, std::int64_t now, Schedule::Release& release) {
   auto rows = co_await tx.query<ScheduledRow>(
       "delete from skerry_scheduled where due_at <= ? and position in (select position from skerry_scheduled "
-      "where due_at <= ? order by due_at, position limit ?) returning due_at, position, record",
+      "where due_at <= ? order by due_at, position limit ?) returning due_at, position, name, topic, record",
       now, now, kMaxReleasedEvents);
   std::ranges::sort(rows, {}, [](const ScheduledRow& row) { return std::tuple(row.due_at, row.position); });
   for (const ScheduledRow& row : rows) {
-    kafka::Record record = co_await load_record(row.record.bytes);
-    CloudEvent event = co_await decode_event(record.headers, std::move(record.value).value_or(""));
-    OutgoingEvent due{.topic = std::move(record.topic), .key = record.key.value_or(""), .event = std::move(event)};
-    co_await release(tx, std::move(due));
+    Result<OutgoingEvent> due = event_of_row(row);
+    if (due) {
+      co_await release(tx, *std::move(due));
+    } else {
+      co_await put_back(tx, row, due.error(), now);
+    }
   }
 }
 

@@ -112,5 +112,19 @@ TEST(ScheduleOptions, contradictions_are_refused) {
   EXPECT_EQ(problem({.delay = -1s}), "");
 }
 
+TEST_F(OutboxScheduleTest, a_corrupt_event_is_kept_and_delays_no_other) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    RecordingKafka kafka;
+    co_await user.publish("corrupt", "k", {.delay = 0ms, .schedule_name = "corrupt"});
+    co_await user.database->execute("update skerry_scheduled set record = ?", sql::Blob{"\xff"});
+    co_await user.publish("sound", "k", {.delay = 0ms});
+    co_await relaying(user, kafka, [&] { return until_sent(kafka, 1); });
+    EXPECT_EQ(kafka.texts("k"), Texts{"sound"});
+    const bool kept = co_await cancel(user, "corrupt");
+    EXPECT_TRUE(kept);
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events
