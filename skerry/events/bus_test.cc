@@ -331,6 +331,24 @@ TEST_F(BusTest, goes_on_after_an_error_in_listing_topics) {
   });
 }
 
+TEST_F(BusTest, sends_an_event_alone_after_its_batch_was_refused) {
+  using kafka::testing::Fault;
+  Cluster mock(Cluster::Kind::kMock);
+  run([&mock]() -> Task<> {
+    const std::string topic = mock.new_topic("orders", 1);
+    const kafka::Properties properties{{"skerry.schema.check", "false"}, {"enable.idempotence", "true"}};
+    auto bus = co_await Bus::create({.brokers = mock.brokers(), .source = "order", .properties = properties});
+    for (const Fault fault : {Fault::kMessageTooLarge, Fault::kInvalidRecord}) {
+      mock.fail_next(kafka::testing::Api::kProduce, {fault});
+      co_await bus->publish(text("sound"), "k", {.topic = topic});
+    }
+    mock.fail_next(kafka::testing::Api::kProduce, {Fault::kMessageTooLarge, Fault::kMessageTooLarge});
+    const Result<> refused = co_await bus->publish(text("too large"), "k", {.topic = topic}).result();
+    EXPECT_TRUE(!refused && refused.error().code() == Code::kResourceExhausted);
+    co_await bus->publish(text("the limit has been raised"), "k", {.topic = topic});
+  });
+}
+
 TEST_F(BusTest, reports_invalid_subscriptions_at_startup) {
   run([this]() -> Task<> {
     const auto nothing = [](StringValue, EventContext) -> Task<> { co_return; };

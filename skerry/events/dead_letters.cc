@@ -9,6 +9,7 @@
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/retry/retry_topic.h"
 #include "skerry/kafka/admin.h"
+#include "skerry/kafka/internal/record_sender.h"
 #include "skerry/kafka/producer.h"
 #include "skerry/telemetry/log.h"
 
@@ -106,8 +107,7 @@ Task<> send_back(kafka::Admin& admin, internal::RetryTopic& retries, DeadLetter 
 
 // The original is gone, or too large for the retry topic.
 bool concerns_one_letter(const Error& error) {
-  return error.code() == Code::kFailedPrecondition ||
-         (error.code() == Code::kResourceExhausted && error.detail("retry") != "yes");
+  return error.code() == Code::kFailedPrecondition || kafka::internal::is_too_large(error);
 }
 
 }  // namespace

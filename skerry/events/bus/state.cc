@@ -83,8 +83,10 @@ BusState::BusState(BusOptions options)
 Task<> BusState::connect() {
   connection_ = {.brokers = options_.brokers, .client_id = options_.source, .properties = options_.properties};
   connection_.properties.merge(co_await blocking([] { return kafka::load_properties(); }));
-  producer_ = co_await kafka::Producer::create(
-      {.connection = connection_, .max_record_bytes = kMaxDeadLetterBytes, .open_on_first_use = true});
+  const kafka::ProducerOptions producing{
+      .connection = connection_, .max_record_bytes = kMaxDeadLetterBytes, .open_on_first_use = true};
+  producer_ = co_await kafka::Producer::create(producing);
+  sender_ = std::make_unique<kafka::internal::RecordSender>(producer_, producing);
   admin_ = co_await kafka::Admin::create({.connection = connection_});
   dead_letters_ = std::make_unique<DeadLetters>(*producer_, *admin_);
   replays_ = std::make_unique<Replays>(*producer_, *admin_);
@@ -120,17 +122,12 @@ Task<> BusState::send(OutgoingEvent event) {
   event.event.trace = span.context();
   describe_publish(span, event);
   const std::string topic = event.topic;
-  Result<> sent = co_await send_record(to_record(std::move(event))).result();
+  Result<> sent = co_await sender_->send(to_record(std::move(event))).result();
   if (!sent) span.fail(sent.error());
   span.end();
   co_await std::move(sent);
   metrics_.sent.with({topic}).increment();
   co_await schema_check_->record_unless_running();
-}
-
-Task<> BusState::send_record(kafka::Record record) {
-  co_await producer_->prepare(record.topic);
-  (void)co_await producer_->send(std::move(record));
 }
 
 Task<> BusState::resend_dead_letters() {
@@ -264,7 +261,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
 }
 
 Task<> BusState::relay() {
-  return outbox_->relay([this](kafka::Record record) { return send_record(std::move(record)); });
+  return outbox_->relay([this](kafka::Record record) { return sender_->send(std::move(record)); });
 }
 
 }  // namespace skerry::events::internal

@@ -19,6 +19,7 @@
 #include "skerry/events/subscriber/group_handler.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/consumer.h"
+#include "skerry/kafka/internal/record_sender.h"
 #include "skerry/kafka/producer.h"
 
 namespace skerry::events::internal {
@@ -49,7 +50,6 @@ class BusState {
   Task<> join_group(std::string group, Topics topics, Channel<bool> stop, Channel<bool> assigned);
   Task<> serve_group(std::string group, Topics topics, Channel<bool> stop, Channel<bool> assigned);
   Task<> relay();
-  Task<> send_record(kafka::Record record);
   Task<> resend_dead_letters();
   Task<> check_holds(std::string topic, std::string group);
   Task<> check_retry_queue(std::string topic, std::string group);
@@ -58,6 +58,7 @@ class BusState {
   EventMetrics metrics_;
   kafka::ConnectionOptions connection_;
   std::shared_ptr<kafka::Producer> producer_;
+  std::unique_ptr<kafka::internal::RecordSender> sender_;
   std::shared_ptr<kafka::Admin> admin_;
   std::chrono::milliseconds session_timeout_{};
   std::unique_ptr<SchemaCheck> schema_check_;

@@ -12,6 +12,7 @@
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/outbox/record_storage.h"
 #include "skerry/events/retry/retry_topic.h"
+#include "skerry/kafka/internal/record_sender.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
@@ -81,7 +82,7 @@ Task<> DeadLetterWriter::send(kafka::Record letter) {
   }
   co_await producer_.prepare(queue);
   Result<kafka::Delivery> sent = co_await producer_.send(letter).result();
-  if (!sent && sent.error().code() == Code::kResourceExhausted && !is_outage(sent.error())) {
+  if (!sent && kafka::internal::is_too_large(sent.error())) {
     log::warning("a dead letter is too large and is written without its value",
                  {{"topic", queue}, {"error", sent.error().to_string()}});
     sent = co_await producer_.send(truncate_letter(std::move(letter))).result();

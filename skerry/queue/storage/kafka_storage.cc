@@ -6,7 +6,7 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
-#include "skerry/kafka/producer.h"
+#include "skerry/kafka/internal/record_sender.h"
 #include "skerry/queue/storage/kafka_subscription.h"
 #include "skerry/telemetry/log.h"
 
@@ -40,16 +40,18 @@ class KafkaBroker final : public Broker {
       : connection{std::move(options.kafka), std::move(options.name), std::move(options.kafka_properties)},
         timeout(options.timeout) {}
 
-  Task<kafka::Producer*> producer() {
+  Task<> send(kafka::Record record) {
     co_await created_.run([this]() -> Task<> {
-      producer_ = co_await kafka::Producer::create(
-          {.connection = connection, .delivery_timeout = timeout, .close_limit = kHandBackTimeout});
+      const kafka::ProducerOptions options{
+          .connection = connection, .delivery_timeout = timeout, .close_limit = kHandBackTimeout};
+      std::shared_ptr<kafka::Producer> producer = co_await kafka::Producer::create(options);
+      sender_ = std::make_unique<kafka::internal::RecordSender>(std::move(producer), options);
     });
-    co_return producer_.get();
+    co_await sender_->send(std::move(record));
   }
 
   Task<> close() override {
-    if (created_.is_done()) co_await producer_->close();
+    if (created_.is_done()) co_await sender_->close();
   }
 
   const kafka::ConnectionOptions connection;
@@ -61,7 +63,7 @@ class KafkaBroker final : public Broker {
   }
 
   Once created_;
-  std::shared_ptr<kafka::Producer> producer_;
+  std::unique_ptr<kafka::internal::RecordSender> sender_;
 };
 
 std::shared_ptr<Broker> make_kafka_broker(BrokerOptions options) {
@@ -116,9 +118,7 @@ Task<> KafkaStorage::ensure_topics() {
 
 Task<> KafkaStorage::send(kafka::Record record) {
   if (!topics_.is_done()) co_await with_timeout(broker_.timeout, ensure_topics());
-  kafka::Producer* producer = co_await broker_.producer();
-  co_await producer->prepare(record.topic);
-  co_await producer->send(std::move(record));
+  co_await broker_.send(std::move(record));
 }
 
 Task<> KafkaStorage::put(Lane lane, Envelope task) {

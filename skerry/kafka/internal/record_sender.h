@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// RecordSender sends records that succeed or fail on their own. A broker refuses a whole batch if one record is invalid
+// or the sum exceeds the topic's limit, and librdkafka does not split it. So a refused record is sent once more,
+// through a second producer that makes no batches.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "skerry/async/once.h"
+#include "skerry/kafka/producer.h"
+
+namespace skerry::kafka::internal {
+
+/// True if Producer::send failed because the record, or its batch, exceeds a size limit.
+bool is_too_large(const Error& error);
+
+/// Thread-safe. Must outlive its tasks.
+class RecordSender {
+ public:
+  /// `options` are those of `producer`.
+  RecordSender(std::shared_ptr<Producer> producer, ProducerOptions options);
+
+  /// Like Producer::send, but concurrent sends keep no order, and a record may be stored twice.
+  Task<> send(Record record);
+  /// Closes both producers.
+  Task<> close();
+
+ private:
+  Task<> send_alone(Record record);
+  bool is_likely_too_large(const Record& record);
+
+  const std::shared_ptr<Producer> producer_;
+  const ProducerOptions unbatched_options_;
+  Once unbatched_created_;
+  std::shared_ptr<Producer> unbatched_;
+  std::mutex mutex_;
+  // The smallest record that each topic has refused for its size. Such records stay out of the batches of others.
+  std::map<std::string, std::size_t> refused_bytes_;
+};
+
+}  // namespace skerry::kafka::internal
