@@ -58,6 +58,11 @@ class DeathHeaders {
     if (!time) broken_ = name;
     return time.value_or(Time());
   }
+  kafka::Timestamp timestamp(std::string_view name) {
+    const auto timestamp = internal::parse_record_time(text(name));
+    if (!timestamp) broken_ = name;
+    return timestamp.value_or(kafka::Timestamp());
+  }
   RecordPosition position() {
     return {.topic = text("dlq_topic"),
             .partition = number<std::int32_t>("dlq_partition"),
@@ -100,7 +105,7 @@ kafka::Record sent_back(const DeadLetter& letter, Redrive::Action action) {
   add(record, "dlq_redrive", std::string(kRedriveActions[static_cast<std::size_t>(action)]));
   add(record, "dlq_group", letter.death.group);
   add_position(record, letter.death.position);
-  add(record, "dlq_timestamp", format_time(letter.death.timestamp));
+  add(record, "dlq_timestamp", internal::format_record_time(letter.death.timestamp));
   return record;
 }
 
@@ -151,7 +156,7 @@ kafka::Record bury(kafka::Record record, const DeathCertificate& death) {
   add(record, "dlq_error", telemetry::bounded_text(death.error, kMaxDeathErrorBytes));
   add(record, "dlq_attempts", std::to_string(death.attempts));
   add_position(record, death.position);
-  add(record, "dlq_timestamp", format_time(death.timestamp));
+  add(record, "dlq_timestamp", internal::format_record_time(death.timestamp));
   add(record, "dlq_group", death.group);
   add(record, "dlq_died_at", format_time(death.died_at));
   if (death.key_held) add(record, "dlq_key_held", "true");
@@ -166,7 +171,7 @@ Result<DeadLetter> exhume(kafka::Record record) {
   letter.death.error = telemetry::bounded_text(headers.text("dlq_error"), kMaxDeathErrorBytes);
   letter.death.attempts = headers.number<std::uint32_t>("dlq_attempts");
   letter.death.position = headers.position();
-  letter.death.timestamp = std::chrono::floor<std::chrono::milliseconds>(headers.time("dlq_timestamp"));
+  letter.death.timestamp = headers.timestamp("dlq_timestamp");
   letter.death.group = headers.text("dlq_group");
   letter.death.died_at = headers.time("dlq_died_at");
   letter.death.key_held = record.header("dlq_key_held") != nullptr;

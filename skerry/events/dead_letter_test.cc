@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "skerry/events/retry/retry_topic.h"
+
 namespace skerry::events {
 namespace {
 
@@ -42,6 +44,23 @@ TEST(DeadLetter, preserves_record_and_adds_failure_details) {
   EXPECT_EQ(letter->offset, 4);
   EXPECT_EQ(letter->death, certificate());
   EXPECT_EQ(letter->record, original());
+}
+
+TEST(DeadLetter, preserves_a_timestamp_that_is_no_date) {
+  for (const std::int64_t ms : {std::int64_t{-5}, std::int64_t{1'700'000'000'123'456}, std::int64_t{INT64_MAX}}) {
+    DeathCertificate death = certificate();
+    death.timestamp = kafka::Timestamp(std::chrono::milliseconds(ms));
+    const auto letter = exhume(bury(original(), death));
+    ASSERT_TRUE(letter.has_value()) << letter.error().to_string();
+    EXPECT_EQ(letter->record.timestamp.time_since_epoch().count(), ms);
+    EXPECT_EQ(internal::original_timestamp(redriven(*letter)).time_since_epoch().count(), ms);
+  }
+}
+
+TEST(DeadLetter, reads_a_stored_letter_whose_timestamp_overflowed) {
+  kafka::Record record = stored(4);
+  std::ranges::find(record.headers, "dlq_timestamp", &kafka::Header::name)->value = "1969-12-31T23:59:59.999Z";
+  EXPECT_TRUE(exhume(record).has_value());
 }
 
 TEST(DeadLetter, derives_topic_from_source_topic_and_group) {

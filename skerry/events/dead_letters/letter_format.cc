@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include <charconv>
 #include <limits>
 #include <utility>
 
@@ -29,6 +30,22 @@ kafka::Record held_copy(kafka::Record record, const DeathCertificate& death) {
 bool is_held_copy(const kafka::Record& record) {
   const std::string* origin = record.header(kRedriveRestHeader);
   return origin != nullptr && *origin == "copy";
+}
+
+std::string format_record_time(kafka::Timestamp timestamp) {
+  constexpr kafka::Timestamp kEndOfDates{std::chrono::sys_days(std::chrono::year(2262) / 1 / 1)};
+  if (timestamp >= kafka::Timestamp() && timestamp < kEndOfDates) return format_time(timestamp);
+  return std::to_string(timestamp.time_since_epoch().count());
+}
+
+std::optional<kafka::Timestamp> parse_record_time(std::string_view text) {
+  if (const std::optional<Time> time = parse_time(text)) return std::chrono::floor<std::chrono::milliseconds>(*time);
+  std::int64_t ms = 0;
+  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), ms);
+  if (error != std::errc()) return std::nullopt;
+  if (stop == text.data() + text.size()) return kafka::Timestamp(std::chrono::milliseconds(ms));
+  // Older versions wrote a wrong date for such a timestamp. The letter is still needed.
+  return text.ends_with('Z') ? std::optional(kafka::Timestamp()) : std::nullopt;
 }
 
 std::string event_name(const kafka::Record& original) {

@@ -23,6 +23,10 @@ bool redrives_rest(const kafka::Record& record);
 kafka::Record held_copy(kafka::Record record, const DeathCertificate& death);
 bool is_held_copy(const kafka::Record& record);
 
+/// Formats the header `dlq_timestamp`: as RFC 3339, or in milliseconds if parse_time() could not read that.
+std::string format_record_time(kafka::Timestamp timestamp);
+std::optional<kafka::Timestamp> parse_record_time(std::string_view text);
+
 /// Names a record within its topic. The timestamp tells the records of a re-created topic apart.
 std::string event_name(const kafka::Record& original);
 /// Like resolution(), for a writer that knows the original record but not the offset of its letter.

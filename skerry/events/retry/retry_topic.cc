@@ -6,6 +6,8 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/events/dead_letters/letter_format.h"
+#include "skerry/kafka/internal/record_sender.h"
 #include "skerry/kafka/internal/topic_limit.h"
 
 namespace skerry::events::internal {
@@ -53,7 +55,7 @@ Task<> RetryTopic::send(kafka::Record record) {
   for (auto deadline = steady_now() + kNewRetryTopicWait;;) {
     const Result<kafka::Delivery> sent = co_await producer_.send(record).result();
     if (sent) co_return;
-    const bool too_large = sent.error().code() == Code::kResourceExhausted && sent.error().detail("retry") != "yes";
+    const bool too_large = kafka::internal::is_too_large(sent.error());
     if (too_large && !std::exchange(raised, true)) {
       const std::int64_t bytes = static_cast<std::int64_t>(record.size_bytes()) + kBatchMarginBytes;
       const Result<> set = co_await kafka::internal::raise_topic_limit(admin_.options(), name_, bytes).result();
@@ -86,8 +88,7 @@ std::optional<kafka::Record> restore_original(kafka::Record record, const std::s
 kafka::Timestamp original_timestamp(const kafka::Record& record) {
   const std::string* header = record.header("dlq_timestamp");
   const bool redriven = header != nullptr && record.header("dlq_redrive") != nullptr;
-  const std::optional<Time> time = redriven ? parse_time(*header) : std::nullopt;
-  return time ? std::chrono::floor<std::chrono::milliseconds>(*time) : record.timestamp;
+  return redriven ? parse_record_time(*header).value_or(record.timestamp) : record.timestamp;
 }
 
 }  // namespace skerry::events::internal
