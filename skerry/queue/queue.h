@@ -17,6 +17,7 @@
 
 #include "skerry/base/json.h"
 #include "skerry/queue/broker.h"
+#include "skerry/queue/internal/task_fit.h"
 #include "skerry/queue/internal/untyped_queue.h"
 #include "skerry/queue/options.h"
 
@@ -84,13 +85,17 @@ class Queue {
   /// Deletes the dead task with this id. Errors: NOT_FOUND.
   Task<> discard(std::string id) const { return queue_->remove_dead(std::move(id), /*redrive=*/false); }
 
-  /// Decodes DeadTask::body. Errors: INVALID_ARGUMENT.
+  /// Decodes DeadTask::body. Errors: INVALID_ARGUMENT, also if it has fields and T knows none of them.
   static Result<T> decode(std::string_view body) {
     if constexpr (kIsProtobuf) {
       T task;
-      if (task.ParseFromArray(body.data(), static_cast<int>(body.size()))) return task;
-      return fail(Error::invalid_argument("the task is not a valid {}", task.GetTypeName()));
+      if (!task.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
+        return fail(Error::invalid_argument("the task is not a valid {}", task.GetTypeName()));
+      }
+      if (Result<> fits = internal::check_message_fits(task); !fits) return fail(std::move(fits));
+      return task;
     } else {
+      if (Result<> fits = internal::check_struct_fits<T>(body); !fits) return fail(std::move(fits));
       return parse_json<T>(body);
     }
   }

@@ -11,8 +11,9 @@
 namespace skerry::events::internal {
 
 /// Fails with INVALID_ARGUMENT and kUndecodableDetail if the data has fields and the type knows none of them. An event
-/// that names its type passes if that type may be empty. A `plain` record does not, and also fails if it is the
-/// envelope of a well-known producer. Malformed data is left to the parser.
+/// that names its type passes if that type may be empty, unless it gives a declared protobuf field another type. A
+/// `plain` record does not pass, and also fails if it is the envelope of a well-known producer. Malformed data is left
+/// to the parser.
 Result<> check_data_fits(const EventSchema& schema, const CloudEvent& event, bool plain);
 
 }  // namespace skerry::events::internal

@@ -51,6 +51,12 @@ TEST(DataFit, unknown_fields_alone_pass_only_in_a_named_event_whose_type_may_be_
   EXPECT_TRUE(fits<testing::StringValue>("\x10\x01", false));
 }
 
+TEST(DataFit, a_named_protobuf_event_does_not_pass_with_only_a_field_of_the_wrong_type) {
+  EXPECT_FALSE(fits<testing::StringValue>("\x08\x01", false));
+  EXPECT_FALSE(fits<testing::Int64Value>("\x10\x01\x0a\x01x", false));
+  EXPECT_TRUE(fits<testing::Int64Value>("\x08\x01", false));
+}
+
 class SubscriberDataFitTest : public testing::EventsTest {};
 
 TEST_F(SubscriberDataFitTest, a_plain_record_in_an_envelope_becomes_a_dead_letter) {
