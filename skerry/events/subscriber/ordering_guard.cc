@@ -21,9 +21,10 @@ BOOST_DESCRIBE_STRUCT(PositionRow, (), (sequence, time))
 
 struct ReleaseRow {
   sql::Blob record;
+  std::string subject;
   bool early = false;
 };
-BOOST_DESCRIBE_STRUCT(ReleaseRow, (), (record, early))
+BOOST_DESCRIBE_STRUCT(ReleaseRow, (), (record, subject, early))
 
 AggregatePosition position_in(const std::optional<PositionRow>& row) {
   AggregatePosition position;
@@ -118,7 +119,7 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
   const auto limit = static_cast<std::int64_t>(options.max_parked);
   const std::string topic = partition.topic;
   const auto rows = co_await executor.query<ReleaseRow>(
-      "select first.record, waiting.sequence > waiting.position + 1 as early from ("
+      "select first.record, first.subject, waiting.sequence > waiting.position + 1 as early from ("
       "  select p.source, p.subject, min(p.sequence) as sequence, min(p.parked_at) as since, count(*) as events,"
       "         coalesce(max(o.sequence), 0) as position"
       "  from skerry_parked p left join skerry_ordering o using (consumer, topic, source, subject)"
@@ -129,7 +130,10 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
       group_, topic, partition.partition, group_, topic, horizon, limit, kMaxReleasesPerSweep);
   std::vector<Release> releases;
   for (const ReleaseRow& row : rows) {
-    releases.push_back({.record = co_await load_record(row.record.bytes), .gap_given_up = row.early});
+    kafka::Record record = co_await load_record(row.record.bytes);
+    // An older version parked it without regard to its key, so the key's own position does not know that it is due.
+    const bool shared = row.subject.empty() && !record.key.value_or("").empty();
+    releases.push_back({.record = std::move(record), .gap_given_up = row.early || shared});
   }
   co_return releases;
 }
