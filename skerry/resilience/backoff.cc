@@ -15,6 +15,8 @@ double random_fraction() {
 
 std::chrono::nanoseconds backoff_delay(const BackoffPolicy& policy, std::uint32_t failures, double random) {
   using Nanoseconds = std::chrono::duration<double, std::nano>;
+  // Zero times an infinite power would be no number.
+  if (policy.first.count() == 0) return {};
   const Nanoseconds grown = Nanoseconds(policy.first) * std::pow(policy.factor, std::max(failures, 1U) - 1);
   const Nanoseconds delay = std::min(grown, Nanoseconds(policy.max)) * (1 - policy.jitter * random);
   return std::chrono::duration_cast<std::chrono::nanoseconds>(delay);

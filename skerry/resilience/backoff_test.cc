@@ -15,6 +15,11 @@ TEST(Backoff, grows_to_maximum_and_resets_on_success) {
   EXPECT_EQ(backoff.next(0), 20ms);
 }
 
+TEST(Backoff, stays_within_its_bounds_after_any_number_of_failures) {
+  EXPECT_EQ(backoff_delay({.first = 0ms, .max = 1s}, 5000, 0), 0ms);
+  EXPECT_EQ(backoff_delay({.first = 1ms, .max = 1s}, 5000, 0), 1s);
+}
+
 TEST(Backoff, is_shortened_at_random_by_up_to_the_jitter) {
   const BackoffPolicy half{.first = 100ms};
   EXPECT_EQ(backoff_delay(half, 1, 0.5), 75ms);
