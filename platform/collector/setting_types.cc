@@ -4,8 +4,12 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <filesystem>
 #include <optional>
 #include <span>
+#include <utility>
+
+#include "skerry/config/internal/references.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -45,6 +49,16 @@ Result<ByteSize> ByteSize::parse(std::string_view text) {
   if (!bytes || !text.empty()) return fail(Error::invalid_argument("expected a size such as 64KiB, 512MiB or 2GiB"));
   if (*bytes > kMaxSettingBytes) return fail(Error::invalid_argument("expected at most 1024TiB"));
   return ByteSize{static_cast<std::uint64_t>(std::llround(*bytes))};
+}
+
+bool Secret::reread() {
+  // A pipe can be read only once.
+  std::error_code ignored;
+  if (file.empty() || !std::filesystem::is_regular_file(file, ignored)) return false;
+  Result<std::string> text = config::internal::read_secret(file);
+  if (!text || text->empty() || *text == value) return false;
+  value = *std::move(text);
+  return true;
 }
 
 Result<std::chrono::milliseconds> parse_duration_setting(std::string_view text) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <chrono>
+#include <compare>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -24,7 +25,13 @@ struct ByteSize {
 /// Also accepts file:PATH. Never print it.
 struct Secret {
   std::string value;
-  bool operator==(const Secret&) const = default;
+  /// Where the value came from, or empty.
+  std::string file = {};
+
+  /// Reads the file again, and returns whether the value has changed. A file that is missing or empty, as it may be
+  /// while it is replaced, changes nothing. Blocks.
+  bool reread();
+  auto operator<=>(const Secret&) const = default;
 };
 
 /// Resolved relative to the project file.

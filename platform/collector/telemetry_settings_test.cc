@@ -59,5 +59,22 @@ TEST(TelemetrySettings, an_error_names_the_field) {
   }
 }
 
+TEST(TelemetrySettings, a_secret_follows_its_file) {
+  const disk::TemporaryDirectory folder;
+  for (const std::string reference : {"file:token", "${file:token}"}) {
+    std::ofstream(folder.path() / "token") << "old\n";
+    const std::string text = "metrics: {scrape: {targets: {job: a, url: 'a:1', bearer_token: '" + reference + "'}}}";
+    Secret token = telemetry_from(text, folder.path()).value().metrics.scrape.targets.at(0).bearer_token;
+    EXPECT_FALSE(token.reread());
+    std::ofstream(folder.path() / "token") << "new\n";
+    EXPECT_TRUE(token.reread());
+    std::ofstream(folder.path() / "token") << "";
+    EXPECT_FALSE(token.reread());
+    std::filesystem::remove(folder.path() / "token");
+    EXPECT_FALSE(token.reread());
+    EXPECT_EQ(token.value, "new") << reference;
+  }
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector

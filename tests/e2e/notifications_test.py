@@ -88,6 +88,25 @@ class Receivers(Alerting):
         self.assertIn('destination="dingtalk[0]",outcome="failed"} 1', metrics)
         self.assertIn('destination="webhook[0]",outcome="failed"} 0', metrics)
 
+    def test_secrets_follow_their_files(self) -> None:
+        token, address = self.folder / "token", self.folder / "address"
+        token.write_text("old\n")
+        address.write_text(self.receiver.url + "/old\n")
+        authorized = {"http_config": {"authorization": {"credentials": "file:token"}}}
+        collector = self.collector(
+            receivers=[{"name": "team", "webhook_configs": [{"url": "${file:address}"} | authorized]}],
+            alertmanagers=[{"url": self.receiver.url} | authorized])
+        self.post_alerts(collector.url, ALERT)
+        self.assertEqual(self.receiver.wait("/old").headers["authorization"], "Bearer old")
+        self.receiver.wait("/api/v2/alerts")
+        token.write_text("new\n")
+        address.write_text("not a URL")
+        self.post_alerts(collector.url, {"labels": {"alertname": "Other"}})
+        self.assertEqual(self.receiver.wait("/api/v2/alerts", 2).headers["authorization"], "Bearer new")
+        collector.wait_for("a secret's file has changed")
+        address.write_text(self.receiver.url + "/new\n")
+        self.assertEqual(self.receiver.wait("/new").headers["authorization"], "Bearer new")
+
     def test_without_receivers_alerts_are_logged(self) -> None:
         collector = self.collector()
         self.post_alerts(collector.url, ALERT)

@@ -52,9 +52,10 @@ Alerting::Alerting(AlertingOptions options, std::vector<Destination> destination
 Result<> Alerting::open_forwarders() {
   for (const AlertmanagerSettings& target : options_.settings.alertmanagers) {
     std::string name = fmt::format("alertmanagers[{}]", forwarders_.size());
-    Result<JsonPoster> poster = JsonPoster::make(target.url.value, target.http_config, {});
-    if (!poster) return fail(std::move(poster).error().annotate(name));
-    forwarders_.emplace_back(std::move(name), target.url.value, *std::move(poster), notifier_, contexts_);
+    FollowingPoster<AlertmanagerSettings> followed(
+        target, [](const AlertmanagerSettings& now) { return JsonPoster::make(now.url.value, now.http_config, {}); });
+    if (!followed.poster()) return fail(Error(followed.poster().error()).annotate(name));
+    forwarders_.emplace_back(std::move(name), std::move(followed), notifier_, contexts_);
   }
   return {};
 }

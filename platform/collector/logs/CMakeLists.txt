@@ -12,7 +12,8 @@ skerry_library(collector_logs_api
   SRCS ecs_bulk.cc log_api.cc log_parameters.cc log_searcher.cc log_shipper.cc log_time.cc logs_part.cc otlp_logs.cc
        loki/line_labels.cc loki/log_metrics.cc loki/log_pipeline.cc loki/logql.cc loki/loki_api.cc loki/loki_json.cc
        ../logs_settings.cc
-  DEPS skerry::collector_logs skerry::collector_series skerry::http skerry::resilience skerry::proto_otlp
+  DEPS skerry::collector_logs skerry::collector_series skerry::collector_settings skerry::http skerry::resilience
+       skerry::proto_otlp
   PRIVATE_DEPS skerry_re2
   TESTS log_api_test.cc log_shipper_test.cc loki/loki_api_test.cc
   TEST_DEPS skerry::testing)

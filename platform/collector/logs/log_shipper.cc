@@ -28,9 +28,25 @@ struct BulkAnswer {
   std::string body;
 };
 
-Task<BulkAnswer> post_bulk(http::Client* client, std::string url, std::string body) {
+Result<> authorize_bulk(const ElasticsearchSettings& settings, http::Headers& headers) {
+  std::string authorization;
+  if (!settings.api_key.value.empty()) authorization = "ApiKey " + settings.api_key.value;
+  if (!settings.username.empty()) {
+    authorization = "Basic " + base64_encode(settings.username + ":" + settings.password.value);
+  }
+  if (authorization.empty() || headers.add("authorization", authorization)) return {};
+  return fail(Error::invalid_argument("telemetry.logs.elasticsearch.api_key: contains a control character"));
+}
+
+Task<BulkAnswer> post_bulk(http::Client* client, ElasticsearchSettings* settings, std::string url, std::string body) {
+  if (Secret& secret = settings->username.empty() ? settings->api_key : settings->password; !secret.file.empty()) {
+    co_await blocking([&secret] { secret.reread(); });
+  }
   const telemetry::AttachTelemetry unobserved(telemetry::Telemetry::none());
-  http::Response response = co_await client->post(std::move(url), http::Body(std::move(body)), "application/x-ndjson");
+  http::Request request = co_await http::request_to("POST", url, http::Body(std::move(body)));
+  co_await request.headers.add("content-type", "application/x-ndjson");
+  co_await authorize_bulk(*settings, request.headers);
+  http::Response response = co_await client->send(std::move(request));
   std::string text = co_await response.body.read_all(kMaxBulkResponseBytes);
   co_return BulkAnswer{response.status, std::move(text)};
 }
@@ -38,14 +54,8 @@ Task<BulkAnswer> post_bulk(http::Client* client, std::string url, std::string bo
 Result<http::ClientOptions> bulk_client_options(const ElasticsearchSettings& settings) {
   // A redirect could turn the POST into a GET.
   http::ClientOptions options{.redirects = {.max = 0}};
-  std::string authorization;
-  if (!settings.api_key.value.empty()) authorization = "ApiKey " + settings.api_key.value;
-  if (!settings.username.empty()) {
-    authorization = "Basic " + base64_encode(settings.username + ":" + settings.password.value);
-  }
-  if (!authorization.empty() && !options.headers.add("authorization", authorization)) {
-    return fail(Error::invalid_argument("telemetry.logs.elasticsearch.api_key: contains a control character"));
-  }
+  http::Headers trial;
+  if (Result<> valid = authorize_bulk(settings, trial); !valid) return fail(std::move(valid));
   if (settings.ca.value.empty()) return options;
   Result<std::shared_ptr<net::TlsClient>> tls = net::TlsClient::make({.ca = settings.ca.value});
   if (!tls) return fail(std::move(tls).error().annotate("telemetry.logs.elasticsearch.ca"));
@@ -68,7 +78,7 @@ Result<std::unique_ptr<LogShipper>> LogShipper::open(const LogStore& store, disk
   uri->path += uri->path.ends_with('/') ? "_bulk" : "/_bulk";
   std::unique_ptr<LogShipper> shipper(new LogShipper(store, disk, options));
   shipper->url_ = http::add_query(uri->to_string(), {{"filter_path", "items.*.status,items.*.error"}});
-  shipper->index_ = settings.index;
+  shipper->settings_ = settings;
   shipper->cursor_path_ = directory + "/elasticsearch.cursor";
   shipper->client_options_ = *std::move(client_options);
   shipper->client_options_.total_timeout = options.request_timeout;
@@ -102,7 +112,7 @@ LogShipper::Batch LogShipper::next_batch() const {
   const LogPage page =
       store_.search({.after_sequence = cursor_}, {.limit = options_.max_batch_lines, .order = LogOrder::kArrival});
   Batch batch{.items = {}, .last_sequence = page.resume_after(), .is_full = page.next.has_value()};
-  for (const LogLine& line : page.lines) batch.items.push_back(ecs_bulk_item(line, index_));
+  for (const LogLine& line : page.lines) batch.items.push_back(ecs_bulk_item(line, settings_.index));
   return batch;
 }
 
@@ -149,7 +159,7 @@ Task<> LogShipper::send_some(http::Client* client, std::vector<std::string>* ite
   std::size_t count = 1;
   while (count < items->size() && body.size() + (*items)[count].size() <= max_request_bytes_) body += (*items)[count++];
   const std::size_t bytes = body.size();
-  const BulkAnswer answer = co_await post_bulk(client, url_, std::move(body));
+  const BulkAnswer answer = co_await post_bulk(client, &settings_, url_, std::move(body));
   if (answer.status == 413 && count > 1) {
     max_request_bytes_ = bytes / 2;
     co_return;

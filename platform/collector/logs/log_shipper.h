@@ -74,7 +74,8 @@ class LogShipper {
   const LogShipperOptions options_;
   std::string cursor_path_;
   std::string url_;
-  std::string index_;
+  /// With the secrets as their files had them last.
+  ElasticsearchSettings settings_;
   http::ClientOptions client_options_;
   /// Shrinks when the server says that a request is too large.
   std::size_t max_request_bytes_;

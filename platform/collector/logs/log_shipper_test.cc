@@ -4,6 +4,7 @@
 #include <boost/json/parse.hpp>
 
 #include <deque>
+#include <fstream>
 #include <functional>
 #include <map>
 #include <sstream>
@@ -13,6 +14,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/base/ids.h"
+#include "skerry/disk/temporary_directory.h"
 #include "skerry/http/server.h"
 #include "skerry/testing/eventually.h"
 
@@ -173,6 +175,16 @@ TEST_F(LogShipperTest, checks_the_settings_without_quoting_secrets) {
     EXPECT_FALSE(valid.error().to_string().contains("hunter2"));
   }
   EXPECT_TRUE((ElasticsearchSettings{.url = url, .index = "logs-%Y.%m.%d"}.validate().has_value()));
+}
+
+TEST_F(LogShipperTest, sends_the_key_that_its_file_has_now) {
+  const disk::TemporaryDirectory folder;
+  settings_.api_key = {"old", (folder.path() / "key").string()};
+  ship([&] {
+    std::ofstream(settings_.api_key.file) << "new\n";
+    log_many("a", 1);
+  });
+  EXPECT_EQ(authorization_, "ApiKey new");
 }
 
 }  // namespace

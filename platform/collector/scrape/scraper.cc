@@ -104,6 +104,7 @@ void Scraper::update_targets(Scope& scope, http::Client& client) {
     if (loops_.contains(target) || ending.contains(target.labels)) continue;
     const auto loop = loops_[target] = std::make_shared<Loop>();
     loop->status = {.target = target, .timeout = std::min(settings_.timeout, target.interval)};
+    loop->bearer_token = target.bearer_token;
     scope.go([this, loop, &client] { return run_loop(loop, &client); });
   }
 }
@@ -140,8 +141,7 @@ Task<> Scraper::scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* clien
   const Defer release([&] {
     if (holds_slot) slots_.release();
   });
-  Result<ScrapedPage> page =
-      co_await with_timeout(loop->status.timeout, fetch(&loop->status.target, client, &holds_slot)).result();
+  Result<ScrapedPage> page = co_await with_timeout(loop->status.timeout, fetch(loop, client, &holds_slot)).result();
   if (!page && page.error().code() == Code::kDeadlineExceeded) {
     page = fail(Error::deadline_exceeded("no complete response within {} ms", loop->status.timeout.count()));
   }
@@ -159,14 +159,17 @@ Task<> Scraper::scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* clien
   co_await std::move(recorded);
 }
 
-Task<ScrapedPage> Scraper::fetch(const ScrapeTarget* target, http::Client* client, bool* holds_slot) {
+Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, bool* holds_slot) {
+  const ScrapeTarget* target = &loop->status.target;
   if (target->kind == ScrapeTarget::Kind::kCollector) co_return ScrapedPage{own_metrics_.text()};
   if (target->kind == ScrapeTarget::Kind::kLostService)
     co_return Error::unavailable("the service has no registered instance");
   const telemetry::AttachTelemetry unobserved(telemetry::Telemetry::none());
   http::Request request = co_await http::request_to("GET", target->url);
   co_await request.headers.add("accept", kScrapeAccept);
-  if (!target->bearer_token.empty() && !request.headers.add("authorization", "Bearer " + target->bearer_token)) {
+  Secret& token = loop->bearer_token;
+  if (!token.file.empty()) co_await blocking([&token] { token.reread(); });
+  if (!token.value.empty() && !request.headers.add("authorization", "Bearer " + token.value)) {
     co_return Error::invalid_argument("bearer_token has characters that a header cannot hold");
   }
   http::Response response = co_await client->send(std::move(request));

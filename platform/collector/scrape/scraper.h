@@ -52,6 +52,8 @@ class Scraper {
     /// Guarded by mutex_, except for the target and the timeout, which do not change.
     TargetStatus status;
     Event removed;
+    /// The target's, as its file had it last.
+    Secret bearer_token;
   };
 
   Scraper(SeriesStore& store, ScrapeSettings settings, std::shared_ptr<discovery::Directory> directory,
@@ -60,7 +62,7 @@ class Scraper {
   void update_targets(Scope& scope, http::Client& client);
   Task<> run_loop(std::shared_ptr<Loop> loop, http::Client* client);
   Task<> scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* client, Timestamp time);
-  Task<ScrapedPage> fetch(const ScrapeTarget* target, http::Client* client, bool* holds_slot);
+  Task<ScrapedPage> fetch(Loop* loop, http::Client* client, bool* holds_slot);
   Task<http::Response> targets(http::Request request) const;
   Task<http::Response> http_sd() const;
 

@@ -44,7 +44,7 @@ Result<TargetFinder> TargetFinder::make(const ScrapeSettings& settings) {
     }
     finder.fixed_.push_back({.labels = std::move(labels),
                              .url = std::move(url),
-                             .bearer_token = target.bearer_token.value,
+                             .bearer_token = target.bearer_token,
                              .interval = target.interval.value_or(settings.interval)});
   }
   return finder;

@@ -31,7 +31,7 @@ struct ScrapeTarget {
   Kind kind = Kind::kHttp;
   Labels labels;
   std::string url = {};
-  std::string bearer_token = {};
+  Secret bearer_token = {};
   std::chrono::milliseconds interval{};
   friend std::strong_ordering operator<=>(const ScrapeTarget&, const ScrapeTarget&) = default;
 };

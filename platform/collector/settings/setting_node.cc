@@ -57,9 +57,15 @@ void SettingNode::read(double& out) const {
 }
 
 void SettingNode::read(Secret& out) const {
-  if (!value_->is_string() || !value_->get_string().starts_with(kFileReference)) return read(out.value);
+  const std::string_view written = value_->is_string() ? std::string_view(value_->get_string()) : std::string_view();
+  if (constexpr std::string_view kOpening = "${file:";
+      written.starts_with(kOpening) && written.find('}') == written.size() - 1) {
+    out.file = (document_->folder / written.substr(kOpening.size(), written.size() - kOpening.size() - 1)).string();
+  }
+  if (!written.starts_with(kFileReference)) return read(out.value);
   FilePath file;
   read(file);
+  out.file = file.value;
   take(config::internal::read_secret(file.value), out.value);
 }
 

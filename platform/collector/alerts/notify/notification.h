@@ -40,6 +40,7 @@ struct Destination {
   /// The service's limit on messages per minute, or zero.
   std::size_t max_per_minute = 0;
   /// Makes one attempt. UNAVAILABLE and DEADLINE_EXCEEDED mean that another attempt may succeed. Errors hold no secret.
+  /// Attempts must not overlap.
   std::function<Task<>(const Notification*)> send = nullptr;
 };
 

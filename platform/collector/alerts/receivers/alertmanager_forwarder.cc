@@ -15,13 +15,9 @@ constexpr Timestamp kResendMilliseconds = std::chrono::milliseconds(kResendDelay
 
 }  // namespace
 
-AlertmanagerForwarder::AlertmanagerForwarder(std::string name, const std::string& url, JsonPoster poster,
+AlertmanagerForwarder::AlertmanagerForwarder(std::string name, FollowingPoster<AlertmanagerSettings> target,
                                              const Notifier& notifier, ContextCache& contexts)
-    : name_(std::move(name)),
-      url_(url.substr(0, url.find_last_not_of('/') + 1) + "/api/v2/alerts"),
-      poster_(std::move(poster)),
-      notifier_(&notifier),
-      contexts_(&contexts) {}
+    : name_(std::move(name)), target_(std::move(target)), notifier_(&notifier), contexts_(&contexts) {}
 
 Task<> AlertmanagerForwarder::run(std::chrono::milliseconds interval) {
   const telemetry::CounterFamily posts = telemetry::current().metrics().counters(
@@ -85,8 +81,10 @@ Task<> AlertmanagerForwarder::post(std::vector<SharedAlert> batch, Timestamp now
     json.end_object();
   }
   json.end_array();
-  JsonPost request{url_, std::move(json).text()};
-  co_await with_timeout(kDeliveryTimeout, poster_.post(std::move(request)));
+  const JsonPoster poster = co_await target_.current();
+  const std::string& url = target_.settings().url.value;
+  JsonPost request{url.substr(0, url.find_last_not_of('/') + 1) + "/api/v2/alerts", std::move(json).text()};
+  co_await with_timeout(kDeliveryTimeout, poster.post(std::move(request)));
 }
 
 }  // namespace skerry::platform::collector::alerts

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "platform/collector/alerts/notify/notifier.h"
-#include "platform/collector/alerts/receivers/json_poster.h"
+#include "platform/collector/alerts/receivers/following_poster.h"
 
 namespace skerry::platform::collector::alerts {
 
@@ -22,7 +22,7 @@ inline constexpr std::chrono::minutes kResendDelay{1};
 class AlertmanagerForwarder {
  public:
   /// `notifier` and `contexts` must outlive the forwarder. `name` appears in logs and metrics.
-  AlertmanagerForwarder(std::string name, const std::string& url, JsonPoster poster, const Notifier& notifier,
+  AlertmanagerForwarder(std::string name, FollowingPoster<AlertmanagerSettings> target, const Notifier& notifier,
                         ContextCache& contexts);
 
   /// Looks for changes at this interval until it is cancelled.
@@ -38,8 +38,7 @@ class AlertmanagerForwarder {
   Task<> post(std::vector<SharedAlert> batch, Timestamp now);
 
   std::string name_;
-  std::string url_;
-  JsonPoster poster_;
+  FollowingPoster<AlertmanagerSettings> target_;
   const Notifier* notifier_;
   ContextCache* contexts_;
   std::map<Labels, Posted> posted_;

@@ -3,11 +3,12 @@
 
 #include <fmt/format.h>
 
+#include <memory>
 #include <optional>
 #include <utility>
 
 #include "platform/collector/alerts/notify/dispatcher.h"
-#include "platform/collector/alerts/receivers/json_poster.h"
+#include "platform/collector/alerts/receivers/following_poster.h"
 #include "platform/collector/alerts/receivers/mail_message.h"
 #include "platform/collector/alerts/receivers/message_formats.h"
 #include "platform/collector/alerts/receivers/smtp.h"
@@ -25,10 +26,22 @@ Task<> log_notification(const Notification* notification) {
   co_return;
 }
 
-Task<> post_notification(JsonPoster poster, JsonPost request, std::optional<ChatBot> bot) {
+template <class Settings, class Format>
+Task<> post_notification(std::shared_ptr<FollowingPoster<Settings>> target, Format format,
+                         const Notification* notification, std::optional<ChatBot> bot) {
+  const JsonPoster poster = co_await target->current();
+  JsonPost request = format(target->settings(), *notification);
   const std::string response = co_await poster.post(std::move(request));
   const Result<> accepted = bot ? check_chat_bot_response(*bot, response) : Result<>();
   if (!accepted) co_await poster.without_secrets(accepted.error());
+}
+
+Task<> mail_notification(std::shared_ptr<EmailSettings> settings, std::shared_ptr<net::TlsClient> tls,
+                         const Notification* notification) {
+  co_await blocking([&] { reread_secrets(*settings); });
+  const std::string text = shortened(notification_text(*notification), kMaxMailTextBytes);
+  std::string message = mail_message(*settings, notification_title(*notification), text, current_timestamp());
+  co_await send_mail(*settings, std::move(tls), std::move(message));
 }
 
 /// Collects the destinations of one receiver, and the first error.
@@ -41,12 +54,14 @@ class DestinationList {
                  Secret Settings::* secret, Format format, std::optional<ChatBot> bot = std::nullopt) {
     for (std::size_t i = 0; i < entries.size(); ++i) {
       const Settings& entry = entries[i];
-      const auto poster = JsonPoster::make((entry.*url).value, entry.http_config, {(entry.*secret).value});
-      if (!poster) return refuse(kind, i, poster.error());
+      const auto target = std::make_shared<FollowingPoster<Settings>>(entry, [url, secret](const Settings& now) {
+        return JsonPoster::make((now.*url).value, now.http_config, {(now.*secret).value});
+      });
+      if (!target->poster()) return refuse(kind, i, target->poster().error());
       all_.push_back({receiver_, fmt::format("{}[{}]", kind, i), entry.send_resolved,
                       bot && bot != ChatBot::kFeishu ? kMaxBotMessagesPerMinute : 0,
-                      [entry, client = *poster, format, bot](const Notification* notification) {
-                        return post_notification(client, format(entry, *notification), bot);
+                      [target, format, bot](const Notification* notification) {
+                        return post_notification(target, format, notification, bot);
                       }});
     }
   }
@@ -63,12 +78,8 @@ class DestinationList {
       const auto made = make_receiver_tls(entries[i].tls_config, {});
       if (!made) return refuse("email", i, made.error());
       all_.push_back({receiver_, fmt::format("email[{}]", i), entries[i].send_resolved, 0,
-                      [entry = entries[i], tls = *made](const Notification* notification) {
-                        const std::string text = shortened(notification_text(*notification), kMaxMailTextBytes);
-                        return send_mail(
-                            entry, tls,
-                            mail_message(entry, notification_title(*notification), text, current_timestamp()));
-                      }});
+                      [entry = std::make_shared<EmailSettings>(entries[i]), tls = *made](
+                          const Notification* notification) { return mail_notification(entry, tls, notification); }});
     }
   }
 
