@@ -307,5 +307,18 @@ TEST_F(TraceRetentionTest, the_traces_of_a_response_are_truncated_at_the_memory_
   EXPECT_LT(spans, 40U);
 }
 
+TEST_F(TraceRetentionTest, the_name_of_a_scope_counts_for_each_span_of_a_response) {
+  options_.max_query_bytes = 1024 * 1024;
+  open();
+  std::vector<fixtures::SpanSpec> specs;
+  for (std::uint64_t i = 1; i <= 100; ++i) specs.push_back({.span = i});
+  auto request = fixtures::make_request("order", specs);
+  request.mutable_resource_spans(0)->mutable_scope_spans(0)->mutable_scope()->set_name(std::string(20'000, 's'));
+  ASSERT_TRUE(store_->append(request));
+  const StoredTrace trace = store_->find(fixtures::trace_id(1)).value();
+  EXPECT_TRUE(trace.truncated);
+  EXPECT_LT(trace.spans.size(), 10U);
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector

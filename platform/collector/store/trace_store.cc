@@ -35,6 +35,8 @@ constexpr std::chrono::milliseconds kMaxSegmentAge = std::chrono::hours(1);
 constexpr std::chrono::milliseconds kFirstSegmentIdleTimeout = std::chrono::minutes(1);
 /// The number of segments that one write may evict to get space on a full disk.
 constexpr int kMaxEvictionsPerWrite = 4;
+/// The memory that a stored byte may take in a response.
+constexpr std::size_t kResponseGrowth = 8;
 constexpr std::uint64_t kEndOfTime = std::numeric_limits<std::uint64_t>::max();
 
 std::uint64_t segment_bytes_for(std::uint64_t quota_bytes) {
@@ -43,7 +45,7 @@ std::uint64_t segment_bytes_for(std::uint64_t quota_bytes) {
 
 // Estimates what a message takes once it is decoded and written as JSON. `parts` counts its nested messages.
 std::size_t response_bytes(const google::protobuf::MessageLite& message, int parts) {
-  return 8 * message.ByteSizeLong() + 256 * static_cast<std::size_t>(parts);
+  return kResponseGrowth * message.ByteSizeLong() + 256 * static_cast<std::size_t>(parts);
 }
 
 std::size_t response_bytes(const OtlpSpan& span) {
@@ -77,9 +79,13 @@ struct TraceParts {
       const SpanOrigin& origin = *stored->origin;
       const std::tuple<std::uint64_t, int, std::string_view> key(entry.span, stored->span.kind(), origin.service);
       if (seen.contains(key)) return;
-      // A response repeats the resource for each trace.
-      std::size_t bytes = response_bytes(stored->span);
-      if (origins.insert(&origin).second) bytes += response_bytes(origin.resource, origin.resource.attributes_size());
+      // A response repeats the resource and the scope for each trace, and the scope's name and version for each span.
+      std::size_t bytes =
+          response_bytes(stored->span) + kResponseGrowth * (origin.scope.name().size() + origin.scope.version().size());
+      if (origins.insert(&origin).second) {
+        bytes += response_bytes(origin.resource, origin.resource.attributes_size()) +
+                 response_bytes(origin.scope, origin.scope.attributes_size());
+      }
       trace.truncated = !room.bytes.take(bytes) && !(trace.spans.empty() && room.first_spans.take(bytes));
       if (trace.truncated) return;
       seen.insert(key);
