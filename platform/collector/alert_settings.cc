@@ -199,6 +199,7 @@ Result<> AlertSettings::validate() const {
       return fail(invalid_field("receivers", fmt::format("two are named \"{}\"", receiver.name)));
     }
   }
+  if (max_alerts == 0) return fail(invalid_field("max_alerts", "expected at least 1"));
   if (!route.matchers.empty()) {
     return fail(invalid_field("route.matchers", "the top route takes every alert; put matchers under `routes`"));
   }

@@ -244,6 +244,8 @@ struct AlertmanagerSettings {
 };
 BOOST_DESCRIBE_STRUCT(AlertmanagerSettings, (), (url, http_config))
 
+inline constexpr std::size_t kDefaultMaxAlerts = 20'000;
+
 struct AlertSettings {
   /// Paths or shell patterns.
   std::vector<FilePath> rule_files = {};
@@ -258,6 +260,8 @@ struct AlertSettings {
   std::vector<InhibitRule> inhibit_rules = {};
   std::vector<AlertReceiver> receivers = {};
   std::vector<AlertmanagerSettings> alertmanagers = {};
+  /// Firing and recently resolved alerts. Beyond this, only the names with few alerts get more.
+  std::size_t max_alerts = kDefaultMaxAlerts;
   /// From the `services` section.
   std::vector<MonitoredService> services = {};
 
@@ -265,6 +269,6 @@ struct AlertSettings {
 };
 BOOST_DESCRIBE_STRUCT(AlertSettings, (),
                       (rule_files, evaluation_interval, external_labels, external_url, trace_url, generated_rules,
-                       route, inhibit_rules, receivers, alertmanagers))
+                       route, inhibit_rules, receivers, alertmanagers, max_alerts))
 
 }  // namespace skerry::platform::collector

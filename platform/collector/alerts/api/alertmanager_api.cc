@@ -183,7 +183,8 @@ Task<std::string> AlertmanagerApi::post_alerts(http::Request request) const {
   for (const Field& field : document.root().elements()) posted.push_back(read_posted_alert(field, now));
   co_await document.check();
   if (const std::size_t dropped = notifier_.put(std::move(posted)); dropped > 0) {
-    co_return Error::resource_exhausted("{} alerts were dropped, because there are {} already", dropped, kMaxAlerts);
+    co_return Error::resource_exhausted(
+        "{} alerts were dropped, because too many fire; raise telemetry.alerts.max_alerts", dropped);
   }
   co_return "";
 }

@@ -14,7 +14,10 @@ constexpr Timestamp span_of(std::chrono::milliseconds duration) { return duratio
 }  // namespace
 
 Dispatcher::Dispatcher(const AlertSettings& settings, std::vector<Destination> destinations)
-    : destinations_(std::move(destinations)), pending_(destinations_.size()), inhibitor_(settings) {
+    : destinations_(std::move(destinations)),
+      max_alerts_(settings.max_alerts),
+      pending_(destinations_.size()),
+      inhibitor_(settings) {
   Route defaults;
   defaults.receiver = settings.receivers.empty() ? std::string(kLogReceiver) : settings.receivers.front().name;
   root_ = make_route(settings.route, std::move(defaults));
@@ -42,11 +45,20 @@ Dispatcher::Route Dispatcher::make_route(const AlertRoute& settings, Route inher
   return route;
 }
 
+bool Dispatcher::has_room_for(const std::string& name) const {
+  if (alerts_.size() < max_alerts_) return true;
+  const auto count = counts_by_name_.find(name);
+  return alerts_.size() - max_alerts_ < kReservedAlerts &&
+         (count == counts_by_name_.end() || count->second < kFewAlerts);
+}
+
 bool Dispatcher::put(Alert alert, Timestamp now) {
   const std::string fingerprint = fingerprint_of(alert.labels);
   auto found = alerts_.find(fingerprint);
   if (found == alerts_.end()) {
-    if (alerts_.size() >= kMaxAlerts) return false;
+    const std::string name(alert.labels.get(kAlertNameLabel));
+    if (!has_room_for(name)) return false;
+    ++counts_by_name_[name];
     found = alerts_.emplace(fingerprint, Entry()).first;
   }
   Entry& entry = found->second;
@@ -87,11 +99,14 @@ void Dispatcher::expire_alerts(Timestamp now) {
     resolved.resolved_at = resolved.expires_at;
     entry.alert = std::make_shared<const Alert>(std::move(resolved));
   }
-  const Timestamp retention = alerts_.size() >= kMaxAlerts ? 0 : span_of(kResolvedRetention);
+  const Timestamp retention = alerts_.size() >= max_alerts_ ? 0 : span_of(kResolvedRetention);
   std::erase_if(alerts_, [&](const auto& element) {
     const Alert& alert = *element.second.alert;
     if (alert.is_firing() || !element.second.groups.empty() || now - alert.resolved_at < retention) return false;
-    return !is_generated_alert(alert.labels) || now - alert.resolved_at >= span_of(inhibitor_.longest_lag());
+    if (is_generated_alert(alert.labels) && now - alert.resolved_at < span_of(inhibitor_.longest_lag())) return false;
+    const auto count = counts_by_name_.find(std::string(alert.labels.get(kAlertNameLabel)));
+    if (--count->second == 0) counts_by_name_.erase(count);
+    return true;
   });
 }
 

@@ -21,8 +21,9 @@
 
 namespace skerry::platform::collector::alerts {
 
-/// The number of firing and recently resolved alerts.
-inline constexpr std::size_t kMaxAlerts = 20'000;
+/// Beyond AlertSettings::max_alerts, a reserve takes the alerts of each name that has fewer than kFewAlerts.
+inline constexpr std::size_t kReservedAlerts = 2000;
+inline constexpr std::size_t kFewAlerts = 100;
 /// The number of notifications that are handed out for one destination and not yet finished. Further groups wait.
 inline constexpr std::size_t kMaxPendingNotifications = 100;
 /// How long a resolved alert is kept, and how long its resolution is tried at a destination that fails.
@@ -57,7 +58,7 @@ class Dispatcher {
   Dispatcher(const Dispatcher&) = delete;
   Dispatcher& operator=(const Dispatcher&) = delete;
 
-  /// Adds, updates or resolves an alert. Returns false if it is dropped because of kMaxAlerts.
+  /// Adds, updates or resolves an alert. Returns false if it is dropped for lack of room.
   bool put(Alert alert, Timestamp now);
   void set_calls(const CallGraph& calls) { inhibitor_.set_calls(calls); }
   /// Returns the notifications to send now. Each must be passed to finish().
@@ -106,6 +107,7 @@ class Dispatcher {
   };
 
   static Route make_route(const AlertRoute& settings, Route inherited);
+  bool has_room_for(const std::string& name) const;
   bool join_groups(const Route& route, const std::string& fingerprint, Entry& entry, Timestamp now);
   void expire_alerts(Timestamp now);
   void flush(const std::string& key, Group& group, const Silences& silences, Timestamp now,
@@ -115,11 +117,13 @@ class Dispatcher {
   std::string destination_id(std::size_t index) const;
 
   const std::vector<Destination> destinations_;
+  const std::size_t max_alerts_;
   std::vector<std::size_t> pending_;
   Route root_;
   Inhibitor inhibitor_;
   /// By fingerprint.
   std::map<std::string, Entry> alerts_;
+  std::map<std::string, std::size_t> counts_by_name_;
   std::map<std::string, Group> groups_;
 };
 

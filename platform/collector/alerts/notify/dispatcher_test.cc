@@ -204,12 +204,34 @@ TEST_F(DispatcherTest, a_restored_alert_keeps_its_annotations_until_its_rule_has
 
 TEST_F(DispatcherTest, bounds_alerts_and_pending_notifications) {
   start();
-  for (std::size_t i = 0; i < kMaxAlerts; ++i) fire({{"alertname", std::to_string(i % 150)}, {"n", std::to_string(i)}});
-  EXPECT_FALSE(dispatcher_->put({.labels = a_}, now_));
+  for (std::size_t i = 0; i < kDefaultMaxAlerts; ++i)
+    fire({{"alertname", std::to_string(i % 150)}, {"n", std::to_string(i)}});
+  EXPECT_FALSE(dispatcher_->put({.labels = {{"alertname", "1"}}}, now_));
   const std::vector<Notification> first = dispatcher_->due({}, now_ + 30'000);
   EXPECT_EQ(first.size(), kMaxPendingNotifications);
   for (const Notification& notification : first) dispatcher_->finish(notification, true, now_ + 30'000);
   EXPECT_EQ(dispatcher_->due({}, now_ + 60'000).size(), 50U);
+}
+
+TEST_F(DispatcherTest, a_flood_of_alerts_leaves_room_for_other_names) {
+  settings_.max_alerts = 500;
+  start();
+  const auto accepted = [this](const std::string& name, int count) {
+    std::size_t total = 0;
+    for (int i = 0; i < count; ++i) {
+      const Labels labels{{"alertname", name}, {"n", std::to_string(i)}};
+      total += dispatcher_->put({.labels = labels, .starts_at = now_, .expires_at = now_ + 1}, now_) ? 1 : 0;
+    }
+    return total;
+  };
+  EXPECT_EQ(accepted("Flood", 600), 500U);
+  EXPECT_EQ(accepted("Second", 600), kFewAlerts);
+  fire(a_);
+  EXPECT_EQ(after(1min), "team: +A");
+  EXPECT_EQ(accepted("Third", 600), 499U);
+  EXPECT_EQ(accepted("Flood", 600), kFewAlerts) << "its ended alerts no longer count";
+  for (int i = 0; i < 30; ++i) accepted(std::to_string(i), 100);
+  EXPECT_EQ(dispatcher_->alerts().size(), 500 + kReservedAlerts);
 }
 
 TEST(AlertMatchers, reads_alertmanagers_notation) {

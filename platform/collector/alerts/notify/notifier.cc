@@ -137,7 +137,15 @@ std::size_t Notifier::put(std::vector<Alert> alerts) {
   const Timestamp now = current_timestamp();
   std::size_t dropped = 0;
   const std::lock_guard lock(mutex_);
-  for (Alert& alert : alerts) dropped += dispatcher_.put(std::move(alert), now) ? 0 : 1;
+  for (Alert& alert : alerts) {
+    const std::string name(alert.labels.get(kAlertNameLabel));
+    if (dispatcher_.put(std::move(alert), now)) continue;
+    ++dropped;
+    if (steady_now() < next_drop_warning_) continue;
+    next_drop_warning_ = steady_now() + std::chrono::minutes(1);
+    log::warning("alerts are dropped because too many fire; aggregate their rule, or raise telemetry.alerts.max_alerts",
+                 {{"alertname", name}});
+  }
   dropped_.add(static_cast<double>(dropped));
   return dropped;
 }

@@ -51,7 +51,7 @@ class Notifier {
   /// Writes what has been notified, if that has changed.
   Task<> save();
 
-  /// Returns how many of the alerts were dropped because of kMaxAlerts.
+  /// Returns how many of the alerts were dropped for lack of room.
   std::size_t put(std::vector<Alert> alerts);
   /// The firing and the recently resolved alerts.
   std::vector<SharedAlert> alerts() const;
@@ -78,6 +78,7 @@ class Notifier {
   bool unsaved_ = false;
   mutable std::mutex mutex_;
   Dispatcher dispatcher_;
+  std::chrono::steady_clock::time_point next_drop_warning_;
 };
 
 }  // namespace skerry::platform::collector::alerts
