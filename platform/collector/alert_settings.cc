@@ -200,6 +200,7 @@ Result<> AlertSettings::validate() const {
     }
   }
   if (max_alerts == 0) return fail(invalid_field("max_alerts", "expected at least 1"));
+  if (max_concurrent_groups == 0) return fail(invalid_field("max_concurrent_groups", "expected at least 1"));
   if (!route.matchers.empty()) {
     return fail(invalid_field("route.matchers", "the top route takes every alert; put matchers under `routes`"));
   }

@@ -262,6 +262,8 @@ struct AlertSettings {
   std::vector<AlertmanagerSettings> alertmanagers = {};
   /// Firing and recently resolved alerts. Beyond this, only the names with few alerts get more.
   std::size_t max_alerts = kDefaultMaxAlerts;
+  /// The groups of the rule files that are evaluated at once. The generated ones have as many turns again.
+  std::size_t max_concurrent_groups = 4;
   /// From the `services` section.
   std::vector<MonitoredService> services = {};
 
@@ -269,6 +271,6 @@ struct AlertSettings {
 };
 BOOST_DESCRIBE_STRUCT(AlertSettings, (),
                       (rule_files, evaluation_interval, external_labels, external_url, trace_url, generated_rules,
-                       route, inhibit_rules, receivers, alertmanagers, max_alerts))
+                       route, inhibit_rules, receivers, alertmanagers, max_alerts, max_concurrent_groups))
 
 }  // namespace skerry::platform::collector

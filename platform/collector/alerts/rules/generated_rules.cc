@@ -268,6 +268,11 @@ class PlatformRules {
     alert("RulesFailing", keeps_growing("skerry_rule_evaluation_failures_total") + "\nor skerry_rule_files_invalid > 0",
           "warning", "A rule fails, or a rule file is refused",
           "Its alerts cannot begin or end. /api/v1/rules on the query port names the rule and the cause.");
+    // A tenth of the evaluations of one group, since a busy moment may cost a few.
+    const std::chrono::duration<double> interval = settings_.evaluation_interval;
+    alert("RulesLate", fmt::format("rate(skerry_rule_group_iterations_missed_total[5m]) * {} > 0.1", interval.count()),
+          "warning", "Rules miss their evaluations",
+          "Their alerts begin and end late. The collector's log names the groups.");
     // A notification that has failed is sent again after the group interval.
     const std::string range = promql::format_duration(settings_.generated_rules.rate_window +
                                                       settings_.route.group_interval.value_or(std::chrono::minutes(5)));

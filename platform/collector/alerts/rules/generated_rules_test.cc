@@ -68,6 +68,7 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
       {"skerry_collector_unmeasured_spans_total{reason='limit'}", "CollectorDropsSpans"},
       {"skerry_collector_elasticsearch_lines_total{outcome='dropped'}", "ElasticsearchMissesLogLines"},
       {"skerry_rule_evaluation_failures_total", "RulesFailing"},
+      {"skerry_rule_group_iterations_missed_total", "RulesLate"},
       {"skerry_rule_files_invalid", "RulesFailing"},
       {"skerry_alert_notifications_total{outcome='failed', receiver='team'}", "NotificationsFailing"},
       {"skerry_alertmanager_posts_total{outcome='failed'}", "NotificationsFailing"},
@@ -94,6 +95,7 @@ TEST_F(PlatformRulesTest, a_healthy_platform_is_quiet) {
                    {"skerry_collector_spans_total{outcome='forgotten'}", growing},
                    {"skerry_collector_log_lines_total{outcome='expired'}", growing},
                    {"skerry_outbox_oldest_seconds", constant(2)},
+                   {"skerry_rule_group_iterations_missed_total", once},
                    {"tls_reload_failures_total", once}}),
             Names());
   // As under platform.mtls: dated five minutes back, and renewed soon after half of the lifetime.

@@ -6,6 +6,7 @@
 #include "platform/collector/alerts/rules/generated_rules.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
@@ -17,6 +18,7 @@ namespace {
 constexpr std::chrono::milliseconds kMaxSchedulerSleep{1000};
 constexpr std::chrono::milliseconds kMinGroupInterval{10};
 constexpr std::chrono::milliseconds kMaxReloadInterval{2000};
+constexpr std::chrono::minutes kMissedWarningInterval{10};
 
 }  // namespace
 
@@ -163,7 +165,7 @@ std::chrono::milliseconds RuleManager::start_due_groups(Scope& scope) {
     if (slot.next == 0 || slot.next > latest + interval) slot.next = latest + interval;
     if (now >= slot.next || (slot.removed && !slot.busy)) {
       if (slot.busy) {
-        missed_.increment();
+        note_missed(key, slot);
       } else {
         slot.busy = true;
         scope.go([this, group = key, time = slot.removed ? now : latest] { return evaluate(group, time); });
@@ -175,12 +177,30 @@ std::chrono::milliseconds RuleManager::start_due_groups(Scope& scope) {
   return std::chrono::milliseconds(wake - now);
 }
 
+void RuleManager::note_missed(const GroupKey& key, Slot& slot) {
+  missed_.increment();
+  if (steady_now() < slot.next_warning) return;
+  slot.next_warning = steady_now() + kMissedWarningInterval;
+  log::warning(
+      "a group of rules misses evaluations; simplify the slow rules in /api/v1/rules, or raise "
+      "telemetry.alerts.max_concurrent_groups",
+      {{"file", key.first}, {"group", key.second}});
+}
+
 Task<> RuleManager::evaluate(GroupKey key, Timestamp time) {
   Slot& slot = slots_.at(key);
   {
     const Defer done([&slot] { slot.busy = false; });
-    co_await permits_.acquire();
-    const Defer release([this] { permits_.release(); });
+    const bool is_generated = key.first == kGeneratedRulesFile;
+    const bool yields = slot.is_slow && !is_generated;
+    if (yields) co_await slow_turns_.acquire();
+    const Defer release_slow([this, yields] {
+      if (yields) slow_turns_.release();
+    });
+    Semaphore& turns = is_generated ? generated_turns_ : file_turns_;
+    co_await turns.acquire();
+    const Defer release([&turns] { turns.release(); });
+    const auto start = steady_now();
     if (slot.update) slot.group.redefine(*std::exchange(slot.update, std::nullopt));
     std::vector<std::string> known_errors;
     for (const RuleState& state : slot.group.rules()) known_errors.push_back(state.error);
@@ -193,6 +213,7 @@ Task<> RuleManager::evaluate(GroupKey key, Timestamp time) {
                                           status->rules = slot.group.rules();
                                           return found;
                                         }).result();
+    slot.is_slow = steady_now() - start >= kSlowEvaluation;
     if (!alerts) missed_.increment();
     if (!alerts || stopping_) co_return;
     sink_(*std::move(alerts));

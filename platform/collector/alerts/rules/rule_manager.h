@@ -4,6 +4,7 @@
 // invalid is reported, and its last valid rules stay in use.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -26,7 +27,8 @@
 
 namespace skerry::platform::collector::alerts {
 
-inline constexpr std::size_t kMaxConcurrentGroups = 4;
+/// A group that has taken this long leaves a turn to the others next time.
+inline constexpr std::chrono::seconds kSlowEvaluation{1};
 /// The name that stands for the file of the generated rules.
 inline constexpr std::string_view kGeneratedRulesFile = "<generated>";
 
@@ -73,6 +75,9 @@ class RuleManager {
     bool removed = false;
     bool busy = false;
     bool restored = false;
+    /// Its last evaluation was slow.
+    bool is_slow = false;
+    std::chrono::steady_clock::time_point next_warning = {};
     Timestamp next = 0;
   };
 
@@ -81,6 +86,7 @@ class RuleManager {
   Task<> apply_files(FileContents contents);
   void define(const std::string& file, std::vector<RuleGroupDefinition> groups);
   std::chrono::milliseconds start_due_groups(Scope& scope);
+  void note_missed(const GroupKey& key, Slot& slot);
   Task<> evaluate(GroupKey key, Timestamp time);
   void publish(const GroupKey& key, std::shared_ptr<const RuleGroupStatus> status);
 
@@ -89,7 +95,10 @@ class RuleManager {
   const AlertSink sink_;
   RuleEnvironment environment_;
   std::atomic<bool> stopping_{false};
-  Semaphore permits_{kMaxConcurrentGroups};
+  Semaphore generated_turns_{settings_.max_concurrent_groups};
+  Semaphore file_turns_{settings_.max_concurrent_groups};
+  /// A slow group of a file needs one of these as well, so that a turn is left for the quick ones.
+  Semaphore slow_turns_{std::max<std::size_t>(1, settings_.max_concurrent_groups - 1)};
   ClockJumps clock_jumps_;
   std::chrono::steady_clock::time_point paused_until_;
   FileContents applied_;
