@@ -8,6 +8,7 @@
 #include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
 #include "skerry/otlp/connect.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/testing/eventually.h"
@@ -196,6 +197,60 @@ TEST_F(CollectorTest, records_metrics_but_does_not_trace_itself) {
   EXPECT_EQ(telemetry_.spans().pending(), 0U);
   EXPECT_EQ(telemetry_.metrics().text().find("skerry_collector_spans_total{"), std::string::npos)
       << "asks no store that is gone";
+}
+
+/// Sends one line, and then nothing.
+class StalledPage final : public http::BodyReader {
+ public:
+  Task<std::optional<std::string>> read() override {
+    if (std::exchange(has_begun_, true)) co_await sleep(std::chrono::hours(1));
+    co_return std::optional<std::string>("a 1\n");
+  }
+  http::Headers& trailers() override { return trailers_; }
+
+ private:
+  bool has_begun_ = false;
+  http::Headers trailers_;
+};
+
+TEST_F(CollectorTest, targets_that_stall_do_not_hold_up_another) {
+  Runtime runtime({.workers = 1});
+  const Result<> result = runtime.run([this]() -> Task<> {
+    constexpr int kStalled = 40;
+    int stalled = 0;
+    int scraped_since = 0;
+    http::Server targets([&](http::Request request) -> Task<http::Response> {
+      if (request.path() == "/stalls") {
+        ++stalled;
+        co_return http::Response(200, http::Body(std::make_unique<StalledPage>()));
+      }
+      if (stalled >= kStalled) ++scraped_since;
+      co_return http::text("a 1\n");
+    });
+    const net::Address address = co_await targets.listen(*net::Address::from_ip("127.0.0.1", 0));
+    ScrapeSettings& scrape = options_.settings.metrics.scrape;
+    scrape = {.interval = std::chrono::hours(1), .timeout = std::chrono::hours(1)};
+    for (int i = 0; i < kStalled; ++i) {
+      scrape.targets.push_back({.job = std::to_string(i), .url = address.to_string() + "/stalls"});
+    }
+    scrape.targets.push_back({.job = "good", .url = address.to_string(), .interval = std::chrono::milliseconds(500)});
+    const std::unique_ptr<Collector> collector = co_await Collector::open(options_);
+    const CollectorEndpoints endpoints = co_await collector->listen();
+    while (scraped_since < 3) co_await sleep(std::chrono::milliseconds(20));
+    client_.emplace();
+    endpoints_ = endpoints;
+    bool is_up = false;
+    for (int attempt = 0; attempt < 100 && !is_up; ++attempt) {
+      const Answer answer = co_await get("/api/v1/targets?scrapePool=good");
+      is_up = answer.body.contains(R"("health":"up")");
+      co_await sleep(std::chrono::milliseconds(100));
+    }
+    EXPECT_TRUE(is_up);
+    client_.reset();
+    co_await collector->stop(std::chrono::seconds(5));
+    co_await targets.stop(std::chrono::milliseconds(10));
+  });
+  EXPECT_TRUE(result.has_value()) << result.error().to_string();
 }
 
 }  // namespace

@@ -137,17 +137,20 @@ Task<> Scraper::run_loop(std::shared_ptr<Loop> loop, http::Client* client) {
 
 Task<> Scraper::scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* client, Timestamp time) {
   const auto start = steady_now();
-  bool holds_slot = false;
+  Room room;
   const Defer release([&] {
-    if (holds_slot) slots_.release();
+    if (room.shared_bytes > 0) shared_bytes_.release(room.shared_bytes);
+    if (room.has_overflow_slot) overflow_slots_.release();
   });
-  Result<ScrapedPage> page = co_await with_timeout(loop->status.timeout, fetch(loop, client, &holds_slot)).result();
+  Result<ScrapedPage> page = co_await with_timeout(loop->status.timeout, fetch(loop, client, &room)).result();
   if (!page && page.error().code() == Code::kDeadlineExceeded) {
     page = fail(Error::deadline_exceeded("no complete response within {} ms", loop->status.timeout.count()));
   }
   // Microseconds are precise enough, and compress better.
   const auto micros = std::chrono::duration_cast<std::chrono::microseconds>(steady_now() - start);
   const double seconds = static_cast<double>(micros.count()) / 1e6;
+  co_await parse_slots_.acquire();
+  const Defer parsed([this] { parse_slots_.release(); });
   Result<> recorded = co_await blocking([&] { return recorder->record(time, seconds, page); }).result();
   {
     const std::scoped_lock lock(mutex_);
@@ -159,7 +162,7 @@ Task<> Scraper::scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* clien
   co_await std::move(recorded);
 }
 
-Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, bool* holds_slot) {
+Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, Room* room) {
   const ScrapeTarget* target = &loop->status.target;
   if (target->kind == ScrapeTarget::Kind::kCollector) co_return ScrapedPage{own_metrics_.text()};
   if (target->kind == ScrapeTarget::Kind::kLostService)
@@ -174,9 +177,7 @@ Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, bool* holds_s
   }
   http::Response response = co_await client->send(std::move(request));
   if (response.status != 200) co_return Error::unavailable("the target answered with status {}", response.status);
-  co_await slots_.acquire();
-  *holds_slot = true;
-  Result<std::string> body = co_await response.body.read_all(settings_.max_body_size.value).result();
+  Result<std::string> body = co_await read_page(std::move(response.body), room).result();
   if (!body && body.error().code() == Code::kResourceExhausted) {
     co_return Error::resource_exhausted("the response exceeds {} bytes; raise telemetry.metrics.scrape.max_body_size",
                                         settings_.max_body_size.value);
@@ -184,6 +185,24 @@ Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, bool* holds_s
   const bool is_open_metrics = http::media_type_of(response.headers) == "application/openmetrics-text";
   std::string text = co_await std::move(body);
   co_return ScrapedPage{std::move(text), is_open_metrics ? ExpositionFormat::kOpenMetrics : ExpositionFormat::kText};
+}
+
+Task<std::string> Scraper::read_page(http::Body body, Room* room) {
+  const std::uint64_t limit = settings_.max_body_size.value;
+  if (body.size().value_or(0) > limit) co_return Error::resource_exhausted("the page is too large");
+  std::string text;
+  for (;;) {
+    const std::optional<std::string> chunk = co_await body.read();
+    if (!chunk) co_return std::move(text);
+    if (chunk->size() > limit - text.size()) co_return Error::resource_exhausted("the page is too large");
+    if (!room->has_overflow_slot && shared_bytes_.try_acquire(chunk->size())) {
+      room->shared_bytes += chunk->size();
+    } else if (!room->has_overflow_slot) {
+      co_await overflow_slots_.acquire();
+      room->has_overflow_slot = true;
+    }
+    text += *chunk;
+  }
 }
 
 void Scraper::add_routes(http::Routes& routes) {

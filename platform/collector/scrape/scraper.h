@@ -33,7 +33,10 @@ class Client;
 
 namespace skerry::platform::collector {
 
-/// Bounds the memory for response bodies. A target that has not answered yet does not count.
+/// The memory for the pages that are being received. A target takes only as much as it has sent, so one that stalls
+/// holds up no other.
+inline constexpr std::size_t kSharedScrapeBytes = 64 * 1024 * 1024;
+/// The number of pages that are being parsed, and of those that go on beyond kSharedScrapeBytes.
 inline constexpr std::size_t kMaxScrapesInProgress = 16;
 
 class Scraper {
@@ -56,13 +59,20 @@ class Scraper {
     Secret bearer_token;
   };
 
+  /// What one scrape has taken.
+  struct Room {
+    std::size_t shared_bytes = 0;
+    bool has_overflow_slot = false;
+  };
+
   Scraper(SeriesStore& store, ScrapeSettings settings, std::shared_ptr<discovery::Directory> directory,
           TargetFinder finder);
   std::vector<discovery::Instance> registered() const;
   void update_targets(Scope& scope, http::Client& client);
   Task<> run_loop(std::shared_ptr<Loop> loop, http::Client* client);
   Task<> scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* client, Timestamp time);
-  Task<ScrapedPage> fetch(Loop* loop, http::Client* client, bool* holds_slot);
+  Task<ScrapedPage> fetch(Loop* loop, http::Client* client, Room* room);
+  Task<std::string> read_page(http::Body body, Room* room);
   Task<http::Response> targets(http::Request request) const;
   Task<http::Response> http_sd() const;
 
@@ -72,7 +82,9 @@ class Scraper {
   telemetry::Metrics& own_metrics_;
   telemetry::Gauge skipped_targets_;
   TargetFinder finder_;
-  Semaphore slots_{kMaxScrapesInProgress};
+  Semaphore shared_bytes_{kSharedScrapeBytes};
+  Semaphore overflow_slots_{kMaxScrapesInProgress};
+  Semaphore parse_slots_{kMaxScrapesInProgress};
 
   mutable std::mutex mutex_;
   std::map<ScrapeTarget, std::shared_ptr<Loop>> loops_;
