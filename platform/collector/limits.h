@@ -43,7 +43,7 @@ struct TraceStoreOptions {
 inline constexpr std::size_t kMaxExportsInProgress = 32;
 
 struct OtlpReceiverOptions {
-  /// The number of export requests that are read, decoded and stored concurrently. Further requests are rejected (503
+  /// The number of export requests that are decoded and stored concurrently. Further requests are rejected (503
   /// with Retry-After, or UNAVAILABLE), so exporters that outpace the disk queue on their side and memory stays
   /// bounded.
   std::size_t max_exports_in_progress = kMaxExportsInProgress;

@@ -83,13 +83,14 @@ void MetricsService::add_routes(http::Routes& routes) {
 
 Task<http::Response> MetricsService::remote_write(http::Request request) {
   co_await check_remote_write_headers(request.headers);
+  // Before taking a slot, or slow senders would keep the others out.
+  const std::string body = co_await request.body.read_all(kMaxRemoteWriteBytes);
   if (!write_slots_.try_acquire()) {
     http::Response busy = http::error_response(Error::unavailable("the collector is busy; retry later"));
     co_await busy.headers.add("retry-after", "1");
     co_return std::move(busy);
   }
   const Defer release([this] { write_slots_.release(); });
-  const std::string body = co_await request.body.read_all(kMaxRemoteWriteBytes);
   co_await blocking([&] { return store_remote_write(*store_, body); });
   co_return http::Response(204);
 }

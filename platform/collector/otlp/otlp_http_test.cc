@@ -6,9 +6,7 @@
 #include "platform/collector/otlp/otlp_decode.h"
 #include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
-#include "skerry/async/channel.h"
 #include "skerry/async/go.h"
-#include "skerry/async/scope.h"
 #include "skerry/grpc/compression.h"
 
 namespace skerry::platform::collector {
@@ -150,6 +148,16 @@ TEST_F(OtlpHttpTest, a_batch_of_many_spans_is_stored_whole) {
 }
 
 TEST_F(OtlpHttpTest, requests_over_the_limit_are_told_to_retry) {
+  options_.receiver.max_exports_in_progress = 0;
+  run([this]() -> Task<> {
+    const Answer busy = co_await post(one_span(1), kProtobuf);
+    EXPECT_EQ(busy.status, 503);
+    EXPECT_EQ(busy.headers.get("retry-after"), "1");
+    co_await expect_spans(1, 0);
+  });
+}
+
+TEST_F(OtlpHttpTest, a_slow_sender_keeps_no_other_out) {
   options_.receiver.max_exports_in_progress = 1;
   run([this]() -> Task<> {
     http::RequestHead head;
@@ -158,25 +166,13 @@ TEST_F(OtlpHttpTest, requests_over_the_limit_are_told_to_retry) {
     head.authority = endpoints_.otlp_http.to_string();
     co_await head.headers.add("content-type", kProtobuf);
     const std::string body = one_span(1);
-    // Neither request releases its slot until its body arrives, so one is rejected.
-    std::vector<http::Exchange> slow;
-    for (int i = 0; i < 2; ++i) {
-      slow.push_back(co_await client_->open(head));
-      co_await slow.back().write(body.substr(0, 5));
-    }
-    Channel<std::pair<std::size_t, http::ResponseHead>> answers(2);
-    co_await with_scope([&](Scope& scope) -> Task<> {
-      for (std::size_t i = 0; i < slow.size(); ++i)
-        scope.go([&, i]() -> Task<> { co_await answers.send({i, co_await slow[i].head()}); });
-      const auto busy = *co_await answers.receive();
-      EXPECT_EQ(busy.second.status, 503);
-      EXPECT_EQ(busy.second.headers.get("retry-after"), "1");
-      http::Exchange& accepted = slow[1 - busy.first];
-      co_await accepted.write(body.substr(5));
-      co_await accepted.finish();
-      const auto stored = *co_await answers.receive();
-      EXPECT_EQ(stored.second.status, 200);
-    });
+    http::Exchange slow = co_await client_->open(head);
+    co_await slow.write(body.substr(0, 5));
+    for (int i = 0; i < 3; ++i) co_await expect_post(200, one_span(2), kProtobuf);
+    co_await slow.write(body.substr(5));
+    co_await slow.finish();
+    const http::ResponseHead answer = co_await slow.head();
+    EXPECT_EQ(answer.status, 200);
     co_await expect_spans(1, 1);
     co_await expect_post(200, one_span(3), kProtobuf);
   });

@@ -187,18 +187,19 @@ Task<http::Response> OtlpReceiver::handle_http(http::Request request) {
     co_return http::error_response(
         http::http_error(415, "content-type must be application/x-protobuf or application/json"));
   }
-  const Slot slot(*this);
-  if (!slot) {
-    http::Response busy = otlp_failure(Error::unavailable("the collector is busy; retry later"), *encoding);
-    co_await busy.headers.add("retry-after", kRetryAfterSeconds);
-    co_return std::move(busy);
-  }
   co_return co_await receive(std::move(request), &signal->second, *encoding);
 }
 
 Task<http::Response> OtlpReceiver::receive(http::Request request, const HttpSignal* signal, OtlpEncoding encoding) {
   Result<std::string> body = co_await request.body.read_all(kMaxExportBytes).result();
   if (!body) co_return otlp_failure(body.error(), encoding);
+  // Only now, or slow senders would keep the others out. The server bounds the memory of unfinished bodies.
+  const Slot slot(*this);
+  if (!slot) {
+    http::Response busy = otlp_failure(Error::unavailable("the collector is busy; retry later"), encoding);
+    co_await busy.headers.add("retry-after", kRetryAfterSeconds);
+    co_return std::move(busy);
+  }
   std::string content_encoding(request.headers.get("content-encoding").value_or(""));
   const Result<AppendOutcome> outcome =
       co_await blocking([signal, body = *std::move(body), content_encoding = std::move(content_encoding),

@@ -55,7 +55,7 @@ class OtlpReceiver {
   void accept(std::string path, std::string_view rejected_key,
               Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*), Sink<Request> sink);
   Task<http::Response> handle_http(http::Request request);
-  static Task<http::Response> receive(http::Request request, const HttpSignal* signal, OtlpEncoding encoding);
+  Task<http::Response> receive(http::Request request, const HttpSignal* signal, OtlpEncoding encoding);
 
   /// By path.
   std::map<std::string, HttpSignal, std::less<>> signals_;
