@@ -115,6 +115,14 @@ std::uint64_t mixed_with(std::uint64_t hash, std::string_view text) {
   return (hash + std::hash<std::string_view>()(text)) * 0x9E3779B97F4A7C15U;
 }
 
+// Whatever their order.
+template <class Attributes>
+std::uint64_t hash_of_attributes(const Attributes& attributes) {
+  std::uint64_t sum = 0;
+  for (const auto& attribute : attributes) sum += std::hash<std::string>()(attribute.SerializeAsString());
+  return sum;
+}
+
 class OtlpTranslator {
  public:
   OtlpTranslator(SeriesStore& store, DeltaTotals& deltas, SenderInstances& instances)
@@ -161,6 +169,8 @@ class OtlpTranslator {
     /// In nanoseconds.
     std::uint64_t start = 0;
     std::uint64_t end = 0;
+    /// Of a delta. Points with different attributes may get the same labels, and are no retries of each other.
+    std::uint64_t stream = 0;
     bool is_stale = false;
   };
 
@@ -241,6 +251,7 @@ class OtlpTranslator {
               .time = milliseconds_of(point.time_unix_nano()),
               .start = point.start_time_unix_nano(),
               .end = point.time_unix_nano(),
+              .stream = is_delta_ ? stream_ + hash_of_attributes(point.attributes()) : 0,
               .is_stale = (point.flags() & otlp_metrics::DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0};
     rejected_.push_back(false);
     if (name_.empty()) {
@@ -306,7 +317,7 @@ class OtlpTranslator {
     Sample sample{point_.time, point_.is_stale ? stale_marker() : value};
     if (is_delta_ && !point_.is_stale) {
       const std::optional<DeltaTotals::Total> total =
-          deltas_.add(service_, series, {stream_, point_.start, point_.end, value});
+          deltas_.add(service_, series, {point_.stream, point_.start, point_.end, value});
       if (!total || total->is_outdated) {
         const SampleDrop reason = total ? SampleDrop::kOutOfOrder : SampleDrop::kSeriesLimit;
         store_.count_drop(service_, reason);

@@ -230,5 +230,16 @@ TEST_F(OtlpMetricsTest, settings_turn_resources_and_scopes_into_labels) {
   EXPECT_EQ(newest("target_info"), (Values{{R"({instance="a:7", job="cart", k8s_pod_name="a", process_pid="7"})", 1}}));
 }
 
+TEST_F(OtlpMetricsTest, deltas_whose_attributes_give_the_same_labels_add_up) {
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    ASSERT_TRUE(send(R"(metrics { name: "a" sum { is_monotonic: true aggregation_temporality: 1
+      data_points { NOW as_int: 1 attributes { key: "job" value { string_value: "mail" } } }
+      data_points { NOW as_int: 20 attributes { key: "job" value { string_value: "report" } } }
+      data_points { NOW as_int: 300 attributes { key: "empty" value { string_value: "" } } } } })",
+                     pod("a")));
+    EXPECT_EQ(newest("a_total"), (Values{{R"({job="cart"})", 321}}));
+  }
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector
