@@ -86,6 +86,7 @@ struct Collector::Parts {
 
 // Opens each part, and connects it to receiver_, query_routes_ and background_.
 Task<> Collector::open_parts() {
+  background_->add("receiver", [this] { return receiver_->keep_logging_unreadable(); });
   parts_->logs = co_await LogsPart::open(options_.data / "logs", log_store_settings(options_.settings));
   receiver_->accept_logs([this](const OtlpLogsRequest& request) -> Result<AppendOutcome> {
     LogAppendOutcome outcome = append_otlp_logs(parts_->logs->store(), request);
@@ -221,6 +222,13 @@ void Collector::register_metrics(telemetry::Metrics& metrics) {
   metrics_.push_back(metrics.counter_callback("skerry_collector_refused_exports_total",
                                               "Export requests rejected because the collector was busy", {},
                                               [this] { return static_cast<double>(receiver_->refused()); }));
+  const auto unreadable = [&](std::string_view unit, std::uint64_t (OtlpReceiver::*read)() const) {
+    metrics_.push_back(metrics.counter_callback(
+        "skerry_collector_unreadable_total", "OTLP records and exports that were refused as malformed or too large",
+        {{"unit", unit}}, [this, read] { return static_cast<double>((*receiver_.*read)()); }));
+  };
+  unreadable("records", &OtlpReceiver::unreadable_records);
+  unreadable("exports", &OtlpReceiver::unreadable_exports);
   metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_spans", "Spans in the trace store", {},
                                             [this] { return static_cast<double>(store_->statistics().stored_spans); }));
   metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_bytes",

@@ -213,6 +213,12 @@ class OtlpTranslator {
     if (message_.empty()) message_ = why;
   }
 
+  /// For what does not reach the store, which counts its own drops.
+  void refuse_point(std::string_view why, SampleDrop reason = SampleDrop::kInvalidPoint) {
+    store_.count_drop(service_, reason);
+    reject(point_.number, why);
+  }
+
   void begin_metric(const otlp_metrics::Metric& metric, std::string type, int temporality) {
     const auto suffix = type == "counter"    ? OtlpNameSuffix::kCounter
                         : metric.has_gauge() ? OtlpNameSuffix::kGauge
@@ -220,6 +226,7 @@ class OtlpTranslator {
     const bool fits = metric.name().size() + metric.unit().size() <= kMaxOtlpNameBytes;
     name_ = fits ? prometheus_metric_name(metric.name(), metric.unit(), suffix) : "";
     is_delta_ = temporality == otlp_metrics::AGGREGATION_TEMPORALITY_DELTA;
+    is_counted_ = type != "gauge";
     if (!name_.empty())
       metadata_.push_back({name_, std::move(type), metric.description(), prometheus_unit(metric.unit())});
   }
@@ -255,9 +262,9 @@ class OtlpTranslator {
               .is_stale = (point.flags() & otlp_metrics::DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0};
     rejected_.push_back(false);
     if (name_.empty()) {
-      reject(point_.number, "a metric needs a name with letters or digits, of at most 1024 bytes");
+      refuse_point("a metric needs a name with letters or digits, of at most 1024 bytes");
     } else if (memory_of(point_.labels) > 2 * kMaxSeriesLabelBytes) {
-      reject(point_.number, drop_advice(SampleDrop::kInvalidLabels));
+      refuse_point(drop_advice(SampleDrop::kInvalidLabels), SampleDrop::kInvalidLabels);
     } else {
       latest_ = std::max(latest_, point_.time);
     }
@@ -266,6 +273,9 @@ class OtlpTranslator {
 
   void add_number(const otlp_metrics::NumberDataPoint& point) {
     if (!begin_point(point)) return;
+    // A lower total would look like a reset, after which all of it counts as an increase.
+    if (is_delta_ && is_counted_ && number_in(point) < 0)
+      return refuse_point("a monotonic sum cannot have a negative delta");
     add_sample("", number_in(point));
     for (const auto& exemplar : point.exemplars()) add_exemplar(exemplar);
   }
@@ -275,8 +285,8 @@ class OtlpTranslator {
     if (!begin_point(point)) return;
     std::optional<ClassicBuckets> buckets = classic_buckets(point, unit);
     if (!buckets) {
-      return reject(point_.number,
-                    "a histogram needs at most 1024 ascending bounds and one more count, or a scale from -10 to 20");
+      return refuse_point(
+          "a histogram needs at most 1024 ascending bounds and one more count, or a scale from -10 to 20");
     }
     if (point.has_sum()) add_sample("_sum", point.sum());
     add_sample("_count", static_cast<double>(point.count()));
@@ -299,7 +309,7 @@ class OtlpTranslator {
   void add_summary(const otlp_metrics::SummaryDataPoint& point) {
     if (!begin_point(point)) return;
     if (std::cmp_greater(point.quantile_values_size(), kMaxBucketsPerPoint)) {
-      return reject(point_.number, "a summary has more than 1024 quantiles");
+      return refuse_point("a summary has more than 1024 quantiles");
     }
     add_sample("_sum", point.sum());
     add_sample("_count", static_cast<double>(point.count()));
@@ -320,8 +330,7 @@ class OtlpTranslator {
           deltas_.add(service_, series, {point_.stream, point_.start, point_.end, value});
       if (!total || total->is_outdated) {
         const SampleDrop reason = total ? SampleDrop::kOutOfOrder : SampleDrop::kSeriesLimit;
-        store_.count_drop(service_, reason);
-        return reject(point_.number, drop_advice(reason));
+        return refuse_point(drop_advice(reason), reason);
       }
       sample = total->sample;
       if (total->before) {
@@ -382,6 +391,8 @@ class OtlpTranslator {
   Timestamp latest_ = 0;
   std::string name_;
   bool is_delta_ = false;
+  /// A counter, histogram or summary.
+  bool is_counted_ = false;
   CurrentPoint point_;
 
   // The next write. points_ has the point of each sample.

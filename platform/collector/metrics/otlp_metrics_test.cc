@@ -163,6 +163,7 @@ TEST_F(OtlpMetricsTest, a_bad_point_is_rejected_alone) {
                                     data_points { time_unix_nano: 5 count: 1 sum: 1 } } })");
   EXPECT_EQ(outcome->accepted, 1U);
   EXPECT_EQ(outcome->rejected, 4U);
+  EXPECT_EQ(dropped(SampleDrop::kInvalidPoint), 3U);
   EXPECT_EQ(select().size(), 1U);
 }
 
@@ -239,6 +240,13 @@ TEST_F(OtlpMetricsTest, deltas_whose_attributes_give_the_same_labels_add_up) {
                      pod("a")));
     EXPECT_EQ(newest("a_total"), (Values{{R"({job="cart"})", 321}}));
   }
+}
+
+TEST_F(OtlpMetricsTest, a_negative_delta_does_not_lower_a_counter) {
+  ASSERT_TRUE(send(counter(kDelta, 0, 10)));
+  pass(std::chrono::seconds(1));
+  EXPECT_EQ(send(counter(kDelta, 0, -3))->rejected, 1U);
+  EXPECT_EQ(newest("a_total").at("{}"), 10);
 }
 
 }  // namespace

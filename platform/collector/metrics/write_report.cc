@@ -21,6 +21,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, kSampleDrops
     {"too_old", "the sample is older than telemetry.metrics.retention; check the sender's clock"},
     {"too_new", "the sample is more than 10 minutes in the future; check the sender's clock"},
     {"invalid_labels", "a series needs a metric name and at most 128 labels, with at most 16 KiB of UTF-8"},
+    {"invalid_point", "an OTLP data point is invalid; the response to its export says why"},
     {"series_limit",
      "there are too many series; find the label with many values at /api/v1/status/tsdb, or raise "
      "telemetry.metrics.max_series and max_total_series"},

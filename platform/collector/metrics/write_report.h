@@ -60,6 +60,7 @@ enum class SampleDrop : std::uint8_t {
   kTooOld,
   kTooNew,
   kInvalidLabels,
+  kInvalidPoint,
   kSeriesLimit,
   kServiceLimit,
   kDisk,

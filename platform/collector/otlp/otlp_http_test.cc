@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "platform/collector/otlp/otlp_decode.h"
+#include "platform/collector/otlp/otlp_receiver.h"
 #include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
 #include "skerry/async/go.h"
@@ -176,6 +177,32 @@ TEST_F(OtlpHttpTest, a_slow_sender_keeps_no_other_out) {
     co_await expect_spans(1, 1);
     co_await expect_post(200, one_span(3), kProtobuf);
   });
+}
+
+Task<int> status_of_export(OtlpReceiver* receiver, std::string body, std::string encoding) {
+  http::Request request = co_await http::request_to("POST", "http://localhost/v1/traces", http::Body(std::move(body)));
+  co_await request.headers.add("content-type", kJson);
+  co_await request.headers.add("content-encoding", encoding);
+  const http::Response response = co_await receiver->handle(std::move(request));
+  co_return response.status;
+}
+
+TEST(OtlpReceiver, counts_what_it_cannot_read) {
+  OtlpReceiver receiver;
+  receiver.accept_traces([](const OtlpTraceRequest&) -> Result<AppendOutcome> { return AppendOutcome(); });
+  Runtime runtime({.workers = 1});
+  std::vector<int> statuses;
+  EXPECT_TRUE(runtime.run([&]() -> Task<> {
+    std::string body(kJsonExport);
+    body.insert(body.find(R"("spans":[)") + 9, R"({"traceId":"xyz"},{"traceId":"xyz"},)");
+    statuses.push_back(co_await status_of_export(&receiver, body, "identity"));
+    statuses.push_back(co_await status_of_export(&receiver, "{", "identity"));
+    statuses.push_back(co_await status_of_export(&receiver, "{", "gzip"));
+    statuses.push_back(co_await status_of_export(&receiver, std::string(kMaxExportBytes + 1, ' '), "identity"));
+  }));
+  EXPECT_EQ(statuses, (std::vector{200, 400, 400, 413}));
+  EXPECT_EQ(receiver.unreadable_records(), 2U);
+  EXPECT_EQ(receiver.unreadable_exports(), 3U);
 }
 
 }  // namespace

@@ -9,8 +9,11 @@
 #include <cctype>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
 #include "skerry/grpc/compression.h"
 #include "skerry/http/http_error.h"
+#include "skerry/telemetry/attribute.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -23,6 +26,7 @@ namespace trace_v1 = opentelemetry::proto::collector::trace::v1;
 constexpr std::string_view kRetryAfterSeconds = "1";
 /// The gRPC server parses JSON before the receiver sees it, so only its size limits the memory.
 constexpr std::size_t kMaxGrpcJsonBytes = 1024 * 1024;
+constexpr std::size_t kMaxLoggedCauseBytes = 300;
 
 // The media type without its parameters, in lower case.
 std::string media_type(const http::Headers& headers) {
@@ -138,13 +142,17 @@ template <class Service, class Response, class Request>
 void OtlpReceiver::accept(std::string path, std::string_view rejected_key,
                           Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*),
                           Sink<Request> sink) {
-  Store store = [decode, sink = std::move(sink)](std::string_view body,
-                                                 OtlpEncoding encoding) -> Result<AppendOutcome> {
+  Store store = [this, path, decode, sink = std::move(sink)](std::string_view body,
+                                                             OtlpEncoding encoding) -> Result<AppendOutcome> {
     AppendOutcome skipped;
     const Result<Request> request = decode(body, encoding, &skipped);
-    if (!request) return fail(as_size_error(request.error()));
+    if (!request) {
+      note_unreadable(unreadable_exports_, 1, path, request.error().message());
+      return fail(as_size_error(request.error()));
+    }
     Result<AppendOutcome> outcome = sink(*request);
     if (outcome && skipped.rejected > 0) {
+      note_unreadable(unreadable_records_, skipped.rejected, path, skipped.message);
       outcome->rejected += skipped.rejected;
       outcome->message = std::move(skipped.message);
     }
@@ -155,6 +163,25 @@ void OtlpReceiver::accept(std::string path, std::string_view rejected_key,
     server->add(Signal::definition(std::make_shared<Signal>(*this, store)));
   }
   signals_.emplace(std::move(path), HttpSignal{std::move(store), rejected_key});
+}
+
+void OtlpReceiver::note_unreadable(std::atomic<std::uint64_t>& counter, std::size_t count, std::string_view path,
+                                   std::string_view why) {
+  counter.fetch_add(count, std::memory_order_relaxed);
+  const std::scoped_lock lock(mutex_);
+  unreadable_[std::string(path)] = telemetry::bounded_text(why, kMaxLoggedCauseBytes);
+}
+
+Task<> OtlpReceiver::keep_logging_unreadable() {
+  for (;;) {
+    std::map<std::string, std::string> causes;
+    {
+      const std::scoped_lock lock(mutex_);
+      causes.swap(unreadable_);
+    }
+    for (const auto& [path, why] : causes) log::warning("OTLP data was refused", {{"path", path}, {"error", why}});
+    co_await sleep(std::chrono::seconds(causes.empty() ? 5 : 60));
+  }
 }
 
 void OtlpReceiver::accept_traces(Sink<OtlpTraceRequest> sink) {
@@ -192,6 +219,10 @@ Task<http::Response> OtlpReceiver::handle_http(http::Request request) {
 
 Task<http::Response> OtlpReceiver::receive(http::Request request, const HttpSignal* signal, OtlpEncoding encoding) {
   Result<std::string> body = co_await request.body.read_all(kMaxExportBytes).result();
+  const std::string path(request.path());
+  if (!body && body.error().code() == Code::kResourceExhausted) {
+    note_unreadable(unreadable_exports_, 1, path, body.error().message());
+  }
   if (!body) co_return otlp_failure(body.error(), encoding);
   // Only now, or slow senders would keep the others out. The server bounds the memory of unfinished bodies.
   const Slot slot(*this);
@@ -202,11 +233,12 @@ Task<http::Response> OtlpReceiver::receive(http::Request request, const HttpSign
   }
   std::string content_encoding(request.headers.get("content-encoding").value_or(""));
   const Result<AppendOutcome> outcome =
-      co_await blocking([signal, body = *std::move(body), content_encoding = std::move(content_encoding),
+      co_await blocking([this, &path, signal, body = *std::move(body), content_encoding = std::move(content_encoding),
                          encoding]() mutable -> Result<AppendOutcome> {
         Result<std::string> plain = decoded_body(std::move(body), content_encoding);
-        if (!plain) return fail(std::move(plain));
-        return signal->store(*plain, encoding);
+        if (plain) return signal->store(*plain, encoding);
+        note_unreadable(unreadable_exports_, 1, path, plain.error().message());
+        return fail(std::move(plain));
       }).result();
   if (!outcome) co_return otlp_failure(outcome.error(), encoding);
   co_return otlp_answer(200, encoding, encode_export_response(*outcome, encoding, signal->rejected_key));

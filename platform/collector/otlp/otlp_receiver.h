@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 
 #include "platform/collector/limits.h"
@@ -40,6 +41,12 @@ class OtlpReceiver {
 
   /// The number of requests rejected because the receiver was busy. Thread-safe.
   std::uint64_t refused() const { return refused_.load(std::memory_order_relaxed); }
+  /// The records that were left out as malformed, and the requests that were refused as malformed or too large.
+  /// Thread-safe.
+  std::uint64_t unreadable_records() const { return unreadable_records_.load(std::memory_order_relaxed); }
+  std::uint64_t unreadable_exports() const { return unreadable_exports_.load(std::memory_order_relaxed); }
+  /// Logs why, at most once a minute, until it is cancelled.
+  Task<> keep_logging_unreadable();
 
  private:
   class Slot;
@@ -56,11 +63,18 @@ class OtlpReceiver {
               Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*), Sink<Request> sink);
   Task<http::Response> handle_http(http::Request request);
   Task<http::Response> receive(http::Request request, const HttpSignal* signal, OtlpEncoding encoding);
+  void note_unreadable(std::atomic<std::uint64_t>& counter, std::size_t count, std::string_view path,
+                       std::string_view why);
 
   /// By path.
   std::map<std::string, HttpSignal, std::less<>> signals_;
   Semaphore slots_;
   std::atomic<std::uint64_t> refused_{0};
+  std::atomic<std::uint64_t> unreadable_records_{0};
+  std::atomic<std::uint64_t> unreadable_exports_{0};
+  std::mutex mutex_;
+  /// The latest cause that is not logged yet, by path.
+  std::map<std::string, std::string> unreadable_;
   grpc::Server grpc_;
   /// Serves the gRPC methods to callers that send protobuf's JSON, with a lower limit on the size.
   grpc::Server grpc_as_json_;

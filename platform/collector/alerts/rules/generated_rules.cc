@@ -259,6 +259,15 @@ class PlatformRules {
           "warning", "The collector {{ if $labels.reason }}does not measure{{ else }}rejects{{ end }} some spans",
           "{{ if $labels.reason }}Raise the limits under telemetry.analysis.span_metrics.{{ else }}They are invalid or "
           "too large, or more services send than telemetry.traces.max_services allows.{{ end }}");
+    alert("CollectorRefusesData", grows("skerry_collector_unreadable_total"), "warning",
+          "The collector refuses OTLP {{ $labels.unit }}",
+          "They are malformed or too large. The collector's log has the cause.");
+    alert("CollectorSkipsTargets", "skerry_collector_skipped_targets > 0", "warning",
+          "{{ $value }} targets are not scraped",
+          "There are too many. Let a Prometheus scrape them through /api/v1/http_sd.");
+    alert("ElasticsearchFailing", keeps_growing("skerry_collector_elasticsearch_failed_requests_total"), "warning",
+          "Requests to Elasticsearch keep failing",
+          "Log lines wait on disk within their quotas. The collector's log has the cause.");
     alert("ElasticsearchMissesLogLines",
           grows(R"(skerry_collector_elasticsearch_lines_total{outcome=~"rejected|dropped"})"), "warning",
           "Log lines for Elasticsearch were {{ $labels.outcome }}", "The collector's log has the cause.");
