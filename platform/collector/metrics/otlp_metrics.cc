@@ -15,6 +15,7 @@
 
 #include "platform/collector/metrics/otlp_names.h"
 #include "skerry/base/encoding.h"
+#include "skerry/telemetry/attribute.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -25,6 +26,8 @@ using OtlpExemplars = google::protobuf::RepeatedPtrField<otlp_metrics::Exemplar>
 /// A point expands to many series, so a request is written in parts of this size.
 constexpr std::size_t kMaxPendingLabelBytes = 1024 * 1024;
 constexpr std::size_t kMaxOtlpNameBytes = 1024;
+/// Leaves job and instance whole.
+constexpr std::size_t kMaxCutValueBytes = 2 * kMaxOtlpNameBytes + 1;
 constexpr double kInfiniteBound = std::numeric_limits<double>::infinity();
 
 Timestamp milliseconds_of(std::uint64_t nanoseconds) { return static_cast<Timestamp>(nanoseconds / 1'000'000); }
@@ -38,6 +41,17 @@ std::size_t memory_of(const Labels& labels) {
   std::size_t bytes = 0;
   for (const Label& label : labels) bytes += sizeof(Label) + label.name.size() + label.value.size();
   return bytes;
+}
+
+// One long value, such as Java's class path in process.command_args, must not cost the other attributes.
+Labels with_long_values_cut(Labels labels) {
+  std::size_t bytes = 0;
+  for (const Label& label : labels) bytes += label.name.size() + label.value.size();
+  if (bytes <= kMaxSeriesLabelBytes) return labels;
+  std::vector<Label> cut;
+  for (const Label& label : labels)
+    cut.push_back({label.name, telemetry::bounded_text(label.value, kMaxCutValueBytes)});
+  return Labels(std::move(cut));
 }
 
 struct ClassicBuckets {
@@ -148,7 +162,7 @@ class OtlpTranslator {
     if (latest_ > 0 && !info.empty() && !(job_.empty() && instance_.empty() && derived_instance_.empty())) {
       name_ = "target_info";
       is_delta_ = false;
-      point_ = {.labels = with_target(std::move(info)), .time = latest_};
+      point_ = {.labels = with_long_values_cut(with_target(std::move(info))), .time = latest_};
       add_sample("", 1);
     }
     flush();

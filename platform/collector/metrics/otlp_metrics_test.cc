@@ -249,5 +249,13 @@ TEST_F(OtlpMetricsTest, a_negative_delta_does_not_lower_a_counter) {
   EXPECT_EQ(newest("a_total").at("{}"), 10);
 }
 
+TEST_F(OtlpMetricsTest, a_long_attribute_does_not_cost_the_target_info) {
+  const std::string path = "attributes { key: 'path' value { string_value: '" + std::string(20'000, 'p') + "' } }";
+  ASSERT_TRUE(send(counter(kCumulative, 0, 1), pod("a") + path));
+  ASSERT_EQ(newest("target_info").size(), 1U);
+  EXPECT_TRUE(newest("target_info").begin()->first.contains(R"(k8s_pod_name="a")"));
+  EXPECT_EQ(dropped(SampleDrop::kInvalidLabels), 0U);
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector
