@@ -67,8 +67,14 @@ struct OtlpMetricsSettings {
   std::vector<std::string> promote_resource_attributes = {};
   /// Adds the label otel_scope_name.
   bool promote_scope_name = false;
+  /// A cumulative series that began in the last five minutes gets a 0 at its start time.
+  bool zero_at_start = false;
+  /// A point's attributes `job` and `instance` get the prefix exported_ instead of being overwritten.
+  bool keep_clashing_attributes = false;
 };
-BOOST_DESCRIBE_STRUCT(OtlpMetricsSettings, (), (derive_instance, promote_resource_attributes, promote_scope_name))
+BOOST_DESCRIBE_STRUCT(OtlpMetricsSettings, (),
+                      (derive_instance, promote_resource_attributes, promote_scope_name, zero_at_start,
+                       keep_clashing_attributes))
 
 struct MetricsSettings {
   std::chrono::milliseconds retention = std::chrono::days(15);

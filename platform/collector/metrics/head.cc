@@ -87,8 +87,9 @@ std::optional<SampleDrop> Head::find_or_add(const Labels& labels, const Limits& 
   return std::nullopt;
 }
 
-std::string Head::encode_samples(std::span<const LabelledSample> samples, const Limits& limits, Prepared& prepared,
+std::string Head::encode_samples(const SeriesWrite& write, const Limits& limits, Prepared& prepared,
                                  WriteReport& report) {
+  const std::span<const LabelledSample> samples = write.samples;
   std::string out;
   const Labels* resolved = nullptr;
   SeriesId series = 0;
@@ -109,7 +110,7 @@ std::string Head::encode_samples(std::span<const LabelledSample> samples, const 
     const bool needs_room = !drop && is_active && !series_[series].newest.is_active;
     if (needs_room && active_series_ >= room_for(*labels, limits).max_series) drop = limits.at_limit;
     if (drop) {
-      report.drop(*drop, i, samples[i]);
+      if (!std::ranges::binary_search(write.optional, static_cast<std::uint32_t>(i))) report.drop(*drop, i, samples[i]);
       continue;
     }
     const Newest& newest = series_[series].newest;
@@ -148,7 +149,7 @@ std::string Head::encode_exemplars(std::span<const LabelledExemplar> exemplars, 
 Head::Prepared Head::prepare(const SeriesWrite& write, const Limits& limits, WriteReport& report) {
   Prepared prepared;
   const std::size_t series_before = index_.size();
-  const std::string samples = encode_samples(write.samples, limits, prepared, report);
+  const std::string samples = encode_samples(write, limits, prepared, report);
   const std::string exemplars = encode_exemplars(write.exemplars, limits);
   report.series_added = index_.size() - series_before;
   if (samples.empty() && exemplars.empty()) return prepared;

@@ -102,8 +102,7 @@ class Head {
   void adopt_indexed_series();
   void set_newest(SeriesId series, Newest newest);
   std::optional<SampleDrop> find_or_add(const Labels& labels, const Limits& limits, SeriesId& series);
-  std::string encode_samples(std::span<const LabelledSample> samples, const Limits& limits, Prepared& prepared,
-                             WriteReport& report);
+  std::string encode_samples(const SeriesWrite& write, const Limits& limits, Prepared& prepared, WriteReport& report);
   std::string encode_exemplars(std::span<const LabelledExemplar> exemplars, const Limits& limits);
   bool apply(std::string_view samples, std::string_view exemplars);
 

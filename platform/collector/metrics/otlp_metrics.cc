@@ -28,6 +28,8 @@ constexpr std::size_t kMaxPendingLabelBytes = 1024 * 1024;
 constexpr std::size_t kMaxOtlpNameBytes = 1024;
 /// Leaves job and instance whole.
 constexpr std::size_t kMaxCutValueBytes = 2 * kMaxOtlpNameBytes + 1;
+/// An older start is not written: the collector may only have missed the series so far, and it would seem to jump.
+constexpr Timestamp kMaxStartAge = 5 * 60 * 1000;
 constexpr double kInfiniteBound = std::numeric_limits<double>::infinity();
 
 Timestamp milliseconds_of(std::uint64_t nanoseconds) { return static_cast<Timestamp>(nanoseconds / 1'000'000); }
@@ -186,6 +188,7 @@ class OtlpTranslator {
     /// Of a delta. Points with different attributes may get the same labels, and are no retries of each other.
     std::uint64_t stream = 0;
     bool is_stale = false;
+    bool is_quantile = false;
   };
 
   void identify(const otlp_metrics::ResourceMetrics& resource, const Labels& info) {
@@ -216,9 +219,20 @@ class OtlpTranslator {
     if (labels.get("instance").empty() && (!is_delta_ || settings_.derive_instance)) {
       labels.set("instance", derived_instance_);
     }
-    if (!job_.empty()) labels.set("job", job_);
-    if (!instance_.empty()) labels.set("instance", instance_);
+    set_identity(labels, "job", job_);
+    set_identity(labels, "instance", instance_);
     return labels;
+  }
+
+  void set_identity(Labels& labels, std::string_view name, const std::string& value) const {
+    if (value.empty()) return;
+    if (const std::string_view own = labels.get(name);
+        settings_.keep_clashing_attributes && !own.empty() && own != value) {
+      std::string kept = "exported_" + std::string(name);
+      while (!labels.get(kept).empty()) kept.insert(0, "exported_");
+      labels.set(kept, std::string(own));
+    }
+    labels.set(name, value);
   }
 
   void reject(std::optional<std::size_t> point, std::string_view why) {
@@ -327,6 +341,7 @@ class OtlpTranslator {
     }
     add_sample("_sum", point.sum());
     add_sample("_count", static_cast<double>(point.count()));
+    point_.is_quantile = true;
     for (const auto& quantile : point.quantile_values()) {
       point_.labels.set("quantile", bound_label(quantile.quantile()));
       add_sample("", quantile.value());
@@ -351,9 +366,20 @@ class OtlpTranslator {
         samples_.push_back({&series, *total->before});
         points_.emplace_back();
       }
+    } else if (settings_.zero_at_start && is_counted_ && !point_.is_stale && !point_.is_quantile) {
+      add_start(series);
     }
     samples_.push_back({&series, sample});
     points_.push_back(point_.number);
+  }
+
+  // The store takes it only if the series has no newer sample, so once after each start.
+  void add_start(const Labels& series) {
+    const Timestamp start = std::min(milliseconds_of(point_.start), point_.time - 1);
+    if (point_.start == 0 || point_.start >= point_.end || point_.time - start > kMaxStartAge) return;
+    optional_.push_back(static_cast<std::uint32_t>(samples_.size()));
+    samples_.push_back({&series, {start, 0}});
+    points_.emplace_back();
   }
 
   /// For the series of the last sample.
@@ -370,7 +396,8 @@ class OtlpTranslator {
 
   void flush() {
     if (!error_ && !samples_.empty()) {
-      Result<WriteReport> report = store_.write(service_, {samples_, exemplars_, metadata_});
+      Result<WriteReport> report =
+          store_.write(service_, {samples_, exemplars_, metadata_, WriteOrigin::kSender, optional_});
       if (report) {
         for (const std::uint32_t position : report->rejected) reject(points_[position], report->message);
       } else {
@@ -380,6 +407,7 @@ class OtlpTranslator {
     series_.clear();
     samples_.clear();
     points_.clear();
+    optional_.clear();
     exemplars_.clear();
     metadata_.clear();
     pending_bytes_ = 0;
@@ -413,6 +441,7 @@ class OtlpTranslator {
   std::deque<Labels> series_;
   std::vector<LabelledSample> samples_;
   std::vector<std::optional<std::size_t>> points_;
+  std::vector<std::uint32_t> optional_;
   std::vector<LabelledExemplar> exemplars_;
   std::vector<MetricMetadata> metadata_;
   std::size_t pending_bytes_ = 0;

@@ -257,5 +257,37 @@ TEST_F(OtlpMetricsTest, a_long_attribute_does_not_cost_the_target_info) {
   EXPECT_EQ(dropped(SampleDrop::kInvalidLabels), 0U);
 }
 
+TEST_F(OtlpMetricsTest, a_cumulative_series_can_begin_with_a_zero_at_each_start) {
+  settings_.otlp.zero_at_start = true;
+  reopen();
+  const std::string series = R"({__name__="a_total"})";
+  ASSERT_TRUE(send(counter(kCumulative, sample_time_now() - 3'600'000, 2)));
+  EXPECT_EQ(values_of(series), (std::vector{2.0})) << "it has been counting for long";
+  for (const int value : {3, 4}) {
+    pass(std::chrono::seconds(10));
+    const Timestamp start = sample_time_now() - 1000;
+    ASSERT_EQ(send(counter(kCumulative, start, value))->rejected, 0U);
+    pass(std::chrono::seconds(10));
+    ASSERT_EQ(send(counter(kCumulative, start, value))->rejected, 0U);
+  }
+  EXPECT_EQ(values_of(series), (std::vector{2.0, 0.0, 3.0, 3.0, 0.0, 4.0, 4.0}));
+  EXPECT_EQ(dropped(SampleDrop::kOutOfOrder), 0U);
+  ASSERT_TRUE(send(R"(metrics { name: "g" sum { aggregation_temporality: 2 data_points { NOW as_int: 4 } } }
+    metrics { name: "s" summary { data_points { NOW count: 2 quantile_values { quantile: 0.5 value: 7 } } } })"));
+  EXPECT_EQ(values_of(R"({__name__="g"})"), (std::vector{4.0}));
+  EXPECT_EQ(values_of(R"({__name__="s", quantile="0.5"})"), (std::vector{7.0}));
+  EXPECT_EQ(values_of(R"({__name__="s_count"})"), (std::vector{0.0, 2.0}));
+}
+
+TEST_F(OtlpMetricsTest, an_attribute_named_job_can_be_kept) {
+  settings_.otlp.keep_clashing_attributes = true;
+  reopen();
+  ASSERT_TRUE(send(R"(metrics { name: "g" gauge {
+    data_points { NOW as_int: 1 attributes { key: "job" value { string_value: "mail" } } }
+    data_points { NOW as_int: 2 attributes { key: "job" value { string_value: "cart" } } } } })",
+                   pod("a")));
+  EXPECT_EQ(newest("g"), (Values{{R"({exported_job="mail", job="cart"})", 1}, {R"({job="cart"})", 2}}));
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector

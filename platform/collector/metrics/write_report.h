@@ -50,6 +50,8 @@ struct SeriesWrite {
   std::span<const LabelledExemplar> exemplars = {};
   std::span<const MetricMetadata> metadata = {};
   WriteOrigin origin = WriteOrigin::kSender;
+  /// The ascending positions of the samples that are left out without a report if they cannot be stored.
+  std::span<const std::uint32_t> optional = {};
 };
 
 enum class SampleDrop : std::uint8_t {
