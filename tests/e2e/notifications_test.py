@@ -107,6 +107,12 @@ class Receivers(Alerting):
         address.write_text(self.receiver.url + "/new\n")
         self.assertEqual(self.receiver.wait("/new").headers["authorization"], "Bearer new")
 
+    def test_an_invalid_alert_costs_only_itself(self) -> None:
+        collector = self.collector()
+        answer = running.request(collector.url, "POST", "/api/v2/alerts", [{"labels": {}}, ALERT, {"labels": {}}])
+        self.assertEqual((answer.status, answer.json), (400, "[0].labels: an alert needs at least one label"))
+        self.assertEqual([alert["labels"] for alert in collector.get("/api/v2/alerts").json], [ALERT["labels"]])
+
     def test_without_receivers_alerts_are_logged(self) -> None:
         collector = self.collector()
         self.post_alerts(collector.url, ALERT)

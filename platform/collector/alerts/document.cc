@@ -181,4 +181,10 @@ Result<> Document::check() const {
   return fail(std::move(error).annotate(fmt::format("line {}", yaml_line_of(state_->yaml, state_->error_steps))));
 }
 
+Result<> Document::take_error() {
+  Result<> valid = check();
+  state_->error.reset();
+  return valid;
+}
+
 }  // namespace skerry::platform::collector::alerts

@@ -75,6 +75,8 @@ class Document {
   Field root() const;
   /// Returns the first error: INVALID_ARGUMENT, as in "line 7: groups[0].name: this field is required".
   Result<> check() const;
+  /// Like check(), but forgets the error, so that further parts can be checked on their own.
+  Result<> take_error();
 
  private:
   std::shared_ptr<DocumentState> state_;

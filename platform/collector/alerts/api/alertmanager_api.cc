@@ -177,15 +177,24 @@ Task<std::string> AlertmanagerApi::list_alerts(http::Request request) const {
 
 Task<std::string> AlertmanagerApi::post_alerts(http::Request request) const {
   const std::string body = co_await request.body.read_all(kMaxPostedAlertsBytes);
-  const Document document = co_await Document::from_json(body, kMaxPostedAlertsBytes);
+  Document document = co_await Document::from_json(body, kMaxPostedAlertsBytes);
   const Timestamp now = current_timestamp();
   std::vector<Alert> posted;
-  for (const Field& field : document.root().elements()) posted.push_back(read_posted_alert(field, now));
+  const std::vector<Field> fields = document.root().elements();
   co_await document.check();
+  // As in Alertmanager, the valid alerts are kept even if the answer is an error.
+  Result<> checked;
+  for (const Field& field : fields) {
+    Alert alert = read_posted_alert(field, now);
+    Result<> valid = document.take_error();
+    if (valid) posted.push_back(std::move(alert));
+    if (checked) checked = std::move(valid);
+  }
   if (const std::size_t dropped = notifier_.put(std::move(posted)); dropped > 0) {
     co_return Error::resource_exhausted(
         "{} alerts were dropped, because too many fire; raise telemetry.alerts.max_alerts", dropped);
   }
+  co_await std::move(checked);
   co_return "";
 }
 
