@@ -21,16 +21,22 @@ void append_exemplar(std::string& log, SeriesId series, const Labels& labels, Sa
   put_text(log, entry);
 }
 
-void thin_exemplars(std::string& log) {
+std::size_t thin_exemplars(std::string& log) {
+  std::size_t removed = 0;
   std::string kept;
   // Every second entry could always belong to the same series.
   std::uint64_t random = log.size();
   for (ByteReader reader(log); !reader.empty();) {
     const std::string_view entry = reader.text();
     random = random * 6364136223846793005U + 1442695040888963407U;
-    if (random >> 63 != 0) put_text(kept, entry);
+    if (random >> 63 != 0) {
+      put_text(kept, entry);
+    } else {
+      ++removed;
+    }
   }
   log = std::move(kept);
+  return removed;
 }
 
 void select_exemplars(std::string_view log, const LabelIndex& index, std::span<const Matcher> matchers, TimeRange range,

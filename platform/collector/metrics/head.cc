@@ -218,7 +218,7 @@ bool Head::apply(std::string_view samples, std::string_view exemplars) {
     ++samples_;
   }
   exemplars_.append(exemplars);
-  while (exemplars_.size() > kMaxHeadExemplarBytes) thin_exemplars(exemplars_);
+  while (exemplars_.size() > kMaxHeadExemplarBytes) thinned_exemplars_ += thin_exemplars(exemplars_);
   return true;
 }
 

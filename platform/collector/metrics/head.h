@@ -80,6 +80,8 @@ class Head {
   const std::string& exemplars() const { return exemplars_; }
   TimeRange range() const { return range_; }
   std::uint64_t samples() const { return samples_; }
+  /// The number of exemplars that kMaxHeadExemplarBytes has cost.
+  std::uint64_t thinned_exemplars() const { return thinned_exemplars_; }
   std::size_t active_series() const { return active_series_; }
   /// When the latest write to the series was abandoned. The lowest time if that write was stored.
   Timestamp refused_at(SeriesId series) const { return series_[series].refused_at; }
@@ -114,6 +116,7 @@ class Head {
   std::string exemplars_;
   TimeRange range_ = kEmptyRange;
   std::uint64_t samples_ = 0;
+  std::uint64_t thinned_exemplars_ = 0;
   std::size_t active_series_ = 0;
   Timestamp refused_at_ = kNever;
 };

@@ -66,6 +66,9 @@ void MetricsService::register_metrics(telemetry::Metrics& metrics) {
   metrics_.push_back(metrics.counter_callback("skerry_collector_evicted_samples_total",
                                               "Samples that a disk quota removed before their retention time", {},
                                               read(&SeriesStatistics::evicted_samples)));
+  metrics_.push_back(metrics.counter_callback("skerry_collector_evicted_exemplars_total",
+                                              "Exemplars that were removed because their service had too many", {},
+                                              read(&SeriesStatistics::evicted_exemplars)));
   metrics_.push_back(metrics.counter_callback("skerry_collector_damaged_series_files_total",
                                               "Files of the series store that failed a checksum", {},
                                               read(&SeriesStatistics::damaged_files)));

@@ -396,6 +396,7 @@ SeriesStatistics SeriesStore::statistics() const {
   const std::scoped_lock lock(mutex_);
   SeriesStatistics current = statistics_;
   current.evicted_samples = context_->evicted_samples;
+  current.evicted_exemplars = context_->evicted_exemplars;
   current.damaged_files = damage_.size();
   current.active_series = context_->active_series;
   current.cached_index_bytes = cache_->bytes();

@@ -44,6 +44,8 @@ struct SeriesStatistics {
   DropCounts dropped = {};
   /// Removed by a quota before their retention time.
   std::uint64_t evicted_samples = 0;
+  /// Removed because their service had too many.
+  std::uint64_t evicted_exemplars = 0;
   std::uint64_t damaged_files = 0;
   std::uint64_t active_series = 0;
   std::uint64_t bytes = 0;

@@ -360,6 +360,18 @@ TEST_F(SeriesStoreTest, keeps_exemplars_once_and_metadata) {
   EXPECT_TRUE(store_->exemplars({&other, 1}, {0, INT64_MAX}).empty());
 }
 
+TEST_F(SeriesStoreTest, counts_the_exemplars_that_it_does_not_keep) {
+  const Labels labels = series("order", 0);
+  const LabelledSample sample{&labels, {sample_time_now(), 1}};
+  std::vector<LabelledExemplar> exemplars;
+  for (int i = 0; i < 1000; ++i)
+    exemplars.push_back({&labels, {{{"pad", std::string(400, 'p')}}, {sample_time_now() - i, 1}}});
+  ASSERT_TRUE(store_->write("order", {{&sample, 1}, exemplars}));
+  const std::size_t kept = store_->exemplars({}, {0, INT64_MAX}).at(0).exemplars.size();
+  EXPECT_LT(kept, exemplars.size());
+  EXPECT_EQ(store_->statistics().evicted_exemplars, exemplars.size() - kept);
+}
+
 TEST_F(SeriesStoreTest, a_query_misses_nothing_while_heads_become_blocks) {
   std::atomic<int> written = 0;
   std::jthread writer([this, &written, clock = clock_]() mutable {

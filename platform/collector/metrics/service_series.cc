@@ -228,7 +228,9 @@ Result<> ServiceSeries::store(const SeriesWrite& write, Timestamp now, WriteRepo
     context_.unsaved_bytes += prepared.record.size();
   }
   if (logged) {
+    const std::uint64_t thinned = head_->thinned_exemplars();
     head_->commit(prepared);
+    context_.evicted_exemplars += head_->thinned_exemplars() - thinned;
   } else {
     head_->abandon(prepared, now);
     report.dropped[static_cast<std::size_t>(SampleDrop::kDisk)] += std::exchange(report.stored, 0);

@@ -37,6 +37,7 @@ struct StoreContext {
   std::atomic<std::uint64_t> next_number{1};
   std::atomic<std::size_t> active_series{0};
   std::atomic<std::uint64_t> evicted_samples{0};
+  std::atomic<std::uint64_t> evicted_exemplars{0};
   /// The size of the log records that are only in memory.
   std::atomic<std::uint64_t> unsaved_bytes{0};
   RetentionClock clock = {};
