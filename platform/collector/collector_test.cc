@@ -253,5 +253,14 @@ TEST_F(CollectorTest, targets_that_stall_do_not_hold_up_another) {
   EXPECT_TRUE(result.has_value()) << result.error().to_string();
 }
 
+TEST_F(CollectorTest, the_number_of_targets_is_a_setting) {
+  options_.settings.metrics.scrape = {.targets = {{.job = "beyond", .url = "127.0.0.1:1"}}, .max_targets = 1};
+  run([this]() -> Task<> {
+    Answer targets;
+    while (!targets.body.contains("scrapePool")) targets = co_await get("/api/v1/targets");
+    EXPECT_FALSE(targets.body.contains("beyond")) << targets.body;
+  });
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector

@@ -40,6 +40,7 @@ Result<> ScrapeSettings::validate() const {
   if (interval < kMinScrapeInterval) return fail(invalid_field("interval", "expected at least 100ms"));
   if (timeout.count() == 0) return fail(invalid_field("timeout", "expected more than 0"));
   if (max_samples == 0) return fail(invalid_field("max_samples", "expected at least 1"));
+  if (max_targets == 0) return fail(invalid_field("max_targets", "expected at least 1"));
   if (max_body_size.value == 0) return fail(invalid_field("max_body_size", "expected more than 0"));
   std::set<std::pair<std::string_view, std::string_view>> seen;
   for (std::size_t i = 0; i < targets.size(); ++i) {

@@ -52,11 +52,13 @@ struct ScrapeSettings {
   /// How long `up` is 0 for a service that has lost all its instances.
   std::chrono::milliseconds keep_down_for = std::chrono::hours(1);
   std::vector<StaticTarget> targets = {};
+  /// Further targets are not scraped.
+  std::size_t max_targets = 5000;
 
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ScrapeSettings, (),
-                      (enabled, interval, timeout, max_body_size, max_samples, keep_down_for, targets))
+                      (enabled, interval, timeout, max_body_size, max_samples, keep_down_for, targets, max_targets))
 
 /// Which of an OTLP sender's attributes become labels of its series.
 struct OtlpMetricsSettings {

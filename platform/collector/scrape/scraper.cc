@@ -83,10 +83,10 @@ void Scraper::update_targets(Scope& scope, http::Client& client) {
   if (directory_ == nullptr || !directory_->is_ready()) {
     std::erase_if(found, [](const ScrapeTarget& target) { return target.kind == ScrapeTarget::Kind::kLostService; });
   }
-  const std::size_t kept = std::min(found.size(), kMaxScrapeTargets);
+  const std::size_t kept = std::min(found.size(), settings_.max_targets);
   if (kept < found.size() && skipped_targets_.value() == 0) {
-    log::warning("there are too many targets to scrape; use Prometheus with /api/v1/http_sd",
-                 {{"limit", static_cast<std::int64_t>(kMaxScrapeTargets)}});
+    log::warning("there are too many targets to scrape; raise telemetry.metrics.scrape.max_targets",
+                 {{"limit", static_cast<std::int64_t>(settings_.max_targets)}});
   }
   skipped_targets_.set(static_cast<double>(found.size() - kept));
   found.resize(kept);

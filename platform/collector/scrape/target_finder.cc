@@ -20,6 +20,7 @@ Labels instance_labels(const discovery::Instance& instance) {
 Result<TargetFinder> TargetFinder::make(const ScrapeSettings& settings) {
   TargetFinder finder;
   finder.interval_ = settings.interval;
+  finder.max_targets_ = settings.max_targets;
   finder.keep_down_for_ = settings.keep_down_for;
   const std::string self(kCollectorJob);
   finder.fixed_.push_back({.kind = ScrapeTarget::Kind::kCollector,
@@ -56,7 +57,7 @@ Result<> TargetFinder::recall(const SeriesStorage& storage, Timestamp now) {
     const std::string_view service = labels.get("service");
     const auto is_fixed = [&](const ScrapeTarget& target) { return target.labels.get("job") == service; };
     if (labels.get("instance").empty() || service.empty() || service != labels.get("job") ||
-        std::ranges::any_of(fixed_, is_fixed) || known_.size() >= kMaxScrapeTargets) {
+        std::ranges::any_of(fixed_, is_fixed) || known_.size() >= max_targets_) {
       return {};
     }
     KnownService& known = known_[std::string(service)];
@@ -72,7 +73,7 @@ std::vector<ScrapeTarget> TargetFinder::targets(std::span<const discovery::Insta
   for (const discovery::Instance& instance : registered) {
     present.insert(instance.service);
     if (instance.admin_address.empty()) continue;
-    if (known_.size() < kMaxScrapeTargets || known_.contains(instance.service)) known_[instance.service] = {now, now};
+    if (known_.size() < max_targets_ || known_.contains(instance.service)) known_[instance.service] = {now, now};
     all.push_back({.labels = instance_labels(instance),
                    .url = "http://" + instance.admin_address + "/metrics",
                    .interval = interval_});

@@ -21,7 +21,6 @@
 namespace skerry::platform::collector {
 
 inline constexpr std::string_view kCollectorJob = "collector";
-inline constexpr std::size_t kMaxScrapeTargets = 5000;
 /// After the collector starts, the services that it knew before have this long to register.
 inline constexpr Timestamp kRegistrationGrace = 60'000;
 
@@ -58,6 +57,7 @@ class TargetFinder {
 
   std::chrono::milliseconds interval_{};
   std::chrono::milliseconds keep_down_for_{};
+  std::size_t max_targets_ = 0;
   std::vector<ScrapeTarget> fixed_;
   std::map<std::string, KnownService> known_;
 };

@@ -263,8 +263,7 @@ class PlatformRules {
           "The collector refuses OTLP {{ $labels.unit }}",
           "They are malformed or too large. The collector's log has the cause.");
     alert("CollectorSkipsTargets", "skerry_collector_skipped_targets > 0", "warning",
-          "{{ $value }} targets are not scraped",
-          "There are too many. Let a Prometheus scrape them through /api/v1/http_sd.");
+          "{{ $value }} targets are not scraped", "There are too many. Raise telemetry.metrics.scrape.max_targets.");
     alert("ElasticsearchFailing", keeps_growing("skerry_collector_elasticsearch_failed_requests_total"), "warning",
           "Requests to Elasticsearch keep failing",
           "Log lines wait on disk within their quotas. The collector's log has the cause.");
