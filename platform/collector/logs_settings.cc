@@ -55,6 +55,7 @@ Result<> LogsSettings::validate() const {
   if (retention < std::chrono::minutes(1) || retention > kMaxLogsRetention) {
     return fail(invalid_field("retention", "expected 1m to 100y"));
   }
+  if (max_query_series == 0) return fail(invalid_field("max_query_series", "expected at least 1"));
   if (max_services == 0) return fail(invalid_field("max_services", "expected at least 1"));
   if (Result<> valid = check_logs_quota("quota", quota); !valid) return valid;
   return check_logs_quota("total_quota", total_quota);

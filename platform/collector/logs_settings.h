@@ -45,6 +45,9 @@ struct ElasticsearchSettings {
 };
 BOOST_DESCRIBE_STRUCT(ElasticsearchSettings, (), (url, index, username, password, api_key, ca))
 
+/// As in Loki.
+inline constexpr std::size_t kDefaultLogQuerySeries = 500;
+
 struct LogsSettings {
   std::chrono::milliseconds retention = std::chrono::days(7);
   /// Disk quota per service. A service that exceeds it loses its own oldest lines.
@@ -57,9 +60,12 @@ struct LogsSettings {
   std::size_t max_services = 1024;
   /// From telemetry.min_free_space.
   ByteSize min_free_space = {};
+  /// The series of a LogQL metric query.
+  std::size_t max_query_series = kDefaultLogQuerySeries;
 
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(LogsSettings, (), (retention, quota, total_quota, services, elasticsearch, max_services))
+BOOST_DESCRIBE_STRUCT(LogsSettings, (),
+                      (retention, quota, total_quota, services, elasticsearch, max_services, max_query_series))
 
 }  // namespace skerry::platform::collector

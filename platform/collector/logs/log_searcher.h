@@ -9,6 +9,7 @@
 #include <string>
 
 #include "platform/collector/logs/log_store.h"
+#include "platform/collector/logs_settings.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 
@@ -22,7 +23,11 @@ inline constexpr std::size_t kMaxLogPageLines = 10'000;
 class LogSearcher {
  public:
   /// `store` must outlive this object.
-  explicit LogSearcher(const LogStore& store) : store_(store) {}
+  explicit LogSearcher(const LogStore& store, std::size_t max_series = kDefaultLogQuerySeries)
+      : store_(store), max_series_(max_series) {}
+
+  /// The limit on the series of a metric query.
+  std::size_t max_series() const { return max_series_; }
 
   /// Reads the store and returns a response body.
   using Work = std::function<Result<std::string>(const LogStore&)>;
@@ -37,6 +42,7 @@ class LogSearcher {
 
  private:
   const LogStore& store_;
+  const std::size_t max_series_;
   Semaphore slots_{kMaxLogQueriesInProgress};
   Event stopping_;
 };

@@ -36,7 +36,7 @@ Result<> LogsPart::open_files(const std::string& directory, const LogsSettings& 
   Result<std::unique_ptr<LogStore>> store = LogStore::open(disk_, directory, std::move(options));
   if (!store) return fail(std::move(store));
   store_ = *std::move(store);
-  searcher_ = std::make_unique<LogSearcher>(*store_);
+  searcher_ = std::make_unique<LogSearcher>(*store_, settings.max_query_series);
   if (!settings.elasticsearch) return {};
   Result<std::unique_ptr<LogShipper>> shipper = LogShipper::open(*store_, disk_, directory, *settings.elasticsearch);
   if (!shipper) return fail(std::move(shipper));

@@ -47,11 +47,18 @@ std::size_t memory_of_series(const LokiLabels& labels, const LogSteps& steps) {
   return bytes;
 }
 
-Result<LogSeries> evaluate_logql(const LogStore& store, const Logql& query, const LogSteps& steps, std::size_t& bytes);
+struct SeriesRoom {
+  /// For each range function.
+  std::size_t max_series = 0;
+  /// The memory of the series that the range functions have produced so far.
+  std::size_t bytes = 0;
+};
+
+Result<LogSeries> evaluate_logql(const LogStore& store, const Logql& query, const LogSteps& steps, SeriesRoom& room);
 
 // A sum directly around the function is applied during the scan, because nearly every line has its own set of labels.
 Result<LogSeries> evaluate_range(const LogStore& store, const Logql& range, const Logql* sum, const LogSteps& steps,
-                                 std::size_t& bytes) {
+                                 SeriesRoom& room) {
   const bool counts_bytes = range.name.starts_with("bytes");
   LogSeries series;
   const LogQuery query = range.pipeline.candidates(steps.start - range.offset - range.range + 1,
@@ -63,19 +70,20 @@ Result<LogSeries> evaluate_range(const LogStore& store, const Logql& range, cons
     LineLabels labels(line);
     if (first == end || !range.pipeline.run(line, labels)) return true;
     const auto [entry, is_new] = series.try_emplace(series_of(labels, sum), steps.count + 1);
-    if (is_new) bytes += memory_of_series(entry->first, steps);
+    if (is_new) room.bytes += memory_of_series(entry->first, steps);
     std::vector<double>& changes = entry->second;
     const double weight = counts_bytes ? static_cast<double>(line.message.size()) : 1;
     changes[first] += weight;
     changes[end] -= weight;
-    return series.size() <= kMaxLogSeries && bytes <= kMaxLogSeriesBytes;
+    return series.size() <= room.max_series && room.bytes <= kMaxLogSeriesBytes;
   });
   if (!scanned) return fail(std::move(scanned));
-  if (series.size() > kMaxLogSeries) {
-    return fail(
-        Error::invalid_argument("the query has more than {} series; aggregate it with sum by (...)", kMaxLogSeries));
+  if (series.size() > room.max_series) {
+    return fail(Error::invalid_argument(
+        "the query has more than {} series; aggregate it with sum by (...), or raise telemetry.logs.max_query_series",
+        room.max_series));
   }
-  if (bytes > kMaxLogSeriesBytes) {
+  if (room.bytes > kMaxLogSeriesBytes) {
     return fail(Error::invalid_argument(
         "the query's series exceed {} bytes; use a longer step, or aggregate with sum by (...)", kMaxLogSeriesBytes));
   }
@@ -137,11 +145,10 @@ double apply_log_operator(char name, double left, double right) {
   return right == 0 ? kNoLogValue : left / right;
 }
 
-Result<LogSeries> evaluate_binary(const LogStore& store, const Logql& query, const LogSteps& steps,
-                                  std::size_t& bytes) {
-  Result<LogSeries> left = evaluate_logql(store, query.operands[0], steps, bytes);
+Result<LogSeries> evaluate_binary(const LogStore& store, const Logql& query, const LogSteps& steps, SeriesRoom& room) {
+  Result<LogSeries> left = evaluate_logql(store, query.operands[0], steps, room);
   if (!left) return left;
-  Result<LogSeries> right = evaluate_logql(store, query.operands[1], steps, bytes);
+  Result<LogSeries> right = evaluate_logql(store, query.operands[1], steps, room);
   if (!right) return right;
   const bool left_is_scalar = is_log_scalar(query.operands[0]);
   const bool right_is_scalar = is_log_scalar(query.operands[1]);
@@ -159,26 +166,26 @@ Result<LogSeries> evaluate_binary(const LogStore& store, const Logql& query, con
   return output;
 }
 
-// `bytes` adds up the memory of the series that the range functions have produced so far.
-Result<LogSeries> evaluate_logql(const LogStore& store, const Logql& query, const LogSteps& steps, std::size_t& bytes) {
-  if (query.kind == Logql::Kind::kRange) return evaluate_range(store, query, nullptr, steps, bytes);
-  if (query.kind == Logql::Kind::kBinary) return evaluate_binary(store, query, steps, bytes);
+Result<LogSeries> evaluate_logql(const LogStore& store, const Logql& query, const LogSteps& steps, SeriesRoom& room) {
+  if (query.kind == Logql::Kind::kRange) return evaluate_range(store, query, nullptr, steps, room);
+  if (query.kind == Logql::Kind::kBinary) return evaluate_binary(store, query, steps, room);
   if (query.kind != Logql::Kind::kAggregation) {
     return LogSeries{{LokiLabels(), std::vector<double>(steps.count, query.number)}};
   }
   const Logql& operand = query.operands.front();
   if (query.name == "sum" && operand.kind == Logql::Kind::kRange)
-    return evaluate_range(store, operand, &query, steps, bytes);
-  Result<LogSeries> input = evaluate_logql(store, operand, steps, bytes);
+    return evaluate_range(store, operand, &query, steps, room);
+  Result<LogSeries> input = evaluate_logql(store, operand, steps, room);
   if (!input) return input;
   return aggregate_series(*std::move(input), query, steps.count);
 }
 
 }  // namespace
 
-Result<LogSeries> evaluate_log_metrics(const LogStore& store, const Logql& query, const LogSteps& steps) {
-  std::size_t bytes = 0;
-  return evaluate_logql(store, query, steps, bytes);
+Result<LogSeries> evaluate_log_metrics(const LogStore& store, const Logql& query, const LogSteps& steps,
+                                       std::size_t max_series) {
+  SeriesRoom room{max_series};
+  return evaluate_logql(store, query, steps, room);
 }
 
 }  // namespace skerry::platform::collector

@@ -12,9 +12,8 @@
 
 namespace skerry::platform::collector {
 
-/// Loki's default limits.
+/// Loki's default limit.
 inline constexpr std::size_t kMaxLogSteps = 11'000;
-inline constexpr std::size_t kMaxLogSeries = 500;
 /// The memory for the series of all range functions of a query.
 inline constexpr std::size_t kMaxLogSeriesBytes = 128 * 1024 * 1024;
 
@@ -30,8 +29,9 @@ struct LogSteps {
 /// A value for each step, which is NaN where the series has none.
 using LogSeries = std::map<LokiLabels, std::vector<double>>;
 
-/// Fails with INVALID_ARGUMENT beyond kMaxLogSeries or kMaxLogSeriesBytes. Blocks. Precondition: the query is not a log
+/// Fails with INVALID_ARGUMENT beyond `max_series` or kMaxLogSeriesBytes. Blocks. Precondition: the query is not a log
 /// query.
-Result<LogSeries> evaluate_log_metrics(const LogStore& store, const Logql& query, const LogSteps& steps);
+Result<LogSeries> evaluate_log_metrics(const LogStore& store, const Logql& query, const LogSteps& steps,
+                                       std::size_t max_series);
 
 }  // namespace skerry::platform::collector

@@ -29,7 +29,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto store = LogStore::open(disk, "logs", {}).value();
   store->append({line});
   if (query->kind != Logql::Kind::kLogs) {
-    (void)evaluate_log_metrics(*store, *query, {line.time, kLogTicksPerSecond, 3});
+    (void)evaluate_log_metrics(*store, *query, {line.time, kLogTicksPerSecond, 3}, 2);
     return 0;
   }
   LineLabels labels(line);

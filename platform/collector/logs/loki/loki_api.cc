@@ -59,7 +59,7 @@ Result<LogPipeline> loki_pipeline_of(const std::string& text) {
 
 Task<std::string> loki_evaluate(LogSearcher* searcher, Logql query, LogSteps steps, bool instant) {
   co_return co_await searcher->run([&](const LogStore& store) -> Result<std::string> {
-    Result<LogSeries> series = evaluate_log_metrics(store, query, steps);
+    Result<LogSeries> series = evaluate_log_metrics(store, query, steps, searcher->max_series());
     if (!series) return fail(std::move(series));
     return loki_metrics_json(*series, steps, instant);
   });

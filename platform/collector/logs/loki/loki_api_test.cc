@@ -192,6 +192,17 @@ TEST_F(LokiApiTest, counts_lines_for_the_volume_bars_and_panels) {
   EXPECT_EQ(matrix(R"(avg without (level) (sum by (level) (count_over_time({}[1m]))))"), "{} 1=1 2=1.5");
 }
 
+TEST_F(LokiApiTest, the_number_of_series_is_a_setting) {
+  LogSearcher narrow(*store_, 1);
+  http::Routes routes;
+  add_loki_routes(routes, narrow);
+  const std::string target = "/loki/api/v1/query?query=" + http::percent_encode("rate({}[1h])") +
+                             "&time=" + std::to_string(start_ + 180'000'000'000);
+  EXPECT_EQ(skerry::testing::send_request(routes_, "GET", target).status, 200);
+  const http::Response refused = skerry::testing::send_request(routes, "GET", target);
+  EXPECT_TRUE(refused.body.bytes().contains("telemetry.logs.max_query_series")) << refused.body.bytes();
+}
+
 TEST_F(LokiApiTest, explains_what_it_refuses) {
   std::vector<LogLine> lines;
   for (int n = 0; n < 600; ++n) lines.push_back(line("flood", 5, "x", {{"id", random_id()}}));
