@@ -153,7 +153,8 @@ Task<std::unique_ptr<Collector>> Collector::open(CollectorOptions options) {
 Collector::Collector(std::unique_ptr<TraceStore> store, CollectorOptions options)
     : options_(std::move(options)),
       store_(std::move(store)),
-      receiver_(std::make_unique<OtlpReceiver>(options_.receiver)),
+      receiver_(std::make_unique<OtlpReceiver>(OtlpReceiverOptions{
+          options_.settings.max_concurrent_exports.value_or(options_.receiver.max_exports_in_progress)})),
       query_api_(std::make_unique<QueryApi>(*store_)),
       background_(std::make_unique<BackgroundTasks>()),
       parts_(std::make_unique<Parts>()),

@@ -5,6 +5,11 @@
 
 namespace skerry::platform::collector {
 
+Result<> TelemetrySettings::validate() const {
+  if (max_concurrent_exports.value_or(1) > 0) return {};
+  return fail(invalid_field("max_concurrent_exports", "expected at least 1"));
+}
+
 Result<TelemetrySettings> read_telemetry_settings(const boost::json::value& section,
                                                   const std::filesystem::path& folder) {
   return read_described<TelemetrySettings>(section, "telemetry", folder);

@@ -7,6 +7,7 @@
 #include <boost/describe/class.hpp>
 #include <boost/json/fwd.hpp>
 
+#include <cstddef>
 #include <filesystem>
 #include <optional>
 
@@ -28,8 +29,13 @@ struct TelemetrySettings {
   AlertSettings alerts = {};
   /// While the disk has less free space, no store grows. If it is unset, only the trace store has such a floor.
   std::optional<ByteSize> min_free_space = {};
+  /// The OTLP exports that are decoded and stored at once. Further ones are told to retry.
+  std::optional<std::size_t> max_concurrent_exports = {};
+
+  Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(TelemetrySettings, (), (metrics, queries, logs, traces, analysis, alerts, min_free_space))
+BOOST_DESCRIBE_STRUCT(TelemetrySettings, (),
+                      (metrics, queries, logs, traces, analysis, alerts, min_free_space, max_concurrent_exports))
 
 /// Reads the section, in which every scalar is a string, and expands its references. Files are relative to `folder`.
 /// INVALID_ARGUMENT names the field; an unknown key is an error.

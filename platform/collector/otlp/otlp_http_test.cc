@@ -149,7 +149,7 @@ TEST_F(OtlpHttpTest, a_batch_of_many_spans_is_stored_whole) {
 }
 
 TEST_F(OtlpHttpTest, requests_over_the_limit_are_told_to_retry) {
-  options_.receiver.max_exports_in_progress = 0;
+  options_.settings.max_concurrent_exports = 0;
   run([this]() -> Task<> {
     const Answer busy = co_await post(one_span(1), kProtobuf);
     EXPECT_EQ(busy.status, 503);

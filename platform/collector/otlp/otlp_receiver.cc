@@ -122,7 +122,8 @@ class OtlpReceiver::GrpcSignal final : public Service {
 
   Task<Response> export_bytes(std::string bytes) {
     const Slot slot(receiver_);
-    if (!slot) co_return Error::unavailable("the collector is busy; retry later");
+    if (!slot)
+      co_return Error::unavailable("the collector is busy; retry later, or raise telemetry.max_concurrent_exports");
     const AppendOutcome outcome = co_await blocking([&] { return store_(bytes, OtlpEncoding::kProtobuf); });
     Response response;
     response.ParseFromString(encode_export_response(outcome, OtlpEncoding::kProtobuf, {}));
@@ -227,7 +228,8 @@ Task<http::Response> OtlpReceiver::receive(http::Request request, const HttpSign
   // Only now, or slow senders would keep the others out. The server bounds the memory of unfinished bodies.
   const Slot slot(*this);
   if (!slot) {
-    http::Response busy = otlp_failure(Error::unavailable("the collector is busy; retry later"), encoding);
+    http::Response busy = otlp_failure(
+        Error::unavailable("the collector is busy; retry later, or raise telemetry.max_concurrent_exports"), encoding);
     co_await busy.headers.add("retry-after", kRetryAfterSeconds);
     co_return std::move(busy);
   }
