@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""No single export or log query takes more than 512 MB at the default limits, and each says what it leaves out."""
+"""No single export or query takes more than 512 MB at the default limits, and each says what it leaves out."""
 
+import concurrent.futures
 import gzip
 import mmap
 import pathlib
@@ -96,6 +97,17 @@ class CollectorMemory(standalone.Standalone):
         answer = self.query(query=expression, start=str(now - 5000), end=str(now + 5999), step="1s")
         self.assertEqual(answer.status, 400)
         self.assertIn(b"series exceed", answer.body)
+
+    def test_large_queries_in_a_row_do_not_add_up(self) -> None:
+        def status_of(expression: str) -> int:
+            path = "/api/v1/query?" + urllib.parse.urlencode({"query": expression})
+            return running.request(self.collector.query, "GET", path).status
+
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            for _ in range(4):
+                # These make the next query run on another thread, for which the allocator has other memory.
+                self.assertEqual(set(pool.map(status_of, ["max_over_time(vector(time())[1d:1s])"] * 6)), {200})
+                self.assertEqual(status_of('count_values("v", vector(time()))[10d:1s]'), 422)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,9 @@
 #pragma once
 
 #include <cstddef>
+#include <utility>
 
+#include "platform/collector/storage/allocation.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {
@@ -18,6 +20,8 @@ class MemoryBudget {
   [[nodiscard]] bool take(std::size_t bytes) {
     if (bytes > left()) return false;
     taken_ += bytes;
+    // Or a large query would come on top of what the previous ones have left behind.
+    if (taken_ >= kLargeBytes && !std::exchange(is_large_, true)) return_freed_memory();
     return true;
   }
   void give_back(std::size_t bytes) { taken_ -= bytes; }
@@ -31,8 +35,11 @@ class MemoryBudget {
   }
 
  private:
+  static constexpr std::size_t kLargeBytes = 32 * 1024 * 1024;
+
   const std::size_t max_bytes_;
   std::size_t taken_ = 0;
+  bool is_large_ = false;
 };
 
 }  // namespace skerry::platform::collector
