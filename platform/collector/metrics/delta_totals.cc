@@ -29,7 +29,9 @@ DeltaTotals::Total total_after(Sample previous, const DeltaTotals::Delta& delta)
   Timestamp start = std::max(delta_time(delta.start), previous.time);
   if (start == 0) return total;
   if (time - start >= kMaxDeltaSpan) start = time - kDefaultExportInterval;
-  if (start > previous.time && start + 1 < time) total.before = Sample{start + 1, previous.value};
+  // A delta may be shorter than a millisecond.
+  const Timestamp before = std::min(start + 1, time - 1);
+  if (start > previous.time && before > previous.time) total.before = Sample{before, previous.value};
   return total;
 }
 

@@ -289,5 +289,10 @@ TEST_F(OtlpMetricsTest, an_attribute_named_job_can_be_kept) {
   EXPECT_EQ(newest("g"), (Values{{R"({exported_job="mail", job="cart"})", 1}, {R"({job="cart"})", 2}}));
 }
 
+TEST_F(OtlpMetricsTest, a_very_short_delta_comes_with_the_total_before_it_too) {
+  ASSERT_TRUE(send(counter(kDelta, sample_time_now(), 5)));
+  EXPECT_EQ(values_of(R"({__name__="a_total"})"), (std::vector{0.0, 5.0}));
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector
