@@ -52,11 +52,13 @@ struct ScrapeSettings {
   /// How long `up` is 0 for a service that has lost all its instances.
   std::chrono::milliseconds keep_down_for = std::chrono::hours(1);
   std::vector<StaticTarget> targets = {};
+  /// Further targets are not scraped.
+  std::size_t max_targets = 5000;
 
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ScrapeSettings, (),
-                      (enabled, interval, timeout, max_body_size, max_samples, keep_down_for, targets))
+                      (enabled, interval, timeout, max_body_size, max_samples, keep_down_for, targets, max_targets))
 
 /// Which of an OTLP sender's attributes become labels of its series.
 struct OtlpMetricsSettings {
@@ -67,8 +69,14 @@ struct OtlpMetricsSettings {
   std::vector<std::string> promote_resource_attributes = {};
   /// Adds the label otel_scope_name.
   bool promote_scope_name = false;
+  /// A cumulative series that began in the last five minutes gets a 0 at its start time.
+  bool zero_at_start = false;
+  /// A point's attributes `job` and `instance` get the prefix exported_ instead of being overwritten.
+  bool keep_clashing_attributes = false;
 };
-BOOST_DESCRIBE_STRUCT(OtlpMetricsSettings, (), (derive_instance, promote_resource_attributes, promote_scope_name))
+BOOST_DESCRIBE_STRUCT(OtlpMetricsSettings, (),
+                      (derive_instance, promote_resource_attributes, promote_scope_name, zero_at_start,
+                       keep_clashing_attributes))
 
 struct MetricsSettings {
   std::chrono::milliseconds retention = std::chrono::days(15);

@@ -80,6 +80,8 @@ class Head {
   const std::string& exemplars() const { return exemplars_; }
   TimeRange range() const { return range_; }
   std::uint64_t samples() const { return samples_; }
+  /// The number of exemplars that kMaxHeadExemplarBytes has cost.
+  std::uint64_t thinned_exemplars() const { return thinned_exemplars_; }
   std::size_t active_series() const { return active_series_; }
   /// When the latest write to the series was abandoned. The lowest time if that write was stored.
   Timestamp refused_at(SeriesId series) const { return series_[series].refused_at; }
@@ -102,8 +104,7 @@ class Head {
   void adopt_indexed_series();
   void set_newest(SeriesId series, Newest newest);
   std::optional<SampleDrop> find_or_add(const Labels& labels, const Limits& limits, SeriesId& series);
-  std::string encode_samples(std::span<const LabelledSample> samples, const Limits& limits, Prepared& prepared,
-                             WriteReport& report);
+  std::string encode_samples(const SeriesWrite& write, const Limits& limits, Prepared& prepared, WriteReport& report);
   std::string encode_exemplars(std::span<const LabelledExemplar> exemplars, const Limits& limits);
   bool apply(std::string_view samples, std::string_view exemplars);
 
@@ -115,6 +116,7 @@ class Head {
   std::string exemplars_;
   TimeRange range_ = kEmptyRange;
   std::uint64_t samples_ = 0;
+  std::uint64_t thinned_exemplars_ = 0;
   std::size_t active_series_ = 0;
   Timestamp refused_at_ = kNever;
 };

@@ -15,6 +15,7 @@
 
 #include "platform/collector/metrics/otlp_names.h"
 #include "skerry/base/encoding.h"
+#include "skerry/telemetry/attribute.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -25,6 +26,10 @@ using OtlpExemplars = google::protobuf::RepeatedPtrField<otlp_metrics::Exemplar>
 /// A point expands to many series, so a request is written in parts of this size.
 constexpr std::size_t kMaxPendingLabelBytes = 1024 * 1024;
 constexpr std::size_t kMaxOtlpNameBytes = 1024;
+/// Leaves job and instance whole.
+constexpr std::size_t kMaxCutValueBytes = 2 * kMaxOtlpNameBytes + 1;
+/// An older start is not written: the collector may only have missed the series so far, and it would seem to jump.
+constexpr Timestamp kMaxStartAge = 5 * 60 * 1000;
 constexpr double kInfiniteBound = std::numeric_limits<double>::infinity();
 
 Timestamp milliseconds_of(std::uint64_t nanoseconds) { return static_cast<Timestamp>(nanoseconds / 1'000'000); }
@@ -38,6 +43,17 @@ std::size_t memory_of(const Labels& labels) {
   std::size_t bytes = 0;
   for (const Label& label : labels) bytes += sizeof(Label) + label.name.size() + label.value.size();
   return bytes;
+}
+
+// One long value, such as Java's class path in process.command_args, must not cost the other attributes.
+Labels with_long_values_cut(Labels labels) {
+  std::size_t bytes = 0;
+  for (const Label& label : labels) bytes += label.name.size() + label.value.size();
+  if (bytes <= kMaxSeriesLabelBytes) return labels;
+  std::vector<Label> cut;
+  for (const Label& label : labels)
+    cut.push_back({label.name, telemetry::bounded_text(label.value, kMaxCutValueBytes)});
+  return Labels(std::move(cut));
 }
 
 struct ClassicBuckets {
@@ -115,6 +131,14 @@ std::uint64_t mixed_with(std::uint64_t hash, std::string_view text) {
   return (hash + std::hash<std::string_view>()(text)) * 0x9E3779B97F4A7C15U;
 }
 
+// Whatever their order.
+template <class Attributes>
+std::uint64_t hash_of_attributes(const Attributes& attributes) {
+  std::uint64_t sum = 0;
+  for (const auto& attribute : attributes) sum += std::hash<std::string>()(attribute.SerializeAsString());
+  return sum;
+}
+
 class OtlpTranslator {
  public:
   OtlpTranslator(SeriesStore& store, DeltaTotals& deltas, SenderInstances& instances)
@@ -140,7 +164,7 @@ class OtlpTranslator {
     if (latest_ > 0 && !info.empty() && !(job_.empty() && instance_.empty() && derived_instance_.empty())) {
       name_ = "target_info";
       is_delta_ = false;
-      point_ = {.labels = with_target(std::move(info)), .time = latest_};
+      point_ = {.labels = with_long_values_cut(with_target(std::move(info))), .time = latest_};
       add_sample("", 1);
     }
     flush();
@@ -161,7 +185,10 @@ class OtlpTranslator {
     /// In nanoseconds.
     std::uint64_t start = 0;
     std::uint64_t end = 0;
+    /// Of a delta. Points with different attributes may get the same labels, and are no retries of each other.
+    std::uint64_t stream = 0;
     bool is_stale = false;
+    bool is_quantile = false;
   };
 
   void identify(const otlp_metrics::ResourceMetrics& resource, const Labels& info) {
@@ -192,15 +219,32 @@ class OtlpTranslator {
     if (labels.get("instance").empty() && (!is_delta_ || settings_.derive_instance)) {
       labels.set("instance", derived_instance_);
     }
-    if (!job_.empty()) labels.set("job", job_);
-    if (!instance_.empty()) labels.set("instance", instance_);
+    set_identity(labels, "job", job_);
+    set_identity(labels, "instance", instance_);
     return labels;
+  }
+
+  void set_identity(Labels& labels, std::string_view name, const std::string& value) const {
+    if (value.empty()) return;
+    if (const std::string_view own = labels.get(name);
+        settings_.keep_clashing_attributes && !own.empty() && own != value) {
+      std::string kept = "exported_" + std::string(name);
+      while (!labels.get(kept).empty()) kept.insert(0, "exported_");
+      labels.set(kept, std::string(own));
+    }
+    labels.set(name, value);
   }
 
   void reject(std::optional<std::size_t> point, std::string_view why) {
     if (!point) return;
     rejected_[*point] = true;
     if (message_.empty()) message_ = why;
+  }
+
+  /// For what does not reach the store, which counts its own drops.
+  void refuse_point(std::string_view why, SampleDrop reason = SampleDrop::kInvalidPoint) {
+    store_.count_drop(service_, reason);
+    reject(point_.number, why);
   }
 
   void begin_metric(const otlp_metrics::Metric& metric, std::string type, int temporality) {
@@ -210,6 +254,7 @@ class OtlpTranslator {
     const bool fits = metric.name().size() + metric.unit().size() <= kMaxOtlpNameBytes;
     name_ = fits ? prometheus_metric_name(metric.name(), metric.unit(), suffix) : "";
     is_delta_ = temporality == otlp_metrics::AGGREGATION_TEMPORALITY_DELTA;
+    is_counted_ = type != "gauge";
     if (!name_.empty())
       metadata_.push_back({name_, std::move(type), metric.description(), prometheus_unit(metric.unit())});
   }
@@ -241,12 +286,13 @@ class OtlpTranslator {
               .time = milliseconds_of(point.time_unix_nano()),
               .start = point.start_time_unix_nano(),
               .end = point.time_unix_nano(),
+              .stream = is_delta_ ? stream_ + hash_of_attributes(point.attributes()) : 0,
               .is_stale = (point.flags() & otlp_metrics::DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0};
     rejected_.push_back(false);
     if (name_.empty()) {
-      reject(point_.number, "a metric needs a name with letters or digits, of at most 1024 bytes");
+      refuse_point("a metric needs a name with letters or digits, of at most 1024 bytes");
     } else if (memory_of(point_.labels) > 2 * kMaxSeriesLabelBytes) {
-      reject(point_.number, drop_advice(SampleDrop::kInvalidLabels));
+      refuse_point(drop_advice(SampleDrop::kInvalidLabels), SampleDrop::kInvalidLabels);
     } else {
       latest_ = std::max(latest_, point_.time);
     }
@@ -255,6 +301,9 @@ class OtlpTranslator {
 
   void add_number(const otlp_metrics::NumberDataPoint& point) {
     if (!begin_point(point)) return;
+    // A lower total would look like a reset, after which all of it counts as an increase.
+    if (is_delta_ && is_counted_ && number_in(point) < 0)
+      return refuse_point("a monotonic sum cannot have a negative delta");
     add_sample("", number_in(point));
     for (const auto& exemplar : point.exemplars()) add_exemplar(exemplar);
   }
@@ -264,8 +313,8 @@ class OtlpTranslator {
     if (!begin_point(point)) return;
     std::optional<ClassicBuckets> buckets = classic_buckets(point, unit);
     if (!buckets) {
-      return reject(point_.number,
-                    "a histogram needs at most 1024 ascending bounds and one more count, or a scale from -10 to 20");
+      return refuse_point(
+          "a histogram needs at most 1024 ascending bounds and one more count, or a scale from -10 to 20");
     }
     if (point.has_sum()) add_sample("_sum", point.sum());
     add_sample("_count", static_cast<double>(point.count()));
@@ -288,10 +337,11 @@ class OtlpTranslator {
   void add_summary(const otlp_metrics::SummaryDataPoint& point) {
     if (!begin_point(point)) return;
     if (std::cmp_greater(point.quantile_values_size(), kMaxBucketsPerPoint)) {
-      return reject(point_.number, "a summary has more than 1024 quantiles");
+      return refuse_point("a summary has more than 1024 quantiles");
     }
     add_sample("_sum", point.sum());
     add_sample("_count", static_cast<double>(point.count()));
+    point_.is_quantile = true;
     for (const auto& quantile : point.quantile_values()) {
       point_.labels.set("quantile", bound_label(quantile.quantile()));
       add_sample("", quantile.value());
@@ -306,20 +356,30 @@ class OtlpTranslator {
     Sample sample{point_.time, point_.is_stale ? stale_marker() : value};
     if (is_delta_ && !point_.is_stale) {
       const std::optional<DeltaTotals::Total> total =
-          deltas_.add(service_, series, {stream_, point_.start, point_.end, value});
+          deltas_.add(service_, series, {point_.stream, point_.start, point_.end, value});
       if (!total || total->is_outdated) {
         const SampleDrop reason = total ? SampleDrop::kOutOfOrder : SampleDrop::kSeriesLimit;
-        store_.count_drop(service_, reason);
-        return reject(point_.number, drop_advice(reason));
+        return refuse_point(drop_advice(reason), reason);
       }
       sample = total->sample;
       if (total->before) {
         samples_.push_back({&series, *total->before});
         points_.emplace_back();
       }
+    } else if (settings_.zero_at_start && is_counted_ && !point_.is_stale && !point_.is_quantile) {
+      add_start(series);
     }
     samples_.push_back({&series, sample});
     points_.push_back(point_.number);
+  }
+
+  // The store takes it only if the series has no newer sample, so once after each start.
+  void add_start(const Labels& series) {
+    const Timestamp start = std::min(milliseconds_of(point_.start), point_.time - 1);
+    if (point_.start == 0 || point_.start >= point_.end || point_.time - start > kMaxStartAge) return;
+    optional_.push_back(static_cast<std::uint32_t>(samples_.size()));
+    samples_.push_back({&series, {start, 0}});
+    points_.emplace_back();
   }
 
   /// For the series of the last sample.
@@ -336,7 +396,8 @@ class OtlpTranslator {
 
   void flush() {
     if (!error_ && !samples_.empty()) {
-      Result<WriteReport> report = store_.write(service_, {samples_, exemplars_, metadata_});
+      Result<WriteReport> report =
+          store_.write(service_, {samples_, exemplars_, metadata_, WriteOrigin::kSender, optional_});
       if (report) {
         for (const std::uint32_t position : report->rejected) reject(points_[position], report->message);
       } else {
@@ -346,6 +407,7 @@ class OtlpTranslator {
     series_.clear();
     samples_.clear();
     points_.clear();
+    optional_.clear();
     exemplars_.clear();
     metadata_.clear();
     pending_bytes_ = 0;
@@ -371,12 +433,15 @@ class OtlpTranslator {
   Timestamp latest_ = 0;
   std::string name_;
   bool is_delta_ = false;
+  /// A counter, histogram or summary.
+  bool is_counted_ = false;
   CurrentPoint point_;
 
   // The next write. points_ has the point of each sample.
   std::deque<Labels> series_;
   std::vector<LabelledSample> samples_;
   std::vector<std::optional<std::size_t>> points_;
+  std::vector<std::uint32_t> optional_;
   std::vector<LabelledExemplar> exemplars_;
   std::vector<MetricMetadata> metadata_;
   std::size_t pending_bytes_ = 0;

@@ -163,6 +163,7 @@ TEST_F(OtlpMetricsTest, a_bad_point_is_rejected_alone) {
                                     data_points { time_unix_nano: 5 count: 1 sum: 1 } } })");
   EXPECT_EQ(outcome->accepted, 1U);
   EXPECT_EQ(outcome->rejected, 4U);
+  EXPECT_EQ(dropped(SampleDrop::kInvalidPoint), 3U);
   EXPECT_EQ(select().size(), 1U);
 }
 
@@ -228,6 +229,69 @@ TEST_F(OtlpMetricsTest, settings_turn_resources_and_scopes_into_labels) {
   EXPECT_EQ(newest("a_total"),
             (Values{{R"({instance="a:7", job="cart", k8s_pod_name="a", otel_scope_name="lib"})", 4}}));
   EXPECT_EQ(newest("target_info"), (Values{{R"({instance="a:7", job="cart", k8s_pod_name="a", process_pid="7"})", 1}}));
+}
+
+TEST_F(OtlpMetricsTest, deltas_whose_attributes_give_the_same_labels_add_up) {
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    ASSERT_TRUE(send(R"(metrics { name: "a" sum { is_monotonic: true aggregation_temporality: 1
+      data_points { NOW as_int: 1 attributes { key: "job" value { string_value: "mail" } } }
+      data_points { NOW as_int: 20 attributes { key: "job" value { string_value: "report" } } }
+      data_points { NOW as_int: 300 attributes { key: "empty" value { string_value: "" } } } } })",
+                     pod("a")));
+    EXPECT_EQ(newest("a_total"), (Values{{R"({job="cart"})", 321}}));
+  }
+}
+
+TEST_F(OtlpMetricsTest, a_negative_delta_does_not_lower_a_counter) {
+  ASSERT_TRUE(send(counter(kDelta, 0, 10)));
+  pass(std::chrono::seconds(1));
+  EXPECT_EQ(send(counter(kDelta, 0, -3))->rejected, 1U);
+  EXPECT_EQ(newest("a_total").at("{}"), 10);
+}
+
+TEST_F(OtlpMetricsTest, a_long_attribute_does_not_cost_the_target_info) {
+  const std::string path = "attributes { key: 'path' value { string_value: '" + std::string(20'000, 'p') + "' } }";
+  ASSERT_TRUE(send(counter(kCumulative, 0, 1), pod("a") + path));
+  ASSERT_EQ(newest("target_info").size(), 1U);
+  EXPECT_TRUE(newest("target_info").begin()->first.contains(R"(k8s_pod_name="a")"));
+  EXPECT_EQ(dropped(SampleDrop::kInvalidLabels), 0U);
+}
+
+TEST_F(OtlpMetricsTest, a_cumulative_series_can_begin_with_a_zero_at_each_start) {
+  settings_.otlp.zero_at_start = true;
+  reopen();
+  const std::string series = R"({__name__="a_total"})";
+  ASSERT_TRUE(send(counter(kCumulative, sample_time_now() - 3'600'000, 2)));
+  EXPECT_EQ(values_of(series), (std::vector{2.0})) << "it has been counting for long";
+  for (const int value : {3, 4}) {
+    pass(std::chrono::seconds(10));
+    const Timestamp start = sample_time_now() - 1000;
+    ASSERT_EQ(send(counter(kCumulative, start, value))->rejected, 0U);
+    pass(std::chrono::seconds(10));
+    ASSERT_EQ(send(counter(kCumulative, start, value))->rejected, 0U);
+  }
+  EXPECT_EQ(values_of(series), (std::vector{2.0, 0.0, 3.0, 3.0, 0.0, 4.0, 4.0}));
+  EXPECT_EQ(dropped(SampleDrop::kOutOfOrder), 0U);
+  ASSERT_TRUE(send(R"(metrics { name: "g" sum { aggregation_temporality: 2 data_points { NOW as_int: 4 } } }
+    metrics { name: "s" summary { data_points { NOW count: 2 quantile_values { quantile: 0.5 value: 7 } } } })"));
+  EXPECT_EQ(values_of(R"({__name__="g"})"), (std::vector{4.0}));
+  EXPECT_EQ(values_of(R"({__name__="s", quantile="0.5"})"), (std::vector{7.0}));
+  EXPECT_EQ(values_of(R"({__name__="s_count"})"), (std::vector{0.0, 2.0}));
+}
+
+TEST_F(OtlpMetricsTest, an_attribute_named_job_can_be_kept) {
+  settings_.otlp.keep_clashing_attributes = true;
+  reopen();
+  ASSERT_TRUE(send(R"(metrics { name: "g" gauge {
+    data_points { NOW as_int: 1 attributes { key: "job" value { string_value: "mail" } } }
+    data_points { NOW as_int: 2 attributes { key: "job" value { string_value: "cart" } } } } })",
+                   pod("a")));
+  EXPECT_EQ(newest("g"), (Values{{R"({exported_job="mail", job="cart"})", 1}, {R"({job="cart"})", 2}}));
+}
+
+TEST_F(OtlpMetricsTest, a_very_short_delta_comes_with_the_total_before_it_too) {
+  ASSERT_TRUE(send(counter(kDelta, sample_time_now(), 5)));
+  EXPECT_EQ(values_of(R"({__name__="a_total"})"), (std::vector{0.0, 5.0}));
 }
 
 }  // namespace

@@ -83,10 +83,10 @@ void Scraper::update_targets(Scope& scope, http::Client& client) {
   if (directory_ == nullptr || !directory_->is_ready()) {
     std::erase_if(found, [](const ScrapeTarget& target) { return target.kind == ScrapeTarget::Kind::kLostService; });
   }
-  const std::size_t kept = std::min(found.size(), kMaxScrapeTargets);
+  const std::size_t kept = std::min(found.size(), settings_.max_targets);
   if (kept < found.size() && skipped_targets_.value() == 0) {
-    log::warning("there are too many targets to scrape; use Prometheus with /api/v1/http_sd",
-                 {{"limit", static_cast<std::int64_t>(kMaxScrapeTargets)}});
+    log::warning("there are too many targets to scrape; raise telemetry.metrics.scrape.max_targets",
+                 {{"limit", static_cast<std::int64_t>(settings_.max_targets)}});
   }
   skipped_targets_.set(static_cast<double>(found.size() - kept));
   found.resize(kept);
@@ -104,6 +104,7 @@ void Scraper::update_targets(Scope& scope, http::Client& client) {
     if (loops_.contains(target) || ending.contains(target.labels)) continue;
     const auto loop = loops_[target] = std::make_shared<Loop>();
     loop->status = {.target = target, .timeout = std::min(settings_.timeout, target.interval)};
+    loop->bearer_token = target.bearer_token;
     scope.go([this, loop, &client] { return run_loop(loop, &client); });
   }
 }
@@ -136,18 +137,20 @@ Task<> Scraper::run_loop(std::shared_ptr<Loop> loop, http::Client* client) {
 
 Task<> Scraper::scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* client, Timestamp time) {
   const auto start = steady_now();
-  bool holds_slot = false;
+  Room room;
   const Defer release([&] {
-    if (holds_slot) slots_.release();
+    if (room.shared_bytes > 0) shared_bytes_.release(room.shared_bytes);
+    if (room.has_overflow_slot) overflow_slots_.release();
   });
-  Result<ScrapedPage> page =
-      co_await with_timeout(loop->status.timeout, fetch(&loop->status.target, client, &holds_slot)).result();
+  Result<ScrapedPage> page = co_await with_timeout(loop->status.timeout, fetch(loop, client, &room)).result();
   if (!page && page.error().code() == Code::kDeadlineExceeded) {
     page = fail(Error::deadline_exceeded("no complete response within {} ms", loop->status.timeout.count()));
   }
   // Microseconds are precise enough, and compress better.
   const auto micros = std::chrono::duration_cast<std::chrono::microseconds>(steady_now() - start);
   const double seconds = static_cast<double>(micros.count()) / 1e6;
+  co_await parse_slots_.acquire();
+  const Defer parsed([this] { parse_slots_.release(); });
   Result<> recorded = co_await blocking([&] { return recorder->record(time, seconds, page); }).result();
   {
     const std::scoped_lock lock(mutex_);
@@ -159,21 +162,22 @@ Task<> Scraper::scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* clien
   co_await std::move(recorded);
 }
 
-Task<ScrapedPage> Scraper::fetch(const ScrapeTarget* target, http::Client* client, bool* holds_slot) {
+Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, Room* room) {
+  const ScrapeTarget* target = &loop->status.target;
   if (target->kind == ScrapeTarget::Kind::kCollector) co_return ScrapedPage{own_metrics_.text()};
   if (target->kind == ScrapeTarget::Kind::kLostService)
     co_return Error::unavailable("the service has no registered instance");
   const telemetry::AttachTelemetry unobserved(telemetry::Telemetry::none());
   http::Request request = co_await http::request_to("GET", target->url);
   co_await request.headers.add("accept", kScrapeAccept);
-  if (!target->bearer_token.empty() && !request.headers.add("authorization", "Bearer " + target->bearer_token)) {
+  Secret& token = loop->bearer_token;
+  if (!token.file.empty()) co_await blocking([&token] { token.reread(); });
+  if (!token.value.empty() && !request.headers.add("authorization", "Bearer " + token.value)) {
     co_return Error::invalid_argument("bearer_token has characters that a header cannot hold");
   }
   http::Response response = co_await client->send(std::move(request));
   if (response.status != 200) co_return Error::unavailable("the target answered with status {}", response.status);
-  co_await slots_.acquire();
-  *holds_slot = true;
-  Result<std::string> body = co_await response.body.read_all(settings_.max_body_size.value).result();
+  Result<std::string> body = co_await read_page(std::move(response.body), room).result();
   if (!body && body.error().code() == Code::kResourceExhausted) {
     co_return Error::resource_exhausted("the response exceeds {} bytes; raise telemetry.metrics.scrape.max_body_size",
                                         settings_.max_body_size.value);
@@ -181,6 +185,24 @@ Task<ScrapedPage> Scraper::fetch(const ScrapeTarget* target, http::Client* clien
   const bool is_open_metrics = http::media_type_of(response.headers) == "application/openmetrics-text";
   std::string text = co_await std::move(body);
   co_return ScrapedPage{std::move(text), is_open_metrics ? ExpositionFormat::kOpenMetrics : ExpositionFormat::kText};
+}
+
+Task<std::string> Scraper::read_page(http::Body body, Room* room) {
+  const std::uint64_t limit = settings_.max_body_size.value;
+  if (body.size().value_or(0) > limit) co_return Error::resource_exhausted("the page is too large");
+  std::string text;
+  for (;;) {
+    const std::optional<std::string> chunk = co_await body.read();
+    if (!chunk) co_return std::move(text);
+    if (chunk->size() > limit - text.size()) co_return Error::resource_exhausted("the page is too large");
+    if (!room->has_overflow_slot && shared_bytes_.try_acquire(chunk->size())) {
+      room->shared_bytes += chunk->size();
+    } else if (!room->has_overflow_slot) {
+      co_await overflow_slots_.acquire();
+      room->has_overflow_slot = true;
+    }
+    text += *chunk;
+  }
 }
 
 void Scraper::add_routes(http::Routes& routes) {

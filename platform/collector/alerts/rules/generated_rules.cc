@@ -259,6 +259,14 @@ class PlatformRules {
           "warning", "The collector {{ if $labels.reason }}does not measure{{ else }}rejects{{ end }} some spans",
           "{{ if $labels.reason }}Raise the limits under telemetry.analysis.span_metrics.{{ else }}They are invalid or "
           "too large, or more services send than telemetry.traces.max_services allows.{{ end }}");
+    alert("CollectorRefusesData", grows("skerry_collector_unreadable_total"), "warning",
+          "The collector refuses OTLP {{ $labels.unit }}",
+          "They are malformed or too large. The collector's log has the cause.");
+    alert("CollectorSkipsTargets", "skerry_collector_skipped_targets > 0", "warning",
+          "{{ $value }} targets are not scraped", "There are too many. Raise telemetry.metrics.scrape.max_targets.");
+    alert("ElasticsearchFailing", keeps_growing("skerry_collector_elasticsearch_failed_requests_total"), "warning",
+          "Requests to Elasticsearch keep failing",
+          "Log lines wait on disk within their quotas. The collector's log has the cause.");
     alert("ElasticsearchMissesLogLines",
           grows(R"(skerry_collector_elasticsearch_lines_total{outcome=~"rejected|dropped"})"), "warning",
           "Log lines for Elasticsearch were {{ $labels.outcome }}", "The collector's log has the cause.");
@@ -268,6 +276,11 @@ class PlatformRules {
     alert("RulesFailing", keeps_growing("skerry_rule_evaluation_failures_total") + "\nor skerry_rule_files_invalid > 0",
           "warning", "A rule fails, or a rule file is refused",
           "Its alerts cannot begin or end. /api/v1/rules on the query port names the rule and the cause.");
+    // A tenth of the evaluations of one group, since a busy moment may cost a few.
+    const std::chrono::duration<double> interval = settings_.evaluation_interval;
+    alert("RulesLate", fmt::format("rate(skerry_rule_group_iterations_missed_total[5m]) * {} > 0.1", interval.count()),
+          "warning", "Rules miss their evaluations",
+          "Their alerts begin and end late. The collector's log names the groups.");
     // A notification that has failed is sent again after the group interval.
     const std::string range = promql::format_duration(settings_.generated_rules.rate_window +
                                                       settings_.route.group_interval.value_or(std::chrono::minutes(5)));
