@@ -26,8 +26,9 @@ void with_reflection(const std::string& yaml, const FixtureBody& body) {
 /// The names under which "forged" arrived.
 Task<std::string> forged_arrivals(Fixture* f, std::string target = "/") {
   http::Request request = f->request("GET", std::move(target));
-  for (const char* name : {"x-forwarded-host", "x-forwarded-user", "x_forwarded_user", "forwarded", "x-original-url",
-                           "x_rewrite_url", "proxy", "true-client-ip", "x-client-dn", "x_client_dn"})
+  for (const char* name :
+       {"x-forwarded-host", "x-forwarded-user", "x_forwarded_user", "forwarded", "x-original-url", "x_rewrite_url",
+        "script_name", "path_info", "proxy", "true-client-ip", "x-client-dn", "x_client_dn"})
     request.headers.add_validated(name, "forged");
   const Answer answer = co_await Fixture::ask(&f->client, std::move(request));
   EXPECT_EQ(answer.status, 200) << answer.body;
@@ -97,6 +98,26 @@ routes: [{path: /, service: app, auth: sso}])";
     EXPECT_EQ(answer.header("seen-seen-x-real-ip"), "127.0.0.1");
     EXPECT_EQ(answer.header("seen-seen-x-original-url"), "");
   });
+}
+
+TEST(GatewayHeaderTrust, a_forged_header_chooses_neither_route_nor_counter) {
+  const char* yaml = R"(
+defaults: {service: app}
+routes:
+- {path: /internal, match_headers: {x-real-ip: 10.*}}
+- {path: /limited, quota: {requests: 1, per: 300d, by: "header:x-real-ip"}})";
+  with_reflection(yaml, [](Fixture* f) -> Task<> {
+    EXPECT_EQ((co_await f->get("/internal", {{"x-real-ip", "10.0.0.1"}})).status, 404);
+    EXPECT_EQ((co_await f->get("/limited", {{"x-real-ip", "10.0.0.1"}})).status, 200);
+    EXPECT_EQ((co_await f->get("/limited", {{"x-real-ip", "10.0.0.2"}})).status, 429);
+  });
+}
+
+TEST(GatewayHeaderTrust, a_rule_can_set_the_script_name) {
+  with_reflection("routes: [{path: /, service: app, request_headers: {set: {SCRIPT_NAME: /app}}}]",
+                  [](Fixture* f) -> Task<> {
+                    EXPECT_EQ((co_await f->get("/", {{"script_name", "forged"}})).header("seen-script_name"), "/app");
+                  });
 }
 
 TEST(GatewayHeaderTrust, header_rules_have_the_last_word) {

@@ -5,6 +5,7 @@
 
 #include "platform/gateway/cache/cache_settings.h"
 #include "platform/gateway/chain/request_context.h"
+#include "platform/gateway/forwarding/forwarding_headers.h"
 #include "platform/gateway/routing/header_spelling.h"
 #include "skerry/http/internal/characters.h"
 
@@ -18,7 +19,7 @@ constexpr std::string_view kCredentialWords[] = {"auth",   "cookie",   "token", 
 /// Appends what a trusted proxy says about the request, which services put into links, except the client's address.
 void append_forwarding(std::string& key, const http::Headers& headers) {
   for (auto [name, value] : headers) {
-    if (name.starts_with("x-forwarded-") && name != "x-forwarded-for")
+    if ((name.starts_with("x-forwarded-") && name != "x-forwarded-for") || is_override_header(name))
       key.append("\n").append(name).append(":").append(value);
     while (name == "forwarded" && !value.empty()) {
       const std::string_view pair = value.substr(0, value.find_first_of(",;"));

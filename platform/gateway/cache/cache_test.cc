@@ -247,12 +247,16 @@ TEST(GatewayCache, callers_with_credentials_share_only_public_responses_and_only
 }
 
 TEST(GatewayCache, bypasses_requests_that_override_their_method_or_path) {
-  with_cache(cached_route(), [](Origin* o) -> Task<> {
+  const std::string trust =
+      "trusted_proxies: [127.0.0.1]\ntrusted_headers: [x-original-url, x-rewrite-url, script_name]\n";
+  with_cache(trust + cached_route(), [](Origin* o) -> Task<> {
     int call = 0;
     for (const char* name :
          {"x-http-method-override", "x-http-method", "x-method-override", "x-original-url", "x-rewrite-url"}) {
       EXPECT_EQ(co_await o->get("/", {{name, "other"}}), fmt::format("{} fwd=bypass", ++call));
     }
+    EXPECT_EQ(co_await o->get("/", {{"script_name", "/other"}}), "6 fwd=uri-miss; stored");
+    EXPECT_EQ(co_await o->get("/"), "7 fwd=uri-miss; stored");
   });
 }
 

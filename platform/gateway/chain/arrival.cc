@@ -55,7 +55,7 @@ void note_arrival(RequestContext& context, const GatewayOptions& options) {
   if (options.trusted_headers) {
     remove_untrusted_headers(request.headers, context.from_trusted_proxy, *options.trusted_headers);
     adopt_forwarded_host(request);
-  } else if (!proxies.empty()) {
+  } else {
     remove_untrusted_headers(request.headers, context.from_trusted_proxy);
   }
   if (context.from_trusted_proxy) context.client_address = client_behind_proxy(request.headers, proxies);

@@ -10,8 +10,9 @@ namespace skerry::platform::gateway {
 namespace {
 
 constexpr std::string_view kForwardingHeaders[] = {"x-forwarded-*", "forwarded", "x-real-ip"};
-/// A CGI program takes `Proxy` for its HTTP_PROXY variable.
-constexpr std::string_view kOverrideHeaders[] = {"x-original-url", "x-rewrite-url", "proxy"};
+/// A CGI program takes `Proxy` for its HTTP_PROXY variable, and gunicorn cuts `SCRIPT_NAME` off the path.
+constexpr std::string_view kOverrideHeaders[] = {"x-original-url", "x-rewrite-url", "script_name", "path_info",
+                                                 "proxy"};
 /// What particular proxies and CDNs send instead, and frameworks believe.
 constexpr std::string_view kVendorHeaders[] = {"cf-connecting-ip",
                                                "client-ip",

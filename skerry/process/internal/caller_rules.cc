@@ -40,6 +40,9 @@ Readings readings_of(std::string_view method, std::string_view path, const http:
       readings.methods.push_back(value);
     } else if (is("x-original-url") || is("x-rewrite-url")) {
       readings.paths.push_back(value.substr(0, value.find('?')));
+    } else if (is("script_name") || is("path_info")) {
+      // WSGI servers differ in what they leave of the path.
+      readings.paths.emplace_back("/");
     }
   }
   return readings;

@@ -58,6 +58,8 @@ TEST(CallerRules, also_apply_to_a_method_or_path_in_a_header) {
     EXPECT_TRUE(allows(name, "/pub?page=2")) << name;
     EXPECT_FALSE(allows(name, "/admin")) << name;
   }
+  EXPECT_FALSE(allows("SCRIPT_NAME", "/pub"));
+  EXPECT_FALSE(allows("PATH_INFO", "/admin"));
 }
 
 }  // namespace
