@@ -137,6 +137,11 @@ bool has_expired(const X509* certificate) {
   return time_of(X509_get0_notAfter(certificate)) <= std::chrono::floor<std::chrono::seconds>(system_now());
 }
 
+bool is_valid_now(const X509* certificate) {
+  return time_of(X509_get0_notBefore(certificate)) <= std::chrono::floor<std::chrono::seconds>(system_now()) &&
+         !has_expired(certificate);
+}
+
 bool links_to_issuer(const X509* certificate) {
   const std::unique_ptr<AUTHORITY_INFO_ACCESS, decltype(&AUTHORITY_INFO_ACCESS_free)> links(
       static_cast<AUTHORITY_INFO_ACCESS*>(X509_get_ext_d2i(certificate, NID_info_access, nullptr, nullptr)),
@@ -227,7 +232,7 @@ int choose_certificate(SSL* connection, int*, void* context) {
   for (const ContextPtr& candidate : static_cast<const ServerContext*>(context)->by_certificate) {
     X509* certificate = SSL_CTX_get0_certificate(candidate.get());
     if (X509_check_host(certificate, name, 0, 0, nullptr) != 1) continue;
-    const bool is_usable = !has_expired(certificate);
+    const bool is_usable = is_valid_now(certificate);
     if (is_usable || chosen == nullptr) chosen = candidate.get();
     if (is_usable) break;
   }

@@ -147,6 +147,15 @@ TEST_F(TlsRenewal, an_expired_certificate_neither_replaces_nor_hides_a_valid_one
   });
 }
 
+TEST_F(TlsRenewal, a_certificate_that_is_not_valid_yet_hides_no_valid_one) {
+  run_tls([&]() -> Task<> {
+    const std::shared_ptr<TlsServer> server =
+        co_await TlsServer::make({.certificates = {write("next", {.valid_from = 24h, .valid_until = 48h}),
+                                                   write("a", {.common_name = "valid"})}});
+    EXPECT_EQ(co_await served(server.get()), "valid");
+  });
+}
+
 TEST_F(TlsRenewal, files_are_tried_again_without_a_change) {
   MovedClock clock;
   const auto server = TlsServer::make({.certificates = {write("a", {})}}).value();
