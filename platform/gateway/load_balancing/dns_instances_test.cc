@@ -8,15 +8,25 @@
 #include "skerry/async/sleep.h"
 #include "skerry/net/listener.h"
 #include "skerry/sim/simulation.h"
+#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
 using namespace std::chrono_literals;
 
+class DnsWarnings final : public telemetry::LogSink {
+ public:
+  explicit DnsWarnings(int* count) : count_(count) {}
+  void write(std::string_view line) override { *count_ += line.contains("too many addresses") ? 1 : 0; }
+
+ private:
+  int* const count_;
+};
+
 /// Gives DNS each of the answers in turn, and returns the instances after each. An empty answer is a failure.
-std::vector<std::string> instances_after(const std::string& host,
-                                         const std::vector<std::vector<std::string>>& answers) {
+std::vector<std::string> instances_after(const std::string& host, const std::vector<std::vector<std::string>>& answers,
+                                         telemetry::Telemetry* telemetry = &telemetry::Telemetry::none()) {
   const UpstreamOptions options{
       .scheme = "https", .resolver = std::make_shared<http::AuthorityResolver>(), .connect_timeout = 1s};
   std::vector<std::string> answer;
@@ -30,6 +40,7 @@ std::vector<std::string> instances_after(const std::string& host,
   sim::Simulation simulation;
   (void)simulation.run([&] {
     return with_scope([&](Scope& scope) -> Task<> {
+      const telemetry::AttachTelemetry attached(*telemetry);
       const net::ListenAddress bound = co_await net::bind_listen_address(*net::Address::from_ip("127.0.0.1", 443));
       const std::unique_ptr<net::Listener> listener = co_await net::Listener::open(bound);
       const Live<http::Endpoints> endpoints = co_await options.resolver->resolve(host);
@@ -55,6 +66,15 @@ TEST(DnsInstances, follow_the_name_and_outlast_failed_lookups) {
 TEST(DnsInstances, are_of_one_kind_of_address_that_is_reachable) {
   EXPECT_EQ(instances_after("app.test", {{"2001:db8::1", "127.0.0.1", "2001:db8::2", "127.0.0.2"}}),
             std::vector<std::string>{"127.0.0.1:443 127.0.0.2:443 "});
+}
+
+TEST(DnsInstances, are_at_most_256_with_one_warning) {
+  std::vector<std::string> many(300);
+  for (std::size_t i = 0; i < many.size(); ++i) many[i] = fmt::format("127.0.{}.{}", i / 200, i % 200 + 1);
+  int warnings = 0;
+  telemetry::Telemetry telemetry({.log = {.sink = std::make_unique<DnsWarnings>(&warnings)}});
+  EXPECT_EQ(std::ranges::count(instances_after("app.test", {many}, &telemetry).front(), ' '), 256);
+  EXPECT_EQ(warnings, 1);
 }
 
 TEST(DnsInstances, do_not_replace_an_address_or_localhost) {

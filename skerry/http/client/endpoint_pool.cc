@@ -22,6 +22,8 @@ namespace {
 /// The assumed stream limit of an HTTP/2 connection until the server announces its own.
 constexpr std::size_t kExpectedStreams = 100;
 constexpr std::string_view kHttp2Protocol = "h2";
+/// The DNS cache decides how many of these checks are lookups.
+constexpr std::chrono::seconds kNameCheckInterval{5};
 
 /// Runs one connection setup step with a timeout. The timeout error names the step.
 Task<std::unique_ptr<net::Stream>> within(std::chrono::milliseconds limit, std::string_view step,
@@ -55,6 +57,7 @@ struct EndpointPool::LiveConnection final : ClientConnectionEvents {
   Connection& connection;
   ClientProtocol& protocol;
   bool alive = false;
+  std::string peer_ip;
 };
 
 EndpointPool::EndpointPool(std::shared_ptr<const ClientConfig> config, Endpoint endpoint, ClientRoute route)
@@ -62,7 +65,11 @@ EndpointPool::EndpointPool(std::shared_ptr<const ClientConfig> config, Endpoint 
       endpoint_(std::move(endpoint)),
       route_(std::move(route)),
       settings_(settings_for(config_->settings, route_)),
-      speaks_http2_(!route_.tls_host.empty() || config_->options.protocol == Protocol::kHttp2) {}
+      speaks_http2_(!route_.tls_host.empty() || config_->options.protocol == Protocol::kHttp2) {
+  const net::HostPort& address = endpoint_.address;
+  if (!address.is_unix() && !net::Address::from_ip(address.host, address.port))
+    next_name_check_ = steady_now() + kNameCheckInterval;
+}
 
 EndpointPool::~EndpointPool() = default;
 
@@ -80,7 +87,7 @@ ClientEndpoint EndpointPool::describe() const {
 }
 
 void EndpointPool::on_outcome(const Error* error, int status, std::chrono::nanoseconds latency) {
-  if (error != nullptr ? blames_target(*error) : status >= 500) {
+  if (error != nullptr ? blames_target(*error) : is_failing_status(status)) {
     failing_until_ = steady_now() + kFailingPeriod;
   } else if (error == nullptr) {
     failing_until_.reset();
@@ -108,6 +115,7 @@ Result<std::shared_ptr<ClientExchange>> EndpointPool::start_on(ClientProtocol& p
 
 Task<std::shared_ptr<ClientExchange>> EndpointPool::start(const RequestHead* head, bool end) {
   if (closed_) co_return mark_retry_safe(Error::unavailable("the client is closed"));
+  follow_name();
   if (waiters_.empty()) {
     if (ClientProtocol* protocol = free_connection()) co_return co_await start_on(*protocol, *head, end);
   }
@@ -222,6 +230,7 @@ Task<> EndpointPool::run_connection(std::unique_ptr<net::Stream> stream) {
   const std::shared_ptr<const net::TlsInfo> tls = stream->tls();
   const bool http2 = config_->options.protocol == Protocol::kHttp2 || (tls && tls->protocol == kHttp2Protocol);
   speaks_http2_ = http2;
+  std::string peer_ip = stream->peer_address().ip();
   Connection connection(std::move(stream), config_->options.write_timeout);
   // The protocol and its event handler depend on each other; the forwarder breaks the cycle.
   struct Forward final : ClientConnectionEvents {
@@ -236,6 +245,7 @@ Task<> EndpointPool::run_connection(std::unique_ptr<net::Stream> stream) {
   const auto make = http2 ? &make_http2_client : &make_http1_client;
   std::unique_ptr<ClientProtocol> protocol = make(connection, forward, settings_);
   LiveConnection live(*this, connection, *protocol);
+  live.peer_ip = std::move(peer_ip);
   connection.set_protocol(std::move(protocol));
   forward.to = &live;
   live_.push_back(&live);
@@ -249,6 +259,25 @@ Task<> EndpointPool::run_connection(std::unique_ptr<net::Stream> stream) {
   if (closed_) live.protocol.drain();
   serve_waiters();
   co_await connection.run();
+}
+
+void EndpointPool::follow_name() {
+  if (!next_name_check_ || live_.empty() || steady_now() < *next_name_check_) return;
+  next_name_check_ = TimePoint::max();
+  go_named("http client name check", &EndpointPool::leave_old_addresses, shared_from_this());
+}
+
+Task<> EndpointPool::leave_old_addresses(std::shared_ptr<EndpointPool> self) {
+  const ClientOptions& options = self->config_->options;
+  const Result<std::vector<net::Address>> current =
+      co_await with_timeout(options.connect_timeout, options.dns->resolve(self->endpoint_.address)).result();
+  self->next_name_check_ = steady_now() + kNameCheckInterval;
+  // Working connections outlast an outage of DNS.
+  if (!current) co_return;
+  const std::vector<LiveConnection*> open = self->live_;
+  for (LiveConnection* live : open) {
+    if (live->alive && std::ranges::count(*current, live->peer_ip, &net::Address::ip) == 0) live->protocol.drain();
+  }
 }
 
 void EndpointPool::back_off() { next_attempt_ = steady_now() + backoff_delay(config_->options.backoff, ++failures_); }

@@ -89,6 +89,9 @@ class EndpointPool final : public ExchangeObserver, public std::enable_shared_fr
   /// The part of connect() before the TLS handshake.
   Task<std::unique_ptr<net::Stream>> reach_server();
   Task<> run_connection(std::unique_ptr<net::Stream> stream);
+  /// Now and then, starts leave_old_addresses(). A busy connection would otherwise stay with a server for ever.
+  void follow_name();
+  static Task<> leave_old_addresses(std::shared_ptr<EndpointPool> self);
   void connect_failed(const Error& error);
   void connection_ended(const LiveConnection& connection);
   void back_off();
@@ -107,6 +110,8 @@ class EndpointPool final : public ExchangeObserver, public std::enable_shared_fr
   std::uint32_t in_flight_ = 0;
   std::uint32_t failures_ = 0;
   TimePoint next_attempt_{};
+  /// Not set if the endpoint is an address rather than a name.
+  std::optional<TimePoint> next_name_check_;
   std::optional<TimePoint> failing_until_;
   std::optional<Error> last_failure_;
   bool closed_ = false;

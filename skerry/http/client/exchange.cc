@@ -4,6 +4,8 @@
 #include <charconv>
 #include <utility>
 
+#include "skerry/http/internal/failing_endpoints.h"
+
 namespace skerry::http::internal {
 namespace {
 
@@ -13,7 +15,7 @@ int status_for_balancer(const ResponseHead& head) {
   if (!text || head.status != 200) return head.status;
   int code = 0;
   std::from_chars(text->data(), text->data() + text->size(), code);
-  return code != 0 && http_status(code_from_number(code)) >= 500 ? 500 : head.status;
+  return code != 0 && is_failing_status(http_status(code_from_number(code))) ? 500 : head.status;
 }
 
 }  // namespace

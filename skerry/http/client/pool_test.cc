@@ -310,6 +310,7 @@ TEST(ClientPool, an_endpoint_that_fails_at_once_attracts_no_requests) {
   sim::Simulation simulation({.seed = 1});
   const Result<> outcome = simulation.run([&]() -> Task<> {
     EXPECT_LT(co_await requests_to_broken_instance([] { return Response(500); }), 200);
+    EXPECT_LT(co_await requests_to_broken_instance([] { return Response(429); }), 200);
     EXPECT_LT(co_await requests_to_broken_instance(grpc_failure), 200);
   });
   EXPECT_TRUE(outcome) << outcome.error().to_string();
@@ -358,6 +359,41 @@ TEST(ClientPool, resolves_name_once_and_uses_reachable_address) {
     }
     EXPECT_EQ(look_ups, 1);
   });
+}
+
+Task<std::vector<net::Address>> no_addresses() { co_return Error::unavailable("no answer"); }
+
+TEST(ClientPool, busy_connections_follow_a_name_that_moves_and_outlast_failed_lookups) {
+  for (const Protocol protocol : {Protocol::kHttp1, Protocol::kHttp2}) {
+    sim::Simulation simulation;
+    const Result<> outcome = simulation.run([protocol]() -> Task<> {
+      Server old_server(named_handler("old"));
+      Server new_server(named_handler("new"));
+      const net::Address old_address = co_await old_server.listen(*net::Address::from_ip("127.0.0.1", 80));
+      const net::Address new_address = co_await new_server.listen(*net::Address::from_ip("127.0.0.2", 80));
+      std::vector<net::Address> answer;
+      net::DnsCacheOptions options;
+      options.look_up = [&](const net::HostPort&) { return answer.empty() ? no_addresses() : addresses_of(answer); };
+      ClientOptions client_options{.protocol = protocol};
+      client_options.dns = std::make_shared<net::DnsCache>(std::move(options));
+      Client client(std::move(client_options));
+      std::string servers;
+      const std::vector<std::vector<net::Address>> answers{{old_address}, {}, {new_address}};
+      for (const std::vector<net::Address>& next : answers) {
+        answer = next;
+        for (int second = 0; second < 40; ++second) {
+          EXPECT_TRUE(co_await who_answers(&client).result());
+          co_await sleep(1s);
+        }
+        servers += (co_await who_answers(&client).result()).value_or("nobody") + " ";
+      }
+      EXPECT_EQ(servers, "old old new ");
+      EXPECT_EQ(old_server.counters().connections, 1U);
+      co_await old_server.stop(0s);
+      co_await new_server.stop(0s);
+    });
+    EXPECT_TRUE(outcome) << outcome.error().to_string();
+  }
 }
 
 TEST(ClientPool, explicit_endpoint_overrides_authority) {

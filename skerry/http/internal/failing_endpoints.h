@@ -14,7 +14,10 @@
 
 namespace skerry::http::internal {
 
-/// An endpoint counts as failing from a failure or a 5xx response until its next other response, but no longer than
+/// 429 is how many servers shed load.
+constexpr bool is_failing_status(int status) { return status >= 500 || status == 429; }
+
+/// An endpoint counts as failing from a failure or such a status until its next other response, but no longer than
 /// this, so that it cannot be passed over for good.
 inline constexpr std::chrono::seconds kFailingPeriod{1};
 
