@@ -11,7 +11,7 @@ skerry_fuzzer(config_yaml SRC yaml_fuzzer.cc DEPS skerry::config
 # What a running instance needs of the configuration centre.
 skerry_library(config_subscription
   SRCS gray_release.cc history.cc secrets.cc subscriber.cc subscription.cc registry/journal.cc registry/reports.cc
-       registry/local_copy.cc
+       internal/local_copy.cc
   DEPS skerry::config
   PRIVATE_DEPS skerry::auth_crypto skerry::disk)
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/config/registry/local_copy.h"
+#include "skerry/config/internal/local_copy.h"
 
 #include <string_view>
 #include <system_error>
