@@ -14,7 +14,7 @@ skerry_library(platform_gateway
        limits/limit_stage.cc limits/shared_counters.cc limits/shedding_stage.cc
        load_balancing/upstream.cc load_balancing/upstream_attempt.cc load_balancing/upstream_client.cc
        protection/breaker.cc protection/health_checker.cc protection/mechanism.cc protection/mechanism_board.cc
-       protection/protection_settings.cc protection/route_breakers.cc
+       protection/client_key.cc protection/protection_settings.cc protection/route_breakers.cc
        openapi/api_document.cc openapi/openapi_stage.cc
        releases/fault.cc releases/mirror.cc releases/split.cc
        routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
@@ -25,7 +25,8 @@ skerry_library(platform_gateway
        routing/publish.cc forwarding/forwarding_headers.cc
        load_balancing/dns_instances.cc settings/referenced_files.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
-  PRIVATE_DEPS skerry::auth skerry::grpc skerry::grpc_services skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
+  PRIVATE_DEPS skerry::auth skerry::config_subscription skerry::grpc skerry::grpc_services skerry::redis
+               skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
         forwarding/forwarded_head_test.cc forwarding/grpc_test.cc forwarding/retry_test.cc forwarding/stream_test.cc
         forwarding/websocket_test.cc openapi/api_document_test.cc routing/path_test.cc telemetry/telemetry_test.cc

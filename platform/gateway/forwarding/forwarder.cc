@@ -41,6 +41,10 @@ AttemptOutcome outcome_of(const Result<http::ResponseHead>& head, bool is_grpc) 
   return {.status = effective_status(*head, is_grpc)};
 }
 
+bool is_event_stream(const http::Headers& headers) {
+  return headers.get("content-type").value_or("").starts_with("text/event-stream");
+}
+
 /// A gRPC path ends in /SERVICE/METHOD.
 bool names_service_and_method(std::string_view path) { return path.rfind('/') > 0 && !path.ends_with('/'); }
 
@@ -144,7 +148,11 @@ Task<http::Response> Forwarder::forward() {
     if (!head && pump_ && pump_->failure()) head = fail(Error(*pump_->failure()));
     span.finish(head ? nullptr : &head.error(), head ? head->status : 0);
     const AttemptOutcome outcome = outcome_of(head, context_.is_grpc);
-    report(outcome);
+    if (head && is_judged_by_its_body(*head)) {
+      attempt_->report_later(outcome.status, now_);
+    } else {
+      report(outcome);
+    }
     const Timeout delay = retry_delay(head, outcome, list->instances.size());
     if (!delay && !head) co_return explain(std::move(head).error());
     if (!delay) co_return respond(*std::move(head));
@@ -206,6 +214,11 @@ bool Forwarder::may_be_caused_by_client(const AttemptOutcome& outcome) const {
   // Servers drop uploads that are too slow or too large.
   if (pump_ && exchange_ && pump_->depends_on_client()) return true;
   return outcome.error->code() == Code::kDeadlineExceeded && client_set_timeout_ && !awaits_first_byte_;
+}
+
+// A stream that may last for hours would hold a breaker's probe, and often ends by breaking.
+bool Forwarder::is_judged_by_its_body(const http::ResponseHead& head) const {
+  return head.status < 300 && !is_websocket_ && !context_.is_grpc && !is_event_stream(head.headers);
 }
 
 void Forwarder::report(const AttemptOutcome& outcome) {
@@ -302,7 +315,7 @@ http::Response Forwarder::respond(http::ResponseHead head) {
     return response;
   }
   // An event stream would delay shutdown, and its client reconnects automatically.
-  response.ends_with_server = response.headers.get("content-type").value_or("").starts_with("text/event-stream");
+  response.ends_with_server = is_event_stream(response.headers);
   UpstreamBody::Parts parts{.keep = context_.shared_from_this(),
                             .attempt = std::move(*attempt_),
                             .exchange = std::move(exchange_),

@@ -62,6 +62,7 @@ class Forwarder {
   /// Starts the attempt, with the timeout that is nearest.
   Task<http::ResponseHead> send(http::RequestHead* head);
   bool may_be_caused_by_client(const AttemptOutcome& outcome) const;
+  bool is_judged_by_its_body(const http::ResponseHead& head) const;
   /// Tells the instance's health checks and breaker how the attempt ended.
   void report(const AttemptOutcome& outcome);
   bool is_repeatable() const;

@@ -58,8 +58,14 @@ class UpstreamBody final : public http::BodyReader {
     Result<std::optional<std::string>> chunk = co_await with_timeout(*parts_.max_silence, std::move(next)).result();
     if (!chunk && chunk.error().code() == Code::kDeadlineExceeded) {
       parts_.timeouts->note("idle_timeout", parts_.attempt.instance()->name + " fell silent during a response");
+    } else if (!chunk && chunk.error().code() != Code::kCancelled && !may_be_caused_by_upload()) {
+      parts_.attempt.report_broken_body();
     }
     co_return co_await std::move(chunk);
+  }
+
+  bool may_be_caused_by_upload() const {
+    return parts_.pump && (parts_.pump->failure() || parts_.pump->depends_on_client());
   }
 
   Parts parts_;

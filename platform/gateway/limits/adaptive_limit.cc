@@ -21,19 +21,31 @@ void AdaptiveLimit::advance(TimePoint now) {
   last_event_ = now;
 }
 
-bool AdaptiveLimit::admit(TimePoint now) {
-  if (in_flight_ >= limit_) {
+std::uint32_t AdaptiveLimit::held_by(std::uint64_t client) const {
+  const auto found = held_.find(client);
+  return found == held_.end() ? 0 : found->second;
+}
+
+bool AdaptiveLimit::is_crowded_out(std::uint64_t client) const {
+  return client != heaviest_ && in_flight_ - held_by(heaviest_) < limit_ / 2;
+}
+
+bool AdaptiveLimit::admit(TimePoint now, std::uint64_t client) {
+  if (held_by(client) >= held_by(heaviest_)) heaviest_ = client;
+  if (in_flight_ >= limit_ && !is_crowded_out(client)) {
     window_.rejected = true;
     return false;
   }
   advance(now);
   ++in_flight_;
+  ++held_[client];
   return true;
 }
 
-void AdaptiveLimit::ended(TimePoint began, TimePoint now) {
+void AdaptiveLimit::ended(TimePoint began, TimePoint now, std::uint64_t client) {
   advance(now);
   --in_flight_;
+  if (--held_[client] == 0) held_.erase(client);
   ++window_.ended;
   if (now - began > policy_.target_latency) ++window_.slow;
   if (window_.ended >= kMinWindowRequests && window_.busy >= kMinWindowLatencies * policy_.target_latency) adjust();

@@ -3,11 +3,15 @@
 // AdaptiveLimit finds the number of concurrent requests at which an upstream responds within a target latency. By
 // Little's law, that number is the throughput times the target. So when most requests of a window were too slow, the
 // limit drops to that product, and otherwise it grows. Nothing has to measure the latency of an idle upstream, which
-// would mean starving it from time to time. Pure: time is passed in. Not thread-safe.
+// would mean starving it from time to time.
+//
+// One client with slow requests can lower the limit and then fill it. So while a client holds most of the places, the
+// others may still use half of the limit. Pure: time is passed in. Not thread-safe.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
+#include <unordered_map>
 
 namespace skerry::platform::gateway {
 
@@ -25,9 +29,9 @@ class AdaptiveLimit {
 
   explicit AdaptiveLimit(AdaptiveLimitPolicy policy) : policy_(policy), limit_(policy.max_concurrency) {}
 
-  /// Call ended() for every request that was admitted.
-  bool admit(TimePoint now);
-  void ended(TimePoint began, TimePoint now);
+  /// Call ended() for every request that was admitted. `client` is a hash of who sent it.
+  bool admit(TimePoint now, std::uint64_t client = 0);
+  void ended(TimePoint began, TimePoint now, std::uint64_t client = 0);
   std::uint32_t limit() const { return limit_; }
 
  private:
@@ -39,12 +43,18 @@ class AdaptiveLimit {
     bool rejected = false;
   };
 
+  std::uint32_t held_by(std::uint64_t client) const;
+  bool is_crowded_out(std::uint64_t client) const;
   void advance(TimePoint now);
   void adjust();
 
   const AdaptiveLimitPolicy policy_;
   std::uint32_t limit_;
   std::uint32_t in_flight_ = 0;
+  /// Only clients with requests in flight.
+  std::unordered_map<std::uint64_t, std::uint32_t> held_;
+  /// The client that held the most places when it last asked for one.
+  std::uint64_t heaviest_ = 0;
   TimePoint last_event_;
   Window window_;
 };

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/limits/limit.h"
 
-#include <arpa/inet.h>
 #include <openssl/rand.h>
 #include <openssl/sha.h>
 
 #include <array>
+#include <optional>
 #include <utility>
 
 #include "platform/gateway/chain/setup.h"
 #include "platform/gateway/limits/siphash.h"
+#include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism_board.h"
 #include "skerry/auth/identity.h"
 #include "skerry/base/check.h"
@@ -56,22 +57,14 @@ class LimitedClient {
   }
 
   void use_address(const std::string& address) {
-    form_ = 4;
-    bytes_ = address;
-    if (!address.contains(':') || inet_pton(AF_INET6, address.c_str(), &ipv6_) != 1) return;
-    if (IN6_IS_ADDR_V4MAPPED(&ipv6_)) {
-      bytes_ = inet_ntop(AF_INET, &ipv6_.s6_addr[12], ipv4_.data(), INET_ADDRSTRLEN);
-    } else {
-      // One subscriber has at least a /64.
-      form_ = 6;
-      bytes_ = {reinterpret_cast<const char*>(ipv6_.s6_addr), 8};
-    }
+    network_.emplace(address);
+    form_ = network_->is_ipv6() ? 6 : 4;
+    bytes_ = network_->bytes();
   }
 
   std::string_view bytes_;
   unsigned form_ = 0;
-  in6_addr ipv6_{};
-  std::array<char, INET_ADDRSTRLEN> ipv4_{};
+  std::optional<ClientNetwork> network_;
 };
 
 std::string allowance_text(const LimitRule& rule) {

@@ -242,6 +242,21 @@ TEST(AdaptiveLimit, is_not_lowered_by_a_minority_of_slow_requests) {
   }
 }
 
+TEST(AdaptiveLimit, keeps_half_of_the_limit_for_the_others_while_one_client_fills_it) {
+  AdaptiveLimit limit({.target_latency = 100ms, .max_concurrency = 10});
+  const auto admitted_of = [&limit](std::uint64_t client, int requests) {
+    int admitted = 0;
+    for (int i = 0; i < requests; ++i) admitted += limit.admit({}, client) ? 1 : 0;
+    return admitted;
+  };
+  EXPECT_EQ(admitted_of(1, 20), 10);
+  EXPECT_EQ(admitted_of(2, 3), 3);
+  EXPECT_EQ(admitted_of(3, 3), 2);
+  limit.ended({}, {}, 2);
+  EXPECT_EQ(admitted_of(1, 1), 0);
+  EXPECT_EQ(admitted_of(4, 2), 1);
+}
+
 struct OfferedLoad {
   std::int64_t admitted_per_second = 0;
   int shed = 0;

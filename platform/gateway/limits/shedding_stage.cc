@@ -9,6 +9,7 @@
 
 #include "platform/gateway/chain/feature.h"
 #include "platform/gateway/limits/adaptive_limit.h"
+#include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism_board.h"
 #include "platform/gateway/settings/range_checks.h"
 #include "skerry/base/clock.h"
@@ -48,26 +49,27 @@ class SheddingStage final : public Stage, public Component {
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     if (!mechanism_->is_enabled()) co_return co_await next(context);
     const AdaptiveLimit::TimePoint began = steady_now();
-    if (!admit(began)) {
+    const ClientKey client = client_key_of(context->client_address);
+    if (!admit(began, client)) {
       mechanism_->note("shedding", reason_);
       co_return retry_after(
           std::chrono::seconds(1),
           Error::unavailable("the service is overloaded; retry later").with_detail("reason", "OVERLOADED"));
     }
-    const Defer end([&] { ended(began); });
+    const Defer end([&] { ended(began, client); });
     co_return co_await next(context);
   }
 
  private:
-  bool admit(AdaptiveLimit::TimePoint now) const {
+  bool admit(AdaptiveLimit::TimePoint now, ClientKey client) const {
     const std::lock_guard lock(mutex_);
-    return limit_.admit(now);
+    return limit_.admit(now, client);
   }
 
-  void ended(AdaptiveLimit::TimePoint began) const {
+  void ended(AdaptiveLimit::TimePoint began, ClientKey client) const {
     const std::lock_guard lock(mutex_);
     const std::uint32_t before = limit_.limit();
-    limit_.ended(began, steady_now());
+    limit_.ended(began, steady_now(), client);
     if (limit_.limit() != before) mechanism_->set_detail("concurrency", std::to_string(limit_.limit()));
   }
 

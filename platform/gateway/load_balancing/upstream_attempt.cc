@@ -10,6 +10,13 @@
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::platform::gateway {
+namespace {
+
+bool is_no_success(const AttemptOutcome& outcome) {
+  return outcome.error != nullptr || outcome.broke_off || http::internal::is_failing_status(outcome.status);
+}
+
+}  // namespace
 
 Result<UpstreamAttempt> UpstreamAttempt::begin(Upstream& upstream, const InstanceList& list, RouteBreakers* breakers,
                                                PickHistory& history, const http::Headers& request,
@@ -50,16 +57,29 @@ UpstreamAttempt::UpstreamAttempt(Upstream& upstream, const InstanceList& list, I
 }
 
 UpstreamAttempt::~UpstreamAttempt() {
+  if (instance_ && pending_status_ != 0) judge({.status = pending_status_}, steady_now());
   if (breaker_) breaker_->ended(permit_, nullptr, steady_now());
   if (instance_) instance_->in_flight.fetch_sub(1, std::memory_order_relaxed);
 }
 
 void UpstreamAttempt::report(const AttemptOutcome& outcome, Upstream::TimePoint now) {
+  if (latency_) latency_->observe(now, now - began_, is_no_success(outcome));
+  judge(outcome, now);
+}
+
+void UpstreamAttempt::report_later(int status, Upstream::TimePoint now) {
+  if (latency_) latency_->observe(now, now - began_, false);
+  pending_status_ = status;
+}
+
+void UpstreamAttempt::report_broken_body() {
+  if (pending_status_ != 0) report({.status = std::exchange(pending_status_, 0), .broke_off = true}, steady_now());
+}
+
+void UpstreamAttempt::judge(const AttemptOutcome& outcome, Upstream::TimePoint now) {
   upstream_->record(*instance_, outcome, client_, now);
-  const bool failed = outcome.error != nullptr || outcome.status >= 500;
-  instance_->failing_until.store(failed ? now + http::internal::kFailingPeriod : Upstream::TimePoint(),
+  instance_->failing_until.store(is_no_success(outcome) ? now + http::internal::kFailingPeriod : Upstream::TimePoint(),
                                  std::memory_order_relaxed);
-  if (latency_) latency_->observe(now, now - began_, failed);
   if (breaker_) std::exchange(breaker_, nullptr)->ended(permit_, &outcome, now);
 }
 

@@ -24,10 +24,15 @@ class UpstreamAttempt {
   const InstancePtr& instance() const { return instance_; }
   /// Tells the passive health check, the balancer and the breaker. Call it at most once.
   void report(const AttemptOutcome& outcome, Upstream::TimePoint now);
+  /// Instead of report(), for a response that has begun well. It is reported when the attempt is destroyed.
+  void report_later(int status, Upstream::TimePoint now);
+  /// Makes that response a failure. Does nothing without report_later().
+  void report_broken_body();
 
  private:
   UpstreamAttempt(Upstream& upstream, const InstanceList& list, InstancePtr instance, std::shared_ptr<Breaker> breaker,
                   Breaker::Permit permit, ClientKey client, Upstream::TimePoint now);
+  void judge(const AttemptOutcome& outcome, Upstream::TimePoint now);
 
   Upstream* upstream_;
   InstancePtr instance_;
@@ -36,6 +41,8 @@ class UpstreamAttempt {
   ClientKey client_;
   std::shared_ptr<discovery::EndpointLoad> latency_;
   Upstream::TimePoint began_;
+  /// The status that report_later() holds back, or 0.
+  int pending_status_ = 0;
 };
 
 }  // namespace skerry::platform::gateway

@@ -1,23 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Circuit breakers and outlier detection tell clients apart, so that the failures that one of them provokes take no
-// instance away from the others.
+// Limits and protections tell clients apart, so that what one of them does takes nothing away from the others.
 #pragma once
 
+#include <array>
 #include <cstdint>
-#include <functional>
+#include <string>
 #include <string_view>
 
 #include "platform/gateway/protection/mechanism.h"
 
 namespace skerry::platform::gateway {
 
-/// A hash of the client's address.
+/// The part of an IP address that tells clients apart: all of an IPv4 address, also inside an IPv6 address, and
+/// otherwise the /64, because one subscriber has at least that.
+class ClientNetwork {
+ public:
+  /// `address` must outlive this.
+  explicit ClientNetwork(const std::string& address);
+  ClientNetwork(const ClientNetwork&) = delete;
+  ClientNetwork& operator=(const ClientNetwork&) = delete;
+
+  /// Text for IPv4, and eight raw bytes for IPv6.
+  std::string_view bytes() const { return bytes_; }
+  bool is_ipv6() const { return is_ipv6_; }
+
+ private:
+  std::string_view bytes_;
+  bool is_ipv6_ = false;
+  std::array<char, 16> ipv6_{};
+  std::array<char, sizeof "255.255.255.255"> ipv4_{};
+};
+
+/// A hash of the client's network.
 using ClientKey = std::uint64_t;
 inline constexpr ClientKey kNoClient = 0;
 inline constexpr ClientKey kEveryClient = 1;
 
-inline ClientKey client_key_of(std::string_view address) { return std::hash<std::string_view>()(address); }
+ClientKey client_key_of(const std::string& address);
 
 /// Tells the operator whom the mechanism keeps away from the instance, or did so last.
 inline void show_affected_clients(Mechanism& mechanism, bool only_one) {

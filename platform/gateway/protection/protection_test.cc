@@ -3,6 +3,7 @@
 // Upstreams that fail, hang, die, flap or answer garbage, in simulated time.
 #include <array>
 
+#include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/testing/protection_fixture.h"
 #include "skerry/base/clock.h"
 #include "skerry/grpc/health.h"
@@ -23,6 +24,7 @@ struct Scripted {
   std::chrono::milliseconds delay{0};
   std::string last_body;
   http::Headers headers;
+  std::function<Task<>(http::BodyWriter)> producer;
   net::Address address;
   std::unique_ptr<http::Server> server;
 
@@ -37,6 +39,7 @@ struct Scripted {
     if (code == kHang) co_await Event().wait();
     http::Response response(code);
     response.headers = headers;
+    if (producer) response.producer = producer;
     co_return std::move(response);
   }
   Task<> listen(net::Address at) {
@@ -154,35 +157,85 @@ TEST(GatewayBreaker, one_client_cannot_close_a_route_for_the_others) {
     for (int round = 0; round < 3; ++round) {
       EXPECT_EQ(co_await successes_of("2001:db8::1", f, "/", 100), 0);
       EXPECT_EQ(co_await successes_of("2001:db8::1", f, "/good", 1), 0);
-      EXPECT_EQ(co_await successes_of("2001:db8::2", f, "/good", 20), 20);
+      EXPECT_EQ(co_await successes_of("2001:db8:2::1", f, "/good", 20), 20);
       co_await sleep(5s);
     }
     a->seen = b->seen = 0;
-    EXPECT_EQ(co_await successes_of("2001:db8::2", f, "/", 100), 0);
+    EXPECT_EQ(co_await successes_of("2001:db8:2::1", f, "/", 100), 0);
     EXPECT_LT(a->seen + b->seen, 50) << "it still opens for a fault that all clients see";
   });
+}
+
+TEST(GatewayBreaker, a_client_is_its_ipv6_network_or_its_ipv4_address_in_any_form) {
+  EXPECT_EQ(client_key_of("2001:db8::1"), client_key_of("2001:DB8::ffff:2"));
+  EXPECT_NE(client_key_of("2001:db8::1"), client_key_of("2001:db8:0:1::1"));
+  EXPECT_EQ(client_key_of("::ffff:192.0.2.1"), client_key_of("192.0.2.1"));
+  EXPECT_EQ(client_key_of("64:ff9b::c000:201"), client_key_of("192.0.2.1"));
 }
 
 TEST(GatewayOutliers, one_client_ejects_an_instance_only_for_itself) {
   with_two_instances("", "", [](Fixture* f, Scripted* a, Scripted*) -> Task<> {
     a->status = 503;
     EXPECT_EQ(co_await successes_of("2001:db8::1", f, "/", 40), 35);
-    EXPECT_EQ(co_await successes_of("2001:db8::2", f, "/sound", 40), 40);
+    EXPECT_EQ(co_await successes_of("2001:db8:2::1", f, "/sound", 40), 40);
     EXPECT_GT(a->seen, 10);
-    EXPECT_EQ(co_await successes_of("2001:db8::2", f, "/", 40), 39);
-    EXPECT_EQ(co_await successes_of("2001:db8::3", f, "/", 40), 40);
+    EXPECT_EQ(co_await successes_of("2001:db8:2::1", f, "/", 40), 39);
+    EXPECT_EQ(co_await successes_of("2001:db8:3::1", f, "/", 40), 40);
   });
 }
 
 TEST(GatewayBalancing, an_instance_that_fails_at_once_attracts_no_requests) {
-  with_two_instances("", "", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
-    a->status = 500;
-    b->delay = 50ms;
-    co_await with_scope([f](Scope& scope) -> Task<> {
-      for (int client = 0; client < 12; ++client) scope.go([f]() -> Task<> { (void)co_await successes(f, "/", 50); });
-      co_return;
+  for (const int status : {500, 429}) {
+    with_two_instances("", "", [status](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+      a->status = status;
+      b->delay = 50ms;
+      co_await with_scope([f](Scope& scope) -> Task<> {
+        for (int client = 0; client < 12; ++client) scope.go([f]() -> Task<> { (void)co_await successes(f, "/", 50); });
+        co_return;
+      });
+      EXPECT_LT(a->seen, 360) << "its share is 300; status " << status;
     });
-    EXPECT_LT(a->seen, 360) << "its share is 300";
+  }
+}
+
+Task<> ask_ignoring_failures(Fixture* f, int requests) {
+  for (int i = 0; i < requests; ++i) (void)co_await f->get("/").result();
+}
+
+Task<> break_off(http::BodyWriter out) {
+  co_await out.write("begin");
+  co_await sleep(5ms);
+  co_await Error::internal("crashed");
+}
+
+TEST(GatewayOutliers, a_response_that_breaks_off_is_a_failure) {
+  with_two_instances("", "", [](Fixture* f, Scripted* a, Scripted*) -> Task<> {
+    a->producer = break_off;
+    co_await ask_ignoring_failures(f, 40);
+    EXPECT_EQ(a->seen, 5);
+    EXPECT_TRUE(has_text(state_of(f, "outlier_detection", a->in()), "last: the response broke off"));
+  });
+  with_two_instances(kBreaker, kNoEjection, [](Fixture* f, Scripted* a, Scripted*) -> Task<> {
+    a->producer = break_off;
+    co_await ask_ignoring_failures(f, 40);
+    EXPECT_EQ(a->seen, 4);
+  });
+}
+
+TEST(GatewayOutliers, a_download_that_its_client_abandons_is_no_failure) {
+  with_two_instances(kBreaker, "", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+    a->producer = b->producer = [](http::BodyWriter out) -> Task<> {
+      while (true) {
+        co_await out.write("more");
+        co_await sleep(10ms);
+      }
+    };
+    for (int i = 0; i < 20; ++i) {
+      const auto connection = co_await http::testing::RawConnection::open(f->address);
+      co_await connection->send("GET / HTTP/1.1\r\nhost: h\r\n\r\n");
+      co_await sleep(55ms);
+    }
+    for (const MechanismState& state : f->gateway->states()) EXPECT_EQ(state.reason, "") << state.kind;
   });
 }
 
