@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/live_gateway.h"
 
+#include <boost/json/serialize.hpp>
 #include <sys/stat.h>
 
 #include <filesystem>
@@ -14,6 +15,8 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/base/json.h"
+#include "skerry/config/internal/local_copy.h"
 #include "skerry/config/registry_source.h"
 #include "skerry/config/secrets.h"
 #include "skerry/config/yaml.h"
@@ -27,6 +30,8 @@ namespace {
 
 /// A changed file is read once it has stayed the same for this long, so that its writer can finish.
 constexpr std::chrono::milliseconds kFilePollInterval{250};
+/// How long a starting gateway waits for the registry before it uses its copy of the document.
+constexpr std::chrono::seconds kCopyDelay{3};
 
 /// Changes when the file is written, touched or replaced, also behind a symbolic link. Empty for a missing file or a
 /// pipe.
@@ -83,7 +88,8 @@ Result<std::shared_ptr<LiveGateway>> LiveGateway::make(LiveGatewayOptions option
   if (!gateway) return fail(std::move(gateway));
   live->gateway_ = *std::move(gateway);
   live->settings_ = *std::move(settings);
-  if (live->settings_.settings.get<RegistryConfigKeys>().registry_config) {
+  if (const auto& followed = live->settings_.settings.get<RegistryConfigKeys>().registry_config) {
+    live->options_.copy_source += " " + followed->key.path();
     live->registry_ = Document{"registry"};
     live->configured_.set(false);
   }
@@ -99,6 +105,7 @@ Task<> LiveGateway::follow(Scope* scope) {
   scope->go([this] { return watch_file(); });
   scope->go([this] { return watch_references(); });
   if (registry_) scope->go([this] { return watch_registry(); });
+  if (registry_ && !options_.copy_file.empty()) scope->go([this] { return fall_back_on_copy(); });
   while (true) {
     for (const Route& route : settings_.routes) {
       if (!route.pattern().empty() || !rest_paths_.try_emplace(route.service).second) continue;
@@ -151,6 +158,7 @@ Task<> LiveGateway::watch_references() {
 Task<> LiveGateway::watch_registry() {
   const config::ConfigKey key = settings_.settings.get<RegistryConfigKeys>().registry_config->key;
   config::RegistrySource source(options_.base.registry, key, [this](const std::optional<std::string>& text) {
+    has_registry_answered_ = true;
     registry_->incoming = config::parse_yaml_as_strings(text.value_or(""));
     // The ciphertext, which any reader of the registry knows, must not serve as a credential.
     if (text && config::has_secret(*text)) {
@@ -161,6 +169,34 @@ Task<> LiveGateway::watch_registry() {
   });
   Result<> ended = co_await source.run().result();
   if (!ended) co_await std::move(ended).error().annotate("cannot read " + key.path() + " from the registry");
+}
+
+Task<> LiveGateway::fall_back_on_copy() {
+  co_await sleep(kCopyDelay);
+  if (has_registry_answered_) co_return;
+  auto read = [file = options_.copy_file, source = options_.copy_source] {
+    return config::internal::read_local_copy(file, source);
+  };
+  const Result<config::internal::Offer> copy = co_await blocking(std::move(read)).result();
+  if (has_registry_answered_) co_return;
+  if (!copy) {
+    log::warning("the registry does not answer, and there is no usable copy of the gateway's document",
+                 {{"error", copy.error().message()}});
+    co_return;
+  }
+  log::warning("the registry does not answer; using the copy of the gateway's document",
+               {{"file", options_.copy_file}});
+  registry_->incoming = parse_json_value(copy->value.value_or("null"));
+  changed_.set();
+}
+
+Task<> LiveGateway::save_copy() {
+  auto write = [file = options_.copy_file, source = options_.copy_source,
+                text = boost::json::serialize(registry_->applied)] {
+    return config::internal::write_local_copy(file, source, {.value = text});
+  };
+  const Result<> saved = co_await blocking(std::move(write)).result();
+  if (!saved) log::warning("cannot keep a copy of the gateway's document", {{"error", saved.error().message()}});
 }
 
 /// A service keeps its routes while it has no instances.
@@ -227,6 +263,7 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
   }
   const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
   if (!keys.empty()) log::warning("these gateway settings take effect after a restart", {{"keys", keys}});
+  if (has_registry_answered_ && !options_.copy_file.empty() && changed.back() != &file_) co_await save_copy();
 }
 
 Result<> LiveGateway::publish(GatewayOptions settings) {

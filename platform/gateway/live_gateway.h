@@ -35,6 +35,9 @@ struct LiveGatewayOptions {
   std::shared_ptr<discovery::Directory> directory;
   /// The gateway's zone, for services whose policy prefers it.
   std::string zone = {};
+  /// Where to keep the registry's document for a start during an outage, if anywhere, and the registry's URL.
+  std::string copy_file = {};
+  std::string copy_source = {};
 };
 
 class LiveGateway {
@@ -70,6 +73,8 @@ class LiveGateway {
   Task<> watch_file();
   Task<> watch_references();
   Task<> watch_registry();
+  Task<> fall_back_on_copy();
+  Task<> save_copy();
   Task<> watch_rest_paths(std::string service);
   Task<> follow(Scope* scope);
   Task<> take(Document* document);
@@ -88,6 +93,7 @@ class LiveGateway {
   /// The files that it refers to, with their signatures from before they were last read.
   std::map<std::string, std::string> references_;
   std::optional<Document> registry_;
+  bool has_registry_answered_ = false;
   Event changed_;
   const std::shared_ptr<Event> uses_services_ = std::make_shared<Event>();
   const Live<bool> configured_{true};

@@ -4,6 +4,7 @@
 import base64
 import json
 import re
+import resource
 
 from running import ROOT, Answer, EndToEnd, Running, main, request, wait_until
 from standalone import Standalone, binary
@@ -72,6 +73,22 @@ class Configuration(Standalone):
             put(registry, None)
             for url, _ in both:
                 until_it_says(url, "edited")
+
+    def test_starts_with_its_copy_of_the_document_while_the_registry_is_down(self) -> None:
+        registry = self.server("etcd", "--data", str(self.folder / "etcd"))
+        put(registry.url, says("registry"))
+        command = ["gateway", self.write(says("file") | {"registry_config": True}), "--etcd", registry.url,
+                   "--registry-cache", "cache.json"]
+        first = self.server(*command)
+        wait_until("there is a copy", (self.folder / "cache.json.gateway").exists)
+        self.assertEqual((first.stop(), registry.stop()), (0, 0))
+        until_it_says(self.server(*command).url, "registry")
+
+    def test_survives_an_access_log_at_the_limit_on_file_sizes(self) -> None:
+        gateway = self.server("gateway", self.write(says("one") | {"access_log": {"path": "access.log"}}))
+        resource.prlimit(gateway.process.pid, resource.RLIMIT_FSIZE, (8192, 8192))
+        wait_until("lines are dropped", lambda: gateway.get("/" + "x" * 900).status == 200 and re.search(
+            rb"\ngateway_access_log_dropped_total [1-9]", request(gateway.admin, "GET", "/metrics").body))
 
     def test_a_reload_may_bring_the_first_route_to_a_service(self) -> None:
         registry = self.server("etcd", "--data", str(self.folder / "etcd"))

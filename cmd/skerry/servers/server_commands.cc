@@ -238,6 +238,8 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, ProjectFile project) {
   platform::gateway::LiveGatewayOptions options{.file = command.project_file, .section = std::move(project.gateway)};
   if (command.registry.empty()) command.registry = project.platform.registry.value_or("");
   options.zone = command.zone;
+  if (!command.registry_cache.empty()) options.copy_file = command.registry_cache + ".gateway";
+  options.copy_source = command.etcd;
   if (!command.kafka.empty() && command.kafka != "none") {
     const kafka::ConnectionOptions broker{command.kafka, "gateway", co_await kafka::load_properties()};
     options.base.settings.set(make_event_sink(Live(broker)));

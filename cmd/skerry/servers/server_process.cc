@@ -60,6 +60,8 @@ Task<net::Address> address_of(std::string text) {
 int run_server(ServerProcessOptions options, std::function<Task<>(ServerProcess&)> serve) {
   SignalSet signals = stop_signals();
   std::signal(SIGPIPE, SIG_IGN);
+  // At a limit on file sizes, a write then fails as on a full disk.
+  std::signal(SIGXFSZ, SIG_IGN);
   const auto report = [name = options.name](const Error& error) {
     print_to(stderr, "skerry {}: {}\n", name, error.message());
     return error.code() == Code::kInvalidArgument ? 2 : 1;
