@@ -6,6 +6,7 @@
 #include <set>
 
 #include "platform/gateway/chain/features.h"
+#include "platform/gateway/forwarding/forwarding_headers.h"
 #include "platform/gateway/routing/header_spelling.h"
 #include "platform/gateway/settings/range_checks.h"
 #include "platform/gateway/settings/registry_config.h"
@@ -39,6 +40,18 @@ Result<> normalize_trusted_headers(std::vector<std::string>& names) {
   return {};
 }
 
+/// Only a trusted proxy can send these headers, so without one, a rule on them never applies.
+void warn_of_rules_on_forwarding_headers(Fields& fields, const std::vector<Route>& routes) {
+  for (std::size_t i = 0; i < routes.size(); ++i) {
+    for (const auto& [name, value] : routes[i].match_headers) {
+      if (is_forwarding_header(name))
+        fields.warn(fmt::format("routes[{}] never matches, because {} needs trusted_proxies", i, name));
+    }
+  }
+}
+
+bool names_the_client(std::string_view header) { return header == "x-forwarded-for" || header == "x-real-ip"; }
+
 void declare_trust(Fields& fields, GatewayOptions& options) {
   std::vector<std::string> proxies;
   if (fields.add("trusted_proxies", proxies,
@@ -53,11 +66,14 @@ void declare_trust(Fields& fields, GatewayOptions& options) {
           "trusted_headers", options.trusted_headers,
           "The headers that those load balancers set. By default, all `X-Forwarded-*`, `Forwarded` and `X-Real-IP`.")) {
     fields.check(normalize_trusted_headers(*options.trusted_headers));
+    if (!proxies.empty() && std::ranges::none_of(*options.trusted_headers, names_the_client))
+      fields.warn("all clients of a load balancer count as one; add x-forwarded-for or x-real-ip to trusted_headers");
   } else if (!proxies.empty()) {
     fields.warn(
         "without trusted_headers, a client can set every X-Forwarded-* header that the load balancer leaves alone; "
         "list those that it sets, as in trusted_headers: [x-forwarded-for, x-forwarded-proto]");
   }
+  if (proxies.empty() && !options.trust_forwarded) warn_of_rules_on_forwarding_headers(fields, options.routes);
 }
 
 /// An HTTP/2 header block cannot be much larger, because its CONTINUATION frames are limited.
@@ -73,6 +89,11 @@ void declare_listener_limits(Fields& fields, http::ServerOptions& server) {
     server.http2.max_header_list_bytes = http2_header_list_bytes(server.http1.max_head_bytes);
   add_bytes(fields, "max_request_line_bytes", server.http1.max_start_line_bytes, http::kMaxUriBytes,
             "The maximum size of an HTTP/1.1 request line, which holds the URL.");
+  if (server.http1.max_start_line_bytes >
+      std::max(server.http1.max_head_bytes, http::Http1Limits().max_start_line_bytes))
+    fields.warn("max_header_bytes includes the request line; raise it above max_request_line_bytes");
+  add_in_range(fields, "max_header_count", server.http1.max_fields, 1, http::Http2Options().max_header_fields,
+               "The most headers in an HTTP/1.1 request. HTTP/2 allows 1000.");
   add_bytes(fields, "max_buffered_bytes", server.max_buffered_bytes, std::numeric_limits<std::int64_t>::max(),
             "The memory for all clients that send or read slowly.");
   add_positive(fields, "header_timeout", server.header_timeout, "How long a client may take to send its headers.");

@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "platform/gateway/chain/features.h"
+#include "platform/gateway/forwarder_limits.h"
+#include "platform/gateway/protection/protection_settings.h"
 #include "platform/gateway/routing/upstream.h"
 #include "skerry/http/internal/characters.h"
 
@@ -96,6 +98,9 @@ void Route::declare(Fields& fields) {
   for (const Feature& feature : all_features()) {
     if (feature.route_settings != nullptr) feature.route_settings(fields, settings);
   }
+  const std::optional<TimeoutSettings>& timeouts = settings.get<ProtectionKeys>().timeouts;
+  if (timeouts && timeouts->first_byte > deadline.value_or(kDefaultDeadline))
+    fields.warn("the deadline expires before timeouts.first_byte; raise deadline_ms");
 }
 
 }  // namespace skerry::platform::gateway

@@ -58,7 +58,8 @@ std::vector<std::string> keys_that_need_a_restart() {
   std::vector<std::string> keys{
       "max_body_bytes",   "idle_timeout_ms",           "max_connections",    "max_concurrent_streams",
       "max_header_bytes", "max_request_line_bytes",    "max_buffered_bytes", "header_timeout",
-      "body_timeout",     "min_body_bytes_per_second", "write_timeout",      "registry_config"};
+      "body_timeout",     "min_body_bytes_per_second", "write_timeout",      "max_header_count",
+      "registry_config"};
   for (SettingDescription& row : rows) {
     if (!row.path.contains('.')) keys.push_back(std::move(row.path));
   }

@@ -20,6 +20,13 @@ void add_restriction(Fields& fields, std::string_view key, List& list, std::stri
     fields.check(fail(invalid_field(key, "an empty rule would allow everyone; add an entry or remove the key")));
 }
 
+void warn_of_patterns(Fields& fields, const std::vector<std::string>& values) {
+  for (const std::string& value : values) {
+    if (value.contains('*') || (value.contains('{') && auth::parameter_name(value).empty()))
+      fields.warn(fmt::format("\"{}\" is compared literally; list each value, or write a whole {{name}}", value));
+  }
+}
+
 struct AllowRule : auth::Policy {
   void declare(Fields& fields) {
     add_restriction(fields, "scopes", scopes, "The caller needs all of these scopes.");
@@ -27,6 +34,12 @@ struct AllowRule : auth::Policy {
     add_restriction(fields, "subjects", subjects,
                     "The caller must be one of these. `{name}` stands for a path parameter.");
     add_restriction(fields, "claims", claims, "Each claim needs one of the listed values, which may also be `{name}`.");
+    warn_of_patterns(fields, subjects);
+    for (const auto& [name, values] : claims) warn_of_patterns(fields, values);
+    for (const std::string& scope : scopes) {
+      if (scope.contains(' '))
+        fields.warn(fmt::format("\"{}\" is taken for one scope; separate scopes with commas", scope));
+    }
   }
   Result<> validate() const {
     if (!scopes.empty() || !roles.empty() || !subjects.empty() || !claims.empty()) return {};

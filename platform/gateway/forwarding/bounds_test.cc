@@ -146,6 +146,17 @@ routes:
   }
 }
 
+TEST(GatewayBounds, the_number_of_headers_is_a_setting) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->start_yaml("{max_header_count: 200, routes: [{path: /, respond: {body: ok}}]}");
+    for (const int count : {150, 250}) {
+      http::Request request = f->request("GET", "/");
+      for (int i = 0; i < count; ++i) request.headers.add_validated(fmt::format("x-{}", i), "1");
+      EXPECT_EQ((co_await Fixture::ask(&f->client, std::move(request))).status, count < 200 ? 200 : 431);
+    }
+  });
+}
+
 TEST(GatewayBounds, the_listeners_limits_are_settings) {
   with_gateway([](Fixture* f) -> Task<> {
     const GatewayOptions options = co_await f->options_of(
