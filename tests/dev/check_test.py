@@ -18,7 +18,7 @@ add_custom_target(@_target ALL DEPENDS object)
 add_test(NAME @_test COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test.sh)
 set_tests_properties(@_test PROPERTIES SKIP_RETURN_CODE 77)
 """
-BASE, SQL = "asan skerry/base", "asan skerry/sql"
+BASE, SIM = "asan skerry/base", "asan skerry/sim"
 
 
 class CheckTest(unittest.TestCase):
@@ -32,8 +32,8 @@ class CheckTest(unittest.TestCase):
                  "CMakePresets.json": json.dumps({"version": 6, "configurePresets": presets}),
                  "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(p NONE)\nenable_testing()\n"
                                    "add_subdirectory(skerry)",
-                 "skerry/CMakeLists.txt": "add_subdirectory(base)\nadd_subdirectory(sql)"}
-        for name in ("base", "sql"):
+                 "skerry/CMakeLists.txt": "add_subdirectory(base)\nadd_subdirectory(sim)"}
+        for name in ("base", "sim"):
             files |= {f"skerry/{name}/CMakeLists.txt": FOLDER.replace("@", name),
                       f"skerry/{name}/build.sh": "touch object", f"skerry/{name}/test.sh": "true"}
         self.git("init")
@@ -66,91 +66,91 @@ class CheckTest(unittest.TestCase):
     def test_records_every_part_and_repeats_none_for_the_same_code(self) -> None:
         parts = self.check("record", "--all")
         self.assertEqual(parts, [f"{suite} skerry/{name}" for suite in ("release", "clang-tidy", "asan", "plain")
-                                 for name in ("base", "sql")])
+                                 for name in ("base", "sim")])
         self.assertEqual(self.recorded(), dict.fromkeys(parts, self.first))
         self.commit({"README.md": "# Title"})
         self.assertEqual(self.check("record", "--all"), [])
 
     def test_runs_changed_folders_first_and_the_others_only_with_all(self) -> None:
         self.check("record", "asan")
-        second = self.commit({"skerry/sql/new": "1"})
-        self.assertEqual(self.check("record", "asan"), [SQL])
-        self.assertEqual(self.recorded(), {BASE: self.first, SQL: second})
-        self.commit({"skerry/sql/new": "2"})
-        self.assertEqual(self.check("within", "3600"), [SQL, BASE])
-        self.assertEqual(self.recorded(), {BASE: self.first, SQL: second})
-        self.assertEqual(self.check("record", "--all", "asan"), [SQL, BASE])
+        second = self.commit({"skerry/sim/new": "1"})
+        self.assertEqual(self.check("record", "asan"), [SIM])
+        self.assertEqual(self.recorded(), {BASE: self.first, SIM: second})
+        self.commit({"skerry/sim/new": "2"})
+        self.assertEqual(self.check("within", "3600"), [SIM, BASE])
+        self.assertEqual(self.recorded(), {BASE: self.first, SIM: second})
+        self.assertEqual(self.check("record", "--all", "asan"), [SIM, BASE])
 
     def test_resumes_at_the_folder_that_was_interrupted(self) -> None:
-        self.commit({"skerry/sql/test.sh": "[ -e killed ] || { touch killed; kill -9 $CHECK_PID; }"})
-        self.assertEqual(self.check("record", "--all", "asan", status=-9), [BASE, SQL])
-        self.assertEqual(self.check("record", "--all", "asan"), [SQL])
+        self.commit({"skerry/sim/test.sh": "[ -e killed ] || { touch killed; kill -9 $CHECK_PID; }"})
+        self.assertEqual(self.check("record", "--all", "asan", status=-9), [BASE, SIM])
+        self.assertEqual(self.check("record", "--all", "asan"), [SIM])
 
     def test_a_failure_withdraws_the_pass_and_the_other_folders_still_run(self) -> None:
         self.check("record", "asan")
         for build, test in (("touch object", "false"), ("false", "true")):
             commit = self.commit({"skerry/base/build.sh": build, "skerry/base/test.sh": test})
             self.check("record", "--all", "asan", status=1)
-            self.assertEqual(self.recorded(), {SQL: commit})
+            self.assertEqual(self.recorded(), {SIM: commit})
             self.check("within", "3600", status=1)
             self.assertIn(f"FAILED: {BASE}", self.output)
 
     def test_a_skipped_test_fails_the_full_check_but_not_ci(self) -> None:
-        self.commit({"skerry/sql/test.sh": "echo the server is missing; exit 77"})
+        self.commit({"skerry/sim/test.sh": "echo the server is missing; exit 77"})
         self.check("record", "--all", "asan", status=1)
-        self.assertRegex(self.output, "sql_test was skipped.*\nthe server is missing")
+        self.assertRegex(self.output, "sim_test was skipped.*\nthe server is missing")
         self.check("within", "3600")
 
     def test_a_folder_without_tests_passes_when_it_builds(self) -> None:
-        self.commit({"skerry/sql/CMakeLists.txt": ""})
-        self.assertEqual(self.check("record", "asan", "skerry/sql/"), [SQL])
+        self.commit({"skerry/sim/CMakeLists.txt": ""})
+        self.assertEqual(self.check("record", "asan", "skerry/sim/"), [SIM])
 
     def test_does_not_record_uncommitted_code(self) -> None:
         (self.root / "skerry/base/untracked").touch()
-        self.assertEqual(self.check("record", "asan"), [BASE, SQL])
+        self.assertEqual(self.check("record", "asan"), [BASE, SIM])
         self.assertEqual(self.recorded(), {})
 
     def test_an_unknown_commit_counts_as_a_change(self) -> None:
-        self.record.write_text(f"{BASE} {self.first} 1\r\n{SQL} 0123456789ab 1\r\n")
-        self.assertEqual(self.check("record", "asan"), [SQL])
+        self.record.write_text(f"{BASE} {self.first} 1\r\n{SIM} 0123456789ab 1\r\n")
+        self.assertEqual(self.check("record", "asan"), [SIM])
 
     def test_leaves_out_a_part_whose_tests_do_not_fit(self) -> None:
-        self.record.write_text(f"{BASE} {self.first} 4000\n{SQL} {self.first} 1\n")
-        self.assertEqual(self.check("within", "3600"), [SQL])
+        self.record.write_text(f"{BASE} {self.first} 4000\n{SIM} {self.first} 1\n")
+        self.assertEqual(self.check("within", "3600"), [SIM])
         self.assertIn(f"left out for lack of time: {BASE}", self.output)
         self.assertEqual(self.check("within", "0"), [])
 
     def test_leaves_out_a_part_whose_build_does_not_fit(self) -> None:
         large = FOLDER.replace("@", "base").replace("Building CXX object", "Building CXX object" * 100_000)
         self.commit({"skerry/base/CMakeLists.txt": large})
-        self.assertEqual(self.check("within", "1000"), [SQL])
+        self.assertEqual(self.check("within", "1000"), [SIM])
 
     def test_clang_tidy_selects_what_changed_since_its_last_pass_even_after_a_rebase(self) -> None:
         def selected() -> list[str]:
-            program = ("from clang_tidy import *; part = Part('clang-tidy', 'skerry/sql');"
+            program = ("from clang_tidy import *; part = Part('clang-tidy', 'skerry/sim');"
                        "print(*sorted(changed_sources(part, base_commit(part, Record()))))")
             paths = subprocess.check_output([sys.executable, "-B", "-c", program], cwd=self.root, text=True,
                                             env={"PATH": os.environ["PATH"], "PYTHONPATH": str(CHECK)})
             return [Path(path).name for path in paths.split()]
 
-        passed = self.commit({"skerry/sql/a.cc": "", "skerry/sql/b.cc": '#include "skerry/sql/b.h"',
-                              "skerry/sql/b.h": "", "skerry/sql/c.cc": ""})
+        passed = self.commit({"skerry/sim/a.cc": "", "skerry/sim/b.cc": '#include "skerry/sim/b.h"',
+                              "skerry/sim/b.h": "", "skerry/sim/c.cc": ""})
         self.assertEqual(selected(), ["a.cc", "b.cc", "c.cc"])
         for commit in (passed, "0123456789ab"):
-            self.commit({".ci/passed.tsv": f"clang-tidy skerry/sql {commit} 0"})
+            self.commit({".ci/passed.tsv": f"clang-tidy skerry/sim {commit} 0"})
             self.assertEqual(selected(), [])
-            self.commit({"skerry/sql/a.cc": f"// {commit}"})
-            self.commit({"skerry/sql/b.h": f"// {commit}"})
+            self.commit({"skerry/sim/a.cc": f"// {commit}"})
+            self.commit({"skerry/sim/b.h": f"// {commit}"})
             self.assertEqual(selected(), ["a.cc", "b.cc"])
 
     def test_clang_tidy_reports_a_finding_in_a_group_with_its_own_file_and_line(self) -> None:
-        self.commit({".clang-tidy": "Checks: -*,misc-unused-using-decls", "skerry/sql/a.cc": "int a;",
-                     "skerry/sql/b.cc": "namespace n { int b; }\nusing n::b;",
-                     "skerry/sql/CMakeLists.txt": "enable_language(CXX)\nset(CMAKE_EXPORT_COMPILE_COMMANDS ON)\n"
-                                                  "add_library(sql a.cc b.cc)"})
+        self.commit({".clang-tidy": "Checks: -*,misc-unused-using-decls", "skerry/sim/a.cc": "int a;",
+                     "skerry/sim/b.cc": "namespace n { int b; }\nusing n::b;",
+                     "skerry/sim/CMakeLists.txt": "enable_language(CXX)\nset(CMAKE_EXPORT_COMPILE_COMMANDS ON)\n"
+                                                  "add_library(sim a.cc b.cc)"})
         self.check("clang-tidy", "--all", status=1)
-        self.assertRegex(self.output, r"skerry/sql/b.cc:2:.*misc-unused-using-decls")
-        self.commit({"skerry/sql/a.cc": "int c;", "skerry/sql/b.cc": "int b;"})
+        self.assertRegex(self.output, r"skerry/sim/b.cc:2:.*misc-unused-using-decls")
+        self.commit({"skerry/sim/a.cc": "int c;", "skerry/sim/b.cc": "int b;"})
         self.check("clang-tidy", "--all")
 
     def test_names_the_cause_of_bad_input(self) -> None:
