@@ -111,7 +111,7 @@ Result<> check_section(json::value section, Result<> (*read)(const json::value&)
 // Reads the variables as the library does, apart from those that may hold secrets or name files.
 Result<> check_library_variables(const Plan& plan, const ServiceEntry& service) {
   const ReadEnvironment known = [&](const std::string& name) -> std::optional<std::string> {
-    const std::string value = plan.variable_of(service, name).value_or("");
+    std::string value = plan.variable_of(service, name).value_or("");
     if (value.empty() || name.starts_with("SKERRY_KAFKA") || find_reference(as_reference(value))) return std::nullopt;
     return value;
   };
