@@ -91,7 +91,11 @@ Result<> HeadLog::append(std::string_view record) {
 }
 
 Result<> HeadLog::sync() {
-  if (!needs_sync_) return {};
+  if (!needs_sync_) {
+    // A sender that has come and gone keeps no descriptor. The next append opens the file again.
+    file_.reset();
+    return {};
+  }
   if (Result<> synced = file_->sync(); !synced) return synced;
   if (needs_directory_sync_) {
     if (Result<> synced = disk_.sync_directory(path_.substr(0, path_.rfind('/'))); !synced) return synced;

@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 #include <thread>
 
 #include "platform/collector/metrics/cardinality.h"
 #include "platform/collector/metrics/head.h"
 #include "platform/collector/testing/series_store_fixture.h"
+#include "skerry/disk/posix_disk.h"
+#include "skerry/disk/temporary_directory.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -55,6 +58,25 @@ TEST_F(SeriesStoreTest, a_series_spans_blocks_the_head_and_restarts) {
   int visited = 0;
   store_->select_labels({}, {0, INT64_MAX}, [&](const Labels&) { ++visited; });
   EXPECT_EQ(visited, 3);
+}
+
+TEST_F(SeriesStoreTest, a_sender_that_is_quiet_keeps_no_file_open_and_loses_nothing) {
+  const auto open_files = [] { return std::ranges::distance(std::filesystem::directory_iterator("/proc/self/fd")); };
+  const disk::TemporaryDirectory directory;
+  disk::PosixDisk real;
+  store_ = SeriesStore::open(real, directory.path(), settings_).value();
+  const auto before = open_files();
+  for (int visit = 0; visit < 2; ++visit, pass(1min)) {
+    EXPECT_EQ(scrape("visitor", 1, visit), 1U);
+    store_->maintain();
+    EXPECT_EQ(open_files(), before + 1);
+    store_->maintain();
+    EXPECT_EQ(open_files(), before);
+  }
+  store_.reset();
+  store_ = SeriesStore::open(real, directory.path(), settings_).value();
+  EXPECT_EQ(samples_of("visitor").size(), 2U);
+  store_.reset();
 }
 
 TEST_F(SeriesStoreTest, the_index_agrees_with_the_matchers) {
