@@ -124,6 +124,11 @@ Code code_from_http_status(int status) {
 Error::Error(Code code, std::string message)
     : code_(code), rep_(std::make_shared<Rep>(Rep{std::move(message), {}, nullptr})) {}
 
+Error::Error(const Error& other) noexcept = default;
+Error& Error::operator=(const Error& other) noexcept = default;
+Error& Error::operator=(Error&& other) noexcept = default;
+Error::~Error() = default;
+
 // Copies share the representation, so it is copied before the first change to a shared one.
 Error::Rep& Error::own_rep() {
   if (rep_.use_count() != 1) rep_ = std::make_shared<Rep>(*rep_);

@@ -62,6 +62,12 @@ class Error {
   using Detail = std::pair<std::string, std::string>;
 
   Error(Code code, std::string message);
+  // Not inline, because every co_await has a path that passes an error on.
+  Error(const Error& other) noexcept;
+  Error(Error&& other) noexcept = default;
+  Error& operator=(const Error& other) noexcept;
+  Error& operator=(Error&& other) noexcept;
+  ~Error();
 
   template <class... Args>
   static Error make(Code code, fmt::format_string<Args...> format, Args&&... args) {
