@@ -25,8 +25,9 @@ include(GNUInstallDirs)
 
 # The headers that nearly every file includes, compiled once and shared by all targets.
 set(SKERRY_COMMON_HEADERS
-  <algorithm> <atomic> <chrono> <coroutine> <cstdint> <expected> <functional> <map> <memory> <mutex> <optional>
-  <string> <string_view> <unordered_map> <utility> <variant> <vector> <fmt/core.h>)
+  <algorithm> <atomic> <charconv> <chrono> <cmath> <coroutine> <cstdint> <deque> <expected> <filesystem> <functional>
+  <map> <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <unordered_map> <utility> <variant>
+  <vector> <fmt/core.h>)
 
 # Writes the sum by which ccache knows the precompiled header of `target`: that of all headers which it holds.
 function(skerry_sum_pch target)
@@ -92,6 +93,7 @@ if(SKERRY_BUILD_TESTS)
   skerry_sum_pch(skerry_test_pch ${SKERRY_COMMON_HEADERS} <gtest/gtest.h>)
   target_link_libraries(skerry_test_pch PRIVATE fmt::fmt GTest::gtest)
   target_compile_options(skerry_test_pch PRIVATE ${SKERRY_TEST_OPTIONS})
+  add_library(skerry_fuzz_driver OBJECT ${PROJECT_SOURCE_DIR}/tests/fuzz/driver.cc)
 endif()
 
 # What ThreadSanitizer has to be told of librdkafka: part of every program that links it.
@@ -201,7 +203,9 @@ function(skerry_fuzzer name)
   if(SKERRY_BUILD_FUZZERS)
     target_link_options(${name}_fuzzer PRIVATE -fsanitize=fuzzer)
   else()
-    target_sources(${name}_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/tests/fuzz/driver.cc)
+    target_link_libraries(${name}_fuzzer PRIVATE skerry_fuzz_driver fmt::fmt GTest::gtest)
+    target_compile_options(${name}_fuzzer PRIVATE ${SKERRY_TEST_OPTIONS})
+    target_precompile_headers(${name}_fuzzer REUSE_FROM skerry_test_pch)
     add_test(NAME fuzz.${name} COMMAND ${name}_fuzzer ${arg_CORPUS})
     set_tests_properties(fuzz.${name} PROPERTIES TIMEOUT 120)
   endif()

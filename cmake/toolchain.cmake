@@ -39,8 +39,14 @@ if(SKERRY_CCACHE)
   # Paths below the sources count as relative ones, so that another clone finds what this one has compiled. A
   # precompiled header holds absolute paths: it counts by the sum that skerry_sum_pch() writes beside it.
   cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH repository)
+  # The compiler needs an eighth less time with jemalloc and huge pages.
+  find_library(SKERRY_COMPILER_ALLOCATOR libjemalloc.so.2)
+  set(allocator "")
+  if(SKERRY_COMPILER_ALLOCATOR AND PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CROSSCOMPILING)
+    set(allocator LD_PRELOAD=${SKERRY_COMPILER_ALLOCATOR} MALLOC_CONF=thp:always)
+  endif()
   set(CMAKE_CXX_COMPILER_LAUNCHER
-    ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${repository} CCACHE_NOHASHDIR=1 CCACHE_PCH_EXTSUM=1
+    ${CMAKE_COMMAND} -E env ${allocator} CCACHE_BASEDIR=${repository} CCACHE_NOHASHDIR=1 CCACHE_PCH_EXTSUM=1
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${SKERRY_CCACHE})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # Without time stamps, so that a precompiled header from the cache is as good as a new one.
