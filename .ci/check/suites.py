@@ -18,8 +18,11 @@ SANITIZERS = ("tsan", "asan")
 # Test folders that start no program of another folder.
 SELF_CONTAINED = ("tests/conformance/postgres", "tests/conformance/redis")
 # ThreadSanitizer covers the folders in which several threads share an object.
-TSAN_FOLDERS = ("skerry/async", "skerry/net", "skerry/http", "skerry/grpc", "platform/kafka", "skerry/saga",
-                "skerry/kafka", "skerry/events", "skerry/auth", "skerry/cache", "platform/gateway", *SELF_CONTAINED)
+TSAN_MODULES = ("amqp", "async", "auth", "cache", "config", "discovery", "disk", "etcd", "events", "grpc", "http",
+                "kafka", "net", "otlp", "process", "queue", "redis", "resilience", "saga", "service", "sql",
+                "telemetry")
+TSAN_FOLDERS = (*(f"skerry/{module}" for module in TSAN_MODULES), "platform/collector", "platform/dashboard",
+                "platform/etcd", "platform/gateway", "platform/kafka", "cmd/skerry", *SELF_CONTAINED)
 # Folders that only group other folders.
 GROUPS = (".", "skerry", "platform", "cmd", "examples", "tests", "tests/conformance")
 # The test presets do not build these.
