@@ -20,6 +20,14 @@ namespace {
 
 constexpr std::chrono::hours kSchemaChangeTimeout{1};
 
+// The server's default search path can gain a first schema, such as one that is named after the user. A new table there
+// would hide the record of what has run, so the user's table further down that path counts too.
+constexpr const char* kFindOwnTable =
+    "select 1 from pg_class c join pg_namespace n on n.oid = c.relnamespace "
+    "where c.relname = ? and (n.nspname = current_schema() or (pg_table_is_visible(c.oid) "
+    "and pg_get_userbyid(c.relowner) = current_user "
+    "and (select source from pg_settings where name = 'search_path') not in ('client', 'session'))) limit 1";
+
 template <class T>
 Task<T> refused(Error error) {
   co_return co_await Result<T>(fail(std::move(error).as_server_fault()));
@@ -39,8 +47,7 @@ Task<> set_up(F work) {
 Task<> create_own_table(Transaction& tx, std::string name, std::string columns) {
   // PostgreSQL checks the CREATE privilege even if the table exists.
   if (tx.engine() == Engine::kPostgres) {
-    const auto found =
-        co_await tx.one("select 1 from pg_tables where schemaname = current_schema() and tablename = ?", name);
+    const auto found = co_await tx.one(kFindOwnTable, name);
     if (found) co_return;
   }
   co_await tx.script(fmt::format("create table if not exists {} ({}){}", name, columns,

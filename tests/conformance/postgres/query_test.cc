@@ -498,6 +498,20 @@ TEST_F(Postgres, a_migration_that_leaves_its_schema_affects_neither_the_record_n
   EXPECT_EQ(await(db.one<std::string>("select current_schema()")), "own");
 }
 
+TEST_F(Postgres, a_new_schema_at_the_start_of_the_search_path_repeats_no_migration_and_no_fill) {
+  await(open().fill_once("seed", increment));
+  psql("update t set v = 7; create schema authorization current_user");
+  Database& restarted = open();
+  EXPECT_FALSE(await(restarted.fill_once("seed", increment)));
+  EXPECT_EQ(counter(restarted), 7);
+
+  // A service with a search path or a user of its own has its own tables.
+  const std::string user = "user_" + url_.substr(url_.rfind('/') + 1);
+  psql(fmt::format("create schema own; create user {0} password 'x'; create schema authorization {0}", user));
+  EXPECT_EQ(counter(open({.url = url_ + "?options=-csearch_path%3Down,public"})), 0);
+  EXPECT_EQ(counter(open({.url = url_ + "?password=x&user=" + user})), 0);
+}
+
 TEST_F(Postgres, errors_say_what_a_client_may_learn) {
   Database& db = open({.postgres = {.max_connections = 1}});
   EXPECT_EQ(mark_of(expect_error(Code::kFailedPrecondition, db.execute("insert into t values ('a', -1)"))), "private");
