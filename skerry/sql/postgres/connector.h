@@ -31,6 +31,7 @@ class Connector {
   bool has_same_target(const Connector& other) const;
   /// Shares what `previous` knows of failovers. Call it before the first connect().
   void succeed(const Connector& previous) { timelines_ = previous.timelines_; }
+  const Timelines& timelines() const { return *timelines_; }
 
   const DatabaseOptions& options() const { return options_; }
   Role role() const { return replicas_.empty() ? Role::kPrimary : Role::kReplica; }

@@ -183,7 +183,8 @@ void SessionPool::give_back(std::unique_ptr<Session> session) {
 }
 
 bool SessionPool::expired(const Session& session, Time now) const {
-  return session.opened_at() < close_opened_before_ || now - session.opened_at() >= options().max_lifetime;
+  return session.opened_at() < std::max(close_opened_before_, connector_->timelines().last_failover()) ||
+         now - session.opened_at() >= options().max_lifetime;
 }
 
 void SessionPool::close_expired() {

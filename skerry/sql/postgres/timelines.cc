@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "skerry/base/clock.h"
+
 namespace skerry::sql::internal::postgres {
 namespace {
 
@@ -31,6 +33,7 @@ Task<> Timelines::check(Session& session, Session::Timeout timeout) {
 std::int64_t Timelines::advance(std::int64_t cluster, std::int64_t timeline) {
   const std::lock_guard lock(mutex_);
   std::int64_t& latest = latest_[cluster];
+  if (latest != 0 && timeline > latest) last_failover_ = steady_now();
   latest = std::max(latest, timeline);
   return latest;
 }

@@ -134,6 +134,19 @@ TEST_F(PostgresFault, writes_do_not_return_to_a_primary_that_was_replaced) {
   EXPECT_EQ(PostgresServer::psql(successor.url(), "select count(*) from later"), "0");
 }
 
+TEST_F(PostgresFault, open_connections_leave_a_running_primary_once_its_successor_is_known) {
+  const PostgresServer old;
+  const PostgresServer successor("", &old);
+  Database& db = open({.url = PostgresServer::url_at(old.address() + "," + successor.address())});
+  PostgresServer::psql(successor.url(), "select pg_promote()");
+  PostgresServer::psql(PostgresServer::url_at(old.address(), "template1"),
+                       "alter database postgres allow_connections false");
+  // The transaction holds the only connection, so the query opens another.
+  EXPECT_EQ(await(db.transaction([&](Transaction&) { return db.one<int>("select inet_server_port()"); })),
+            successor.port());
+  EXPECT_EQ(port_of(db), successor.port());
+}
+
 TEST_F(PostgresFault, writes_leave_a_server_that_becomes_read_only) {
   const PostgresServer first;
   const PostgresServer second;
