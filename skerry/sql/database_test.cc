@@ -313,6 +313,27 @@ TEST_F(DatabaseTest, uses_wal_and_synchronous_full) {
   }));
 }
 
+TEST_F(DatabaseTest, reads_that_always_overlap_do_not_let_the_write_ahead_log_fill_the_disk) {
+  expect_ran(with_table([this](Database& db) -> Task<> {
+    co_await db.execute("create table files as select x'' as bytes");
+    bool done = false;
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (int i = 0; i < 4; ++i) {
+        scope.go([&]() -> Task<> {
+          while (!done) {
+            co_await db.query(
+                "with recursive n(i) as (select count(*) from t union all select i + 1 from n where i < 30000) "
+                "select max(i) from n");
+          }
+        });
+      }
+      for (int i = 0; i < 40; ++i) co_await db.execute("update files set bytes = randomblob(4000000)");
+      done = true;
+    });
+    EXPECT_LT(std::filesystem::file_size(path() + "-wal"), 100'000'000U);
+  }));
+}
+
 TEST_F(DatabaseTest, open_failure_reports_cause) {
   const auto opened = [](const std::string& file) {
     auto result = run([file]() -> Task<> {

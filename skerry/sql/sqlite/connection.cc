@@ -223,6 +223,23 @@ Result<> Connection::check_file() {
                               options_.path));
 }
 
+// SQLite reuses the log only at a moment when no read needs it, which never comes while reads and writes overlap.
+void Connection::limit_wal() {
+  std::error_code error;
+  const auto bytes = std::filesystem::file_size(sqlite3_filename_wal(sqlite3_db_filename(handle_, "main")), error);
+  if (error || bytes < max_wal_bytes_) return;
+  // The busy handler would keep waiting for a lock that has passed to newer reads, which are no obstacle.
+  busy_end_ = Deadline::min();
+  const auto end = steady_now() + kMaxWalPause;
+  for (;;) {
+    const int code = sqlite3_wal_checkpoint_v2(handle_, "main", SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr);
+    // A long read, such as a backup, must not cost every commit a pause.
+    max_wal_bytes_ = kMaxWalBytes + (code == SQLITE_OK ? 0 : bytes);
+    if (code != SQLITE_BUSY || steady_now() >= end) return;
+    std::this_thread::sleep_for(kBusyPause);
+  }
+}
+
 Result<> Connection::note_hazard(std::string problem) {
   if (options_.strict) return fail(hazard_error(std::move(problem)));
   if (hazards_.size() < kMaxLoggedHazards && std::ranges::find(hazards_, problem) == hazards_.end()) {

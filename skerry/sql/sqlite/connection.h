@@ -30,6 +30,10 @@ inline constexpr std::size_t kMaxCachedStatements = 128;
 /// A statement with more parameters, as for a long list, is too large to keep.
 inline constexpr int kMaxCachedParameters = 2'000;
 
+/// The size from which writes pause so that the write-ahead log can be emptied, and the longest such pause.
+inline constexpr std::uintmax_t kMaxWalBytes = 64U << 20U;
+inline constexpr std::chrono::seconds kMaxWalPause{1};
+
 /// A connection logs each hazard once, and at most this many.
 inline constexpr std::size_t kMaxLoggedHazards = 100;
 
@@ -111,6 +115,8 @@ class Connection {
   void log_hazards();
   /// Fails if the path no longer leads to the open file, so that a commit would be lost.
   Result<> check_file();
+  /// Empties a large write-ahead log, which takes waiting for the reads that use it. Call it between transactions.
+  void limit_wal();
 
   ForeignKeys& foreign_keys() { return foreign_keys_; }
   /// Unlike the pragma, this works inside a transaction.
@@ -156,6 +162,7 @@ class Connection {
   Deadline deadline_ = Deadline::max();
   Deadline busy_end_ = Deadline::max();
   Deadline out_of_space_at_ = Deadline::min();
+  std::uintmax_t max_wal_bytes_ = kMaxWalBytes;
   bool controlling_ = false;
   bool must_roll_back_ = false;
   bool declared_rollback_ = false;

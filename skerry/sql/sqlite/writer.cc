@@ -251,6 +251,7 @@ void Writer::commit() {
   end_group({});
   rollback_watch_.look(*connection_);
   wal_reset_watch_.look(*connection_);
+  connection_->limit_wal();
 }
 
 // SQLite may already have rolled back, so an error from this rollback is ignored.
