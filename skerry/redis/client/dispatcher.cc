@@ -184,6 +184,7 @@ Dispatcher::Remedy Dispatcher::remedy_for_refusal(Request& request, const Reply&
   }
   if (prefix == "LOADING") return Remedy::kRepeatLater;
   if (!is_cluster()) return Remedy::kNone;
+  if (prefix == "CLUSTERDOWN") topology_->doubt(*request.node);
   if (prefix == "TRYAGAIN" || prefix == "CLUSTERDOWN") return Remedy::kRepeatLater;
   if (prefix != "MOVED" && prefix != "ASK") return Remedy::kNone;
   std::shared_ptr<Node> target = topology_->follow(refusal, *request.node);

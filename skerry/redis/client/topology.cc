@@ -9,6 +9,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/ids.h"
 #include "skerry/redis/protocol/command_traits.h"
 #include "skerry/redis/protocol/number.h"
 #include "skerry/telemetry/log.h"
@@ -71,11 +72,20 @@ Task<> Topology::refresh() {
   if (rounds_ == rounds_before) {
     asking_since_ = steady_now();
     const Defer done([this] { asking_since_.reset(); });
+    const std::optional<net::HostPort> doubted = std::exchange(doubted_, std::nullopt);
+    if (doubted) {
+      // More nodes may be cut off, so no fixed one comes first.
+      const auto first = static_cast<std::ptrdiff_t>(random_below(informants_.size()));
+      std::ranges::rotate(informants_, informants_.begin() + first);
+      std::erase(informants_, *doubted);
+      informants_.push_back(*doubted);
+    }
     for (std::size_t left = informants_.size(); left > 0; --left) {
       // Rotating first keeps a caller with a short deadline from asking the same silent server every time.
       const net::HostPort informant = informants_.front();
       std::ranges::rotate(informants_, informants_.begin() + 1);
-      last_round_ = co_await ask(informant).result();
+      Task<> asked = doubted && left > 1 ? with_timeout(kSecondOpinionTimeout, ask(informant)) : ask(informant);
+      last_round_ = co_await asked.result();
       if (!last_round_) continue;
       std::erase(informants_, informant);
       informants_.push_front(informant);
@@ -95,6 +105,11 @@ void Topology::refresh_in_background() {
     // After a failure, the previous view stays in use.
     (void)co_await self->refresh().result();
   });
+}
+
+void Topology::doubt(const Node& node) {
+  doubted_ = node.address();
+  refresh_in_background();
 }
 
 Task<> Topology::catch_up() {

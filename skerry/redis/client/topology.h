@@ -20,6 +20,8 @@ inline constexpr std::size_t kMaxKnownNodes = 1000;
 inline constexpr std::chrono::milliseconds kSentinelPollInterval{250};
 /// A call waits for the sentinels if the client has not asked them for this long.
 inline constexpr std::chrono::milliseconds kMaxSentinelViewAge{500};
+/// How long each other node may take to answer after one has called the cluster down. Some may well be frozen.
+inline constexpr std::chrono::milliseconds kSecondOpinionTimeout{500};
 /// How often the topology is loaded while a command blocks.
 inline constexpr std::chrono::seconds kBlockedPollInterval{1};
 
@@ -38,6 +40,8 @@ class Topology : public std::enable_shared_from_this<Topology> {
   /// Asks the sentinels or the cluster's nodes in turn until one answers. Concurrent calls share one round.
   Task<> refresh();
   void refresh_in_background();
+  /// Asks the other nodes first, because a node that is cut off from them does not know that it was replaced.
+  void doubt(const Node& node);
   /// Waits for a refresh. If that fails, the previous view stays in use.
   Task<> catch_up();
   /// Refreshes the view until it is cancelled.
@@ -58,6 +62,8 @@ class Topology : public std::enable_shared_from_this<Topology> {
   std::map<std::int64_t, std::shared_ptr<Node>> ranges_;
   /// The servers to ask, starting with the one that answered last.
   std::deque<net::HostPort> informants_;
+  /// The server that the next round asks last.
+  std::optional<net::HostPort> doubted_;
   /// The sentinels' configuration epoch for the known primary, and the primary before it.
   std::int64_t epoch_ = 0;
   net::HostPort replaced_;

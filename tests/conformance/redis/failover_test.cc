@@ -140,6 +140,17 @@ TEST_F(RedisCluster, waits_for_the_replica_of_a_killed_primary) {
   });
 }
 
+TEST_F(RedisCluster, leaves_a_replaced_primary_that_is_cut_off_from_the_other_nodes) {
+  run([&]() -> Task<> {
+    const Client client = co_await start();
+    co_await client.pipeline({Command("INCR", "b"), Command("WAIT", 1, 0)});
+    for (const int i : {1, 2, 3}) nodes[0].cli({"CLUSTER", "FORGET", ids[i]});
+    nodes[3].cli({"CLUSTER", "FAILOVER", "TAKEOVER"});
+    co_await until_reported(nodes[0], {"CLUSTER", "INFO"}, "cluster_state:fail");
+    EXPECT_EQ((co_await client.call("INCR", "b")).integer(), 2);
+  });
+}
+
 class RedisSentinel : public ServerFixture {
  protected:
   Task<Client> start() {
