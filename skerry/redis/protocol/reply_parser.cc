@@ -10,6 +10,8 @@ namespace {
 
 // A verbatim string starts with its format, such as "txt:".
 constexpr std::size_t kVerbatimPrefixBytes = 4;
+// What is kept of an error that exceeds kMaxReplyLineBytes.
+constexpr std::size_t kLongErrorBytes = 1024;
 
 }  // namespace
 
@@ -32,8 +34,10 @@ Result<Reply*> ReplyParser::parse(std::string_view& input) {
 }
 
 ReplyParser::Step ReplyParser::read_line(std::string_view& input) {
+  if (skips_line_) return skip_line(input);
   const std::size_t end = input.substr(0, kMaxReplyLineBytes).find('\n');
-  if (end == std::string_view::npos) return input.size() < kMaxReplyLineBytes ? Step::kNeedsInput : Step::kMalformed;
+  if (end == std::string_view::npos)
+    return input.size() < kMaxReplyLineBytes ? Step::kNeedsInput : begin_long_error(input);
   if (end < 2 || input[end - 1] != '\r') return Step::kMalformed;
   const char marker = input.front();
   const std::string_view line = input.substr(1, end - 2);
@@ -77,6 +81,23 @@ ReplyParser::Step ReplyParser::read_line(std::string_view& input) {
     default:
       return Step::kMalformed;
   }
+}
+
+// The server quotes keys and arguments of any length in its errors.
+ReplyParser::Step ReplyParser::begin_long_error(std::string_view& input) {
+  if (!input.starts_with('-')) return Step::kMalformed;
+  if (!charge(kLongErrorBytes)) return Step::kTooLarge;
+  current_->type_ = Reply::Type::kError;
+  current_->text_ = input.substr(1, kLongErrorBytes);
+  current_->elements_.clear();
+  return skip_line(input);
+}
+
+ReplyParser::Step ReplyParser::skip_line(std::string_view& input) {
+  const std::size_t end = input.find('\n');
+  skips_line_ = end == std::string_view::npos;
+  input.remove_prefix(skips_line_ ? input.size() : end + 1);
+  return skips_line_ ? Step::kNeedsInput : Step::kValueComplete;
 }
 
 ReplyParser::Step ReplyParser::begin_string(char marker, std::string_view length) {

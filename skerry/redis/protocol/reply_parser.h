@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// An incremental parser for RESP2 and RESP3 replies. It skips attributes.
+// An incremental parser for RESP2 and RESP3 replies. It skips attributes, and shortens very long error messages.
 #pragma once
 
 #include <string_view>
@@ -34,6 +34,8 @@ class ReplyParser {
   };
 
   Step read_line(std::string_view& input);
+  Step begin_long_error(std::string_view& input);
+  Step skip_line(std::string_view& input);
   Step begin_string(char marker, std::string_view length);
   Step read_string(std::string_view& input);
   Step begin_aggregate(char marker, std::string_view length);
@@ -49,6 +51,7 @@ class ReplyParser {
   /// The type marker of the string whose bytes come next, or 0.
   char string_marker_ = 0;
   std::size_t string_size_ = 0;
+  bool skips_line_ = false;
 };
 
 }  // namespace skerry::redis::internal

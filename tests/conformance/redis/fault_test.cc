@@ -246,5 +246,28 @@ TEST_F(RedisFaults, neither_loses_nor_repeats_nor_splits_transactions_across_kil
   });
 }
 
+TEST_F(RedisFaults, an_error_that_quotes_a_long_key_fails_no_other_command) {
+  run([&]() -> Task<> {
+    const Client client = client_for(server.url());
+    const std::vector commands{Command("XPENDING", std::string(200'000, 'k'), "group"), Command("INCR", "n")};
+    const std::vector<Reply> replies = co_await client.pipeline(commands);
+    EXPECT_EQ(replies.at(0).error_prefix(), "NOGROUP");
+    EXPECT_EQ(replies.at(1).integer(), 1);
+  });
+}
+
+TEST_F(RedisFaults, a_script_that_is_forbidden_broken_or_missing_is_the_servers_fault) {
+  run([&]() -> Task<> {
+    server.cli({"ACL", "SETUSER", "default", "-del"});
+    const Client client = client_for(server.url());
+    const std::vector commands{Command("EVAL", "redis.call('DEL', 'key')", 0), Command("EVAL", "not Lua", 0),
+                               Command("EVAL", "redis.call('TYPO')", 0), Command("FCALL", "missing", 0),
+                               Command("EVALSHA", std::string(40, '0'), 0)};
+    for (const Reply& reply : co_await client.pipeline(commands)) {
+      EXPECT_TRUE(reply.error().is_server_fault()) << reply.text();
+    }
+  });
+}
+
 }  // namespace
 }  // namespace skerry::redis
