@@ -5,6 +5,7 @@
 #include <google/protobuf/unknown_field_set.h>
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <string_view>
 
@@ -13,6 +14,8 @@
 
 namespace skerry::events::internal {
 namespace {
+
+using WireField = google::protobuf::UnknownField;
 
 const SchemaField* top_field(const EventSchema& schema, std::string_view id) {
   const auto found = std::ranges::find_if(
@@ -36,19 +39,27 @@ Result<> check_json_fits(const EventSchema& schema, std::string_view json, bool 
 }
 
 // A parser also skips a field whose wire type is not the declared one.
-bool has_wire_type(const SchemaField& field, bool delimited) {
-  const std::string& type = field.type;
-  return type.starts_with("repeated") || delimited == (type == "string" || type == "bytes" || type == "message");
+bool has_wire_type(const SchemaField& field, WireField::Type sent) {
+  constexpr std::string_view kRepeated = "repeated ";
+  std::string_view type = field.type;
+  if (type.starts_with(kRepeated)) {
+    if (sent == WireField::TYPE_LENGTH_DELIMITED) return true;  // numbers may be packed
+    type.remove_prefix(kRepeated.size());
+  }
+  if (type == "string" || type == "bytes" || type == "message") return sent == WireField::TYPE_LENGTH_DELIMITED;
+  if (type == "double" || type.ends_with("fixed64")) return sent == WireField::TYPE_FIXED64;
+  if (type == "float" || type.ends_with("fixed32")) return sent == WireField::TYPE_FIXED32;
+  return sent == (type == "group" ? WireField::TYPE_GROUP : WireField::TYPE_VARINT);
 }
 
 // Spares most events a second parse. A tag is the field's number, followed by three bits for the wire type.
 bool first_field_fits(const EventSchema& schema, const std::string& bytes) {
-  constexpr std::uint32_t kDelimited = 2;
+  constexpr std::array kCommonTypes{WireField::TYPE_VARINT, WireField::TYPE_FIXED64, WireField::TYPE_LENGTH_DELIMITED};
   google::protobuf::io::CodedInputStream input(reinterpret_cast<const std::uint8_t*>(bytes.data()),
                                                static_cast<int>(bytes.size()));
   const std::uint32_t tag = input.ReadTag();
   const SchemaField* declared = top_field(schema, std::to_string(tag >> 3));
-  return declared != nullptr && has_wire_type(*declared, (tag & 7) == kDelimited);
+  return declared != nullptr && (tag & 7) < kCommonTypes.size() && has_wire_type(*declared, kCommonTypes[tag & 7]);
 }
 
 Result<> check_protobuf_fits(const EventSchema& schema, const std::string& bytes, bool may_be_empty) {
@@ -59,8 +70,7 @@ Result<> check_protobuf_fits(const EventSchema& schema, const std::string& bytes
   for (int i = 0; i < fields.field_count(); ++i) {
     const SchemaField* declared = top_field(schema, std::to_string(fields.field(i).number()));
     if (declared == nullptr) continue;
-    const bool delimited = fields.field(i).type() == google::protobuf::UnknownField::TYPE_LENGTH_DELIMITED;
-    if (has_wire_type(*declared, delimited)) return {};
+    if (has_wire_type(*declared, fields.field(i).type())) return {};
     mistyped = declared;
   }
   if (mistyped != nullptr) {

@@ -57,6 +57,15 @@ TEST(DataFit, a_named_protobuf_event_does_not_pass_with_only_a_field_of_the_wron
   EXPECT_TRUE(fits<testing::Int64Value>("\x08\x01", false));
 }
 
+TEST(DataFit, a_number_in_another_encoding_does_not_fit) {
+  const std::string digits = "12345678";
+  EXPECT_FALSE(fits<testing::Int64Value>("\x09" + digits, false)) << "a double";
+  EXPECT_FALSE(fits<testing::Int64Value>("\x0d" + digits.substr(4), true)) << "a float";
+  EXPECT_FALSE(fits<google::protobuf::DoubleValue>("\x08\x01", false));
+  EXPECT_TRUE(fits<google::protobuf::DoubleValue>("\x09" + digits, false));
+  EXPECT_TRUE(fits<google::protobuf::FloatValue>("\x0d" + digits.substr(4), true));
+}
+
 class SubscriberDataFitTest : public testing::EventsTest {};
 
 TEST_F(SubscriberDataFitTest, a_plain_record_in_an_envelope_becomes_a_dead_letter) {
