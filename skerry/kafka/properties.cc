@@ -6,10 +6,14 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
+#include <map>
+#include <mutex>
 #include <utility>
 
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/kafka/internal/properties_file.h"
 
 namespace skerry::kafka {
 namespace {
@@ -77,7 +81,66 @@ Result<Properties> read_properties(const std::string& path) {
   return parse_properties(text);
 }
 
+Properties credentials_in(Properties properties) {
+  std::erase_if(properties,
+                [](const auto& one) { return !one.first.starts_with("sasl.") && !one.first.starts_with("ssl."); });
+  return properties;
+}
+
+/// The files that have supplied credentials in this process, by the credentials that they supplied.
+class CredentialOrigins {
+ public:
+  struct Origin {
+    std::string path;
+    Properties loaded;
+    Properties latest;
+  };
+
+  static CredentialOrigins& instance() {
+    static CredentialOrigins origins;
+    return origins;
+  }
+  void note(const Origin& origin) {
+    const std::lock_guard lock(mutex_);
+    if (!origin.loaded.empty()) origins_[origin.loaded] = origin;
+  }
+  /// Returns the file that has supplied most of the properties.
+  std::optional<Origin> find(const Properties& properties) const {
+    const std::lock_guard lock(mutex_);
+    std::optional<Origin> best;
+    for (const auto& [loaded, origin] : origins_) {
+      if (std::ranges::includes(properties, loaded) && (!best || loaded.size() > best->loaded.size())) best = origin;
+    }
+    return best;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::map<Properties, Origin> origins_;
+};
+
 }  // namespace
+
+bool internal::has_credentials_from_file(const Properties& properties) {
+  return CredentialOrigins::instance().find(properties).has_value();
+}
+
+Result<> internal::update_credentials(Properties& properties) {
+  auto origin = CredentialOrigins::instance().find(properties);
+  if (!origin) return {};
+  Result<Properties> read = read_properties(origin->path);
+  for (const auto& [name, value] : origin->loaded) {
+    if (read && !read->contains(name)) read = fail(Error::invalid_argument("{} is missing", name));
+    properties.erase(name);
+  }
+  if (read) {
+    origin->latest = credentials_in(*read);
+    CredentialOrigins::instance().note(*origin);
+  }
+  properties.merge(origin->latest);
+  if (!read) return fail(std::move(read).error().annotate(origin->path));
+  return {};
+}
 
 Result<Properties> parse_properties(std::string_view text) {
   const Result<std::string> decoded = decode_saved_text(text);
@@ -114,6 +177,8 @@ Result<Properties> load_properties(const PropertySources& sources) {
   }
   Result<Properties> properties = parse_properties(variable(sources, kPropertiesVariable));
   if (!properties) return fail(std::move(properties).error().annotate(kPropertiesVariable));
+  Properties credentials = credentials_in(*from_file);
+  for (const auto& [name, value] : *properties) credentials.erase(name);
   properties->merge(*from_file);
   for (const std::string& text : sources.assignments) {
     const auto assignment = split_assignment(text);
@@ -121,7 +186,13 @@ Result<Properties> load_properties(const PropertySources& sources) {
       return fail(Error::invalid_argument("--kafka-property: expected KEY=VALUE, such as security.protocol=SSL"));
     }
     (*properties)[assignment->first] = assignment->second;
+    credentials.erase(assignment->first);
   }
+  // A pipe can be read only once.
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(path, ignored)) return properties;
+  CredentialOrigins::instance().note(
+      {.path = std::filesystem::absolute(path, ignored), .loaded = credentials, .latest = credentials});
   return properties;
 }
 

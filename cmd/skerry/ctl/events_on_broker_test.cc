@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <atomic>
+#include <fstream>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <set>
 
@@ -13,6 +15,7 @@
 #include "cmd/skerry/ctl/outbox_command.h"
 
 #include "platform/kafka/server.h"
+#include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/events/bus.h"
@@ -101,8 +104,26 @@ class EventsOnBroker : public ::testing::Test {
   Task<std::unique_ptr<Bus>> bus(std::string source, sql::Database* database = nullptr) {
     events::BusOptions options{.brokers = broker_, .source = std::move(source), .database = database};
     options.outbox.max_retry = 200ms;
-    options.properties = {{"heartbeat.interval.ms", "100"}};
+    options.properties = properties_;
+    options.properties["heartbeat.interval.ms"] = "100";
     return Bus::create(std::move(options));
+  }
+  /// Runs the body beside a second broker, which requires a login and keeps its address and data from call to call.
+  Task<> with_secured_broker(kafka::Properties passwords, std::function<Task<>()> body) {
+    platform::kafka::ServerOptions options{.data_directory = directory_.path("secured"), .listen = secured_};
+    options.groups.initial_rebalance_delay = 0ms;
+    options.default_partitions = 1;
+    options.sasl = {.required = true, .passwords = std::move(passwords)};
+    const auto server = co_await platform::kafka::Server::open(std::move(options));
+    secured_ = server->address();
+    broker_ = secured_.to_string();
+    Result<> outcome;
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&] { return server->run(); });
+      outcome = co_await body().result();
+      co_await server->stop(5s);
+    });
+    co_await std::move(outcome);
   }
   /// Runs the body beside a member of the group "order" that reads T.
   template <class T>
@@ -157,10 +178,13 @@ class EventsOnBroker : public ::testing::Test {
   sql::TestDatabases databases_;
   KeptLog* log_ = nullptr;
   std::string broker_;
+  kafka::Properties properties_;
   std::shared_ptr<kafka::Admin> admin_;
   std::shared_ptr<kafka::Producer> producer_;
 
  private:
+  net::Address secured_ = *net::Address::from_ip("127.0.0.1", 0);
+
   Task<> with_clients(std::function<Task<>()> body, std::string max_message_bytes) {
     const kafka::AdminOptions reading{.connection = {.brokers = broker_}};
     const kafka::ProducerOptions writing{.connection = reading.connection,
@@ -318,6 +342,58 @@ TEST_F(EventsOnBroker, an_operator_discards_an_outbox_event_that_the_broker_refu
     EXPECT_EQ(misspelt.error().code(), Code::kNotFound);
   };
   run(body, "20000");
+}
+
+TEST_F(EventsOnBroker, an_unusable_certificate_file_is_an_error) {
+  run([this]() -> Task<> {
+    properties_ = {{"security.protocol", "SSL"}, {"ssl.ca.location", directory_.path("missing.pem")}};
+    const auto order = co_await bus("order").result();
+    EXPECT_TRUE(!order && order.error().message().contains("ssl.ca.location"));
+  });
+}
+
+TEST_F(EventsOnBroker, a_bus_follows_the_password_in_its_properties_file) {
+  run([this]() -> Task<> {
+    const std::string path = directory_.path("client.properties");
+    const auto write_login = [&path](const char* user) {
+      std::ofstream(path) << "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.username=" << user
+                          << "\nsasl.password=" << user << "-secret\n";
+    };
+    const kafka::Properties both{{"old", "old-secret"}, {"new", "new-secret"}};
+    const kafka::Properties only_new{{"new", "new-secret"}};
+    write_login("old");
+    const kafka::PropertySources sources{.file = path};
+    properties_ = co_await kafka::load_properties(sources);
+    std::unique_ptr<Bus> order;
+    co_await with_secured_broker(both, [&]() -> Task<> {
+      order = co_await bus("order");
+      co_await order->publish(Paid{}, "k", {.topic = "orders"});
+    });
+    int handled = 0;
+    order->subscribe<Paid>("orders", "order", [&handled](Paid paid) -> Task<> {
+      handled = std::max(handled, paid.cents);
+      co_return;
+    });
+    const auto round_trip = [&]() -> Task<> {  // tidy: allow(capture) outlives its tasks
+      const Paid paid{.cents = handled + 1};
+      co_await order->publish(paid, "k", {.topic = "orders"});
+      co_await until([&] { return handled == paid.cents; });
+      (void)co_await order->dead_letters().list("orders", "order");
+    };
+    co_await beside([&] { return order->run(); },
+                    [&]() -> Task<> {
+                      co_await with_secured_broker(both, [&]() -> Task<> {
+                        co_await round_trip();
+                        std::ofstream(path) << "";
+                        co_await until([this] { return log_->count("the previous ones stay in use") > 0; });
+                        co_await round_trip();
+                        write_login("new");
+                        co_await until([this] { return log_->count("reconnects with changed credentials") >= 3; });
+                        co_await round_trip();
+                      });
+                      co_await with_secured_broker(only_new, round_trip);
+                    });
+  });
 }
 
 }  // namespace skerry::cmd::events_on_broker_test

@@ -10,6 +10,7 @@
 #include "skerry/async/go.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/kafka/librdkafka/credential_watch.h"
 #include "skerry/kafka/librdkafka/errors.h"
 
 namespace skerry::kafka::internal {
@@ -30,6 +31,7 @@ Settings settings_of(const AdminOptions& options) {
 
 Task<> AdminCore::start(std::shared_ptr<AdminCore> self) {
   co_await check_range("timeout in ms", self->options_.timeout.count(), 1, 3'600'000);
+  const auto version = co_await credentials_version(self->options_.connection);
   auto instance = co_await blocking([self] {
     return Instance::make(Instance::Kind::kProducer, settings_of(self->options_), 0, self->doorbell_, self->watch_);
   });
@@ -38,6 +40,29 @@ Task<> AdminCore::start(std::shared_ptr<AdminCore> self) {
     self->instance_ = std::move(instance);
   }
   go_named("kafka admin", serve, self);
+  watch_credentials(self->options_.connection, version, {self, &self->closed_}, [self] { return renew(self); });
+}
+
+Task<> AdminCore::renew(std::shared_ptr<AdminCore> self) {
+  co_await blocking([self]() -> Result<> {
+    auto made =
+        Instance::make(Instance::Kind::kProducer, settings_of(self->options_), 0, self->doorbell_, self->watch_);
+    if (!made) return fail(std::move(made));
+    std::lock_guard lock(self->mutex_);
+    if (!self->closing_) self->successor_.swap(*made);
+    self->doorbell_->ring();
+    return {};
+  });
+}
+
+std::shared_ptr<Instance> AdminCore::advance_renewal() {
+  std::lock_guard lock(mutex_);
+  if (successor_ && !predecessor_) {
+    predecessor_ = std::exchange(instance_, std::exchange(successor_, nullptr));
+    open_in_predecessor_ = open_;
+    doorbell_->ring();
+  }
+  return open_in_predecessor_.empty() ? std::exchange(predecessor_, nullptr) : nullptr;
 }
 
 Task<> AdminCore::serve(std::shared_ptr<AdminCore> self) {
@@ -53,6 +78,13 @@ Task<> AdminCore::serve_until_closed(std::shared_ptr<AdminCore> self) {
       self->take_answer(std::move(event));
       if (++taken % kMaxEventsPerTurn == 0) co_await yield();
     }
+    while (EventPtr event = self->predecessor_ ? self->predecessor_->next_event() : nullptr) {
+      self->take_answer(std::move(event));
+    }
+    if (std::shared_ptr<Instance> retired = self->advance_renewal()) {
+      co_await drop(std::move(retired)).result();
+      continue;
+    }
     co_await self->doorbell_->wait(watch, std::chrono::nanoseconds::max());
   }
 }
@@ -65,6 +97,8 @@ Task<> AdminCore::end(std::shared_ptr<AdminCore> self) {
     last = std::exchange(self->instance_, nullptr);
   }
   co_await drop(std::move(last)).result();
+  if (self->successor_) co_await drop(std::move(self->successor_)).result();
+  if (self->predecessor_) co_await drop(std::move(self->predecessor_)).result();
   for (const std::shared_ptr<Answer>& answer : std::exchange(self->open_, {})) {
     Answer::take_back(answer.get())->complete(fail(Error::unavailable("the admin client was closed")));
   }
@@ -132,6 +166,7 @@ void AdminCore::take_answer(EventPtr event) {
   {
     std::lock_guard lock(mutex_);
     open_.erase(answer);
+    open_in_predecessor_.erase(answer);
   }
   answer->complete(std::move(event));
 }

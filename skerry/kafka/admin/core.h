@@ -63,6 +63,10 @@ class AdminCore {
   static Task<> serve(std::shared_ptr<AdminCore> self);
   static Task<> serve_until_closed(std::shared_ptr<AdminCore> self);
   static Task<> end(std::shared_ptr<AdminCore> self);
+  /// Prepares an instance with the current credentials.
+  static Task<> renew(std::shared_ptr<AdminCore> self);
+  /// Sends new calls to the successor, if there is one. Returns the previous instance once no call waits for it.
+  std::shared_ptr<Instance> advance_renewal();
   Result<std::shared_ptr<Instance>> instance() const;
   Result<> begin(int operation, const Ask& ask, const std::shared_ptr<Answer>& answer);
   void take_answer(EventPtr event);
@@ -74,7 +78,10 @@ class AdminCore {
 
   mutable std::mutex mutex_;
   std::shared_ptr<Instance> instance_;
+  std::shared_ptr<Instance> successor_;
+  std::shared_ptr<Instance> predecessor_;
   std::set<std::shared_ptr<Answer>> open_;
+  std::set<std::shared_ptr<Answer>> open_in_predecessor_;
   bool closing_ = false;
   Event closed_;
 };

@@ -15,6 +15,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/kafka/consumer/unassigned_topics.h"
 #include "skerry/kafka/consumer/wire.h"
+#include "skerry/kafka/librdkafka/credential_watch.h"
 #include "skerry/kafka/librdkafka/errors.h"
 #include "skerry/telemetry/log.h"
 
@@ -35,6 +36,8 @@ Error closed_error() { return Error::failed_precondition("the consumer is closed
 constexpr int kLooksPerStallLimit = 3;
 // Shorter than the time a stopping runtime waits for its tasks.
 constexpr std::chrono::seconds kHastyCloseLimit{5};
+// An instance whose credentials the brokers refuse cannot tell them that it leaves.
+constexpr std::chrono::seconds kRenewalLeaveTimeout{3};
 
 // Responds to librdkafka even if the task is cancelled, because librdkafka would otherwise wait forever.
 template <class F>
@@ -243,6 +246,7 @@ ConsumerStats ConsumerCore::stats() const {
 
 Task<> ConsumerCore::start(std::shared_ptr<ConsumerCore> self) {
   co_await check_options(self->options_);
+  const auto version = co_await credentials_version(self->options_.connection);
   auto instance = co_await blocking([self]() -> Result<std::shared_ptr<Instance>> {
     auto made = Instance::make(Instance::Kind::kConsumer, settings_of(self->options_), consumer_events(),
                                self->doorbell_, self->watch_);
@@ -256,6 +260,59 @@ Task<> ConsumerCore::start(std::shared_ptr<ConsumerCore> self) {
     self->instance_ = std::move(instance);
   }
   go_named("kafka consumer", serve, self);
+  watch_credentials(self->options_.connection, version, {self, &self->closed_}, [self] { return renew(self); });
+}
+
+Task<> ConsumerCore::renew(std::shared_ptr<ConsumerCore> self) {
+  co_await blocking([self]() -> Result<> {
+    auto made = Instance::make(Instance::Kind::kConsumer, settings_of(self->options_), consumer_events(),
+                               self->doorbell_, self->watch_);
+    if (!made) return fail(std::move(made));
+    std::lock_guard lock(self->mutex_);
+    if (!self->closing_) self->successor_.swap(*made);
+    self->doorbell_->ring();
+    return {};
+  });
+}
+
+bool ConsumerCore::advance_renewal() {
+  std::lock_guard lock(mutex_);
+  if (!successor_ || closing_) return false;
+  const Clock::time_point now = steady_now();
+  if (renewal_deadline_ == Clock::time_point::max()) {
+    renewal_deadline_ = now + options_.revoke_limit + options_.close_limit;
+    // A closing instance cannot read its commits any more, so it gives up its partitions first.
+    rejoin_requested_ = true;
+  }
+  if (partitions_.empty() && !std::exchange(goodbye_said_, true)) {
+    renewal_deadline_ = now + kRenewalLeaveTimeout;
+    const ErrorPtr error(rd_kafka_consumer_close_queue(instance_->get(), instance_->queue()));
+    if (error) return true;
+  }
+  return rd_kafka_consumer_closed(instance_->get()) != 0 || now >= renewal_deadline_;
+}
+
+Task<> ConsumerCore::finish_renewal(std::shared_ptr<ConsumerCore> self) {
+  {
+    std::lock_guard lock(self->mutex_);
+    if (!self->revocation_ && !self->partitions_.empty()) {
+      self->partitions_.stop(self->partitions_.names());
+      self->add_event(Revoked{self->partitions_.names(), true, ++self->last_revocation_});
+    }
+  }
+  if (self->has_partitions()) co_await finish_revocation(self);
+  std::shared_ptr<Instance> retired;
+  {
+    std::lock_guard lock(self->mutex_);
+    retired = std::exchange(self->instance_, std::exchange(self->successor_, nullptr));
+    self->commits_.fail_all(Error::unavailable("the credentials changed before the broker acknowledged the commit"));
+    self->goodbye_said_ = false;
+    self->rejoin_requested_ = false;
+    self->renewal_deadline_ = Clock::time_point::max();
+    if (rd_kafka_consumer_closed(retired->get()) == 0) retired->skip_goodbye();
+  }
+  co_await drop(std::move(retired)).result();
+  co_await rejoin_group(self);
 }
 
 std::vector<std::string> ConsumerCore::subscription() const {
@@ -297,6 +354,7 @@ Task<> ConsumerCore::end(std::shared_ptr<ConsumerCore> self) {
   }
   self->changed_.set();
   co_await drop(std::move(last)).result();
+  if (self->successor_) co_await drop(std::move(self->successor_)).result();
   self->closed_.set();
 }
 
@@ -317,6 +375,8 @@ Task<> ConsumerCore::serve_until_closed(std::shared_ptr<ConsumerCore> self) {
       co_await finish_revocation(self);
     } else if (!self->advance_close()) {
       co_return;
+    } else if (self->advance_renewal()) {
+      co_await shielded(kEndLimit, finish_renewal(self));
     } else if (self->take_rejoin_request()) {
       co_await rejoin_group(self);
     } else {
@@ -413,10 +473,15 @@ Task<> ConsumerCore::check_assignment(std::shared_ptr<ConsumerCore> self, std::v
 
 bool ConsumerCore::take_rejoin_request() {
   std::lock_guard lock(mutex_);
-  return std::exchange(rejoin_requested_, false) && !closing_;
+  return std::exchange(rejoin_requested_, false) && !closing_ && !goodbye_said_;
 }
 
 Task<> ConsumerCore::rejoin_group(std::shared_ptr<ConsumerCore> self) {
+  // Only the serving task sets the deadline. The successor joins in place of this instance.
+  if (self->renewal_deadline_ != Clock::time_point::max()) {
+    (void)co_await answer([self] { rd_kafka_unsubscribe(self->instance_->get()); }).result();
+    co_return;
+  }
   Result<> joined = co_await answer([self] { return rejoin(self->instance_->get(), self->subscription()); }).result();
   if (!joined) log::error("the consumer group could not be joined again", {{"error", joined.error().to_string()}});
 }
@@ -470,7 +535,7 @@ std::chrono::nanoseconds ConsumerCore::time_to_next_look() const {
   std::lock_guard lock(mutex_);
   Clock::time_point next = steady_now() + options_.stall_limit / kLooksPerStallLimit;
   if (revocation_) next = std::min(next, revocation_->deadline);
-  if (closing_) next = std::min(next, close_deadline_);
+  next = std::min(next, closing_ ? close_deadline_ : renewal_deadline_);
   return next - steady_now();
 }
 
@@ -501,6 +566,7 @@ void ConsumerCore::take_error(rd_kafka_op_s* event) {
       error.code() == Code::kUnauthenticated && watch_->login_failure_duration() >= options_.authentication_timeout;
   if ((error.code() != Code::kPermissionDenied && !login_keeps_failing) || is_about_optional_topic(error)) return;
   std::lock_guard lock(mutex_);
+  if (successor_) return;
   refusal_ = std::move(error);
   changed_.set();
 }

@@ -65,6 +65,11 @@ class ConsumerCore {
   static Task<> serve(std::shared_ptr<ConsumerCore> self);
   static Task<> serve_until_closed(std::shared_ptr<ConsumerCore> self);
   static Task<> end(std::shared_ptr<ConsumerCore> self);
+  /// Prepares an instance with the current credentials. It joins the group after the present one has left.
+  static Task<> renew(std::shared_ptr<ConsumerCore> self);
+  /// Starts leaving the group, once, if there is a successor. Returns true when the successor should take over.
+  bool advance_renewal();
+  static Task<> finish_renewal(std::shared_ptr<ConsumerCore> self);
   /// Closes immediately, without waiting for confirmations.
   void hurry();
   static Task<> take_event(std::shared_ptr<ConsumerCore> self, EventPtr event);
@@ -113,6 +118,8 @@ class ConsumerCore {
   mutable std::mutex mutex_;
   // Null before start and after shutdown.
   std::shared_ptr<Instance> instance_;
+  std::shared_ptr<Instance> successor_;
+  Clock::time_point renewal_deadline_ = Clock::time_point::max();
   AssignedPartitions partitions_;
   std::deque<Incoming> events_;
   std::optional<Error> refusal_;

@@ -13,6 +13,7 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/timeout.h"
+#include "skerry/kafka/internal/properties_file.h"
 #include "skerry/kafka/librdkafka/errors.h"
 #include "skerry/telemetry/log.h"
 
@@ -26,11 +27,11 @@ constexpr std::chrono::seconds kMaxLoginFailureGap{45};
 // The library's main thread waits for its next timer in whole milliseconds, rounded down, and spins for the rest.
 constexpr std::chrono::nanoseconds kMainThreadSlack = std::chrono::milliseconds(1);
 
-// Runs on a librdkafka thread and only records the state.
-rd_kafka_resp_err_t on_broker_state(rd_kafka_t*, std::int32_t, const char*, const char* name, int port,
+// Runs on a librdkafka thread and only records the state. A client shares the watch with its successor.
+rd_kafka_resp_err_t on_broker_state(rd_kafka_t* client, std::int32_t, const char*, const char* name, int port,
                                     const char* state, void* watch) {
   const bool up = std::string_view(state) == "UP" || std::string_view(state) == "UPDATE";
-  static_cast<ConnectionWatch*>(watch)->broker_changed(fmt::format("{}:{}", name, port), up);
+  static_cast<ConnectionWatch*>(watch)->broker_changed(fmt::format("{} {}:{}", fmt::ptr(client), name, port), up);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
@@ -41,14 +42,38 @@ rd_kafka_resp_err_t on_thread_start(rd_kafka_t*, rd_kafka_thread_type_t type, co
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
-rd_kafka_resp_err_t on_new(rd_kafka_t* client, const rd_kafka_conf_t*, void* watch, char*, std::size_t) {
+struct Creation {
+  ConnectionWatch* watch = nullptr;
+  bool intercepted = false;
+};
+
+rd_kafka_resp_err_t on_new(rd_kafka_t* client, const rd_kafka_conf_t*, void* opaque, char*, std::size_t) {
+  auto* creation = static_cast<Creation*>(opaque);
+  creation->intercepted = true;
   rd_kafka_interceptor_add_on_thread_start(client, kInterceptorName, on_thread_start, nullptr);
-  return rd_kafka_interceptor_add_on_broker_state_change(client, kInterceptorName, on_broker_state, watch);
+  return rd_kafka_interceptor_add_on_broker_state_change(client, kInterceptorName, on_broker_state, creation->watch);
 }
 
 struct ConfDelete {
   void operator()(rd_kafka_conf_t* conf) const { rd_kafka_conf_destroy(conf); }
 };
+
+// Finds unusable certificates and logins with a client that has no brokers, and no interceptors to leak.
+Result<> check_security(const std::map<std::string, std::string>& settings) {
+  if (!settings.contains("security.protocol")) return {};
+  std::array<char, 512> reason{};
+  std::unique_ptr<rd_kafka_conf_t, ConfDelete> conf(rd_kafka_conf_new());
+  rd_kafka_conf_set_log_cb(conf.get(), nullptr);
+  for (const auto& [name, value] : settings) {
+    if (name != "security.protocol" && !name.contains("ssl.") && !name.contains("sasl.")) continue;
+    (void)rd_kafka_conf_set(conf.get(), name.c_str(), value.c_str(), reason.data(), reason.size());
+  }
+  rd_kafka_t* client = rd_kafka_new(RD_KAFKA_PRODUCER, conf.get(), reason.data(), reason.size());
+  if (client == nullptr) return fail(Error::invalid_argument("Kafka client: {}", reason.data()));
+  [[maybe_unused]] auto* owned_by_client = conf.release();
+  rd_kafka_destroy(client);
+  return {};
+}
 
 void write_log(const rd_kafka_t* client, rd_kafka_event_t* event, ConnectionWatch& watch) {
   const char* facility = nullptr;
@@ -73,8 +98,11 @@ void write_log(const rd_kafka_t* client, rd_kafka_event_t* event, ConnectionWatc
 
 void ConnectionWatch::broker_changed(std::string broker, bool up) {
   std::lock_guard lock(mutex_);
-  up_[std::move(broker)] = up;
-  if (!up) return;
+  if (!up) {
+    up_.erase(broker);
+    return;
+  }
+  up_.insert(std::move(broker));
   failure_.clear();
   first_login_failure_.reset();
 }
@@ -111,7 +139,7 @@ std::chrono::nanoseconds ConnectionWatch::login_failure_duration() const {
 
 ConnectionState ConnectionWatch::state() const {
   std::lock_guard lock(mutex_);
-  return {std::ranges::any_of(up_, [](const auto& broker) { return broker.second; }), last_error_};
+  return {!up_.empty(), last_error_};
 }
 
 Instance::Instance(std::shared_ptr<Doorbell> doorbell, std::shared_ptr<ConnectionWatch> watch)
@@ -122,6 +150,7 @@ Result<std::shared_ptr<Instance>> Instance::make(Kind kind, const Settings& sett
                                                  std::shared_ptr<ConnectionWatch> watch) {
   auto merged = settings.merged();
   if (!merged) return fail(std::move(merged));
+  (void)update_credentials(*merged);  // the credential watch reports an unusable file
   std::shared_ptr<Instance> instance(new Instance(std::move(doorbell), std::move(watch)));
   Result<> opened = instance->open(kind, *merged, events);
   if (!opened) return fail(std::move(opened));
@@ -136,12 +165,17 @@ Result<> Instance::open(Kind kind, const std::map<std::string, std::string>& set
       return fail(Error::invalid_argument("Kafka client property {}: {}", name, reason.data()));
     }
   }
+  if (Result<> checked = check_security(settings); !checked) return checked;
+  Creation creation{.watch = watch_.get()};
   rd_kafka_conf_set_events(conf.get(), events | RD_KAFKA_EVENT_ERROR | RD_KAFKA_EVENT_LOG);
-  rd_kafka_conf_interceptor_add_on_new(conf.get(), kInterceptorName, on_new, watch_.get());
+  rd_kafka_conf_interceptor_add_on_new(conf.get(), kInterceptorName, on_new, &creation);
   client_ = rd_kafka_new(kind == Kind::kProducer ? RD_KAFKA_PRODUCER : RD_KAFKA_CONSUMER, conf.get(), reason.data(),
                          reason.size());
+  // A client that fails after on_new has freed the configuration's interceptors, so destroying the rest would crash.
+  if (creation.intercepted) {
+    [[maybe_unused]] auto* owned_by_client = conf.release();
+  }
   if (client_ == nullptr) return fail(Error::invalid_argument("Kafka client: {}", reason.data()));
-  [[maybe_unused]] auto* owned_by_client = conf.release();
 
   queue_.reset(rd_kafka_queue_new(client_));
   ring_for(queue_.get());

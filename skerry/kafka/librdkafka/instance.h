@@ -10,6 +10,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -45,7 +46,7 @@ class ConnectionWatch {
 
  private:
   mutable std::mutex mutex_;
-  std::map<std::string, bool> up_;
+  std::set<std::string> up_;
   std::optional<Error> last_error_;
   std::string failure_;
   std::optional<std::chrono::steady_clock::time_point> first_login_failure_;

@@ -12,6 +12,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/kafka/librdkafka/credential_watch.h"
 #include "skerry/kafka/librdkafka/errors.h"
 #include "skerry/kafka/producer/wire.h"
 #include "skerry/telemetry/log.h"
@@ -21,6 +22,8 @@ namespace {
 
 constexpr std::chrono::hours kProducerCloseShield{1};
 constexpr std::chrono::milliseconds kLookUpLimit{1'000};
+// An instance whose credentials the brokers refuse never finishes its records.
+constexpr std::chrono::seconds kRenewalDrainTimeout{5};
 
 /// Sets the event on every exit path.
 class SetAtEnd {
@@ -82,9 +85,18 @@ ProducerCore::ProducerCore(ProducerOptions options)
 Task<> ProducerCore::start(std::shared_ptr<ProducerCore> self) {
   co_await check_options(self->options_);
   (void)co_await settings_of(self->options_).merged();
+  const auto version = co_await credentials_version(self->options_.connection);
   if (!self->options_.open_on_first_use) self->instance_ = co_await open(self);
   self->usable_.set();
   go_named("kafka producer", serve, self);
+  watch_credentials(self->options_.connection, version, {self, &self->closed_}, [self] { return renew(self); });
+}
+
+Task<> ProducerCore::renew(std::shared_ptr<ProducerCore> self) {
+  std::lock_guard lock(self->mutex_);
+  if (!self->retire_at_) self->retire_at_ = steady_now() + kRenewalDrainTimeout;
+  self->doorbell_->ring();
+  co_return;
 }
 
 Task<std::shared_ptr<Instance>> ProducerCore::open(std::shared_ptr<ProducerCore> self) {
@@ -171,6 +183,10 @@ Result<ProducerCore::HandOver> ProducerCore::hand_over(Record& record, Room& roo
     if (closing_) return fail(Error::failed_precondition("the producer is closed: create a new one"));
     if (!instance_) {
       if (Result<> requested = request_instance(); !requested) return fail(std::move(requested));
+      return HandOver::kNoInstance;
+    }
+    if (retire_at_) {
+      usable_.reset();
       return HandOver::kNoInstance;
     }
     entry = in_flight_.insert(in_flight_.end(), {next_ticket_++, 0, std::move(record.value), pending});
@@ -279,13 +295,17 @@ Task<> ProducerCore::serve_until_closed(std::shared_ptr<ProducerCore> self) {
     const std::optional<std::chrono::nanoseconds> left = self->time_left();
     if (!left) co_return;
     const std::chrono::nanoseconds until_open = self->time_to_open();
+    const std::chrono::nanoseconds until_retired = self->time_to_retire();
     if (std::optional<Error> error = self->instance_ ? self->instance_->fatal_error() : std::nullopt) {
       self->back_off(*error);
       co_await shielded(kEndLimit, retire_instance(self, std::move(*error)));
+    } else if (until_retired.count() <= 0) {
+      const Error renewed = Error::unavailable("the credentials changed before the broker acknowledged the record");
+      co_await shielded(kEndLimit, retire_instance(self, renewed));
     } else if (until_open.count() <= 0) {
       co_await shielded(kEndLimit, open_requested_instance(self));
     } else {
-      co_await self->doorbell_->wait(watch, std::min(*left, until_open));
+      co_await self->doorbell_->wait(watch, std::min({*left, until_open, until_retired}));
     }
   }
 }
@@ -293,6 +313,12 @@ Task<> ProducerCore::serve_until_closed(std::shared_ptr<ProducerCore> self) {
 std::chrono::nanoseconds ProducerCore::time_to_open() const {
   std::lock_guard lock(mutex_);
   return instance_requested_ ? reopen_at_ - steady_now() : std::chrono::nanoseconds::max();
+}
+
+std::chrono::nanoseconds ProducerCore::time_to_retire() const {
+  std::lock_guard lock(mutex_);
+  if (!retire_at_) return std::chrono::nanoseconds::max();
+  return in_flight_.empty() ? std::chrono::nanoseconds::zero() : *retire_at_ - steady_now();
 }
 
 void ProducerCore::back_off(const Error& reason) {
@@ -325,6 +351,7 @@ Task<> ProducerCore::retire_instance(std::shared_ptr<ProducerCore> self, Error r
     retired = std::exchange(self->instance_, nullptr);
     if (retired && self->closing_) retired->set_close_deadline(self->close_deadline_);
     self->prepared_.clear();
+    self->retire_at_.reset();
   });
   if (retired) {
     while (self->take_events(*retired)) co_await yield();

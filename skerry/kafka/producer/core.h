@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // ProducerCore is the state shared by a Producer and its background task. Any worker passes records to librdkafka. Only
-// the background task reads delivery reports and replaces the client after a fatal error.
+// the background task reads delivery reports and replaces the client after a fatal error or a change of credentials.
 //
 // Invariants:
 //  1. A record is in `in_flight_`, sorted by ticket, from before librdkafka receives it until its outcome is known. Its
 //     value stays there because librdkafka points to it.
 //  2. A record's queue space is released when it leaves `in_flight_`.
 //  3. librdkafka's own queue is larger than the max_queued_* limits, so it is never full.
-//  4. `usable_` is reset only while the instance is broken or absent, and is set after each change of that state.
+//  4. `usable_` is reset only while the instance is broken, outdated or absent, and is set after each change of that
+//  state.
 #pragma once
 
 #include <cstdint>
@@ -84,6 +85,10 @@ class ProducerCore {
   static Task<> serve_until_closed(std::shared_ptr<ProducerCore> self);
   /// Destroys the instance, if there is one, and fails the records that were in flight.
   static Task<> retire_instance(std::shared_ptr<ProducerCore> self, Error reason);
+  /// Has the instance retired once its records are acknowledged. New sends wait, so that they overtake none.
+  static Task<> renew(std::shared_ptr<ProducerCore> self);
+  /// The time until an outdated instance is retired; the maximum if it is not outdated.
+  std::chrono::nanoseconds time_to_retire() const;
   static Task<> open_requested_instance(std::shared_ptr<ProducerCore> self);
   /// Asks the serving task for an instance; the caller then waits for `usable_`. Fails if the last instance was refused
   /// and the next attempt is not due. Needs both locks.
@@ -128,6 +133,7 @@ class ProducerCore {
   std::optional<Error> failure_;  // of the last instance
   Backoff reopen_backoff_{kReopenBackoff};
   std::chrono::steady_clock::time_point reopen_at_{};
+  std::optional<std::chrono::steady_clock::time_point> retire_at_;
   bool closing_ = false;
   std::chrono::steady_clock::time_point close_deadline_{};
   ProducerStats stats_;
