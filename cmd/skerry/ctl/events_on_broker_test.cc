@@ -396,4 +396,41 @@ TEST_F(EventsOnBroker, a_bus_follows_the_password_in_its_properties_file) {
   });
 }
 
+TEST_F(EventsOnBroker, a_backlog_keeps_its_order_when_partitions_are_added) {
+  run([this]() -> Task<> {
+    static constexpr std::size_t kKeys = 20;
+    properties_ = {{"skerry.order.moved.keys", "true"}};
+    // From two partitions to three, keys also move between the old ones.
+    for (const int partitions : {2, 3}) {
+      co_await admin_->add_partitions("orders", partitions);
+      const auto bank = co_await bus("bank");
+      for (std::size_t key = 0; key < kKeys; ++key) {
+        const Paid paid{.order = std::to_string(key), .cents = partitions};
+        co_await bank->publish(paid, paid.order, {.topic = "orders"});
+      }
+    }
+    std::map<std::string, std::vector<int>> handled;
+    bool healed = false;
+    const auto handler = [&](Paid paid) -> Task<> {  // tidy: allow(capture) outlives the buses
+      if (paid.cents == 2 && !healed) co_await Error::unavailable("no bank");
+      handled[paid.order].push_back(paid.cents);
+    };
+    const auto one = co_await bus("order");
+    const auto two = co_await bus("order");
+    one->subscribe<Paid>("orders", "order", handler);
+    two->subscribe<Paid>("orders", "order", handler);
+    co_await beside([&] { return race(one->run(), two->run()); },
+                    [&]() -> Task<> {
+                      co_await until_members(2);
+                      const auto failures = [this] { return log_->count("unavailable dependency"); };
+                      const auto before = failures();
+                      co_await until([&] { return std::cmp_greater(failures() - before, 2 * kKeys); });
+                      healed = true;
+                      const auto has_both = [](const auto& key) { return key.second.size() >= 2; };
+                      co_await until([&] { return handled.size() == kKeys && std::ranges::all_of(handled, has_both); });
+                    });
+    for (const auto& [key, order] : handled) EXPECT_EQ(order, (std::vector<int>{2, 3})) << key;
+  });
+}
+
 }  // namespace skerry::cmd::events_on_broker_test

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
@@ -13,8 +14,10 @@
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/retry/retry_topic.h"
 #include "skerry/events/schedule/schedule.h"
+#include "skerry/events/subscriber/moved_keys.h"
 #include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/telemetry/span.h"
+#include "skerry/kafka/internal/partitioner.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -44,6 +47,13 @@ std::chrono::milliseconds session_timeout_of(const BusOptions& options, const ka
     std::from_chars(given->second.data(), given->second.data() + given->second.size(), ms);
   }
   return std::chrono::milliseconds(ms);
+}
+
+Result<bool> orders_moved_keys(const kafka::Properties& properties) {
+  const auto given = properties.find(kafka::internal::kOrderMovedKeysProperty);
+  if (given == properties.end() || given->second == "false") return false;
+  if (given->second == "true") return true;
+  return fail(Error::invalid_argument("the Kafka property {} must be true or false", given->first));
 }
 
 // How long a rebalance waits for the group's handlers.
@@ -232,6 +242,8 @@ kafka::ConsumerOptions BusState::consumer_options(const std::string& group, cons
 
 Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> stop, Channel<bool> assigned) {
   kafka::ConsumerOptions options = consumer_options(group, topics);
+  const bool watches_keys = co_await orders_moved_keys(connection_.properties);
+  MovedKeys moved_keys(*admin_, group);
   Admission admission;
   if (database_check_) {
     database_check_->label(options.connection);
@@ -256,8 +268,9 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   Subscriber subscriber(source_of(std::move(consumer), std::move(admission), on_assignment), handler,
                         {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},
                          .stop_limit = options_.stop_limit,
-                         .revoke_limit = revoke_limit});
-  co_await subscriber.run(std::move(stop));
+                         .revoke_limit = revoke_limit,
+                         .moved_keys = watches_keys ? &moved_keys : nullptr});
+  co_await race(subscriber.run(std::move(stop)), moved_keys.run());
 }
 
 Task<> BusState::relay() {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "skerry/base/check.h"
@@ -17,6 +18,20 @@ bool is_from_log(const Delivery& delivery) { return !delivery.via && !delivery.p
 bool overtakes(const Delivery& arriving, const Delivery& present) {
   return is_from_log(arriving) && is_from_log(present) && arriving.record.partition != present.record.partition &&
          arriving.record.timestamp < present.record.timestamp;
+}
+
+// The delivery may be waiting for the earlier records of other partitions, so these go first, each partition in order.
+void put_back(std::deque<Delivery>& lane, Delivery delivery) {
+  std::set<std::optional<std::int32_t>> behind;
+  auto place = lane.begin();
+  for (auto next = lane.begin(); next != lane.end(); ++next) {
+    if (overtakes(*next, delivery) && !behind.contains(next->record.partition)) {
+      place = std::rotate(place, next, std::next(next));
+    } else if (is_from_log(*next)) {
+      behind.insert(next->record.partition);
+    }
+  }
+  lane.insert(place, std::move(delivery));
 }
 
 }  // namespace
@@ -194,9 +209,7 @@ void KeyedDispatcher::retry(Delivery delivery, Moment when) {
     drop_deliveries(lane, lane.partition);
     return end_run(id);
   }
-  auto place = lane.deliveries.begin();
-  while (place != lane.deliveries.end() && overtakes(*place, delivery)) ++place;
-  lane.deliveries.insert(place, std::move(delivery));
+  put_back(lane.deliveries, std::move(delivery));
   count_end(lane);
   make_wait(id, lane, when);
 }

@@ -10,6 +10,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/events/retry/retry_topic.h"
 #include "skerry/events/subscriber/database_check.h"
+#include "skerry/events/subscriber/moved_keys.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -18,6 +19,7 @@ namespace {
 constexpr std::chrono::milliseconds kCommitLimit{5'000};
 constexpr std::chrono::milliseconds kCommitRetryPause{500};
 constexpr std::chrono::milliseconds kReceiveRetryPause{1'000};
+constexpr std::chrono::milliseconds kMovedKeyPause{100};
 
 // Such handlers run one at a time. Spreading them over the workers would only add a thread switch to each.
 bool handlers_hold_sqlite_writer(const GroupParts& parts) {
@@ -185,6 +187,11 @@ void Subscriber::start_handlers(Scope& scope) {
   const Moment now = steady_now();
   Runtime& runtime = Runtime::current();
   while (std::optional<Delivery> delivery = dispatcher_.take(now)) {
+    const bool from_log = !delivery->via && !delivery->parked && !delivery->queued;
+    if (from_log && options_.moved_keys != nullptr && options_.moved_keys->must_wait(delivery->record)) {
+      dispatcher_.retry(*std::move(delivery), now + kMovedKeyPause);
+      continue;
+    }
     Worker& worker = on_one_worker_ ? *Worker::current() : runtime.worker(delivery->lane % runtime.worker_count());
     Tenure* const tenure = &tenures_[delivery->origin()];
     scope.go_on(

@@ -33,6 +33,8 @@
 
 namespace skerry::events::internal {
 
+class MovedKeys;
+
 struct SubscriberOptions {
   DispatcherLimits limits = {};
   std::chrono::milliseconds stop_limit{10'000};
@@ -43,6 +45,8 @@ struct SubscriberOptions {
   std::chrono::milliseconds max_in_place_delay = kMaxInPlaceDelay;
   /// How long a revocation waits for running handlers before it cancels them.
   std::chrono::milliseconds revoke_limit{35'000};
+  /// If set, records wait for those of their key in other partitions. Must outlive the subscriber.
+  MovedKeys* moved_keys = nullptr;
 };
 
 class Subscriber {

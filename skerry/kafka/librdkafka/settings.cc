@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "skerry/kafka/admin.h"
+#include "skerry/kafka/internal/partitioner.h"
 
 namespace skerry::kafka::internal {
 namespace {
@@ -54,6 +55,7 @@ Result<std::map<std::string, std::string>> Settings::merged() const {
   for (const auto& [given, value] : overrides_) {
     if (given.starts_with(kTopicPropertyPrefix) || given.starts_with(kDeadLetterPropertyPrefix)) continue;
     if (given == kCheckDatabaseProperty || given.starts_with(kSchemaPropertyPrefix)) continue;
+    if (given == kOrderMovedKeysProperty) continue;
     const std::string name = canonical_name(given);
     if (fixed_.contains(name) && value != values_.at(name)) {
       const char* advice = name == "bootstrap.servers"
