@@ -110,6 +110,7 @@ TEST_F(GatewayAuth, authorizes_by_rule_and_denies_by_default) {
 TEST_F(GatewayAuth, removes_forged_headers_and_trailers_even_without_any_auth_settings) {
   const char* yaml = R"(
 trusted_proxies: [127.0.0.1]
+defaults: {request_headers: {set: {x-tenant: "{claim:tenant}"}, remove: [x-debug-*]}}
 routes: [{path: /1, service: app, protocol: http1}, {path: /2, service: app, protocol: http2}])";
   run(yaml, [this]() -> Task<> {
     http::Headers fields;
@@ -120,6 +121,11 @@ routes: [{path: /1, service: app, protocol: http1}, {path: /2, service: app, pro
       names.append(", ").append(name);
     }
     http::Headers trailers = fields;
+    for (const char* name : {"x-forwarded-for", "x_forwarded_proto", "true-client-ip", "x-original-url",
+                             "x-http-method-override", "x-skerry-caller", "x-tenant", "x-debug-level"}) {
+      co_await trailers.add(name, "forged");
+      names.append(", ").append(name);
+    }
     co_await fields.add("x.forwarded.for", "forged");
     co_await trailers.add("x-checksum", "kept");
     co_await fields.add("trailer", names);

@@ -2,12 +2,15 @@
 //
 // Removes the headers and trailers that only the gateway may set, from every request on every route.
 #include <algorithm>
+#include <set>
 
 #include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/forwarding/forwarding_headers.h"
 #include "platform/gateway/routing/header_spelling.h"
 #include "skerry/auth/identity_headers.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/http/internal/trailer_filter.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -36,67 +39,57 @@ void remove_reserved(http::Headers& headers, const std::vector<ReservedName>& na
   headers = std::move(kept);
 }
 
-using ReservedNames = std::shared_ptr<const std::vector<ReservedName>>;
+/// The gateway decides by the headers alone, so nobody may send a trailer in place of one that it checks or writes.
+struct IsReservedTrailer {
+  std::shared_ptr<const std::set<std::string>> configured;
 
-class TrailerFilter final : public http::BodyReader {
- public:
-  TrailerFilter(http::Body body, ReservedNames names) : body_(std::move(body)), names_(std::move(names)) {}
-
-  Task<std::optional<std::string>> read() override { return body_.read(); }
-  http::Headers& trailers() override {
-    if (!body_.trailers().empty()) trailers_ = body_.take_trailers();
-    remove_reserved(trailers_, *names_);
-    return trailers_;
+  bool operator()(std::string_view name) const {
+    return header_name_matches("x-skerry-*", name) || reads_as_header(name, "x-request-id") ||
+           is_replaced_when_forwarded(name) || is_vendor_header(name) || is_method_override(name) ||
+           std::ranges::any_of(*configured, [&](const std::string& other) { return reads_as_header(name, other); });
   }
-  void lift_limits() override { body_.lift_limits(); }
-  void set_kept_bytes(std::size_t bytes) override { body_.set_kept_bytes(bytes); }
-
- private:
-  http::Body body_;
-  const ReservedNames names_;
-  http::Headers trailers_;
 };
 
 class ReservedHeadersStage final : public Stage {
  public:
-  explicit ReservedHeadersStage(ReservedNames names) : names_(std::move(names)) {}
+  ReservedHeadersStage(std::vector<ReservedName> names, std::set<std::string> trailers)
+      : names_(std::move(names)),
+        is_reserved_trailer_{std::make_shared<const std::set<std::string>>(std::move(trailers))} {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
-    remove_reserved(context->request.headers, *names_);
-    http::Body& body = context->request.body;
-    if (!body.is_complete()) {
-      const std::optional<std::uint64_t> size = body.size();
-      body = http::Body(std::make_unique<TrailerFilter>(std::move(body), names_), size);
-    } else if (!body.trailers().empty()) {
-      http::Headers trailers = body.take_trailers();
-      remove_reserved(trailers, *names_);
-      body = http::Body(body.take_bytes(), std::move(trailers));
-    }
+    remove_reserved(context->request.headers, names_);
+    http::internal::remove_trailers_if(context->request.body, is_reserved_trailer_);
     return next(context);
   }
 
  private:
-  const ReservedNames names_;
+  const std::vector<ReservedName> names_;
+  const IsReservedTrailer is_reserved_trailer_;
 };
 
 Result<StagePtr> make_reserved_headers_stage(Setup& setup) {
-  auto names = std::make_shared<std::vector<ReservedName>>();
+  std::vector<ReservedName> names;
+  std::set<std::string> trailers;
+  if (const auto& trusted = setup.options().trusted_headers) trailers.insert(trusted->begin(), trusted->end());
   for (const auto& [name, provider] : setup.settings<GatewayAuthKeys>().providers) {
     if (!provider.forward) continue;
+    trailers.insert(provider.forward->request_headers.begin(), provider.forward->request_headers.end());
     for (const std::string& header : provider.forward->upstream_headers) {
       const auto is_same = [&](const std::string& other) { return reads_as_header(other, header); };
-      names->push_back({header, std::ranges::any_of(provider.forward->request_headers, is_same)});
+      trailers.insert(header);
+      names.push_back({header, std::ranges::any_of(provider.forward->request_headers, is_same)});
     }
   }
   for (const Route& route : setup.options().routes) {
     for (const auto& [name, value] : route.match_headers) {
-      if (!is_reserved_header(name, *names)) continue;
+      trailers.insert(name);
+      if (!is_reserved_header(name, names)) continue;
       return fail(Error::invalid_argument(
           "route {}: match_headers: routing precedes authentication, so only a forged {} could match; use allow",
           route.pattern(), name));
     }
   }
-  return std::make_shared<ReservedHeadersStage>(std::move(names));
+  return std::make_shared<ReservedHeadersStage>(std::move(names), std::move(trailers));
 }
 
 }  // namespace

@@ -7,8 +7,8 @@
 #include "platform/gateway/chain/arrival.h"
 #include "platform/gateway/chain/features.h"
 #include "platform/gateway/forwarding/forwarded_head.h"
+#include "platform/gateway/forwarding/forwarding_headers.h"
 #include "platform/gateway/openapi/openapi_stage.h"
-#include "platform/gateway/routing/header_spelling.h"
 #include "platform/gateway/routing/upstream.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/span.h"
@@ -65,12 +65,6 @@ class UnroutedStage final : public Stage {
  private:
   const StagePtr openapi_;
 };
-
-/// Many frameworks take the method from one of these headers.
-bool is_method_override(std::string_view name) {
-  return reads_as_header(name, "x-http-method-override") || reads_as_header(name, "x-http-method") ||
-         reads_as_header(name, "x-method-override");
-}
 
 }  // namespace
 

@@ -8,6 +8,7 @@
 #include "platform/gateway/edge/header_template.h"
 #include "platform/gateway/forwarding/forwarding_headers.h"
 #include "platform/gateway/routing/header_spelling.h"
+#include "skerry/http/internal/trailer_filter.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -98,15 +99,29 @@ struct HeaderRuleKeys {
   }
 };
 
+/// Whether the rules decide the header of a trailer's name.
+struct IsRuledTrailer {
+  std::shared_ptr<const HeaderRules> rules;
+
+  bool operator()(std::string_view name) const {
+    const auto matches = [&](const std::string& pattern) { return header_name_matches(pattern, name); };
+    const auto names_it = [&](const auto& rule) { return matches(rule.first); };
+    return std::ranges::any_of(rules->remove, matches) || std::ranges::any_of(rules->set, names_it) ||
+           std::ranges::any_of(rules->add, names_it);
+  }
+};
+
 class RequestHeaderStage final : public Stage {
  public:
-  explicit RequestHeaderStage(const HeaderRules& rules) : early_(rules), late_(rules) {
+  explicit RequestHeaderStage(const HeaderRules& rules)
+      : early_(rules), late_(rules), is_ruled_trailer_{std::make_shared<const HeaderRules>(rules)} {
     // Adding is not repeatable, so each header is added in one pass only.
     std::erase_if(early_.add, [](const auto& rule) { return is_replaced_when_forwarded(rule.first); });
   }
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     early_.apply(*context, context->request.headers, all_but_forwarding_headers);
+    http::internal::remove_trailers_if(context->request.body, is_ruled_trailer_);
     context->header_edits.emplace_back([this](const RequestContext& sent, http::Headers& headers) {
       late_.apply(sent, headers, is_replaced_when_forwarded);
     });
@@ -118,6 +133,7 @@ class RequestHeaderStage final : public Stage {
   HeaderRules early_;
   /// For the headers that forwarding would otherwise have the last word on.
   const HeaderRules& late_;
+  const IsRuledTrailer is_ruled_trailer_;
 };
 
 class ResponseHeaderStage final : public Stage {

@@ -13,7 +13,6 @@ constexpr std::string_view kForwardingHeaders[] = {"x-forwarded-*", "forwarded",
 /// A CGI program takes `Proxy` for its HTTP_PROXY variable, and gunicorn cuts `SCRIPT_NAME` off the path.
 constexpr std::string_view kOverrideHeaders[] = {"x-original-url", "x-rewrite-url", "script_name", "path_info",
                                                  "proxy"};
-/// What particular proxies and CDNs send instead, and frameworks believe.
 constexpr std::string_view kVendorHeaders[] = {"cf-connecting-ip",
                                                "client-ip",
                                                "fastly-client-ip",
@@ -45,6 +44,13 @@ bool is_forwarding_header(std::string_view name) { return matches_one_of(kForwar
 
 bool is_override_header(std::string_view name) { return matches_one_of(kOverrideHeaders, name); }
 
+bool is_vendor_header(std::string_view name) { return matches_one_of(kVendorHeaders, name); }
+
+bool is_method_override(std::string_view name) {
+  return reads_as_header(name, "x-http-method-override") || reads_as_header(name, "x-http-method") ||
+         reads_as_header(name, "x-method-override");
+}
+
 bool is_replaced_when_forwarded(std::string_view name) {
   return is_forwarding_header(name) || is_override_header(name) || matches_one_of(kHopHeaders, name);
 }
@@ -62,7 +68,7 @@ void remove_untrusted_headers(http::Headers& headers, bool from_trusted_proxy,
                               const std::vector<std::string>& trusted_headers) {
   http::internal::remove_headers_if(headers, [&](std::string_view name) {
     if (std::ranges::count(trusted_headers, name) > 0) return !from_trusted_proxy;
-    return is_forwarding_header(name) || is_override_header(name) || matches_one_of(kVendorHeaders, name) ||
+    return is_forwarding_header(name) || is_override_header(name) || is_vendor_header(name) ||
            std::ranges::any_of(trusted_headers,
                                [&](const std::string& listed) { return reads_as_header(name, listed); });
   });

@@ -18,6 +18,12 @@ bool is_forwarding_header(std::string_view name);
 /// X-Original-URL and its like, which some servers obey instead of the path that the gateway has authorised.
 bool is_override_header(std::string_view name);
 
+/// True-Client-IP and its like, which particular proxies and CDNs send, and frameworks believe.
+bool is_vendor_header(std::string_view name);
+
+/// X-HTTP-Method-Override and its like, from which many frameworks take the method.
+bool is_method_override(std::string_view name);
+
 /// Whether forwarding removes or overwrites this header, so that a stage must set it in RequestContext::header_edits.
 bool is_replaced_when_forwarded(std::string_view name);
 
