@@ -113,6 +113,24 @@ routes:
   });
 }
 
+TEST(GatewayHeaderTrust, a_connection_header_cannot_remove_what_a_trusted_proxy_says) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"trusted_proxies: [127.0.0.1]", "192.0.2.7"},
+      {"trusted_proxies: [127.0.0.1]\ntrusted_headers: [x-forwarded-for]", "192.0.2.7"},
+      {"trusted_proxies: [192.0.2.1]", "127.0.0.1"}};
+  for (const auto& one : cases) {
+    with_reflection(std::string(one.first) + "\nroutes: [{path: /, service: app}]", [&](Fixture* f) -> Task<> {
+      const auto connection = co_await http::testing::RawConnection::open(f->address);
+      co_await connection->send(
+          "GET / HTTP/1.1\r\nhost: h\r\nconnection: X-Forwarded-For, x-hop\r\nx-hop: 1\r\n"
+          "x-forwarded-for: 192.0.2.7\r\nx-real-ip: 10.0.0.1\r\n\r\n");
+      const auto response = co_await connection->response();
+      EXPECT_EQ(response.head.headers.get("seen-x-real-ip").value_or(""), one.second) << one.first;
+      EXPECT_FALSE(response.head.headers.contains("seen-x-hop"));
+    });
+  }
+}
+
 TEST(GatewayHeaderTrust, a_rule_can_set_the_script_name) {
   with_reflection("routes: [{path: /, service: app, request_headers: {set: {SCRIPT_NAME: /app}}}]",
                   [](Fixture* f) -> Task<> {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/chain/arrival.h"
 
+#include <algorithm>
+
 #include "platform/gateway/forwarding/forwarded_head.h"
 #include "platform/gateway/forwarding/forwarding_headers.h"
 #include "skerry/http/internal/characters.h"
@@ -10,14 +12,25 @@
 namespace skerry::platform::gateway {
 namespace {
 
-void drop_connection_options(http::Request& request) {
+bool may_be_set_by_proxy(std::string_view name, const GatewayOptions& options) {
+  return options.trusted_headers ? std::ranges::count(*options.trusted_headers, name) > 0 : is_forwarding_header(name);
+}
+
+/// A proxy may pass on its client's Connection header, which must not remove what the proxy says about that client.
+void drop_connection_options(http::Request& request, const GatewayOptions& options) {
   bool names_headers = false;
   for (const auto [name, value] : request.headers) {
     if (name == "connection" && !http::internal::equals_ignoring_case(value, "keep-alive")) names_headers = true;
   }
   if (!names_headers) return;
   const bool is_websocket = http::asks_for_websocket(request);
+  http::Headers spared;
+  for (const auto [name, value] : request.headers) {
+    if (may_be_set_by_proxy(name, options)) spared.add_validated(name, value);
+  }
+  for (const auto [name, value] : spared) request.headers.remove(name);
   http::remove_hop_by_hop(request.headers);
+  for (const auto [name, value] : spared) request.headers.add_validated(name, value);
   if (!is_websocket) return;
   request.headers.add_validated("connection", "upgrade");
   request.headers.add_validated("upgrade", "websocket");
@@ -46,7 +59,7 @@ void adopt_forwarded_host(http::Request& request) {
 
 void note_arrival(RequestContext& context, const GatewayOptions& options) {
   http::Request& request = context.request;
-  if (request.version != http::Version::kHttp2) drop_connection_options(request);
+  if (request.version != http::Version::kHttp2) drop_connection_options(request, options);
   context.request_id = request_id(request.headers);
   context.is_grpc = request.method == "POST" && request.version == http::Version::kHttp2 && is_grpc(request.headers);
   const std::string_view peer = request.connection ? request.connection->peer : std::string_view();
