@@ -71,6 +71,28 @@ TEST(GatewayBypass, a_method_override_cannot_change_the_route) {
                  {400, "/", {"x-method-override", "PUT"}}});
 }
 
+TEST(GatewayBypass, a_method_override_cannot_name_a_method_that_no_route_allows) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->serve("app", vouch_and_echo);
+    co_await f->start_yaml("routes: [{path: /, methods: [GET, POST], service: app}]");
+    EXPECT_EQ((co_await f->get("/", {{"x-http-method-override", "POST"}})).status, 200);
+    EXPECT_EQ((co_await f->get("/", {{"x-http-method-override", "DELETE"}})).status, 400);
+  });
+}
+
+TEST(GatewayBypass, another_spelling_cannot_replace_the_value_that_chose_a_route) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->start_yaml(R"(
+defaults: {respond: {body: ok}}
+routes: [{path: /, match_query: {op: view}}, {path: /, match_headers: {x-op: view}}])");
+    EXPECT_EQ((co_await f->get("/?op=view&op=view&top=op")).status, 200);
+    for (const std::string name : {"OP", "+op", "op%00", "op%5B%5D", "x;op"})
+      EXPECT_EQ((co_await f->get("/?op=view&" + name + "=delete")).status, 400) << name;
+    EXPECT_EQ((co_await f->get("/", {{"x-op", "view"}, {"x.op", "delete"}})).status, 400);
+    EXPECT_EQ((co_await f->get("/", {{"x.op", "view"}})).status, 404);
+  });
+}
+
 TEST(GatewayBypass, letter_case_does_not_avoid_the_default_denial) {
   expect_probes("[{path_prefix: /, auth: none}, {path_prefix: /admin}]",
                 {{200, "/Other"}, {403, "/admin"}, {400, "/ADMIN"}});

@@ -148,8 +148,8 @@ Result<RouteTable::Match> Chain::match(const http::Request& request) const {
     const bool is_repeated = std::exchange(is_overridden, true);
     if (route == found->route && !is_repeated) continue;
     // Between routes without settings, there are no stages to bypass.
-    if (is_repeated || !other || value.contains(',') || !found->route->settings.empty() ||
-        (route != nullptr && !route->settings.empty()))
+    if (is_repeated || !other || other->outcome == RouteTable::Outcome::kMethodNotAllowed || value.contains(',') ||
+        !found->route->settings.empty() || (route != nullptr && !route->settings.empty()))
       return fail(
           Error::invalid_argument("the request is ambiguous: its route depends on {}; use the method itself", name));
   }

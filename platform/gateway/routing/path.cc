@@ -6,6 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "skerry/http/uri.h"
+
 namespace skerry::platform::gateway {
 namespace {
 
@@ -148,6 +150,25 @@ bool has_partial_readings(std::string_view key) {
   const std::array features{key.contains("%2F"), key.contains("%5C"), key.contains("//"), key.contains(';'),
                             std::ranges::any_of(key, is_control)};
   return std::ranges::count(features, true) > 1;
+}
+
+std::vector<std::string> lenient_query_names(std::string_view query) {
+  std::vector<std::string> names;
+  while (!query.empty()) {
+    const std::string_view pair = query.substr(0, query.find_first_of("&;"));
+    query.remove_prefix(std::min(pair.size() + 1, query.size()));
+    std::string name;
+    for (std::string_view rest = pair.substr(0, pair.find('=')); !rest.empty();) {
+      const auto escaped = rest.starts_with('%') ? http::percent_decode(rest.substr(0, 3)) : std::nullopt;
+      name += escaped ? escaped->front() : rest.front();
+      rest.remove_prefix(escaped ? 3 : 1);
+    }
+    name.erase(0, name.find_first_not_of(" +"));
+    name.resize(std::min(name.find('\0'), name.size()));
+    if (name.contains(']')) name.resize(std::min(name.find('['), name.size()));
+    if (!name.empty()) names.push_back(std::move(name));
+  }
+  return names;
 }
 
 std::string_view host_name(std::string_view authority) {

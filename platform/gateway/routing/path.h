@@ -33,6 +33,9 @@ Result<std::vector<std::string>> other_readings(std::string_view path);
 /// segments that no reading has, which matters to patterns with variables.
 bool has_partial_readings(std::string_view key);
 
+/// The names in a query as a lenient server reads them: for PHP, "+id", "id[]" and "id%00x" all set `id`.
+std::vector<std::string> lenient_query_names(std::string_view query);
+
 /// The host of an authority, without the port and a final dot.
 std::string_view host_name(std::string_view authority);
 

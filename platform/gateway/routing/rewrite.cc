@@ -8,7 +8,6 @@
 #include "platform/gateway/routing/path_pattern.h"
 #include "platform/gateway/routing/target_template.h"
 #include "skerry/http/http_error.h"
-#include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -52,26 +51,6 @@ Result<> replace_target(RequestContext& context, std::string target) {
   std::string before = std::exchange(context.request.target, std::move(target));
   if (context.original_target.empty()) context.original_target = std::move(before);
   return {};
-}
-
-/// The names in a query as a lenient server reads them: for PHP, "+id", "id[]" and "id%00x" all set `id`.
-std::vector<std::string> lenient_query_names(std::string_view query) {
-  std::vector<std::string> names;
-  while (!query.empty()) {
-    const std::string_view pair = query.substr(0, query.find_first_of("&;"));
-    query.remove_prefix(std::min(pair.size() + 1, query.size()));
-    std::string name;
-    for (std::string_view rest = pair.substr(0, pair.find('=')); !rest.empty();) {
-      const auto escaped = rest.starts_with('%') ? http::percent_decode(rest.substr(0, 3)) : std::nullopt;
-      name += escaped ? escaped->front() : rest.front();
-      rest.remove_prefix(escaped ? 3 : 1);
-    }
-    name.erase(0, name.find_first_not_of(" +"));
-    name.resize(std::min(name.find('\0'), name.size()));
-    if (name.contains(']')) name.resize(std::min(name.find('['), name.size()));
-    if (!name.empty()) names.push_back(std::move(name));
-  }
-  return names;
 }
 
 class PathRewriteStage final : public Stage {

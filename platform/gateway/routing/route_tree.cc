@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/routing/path.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"
 
@@ -11,6 +13,7 @@ namespace skerry::platform::gateway {
 namespace {
 
 constexpr std::string_view kCaseAmbiguity = "whether a server ignores the case of the path";
+constexpr std::string_view kRepeatAmbiguity = "which value of a repeated header or query parameter a server reads";
 
 bool lists_method(const Route& route, std::string_view method) {
   // Some frameworks ignore the case, so "delete" must not get past a route for DELETE.
@@ -53,12 +56,28 @@ bool has_values(const Pairs& pairs, const std::map<std::string, std::string>& co
   for (const auto& [wanted_name, wanted] : conditions) {
     bool matched = false;
     for (const auto& [name, value] : pairs) {
-      if (name == wanted_name) (value_matches(wanted, value) ? matched : contradicted) = true;
+      if (!reads_as_header(name, wanted_name)) continue;
+      if (!value_matches(wanted, value)) {
+        contradicted = true;
+      } else if (name == wanted_name) {
+        matched = true;
+      }
     }
     if (!matched) return false;
   }
-  if (contradicted) lookup.ambiguity = "which value of a repeated header or query parameter a server reads";
+  if (contradicted) lookup.ambiguity = kRepeatAmbiguity;
   return true;
+}
+
+/// Whether a lenient server would take a parameter of another spelling for that of a condition.
+bool hides_query_values(const Route& route, const http::Query& query, std::string_view text) {
+  const std::vector<std::string> names = lenient_query_names(text);
+  return std::ranges::any_of(route.match_query, [&](const auto& condition) {
+    const auto is_wanted = [&](std::string_view name) { return reads_as_header(name, condition.first); };
+    const auto is_exact = [&](const auto& parameter) { return parameter.first == condition.first; };
+    return condition.second != "*" &&
+           std::ranges::count_if(names, is_wanted) > std::ranges::count_if(query.parameters(), is_exact);
+  });
 }
 
 bool meets_conditions(const Route& route, RouteTree::Lookup& lookup) {
@@ -66,7 +85,9 @@ bool meets_conditions(const Route& route, RouteTree::Lookup& lookup) {
   if (route.match_query.empty()) return true;
   const Result<http::Query> query = http::Query::parse(lookup.request->query());
   if (!query) lookup.ambiguity = "how a server reads its malformed query";
-  return query && has_values(query->parameters(), route.match_query, lookup);
+  if (!query || !has_values(query->parameters(), route.match_query, lookup)) return false;
+  if (hides_query_values(route, *query, lookup.request->query())) lookup.ambiguity = kRepeatAmbiguity;
+  return true;
 }
 
 }  // namespace
