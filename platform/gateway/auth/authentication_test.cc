@@ -170,6 +170,21 @@ auth:
   });
 }
 
+TEST_F(GatewayAuth, a_limit_by_the_header_of_hidden_credentials_counts_each_caller) {
+  run(kTokenRoutes, [this]() -> Task<> {
+    auth::PasswordHasher hasher({.cost = 4});
+    const std::string hash = co_await hasher.hash("p");
+    co_await f->reload_yaml(R"(
+routes: [{path: /, service: app, auth: staff, rate_limit: {requests: 1, per: 1d, by: "header:Authorization"}}]
+auth: {staff: {basic: {users: {a: &user {password_hash: ')" +
+                            hash + "'}, b: *user}}}}");
+    for (const int status : {200, 429}) {
+      for (const char* pair : {"a:p", "b:p"})
+        co_await expect(status, "/", {{"authorization", "Basic " + base64_encode(pair)}});
+    }
+  });
+}
+
 TEST_F(GatewayAuth, identifies_callers_by_client_certificate) {
   const skerry::testing::CertificateAuthority authority;
   tls = *net::TlsServer::make({.certificates = {authority.issue({})},

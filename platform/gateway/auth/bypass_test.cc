@@ -209,6 +209,7 @@ TEST(GatewayBypass, a_value_that_came_out_empty_gets_a_warning) {
       {"routes: [{path: /, match_headers: {X-Real-IP: 10.*}}]", "routes[0] never matches"},
       {"routes: [{path: /, timeouts: {first_byte: 1m}}]", "raise deadline_ms"},
       {"routes: [{path: /, timeouts: {first_byte: 1m}, deadline_ms: 90000}]", ""},
+      {"routes: [{path: /, quota: {requests: 1, by: 'header:X-Forwarded-For'}}]", "by: address"},
       {"max_request_line_bytes: 40KiB", "includes the request line"},
       {"routes: [{path: /, allow: {claims: {email: ['*@a.example']}}}]", "compared literally"},
       {"routes: [{path: '/{id}', allow: {subjects: ['user:{id}', '{id}']}}]", "compared literally"},

@@ -4,14 +4,17 @@
 #include <openssl/rand.h>
 #include <openssl/sha.h>
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <utility>
 
+#include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/chain/setup.h"
 #include "platform/gateway/limits/siphash.h"
 #include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism_board.h"
+#include "platform/gateway/routing/header_spelling.h"
 #include "skerry/auth/identity.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
@@ -67,6 +70,19 @@ class LimitedClient {
   std::optional<ClientNetwork> network_;
 };
 
+/// Whether authentication removes this header from the requests that it accepts, before a limit can read it.
+bool holds_removed_credentials(std::string_view header, Setup& setup, const Route& route) {
+  const auto& providers = setup.settings<GatewayAuthKeys>().providers;
+  const std::optional<RouteAuth>& wanted = route.settings.get<RouteAuthKeys>().auth;
+  return wanted && std::ranges::any_of(wanted->any_of, [&](const std::string& name) {
+           const auto found = providers.find(name);
+           if (found == providers.end()) return false;
+           const ProviderSettings& provider = found->second;
+           if (provider.api_key) return reads_as_header(header, provider.api_key->header);
+           return provider.basic && reads_as_header(header, "authorization");
+         });
+}
+
 std::string allowance_text(const LimitRule& rule) {
   if (rule.kind == LimitKind::kConcurrency) return fmt::format("{} concurrent requests", rule.requests);
   return fmt::format("{} requests per {}s", rule.requests, static_cast<double>(rule.per.count()) / 1000);
@@ -94,6 +110,8 @@ Limit::Limit(Setup& setup, const Route& route, LimitSettings settings, int ordin
   const LimitRule& rule = settings_.rule;
   const std::string kind(limit_kind_name(rule.kind));
   const std::string by = settings_.by.to_string();
+  if (settings_.by.source == LimitBy::Source::kHeader && holds_removed_credentials(settings_.by.name, setup, route))
+    settings_.by = {.source = LimitBy::Source::kKey};
   std::string name = settings_.name;
   if (name.empty()) {
     const std::string part = by.substr(0, by.find(':')) + (ordinal > 1 ? fmt::format("-{}", ordinal) : "");
