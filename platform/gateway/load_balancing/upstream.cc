@@ -19,9 +19,11 @@ namespace {
 
 /// What speaks against an instance. Each penalty outweighs all smaller ones together.
 constexpr unsigned kTriedPenalty = 1;
-constexpr unsigned kUnhealthyPenalty = 2;
-constexpr unsigned kUnreachablePenalty = 4;
-constexpr unsigned kExcludedPenalty = 8;
+/// A client's requests can cause an ejection, but no failure of the active check.
+constexpr unsigned kEjectedPenalty = 2;
+constexpr unsigned kUnhealthyPenalty = 4;
+constexpr unsigned kUnreachablePenalty = 8;
+constexpr unsigned kExcludedPenalty = 16;
 
 /// Shared by all upstreams, so that the system's certificate authorities are loaded once.
 struct UpstreamDefaults final : Component {
@@ -35,7 +37,8 @@ unsigned penalty_of(const InstancePtr& instance, const PickHistory& history, boo
   if (!instance->connection->is_enabled() || std::ranges::count(history.excluded, instance) > 0)
     return kExcludedPenalty;
   return (std::ranges::count(history.tried, instance) > 0 ? kTriedPenalty : 0) +
-         (ignores_checks || instance->passes_checks(history.client, now) ? 0 : kUnhealthyPenalty) +
+         (!ignores_checks && instance->is_ejected(history.client, now) ? kEjectedPenalty : 0) +
+         (!ignores_checks && instance->is_unhealthy(now) ? kUnhealthyPenalty : 0) +
          (instance->connection->is_tripped(now) ? kUnreachablePenalty : 0);
 }
 
@@ -138,21 +141,28 @@ InstancePtr Upstream::make_instance(const net::HostPort& address) const {
 bool Upstream::ignores_checks(const InstanceList& list, ClientKey client, TimePoint now) {
   std::size_t total = 0;
   std::size_t healthy = 0;
+  std::size_t unhealthy = 0;
+  std::size_t ejected = 0;
   for (const InstancePtr& instance : list.instances) {
     if (!instance->connection->is_enabled()) continue;
     ++total;
-    if (instance->passes_checks(client, now)) ++healthy;
+    if (instance->is_unhealthy(now)) {
+      ++unhealthy;
+    } else {
+      ++(instance->is_ejected(client, now) ? ejected : healthy);
+    }
   }
   const bool too_few = healthy * 100 < total * options_.settings.panic_threshold && fail_open_->is_enabled();
-  const bool ignores = total > 0 && (healthy == 0 || too_few);
-  if (ignores == fail_open_->is_tripped(now)) return ignores;
+  // A check that every instance fails penalises all alike, which leaves the other check in force.
+  const bool ignores = total > 0 && (unhealthy == total || ejected == total || too_few);
+  if (ignores == fail_open_->is_tripped(now)) return too_few;
   if (ignores) {
     fail_open_->note("ignoring_checks",
                      fmt::format("{} of {} instances are healthy, so all get requests", healthy, total));
   } else {
     fail_open_->clear();
   }
-  return ignores;
+  return too_few;
 }
 
 const discovery::BalancingPolicy* Upstream::policy_of(const InstanceList& list) const {
@@ -196,10 +206,10 @@ InstancePtr Upstream::pick(const InstanceList& list, const PickHistory& history,
   return chosen < instances.size() && penalties[chosen] == *best ? instances[chosen] : first;
 }
 
-bool Upstream::may_eject(TimePoint now) const {
+bool Upstream::may_eject(ClientKey affected, TimePoint now) const {
   const std::shared_ptr<const InstanceList> list = instances_.get();
   std::size_t ejected = 1;
-  for (const InstancePtr& instance : list->instances) ejected += instance->ejection->is_active(now) ? 1 : 0;
+  for (const InstancePtr& instance : list->instances) ejected += instance->is_ejected(affected, now) ? 1 : 0;
   return ejected * 100 <= list->instances.size() * options_.settings.outlier_detection->max_ejection_percent;
 }
 
@@ -220,9 +230,11 @@ void Upstream::record(UpstreamInstance& instance, const AttemptOutcome& outcome,
   const ClientKey earlier = (instance.ejection->is_tripped(now) ? instance.ejected_for : instance.failed_for).load();
   if (earlier != kNoClient && earlier != affected) affected = kEveryClient;
   instance.failed_for = affected;
-  instance.ejected_for = affected;
-  show_affected_clients(*instance.ejection, affected != kEveryClient);
-  const bool allowed = may_eject(now);
+  const bool allowed = may_eject(affected, now);
+  if (allowed) {
+    instance.ejected_for = affected;
+    show_affected_clients(*instance.ejection, affected != kEveryClient);
+  }
   instance.outlier.record(now, discovery::CallOutcome::kFailed, policy, allowed);
   // This also resumes an ejection that an active check has cut short.
   if (!allowed || !instance.outlier.ejected(now) || instance.ejection->is_tripped(now)) return;

@@ -94,7 +94,8 @@ class Upstream final : public Component {
   bool ignores_checks(const InstanceList& list, ClientKey client, TimePoint now);
   /// Null unless the instances come from a registry and the balancer follows policies.
   const discovery::BalancingPolicy* policy_of(const InstanceList& list) const;
-  bool may_eject(TimePoint now) const;
+  /// Counts only the ejections that apply to `affected`, so that one client cannot use up the share for all.
+  bool may_eject(ClientKey affected, TimePoint now) const;
 
   const std::string name_;
   const UpstreamOptions options_;

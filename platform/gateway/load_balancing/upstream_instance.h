@@ -36,11 +36,11 @@ struct UpstreamInstance {
   /// Consecutive active checks that contradict `health`. Only the checker's task uses it.
   std::uint32_t contrary_checks = 0;
 
-  bool passes_checks(ClientKey client, Mechanism::TimePoint now) const {
-    if (health && health->is_active(now)) return false;
-    if (!ejection || !ejection->is_active(now)) return true;
+  bool is_unhealthy(Mechanism::TimePoint now) const { return health && health->is_active(now); }
+  bool is_ejected(ClientKey client, Mechanism::TimePoint now) const {
+    if (!ejection || !ejection->is_active(now)) return false;
     const ClientKey affected = ejected_for.load(std::memory_order_relaxed);
-    return affected != kEveryClient && affected != client;
+    return affected == kEveryClient || affected == client;
   }
 };
 

@@ -66,7 +66,7 @@ void UpstreamSettings::declare(Fields& fields) {
   fields.add("health_check", health_check, "Active health checks.");
   fields.add("outlier_detection", outlier_detection, "Passive health checks. On unless set to false.");
   add_in_range(fields, "panic_threshold", panic_threshold, 0, 100,
-               "If a smaller percentage of instances is healthy, or none is, the checks are ignored.");
+               "If a smaller percentage of instances is healthy, the checks are ignored.");
   fields.add("retry_budget", retry_budget, "Limits the retries of all routes to this upstream.");
 }
 

@@ -184,6 +184,37 @@ TEST(GatewayOutliers, one_client_ejects_an_instance_only_for_itself) {
   });
 }
 
+TEST(GatewayOutliers, an_ejection_for_one_client_does_not_keep_a_broken_instance_in_use) {
+  with_two_instances("", "", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+    a->status = 503;
+    EXPECT_EQ(co_await successes_of("192.0.2.1", f, "/", 40), 35);
+    std::swap(a->status, b->status);
+    EXPECT_EQ(co_await successes_of("192.0.2.2", f, "/", 40), 35);
+    EXPECT_EQ(co_await successes_of("192.0.2.3", f, "/", 40), 39);
+  });
+}
+
+TEST(GatewayOutliers, slow_requests_do_not_bring_back_an_instance_that_fails_its_check) {
+  with_two_instances("deadline_ms: 100", "health_check: {interval: 1s}",
+                     [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+                       b->health = 500;
+                       co_await sleep(5s);
+                       a->status = kHang;
+                       EXPECT_EQ(co_await successes_of("192.0.2.1", f, "/", 5), 0);
+                       EXPECT_EQ(co_await successes_of("192.0.2.2", f, "/good", 20), 20);
+                       EXPECT_EQ(b->seen, 0);
+                     });
+}
+
+TEST(GatewayOutliers, still_ejects_when_the_active_check_misfires) {
+  with_two_instances("", "health_check: {interval: 1s}", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+    a->health = b->health = 404;
+    co_await sleep(5s);
+    a->status = 503;
+    EXPECT_EQ(co_await successes(f, "/", 40), 35);
+  });
+}
+
 TEST(GatewayBalancing, an_instance_that_fails_at_once_attracts_no_requests) {
   for (const int status : {500, 429}) {
     with_two_instances("", "", [status](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
