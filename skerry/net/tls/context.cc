@@ -142,6 +142,15 @@ bool is_valid_now(const X509* certificate) {
          !has_expired(certificate);
 }
 
+/// Whether each certificate is followed by its issuer. A root and its renewal are no chain.
+bool is_one_chain(const std::vector<Certificate>& certificates) {
+  const auto breaks_chain = [](const Certificate& certificate, const Certificate& next) {
+    return X509_subject_name_cmp(certificate.get(), next.get()) == 0 ||
+           X509_check_issued(next.get(), certificate.get()) != X509_V_OK;
+  };
+  return std::ranges::adjacent_find(certificates, breaks_chain) == certificates.end();
+}
+
 bool links_to_issuer(const X509* certificate) {
   const std::unique_ptr<AUTHORITY_INFO_ACCESS, decltype(&AUTHORITY_INFO_ACCESS_free)> links(
       static_cast<AUTHORITY_INFO_ACCESS*>(X509_get_ext_d2i(certificate, NID_info_access, nullptr, nullptr)),
@@ -365,11 +374,15 @@ Result<LoadedCertificate> load_authorities(const std::string& authorities) {
   if (!pem) return fail(std::move(pem));
   Result<std::vector<Certificate>> certificates = read_certificates(*pem);
   if (!certificates) return fail(std::move(certificates));
-  // While a CA is being replaced, the list has the old one too, whose end is no concern.
+  // While a CA is being replaced, the list has the old one too, whose end is no concern. An intermediate CA needs all
+  // of its chain.
+  const bool needs_all = is_one_chain(*certificates);
+  const auto starts = std::ranges::minmax(*certificates | std::views::transform(start_of));
+  const auto ends = std::ranges::minmax(*certificates | std::views::transform(expiry_of));
   return LoadedCertificate{.pem = {.chain = std::move(pem->text)},
                            .subject = subject_of(certificates->front().get()),
-                           .begins = std::ranges::min(*certificates | std::views::transform(start_of)),
-                           .expires = std::ranges::max(*certificates | std::views::transform(expiry_of))};
+                           .begins = needs_all ? starts.max : starts.min,
+                           .expires = needs_all ? ends.min : ends.max};
 }
 
 bool has_expired_peer(SSL_SESSION* session) {

@@ -180,6 +180,19 @@ TEST_F(TlsRenewal, warns_in_the_last_quarter_of_the_lifetime_but_at_most_two_wee
   EXPECT_TRUE(warning(-2h, 24h).contains("a.crt is not valid before"));
 }
 
+TEST_F(TlsRenewal, a_ca_file_ends_with_the_first_link_of_a_chain_but_with_the_last_of_several_roots) {
+  const TlsCertificate root = internal::make_authority({"root", {}, -1000h, 9000h}).value();
+  const auto warning = [&](const Result<TlsCertificate>& first) {
+    const std::string file = directory_.path("ca.crt");
+    std::ofstream(file) << first.value().chain << root.chain;
+    const auto client = TlsClient::make({.ca = file}).value();
+    return status_of(file).warning;
+  };
+  EXPECT_TRUE(warning(internal::issue_certificate({"link", {}, -900h, 48h}, root)).contains("ca.crt expires on"));
+  for (const char* name : {"root", "old root"})
+    EXPECT_EQ(warning(internal::make_authority({name, {}, -900h, 48h})), "");
+}
+
 TEST_F(TlsRenewal, a_warning_waits_for_a_logger_and_is_repeated_daily) {
   MovedClock clock;
   const auto server = TlsServer::make({.certificates = {write("a", {.valid_from = -1000h})}}).value();
