@@ -4,6 +4,7 @@
 #include "skerry/auth/testing/fake_issuer.h"
 #include "skerry/base/encoding.h"
 #include "skerry/http/uri.h"
+#include "skerry/net/internal/service_tls_client.h"
 #include "skerry/testing/certificate_authority.h"
 #include "skerry/testing/eventually.h"
 
@@ -182,6 +183,24 @@ auth: {staff: {basic: {users: {a: &user {password_hash: ')" +
       for (const char* pair : {"a:p", "b:p"})
         co_await expect(status, "/", {{"authorization", "Basic " + base64_encode(pair)}});
     }
+  });
+}
+
+TEST_F(GatewayAuth, reaches_a_provider_that_is_a_service_under_mutual_tls) {
+  const skerry::testing::CertificateAuthority authority;
+  const net::TlsCertificate own = authority.issue({.names = {"issuer"}});
+  with_gateway([&](Fixture* fixture) -> Task<> {
+    f = fixture;
+    http::Server server(issuer.handler(),
+                        {.tls = *net::TlsServer::make({.certificates = {own}, .client_ca = authority.certificate()})});
+    f->add_instance("issuer", co_await server.listen(http::testing::any_port()));
+    f->base.upstream_tls = std::make_shared<net::internal::ServiceTlsClient>(
+        *net::TlsClient::make({.ca = authority.certificate(), .certificate = own}));
+    co_await f->start_yaml(R"(
+auth: {main: {jwt: {issuer: "http://issuer", audience: shop}, timeout: 100s}}
+routes: [{path: /, respond: {body: ok}, auth: main}])");
+    co_await expect(200, "/", {{"authorization", bearer({.subject = "u"})}});
+    co_await server.stop(std::chrono::seconds(0));
   });
 }
 

@@ -9,6 +9,7 @@
 #include "skerry/auth/basic_authenticator.h"
 #include "skerry/auth/introspection.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/net/internal/service_tls_client.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -110,6 +111,8 @@ MadeProvider make_jwt_provider(const std::string& name, const JwtSettings& setti
 MadeProvider make_auth_provider(const GatewayOptions& options, const std::string& name,
                                 const ProviderSettings& settings) {
   auth::ProviderConnection connection{.timeout = settings.timeout, .resolver = options.resolver};
+  // Under mutual TLS, a provider that is a service accepts only the gateway's identity. Other hosts never see it.
+  connection.tls = std::dynamic_pointer_cast<net::internal::ServiceTlsClient>(options.upstream_tls);
   if (!settings.ca.value.empty()) {
     auto tls = net::TlsClient::make({.ca = settings.ca.value});
     if (!tls) return fail(std::move(tls));
