@@ -8,6 +8,8 @@
 
 namespace skerry::cmd::deploy {
 
+/// The `gateway` section as its pods get it. Adds only warnings.
+json::value gateway_section(Plan& plan);
 /// The gateway, and the embedded servers that the project file does not replace.
 void add_platform(Plan& plan);
 /// The cert-manager objects for mutual TLS.

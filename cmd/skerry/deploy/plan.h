@@ -65,7 +65,7 @@ class Plan {
   bool is_knative(const ServiceEntry& service) const { return options.knative && service.scale.has_value(); }
   /// Whether the service takes Skerry's options, serves HTTP/2, and has an admin port.
   static bool uses_library(const ServiceEntry& service) { return registers_itself(service); }
-  static bool speaks_http2(const ServiceEntry& service) { return uses_library(service) || service.protocol == "http2"; }
+  static bool speaks_http2(const ServiceEntry& service) { return uses_library(service) || !speaks_http1(service); }
   /// The port at which the pod takes requests. A sidecar leaves the usual one to a program that insists on it.
   static int serving_port(const ServiceEntry& service);
   /// Knative counts and routes requests itself, so its services must not be called directly.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <vector>
 
 #include "cmd/skerry/deploy/manifests.h"
 #include "cmd/skerry/deploy/pod_checks.h"
@@ -51,39 +52,46 @@ void add_collector(Plan& plan) {
 }
 
 // Services that do not register are reached through their Kubernetes Service.
-void route_by_url(const Plan& plan, json::value& value) {
+void route_by_url(const Plan& plan, json::value& value, std::vector<const ServiceEntry*>& reached) {
   if (json::array* list = value.if_array()) {
-    for (json::value& element : *list) route_by_url(plan, element);
+    for (json::value& element : *list) route_by_url(plan, element, reached);
   }
   json::object* target = value.if_object();
   if (target == nullptr) return;
   for (const char* key : {"split", "mirror"}) {
-    if (json::value* other = target->if_contains(key)) route_by_url(plan, *other);
+    if (json::value* other = target->if_contains(key)) route_by_url(plan, *other, reached);
   }
   for (const ServiceEntry& service : plan.project.services) {
     const json::value* name = target->if_contains("service");
     if (name == nullptr || *name != json::value(service.name) || plan.registers(service)) continue;
+    reached.push_back(&service);
     target->erase("service");
     (*target)["url"] = "http://" + plan.host_of(service.name);
     if (Plan::speaks_http2(service)) target->emplace("protocol", "http2");
   }
 }
 
-json::value gateway_section(const Plan& plan) {
-  json::value section = plan.at("/gateway");
-  json::object* keys = section.if_object();
-  if (keys == nullptr) return from_pattern("{}");
-  if (json::value* routes = keys->if_contains("routes")) route_by_url(plan, *routes);
-  json::value* upstreams = keys->if_contains("upstreams");
-  for (const ServiceEntry& service : plan.project.services) {
-    if (upstreams == nullptr || !upstreams->is_object() || plan.registers(service)) continue;
-    json::object& named = upstreams->get_object();
-    if (!named.contains(service.name)) continue;
-    json::value settings = named.at(service.name);
-    named.erase(service.name);
-    named["http://" + plan.host_of(service.name)] = std::move(settings);
+void adapt_route(Plan& plan, const json::object& defaults, json::value& route) {
+  if (!route.is_object()) return;
+  json::value adapted = route;
+  json::object& keys = adapted.get_object();
+  for (const char* key : {"service", "split", "mirror"}) {
+    if (defaults.contains(key)) keys.emplace(key, defaults.at(key));
   }
-  return section;
+  std::vector<const ServiceEntry*> reached;
+  route_by_url(plan, adapted, reached);
+  if (reached.empty()) return;
+  if (defaults.contains("service")) keys.emplace("service", nullptr);
+  // All Knative services share one proxy, which picks among them by Host. The client must not make that choice.
+  const json::value* preserves = (keys.contains("preserve_host") ? keys : defaults).if_contains("preserve_host");
+  const auto knative = std::ranges::find_if(reached, [&](const ServiceEntry* one) { return plan.is_knative(*one); });
+  if (knative != reached.end() && preserves != nullptr && !preserves->is_null() && *preserves != json::value("false")) {
+    keys["preserve_host"] = "false";
+    plan.warnings.insert(fmt::format(
+        "the routes to {} ignore preserve_host, because Knative routes by Host; read X-Forwarded-Host instead",
+        (*knative)->name));
+  }
+  route = std::move(adapted);
 }
 
 void add_gateway(Plan& plan) {
@@ -164,6 +172,27 @@ void add_registry_roles(Plan& plan) {
 }
 
 }  // namespace
+
+json::value gateway_section(Plan& plan) {
+  json::value section = plan.at("/gateway");
+  json::object* keys = section.if_object();
+  if (keys == nullptr) return from_pattern("{}");
+  if (json::value* routes = keys->if_contains("routes"); routes != nullptr && routes->is_array()) {
+    const json::value& written = plan.at("/gateway/defaults");
+    const json::object defaults = written.is_object() ? written.get_object() : json::object();
+    for (json::value& route : routes->get_array()) adapt_route(plan, defaults, route);
+  }
+  json::value* upstreams = keys->if_contains("upstreams");
+  for (const ServiceEntry& service : plan.project.services) {
+    if (upstreams == nullptr || !upstreams->is_object() || plan.registers(service)) continue;
+    json::object& named = upstreams->get_object();
+    if (!named.contains(service.name)) continue;
+    json::value settings = named.at(service.name);
+    named.erase(service.name);
+    named["http://" + plan.host_of(service.name)] = std::move(settings);
+  }
+  return section;
+}
 
 void add_platform(Plan& plan) {
   add_registry_roles(plan);

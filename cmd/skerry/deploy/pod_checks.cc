@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "cmd/skerry/deploy/manifests.h"
 #include "cmd/skerry/deploy/secret_references.h"
 #include "cmd/skerry/sidecar/option_checks.h"
 
@@ -207,6 +208,9 @@ Result<> check_pods_can_start(Plan& plan) {
     }
   }
   if (Result<> checked = check_section(plan.at("/gateway"), &read_gateway_part); !checked) return checked;
+  if (Result<> checked = check_section(gateway_section(plan), &read_gateway_part); !checked) {
+    return fail(std::move(checked).error().annotate("with URLs in place of Knative services and plain commands"));
+  }
   if (plan.text_at("/platform/otlp").empty()) {
     if (Result<> checked = check_section(plan.at("/telemetry"), &read_telemetry_part); !checked) return checked;
   }

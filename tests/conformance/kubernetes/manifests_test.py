@@ -177,6 +177,28 @@ class Manifests(standalone.Standalone):
         for section in ("{routes: [{path_prefix: /, url: '${URL}'}]}", "{tls: {cert: /tls/a.crt, key: a.key}}"):
             self.assertIsNotNone(self.deploy(f"gateway: {section}").find("Deployment", "skerry-gateway"))
 
+    def test_routes_lead_to_the_services_that_do_not_register(self) -> None:
+        services = """
+services: [{name: a, program: x, scale: {max: 2}}, {name: b, program: x}, {name: c, command: x, health_check: grpc}]"""
+        deployed = self.deploy("""
+gateway:
+  defaults: {preserve_host: true, service: a}
+  routes:
+    - {path: /own, service: a}
+    - {path: /default}
+    - {path: /mirrored, service: b, mirror: {service: a}}
+    - {path: /b, service: b}
+    - {path: /c, service: c}""" + services, "--knative")
+        text = deployed.find("ConfigMap", "skerry-gateway")["data"]["skerry.yaml"]
+        routes = yaml.safe_load(text)["gateway"]["routes"]
+        self.assertEqual([route.get("preserve_host") for route in routes], ["false"] * 3 + [None] * 2)
+        self.assertEqual((routes[1]["service"], routes[1]["url"]), (None, "http://a.default.svc"))
+        self.assertEqual(routes[4]["protocol"], "http2")
+        (self.folder / "pod.yaml").write_text(text)
+        check = self.start(standalone.binary("skerry"), "gateway", "check", "pod.yaml", "--etcd", "http://etcd:2379")
+        self.assertEqual(check.wait(), 0, check.output())
+        self.assert_refused("gateway: {routes: [{service: a}]}" + services, "path_prefix", "--knative")
+
     def test_the_pods_get_the_time_that_their_requests_need(self) -> None:
         deployed = self.deploy("""
             gateway: {routes: [{path_prefix: /, url: '${URL}', deadline_ms: 120000}]}
