@@ -130,6 +130,15 @@ TEST(RegistrySource, keeps_layer_after_registry_data_loss) {
     // One watch detects the data loss, and another follows the relist.
     co_await skerry::testing::eventually([&] { return fixture.member->watches >= watches + 2; });
     EXPECT_EQ(fixture.max_items(), 20);
+    // A compaction during the next outage causes another listing.
+    const int calls = fixture.member->calls;
+    fixture.member->set_down(true);
+    co_await skerry::testing::eventually([&] { return fixture.member->calls >= calls + 2; });
+    for (int i = 0; i < 2; ++i) fixture.store.put("other", "");
+    fixture.store.compacted = fixture.store.revision;
+    fixture.member->set_down(false);
+    co_await skerry::testing::eventually([&] { return fixture.member->watches >= watches + 4; });
+    EXPECT_EQ(fixture.max_items(), 20);
     fixture.store.put(kOrderConfigPath, R"({"max_items":7})");
     co_await fixture.until_max_items(7);
   });

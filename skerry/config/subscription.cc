@@ -88,6 +88,8 @@ struct Subscription::State {
   bool is_copy_failing = false;
   /// Whether the registry may still turn out to have lost the document of the copy.
   bool may_be_lost = true;
+  /// Whether the key has been missing ever since the registry lost data.
+  bool outlasts_loss = false;
   InstanceStatus status;
   Event changed;
   Event settled;
@@ -143,8 +145,10 @@ Task<> Subscription::watch_value() {
                           if (!is_listing && update.events.empty()) co_return;
                           state_->value_seen = update.revision;
                           std::optional<etcd::KeyValue> value = latest_of(update);
-                          // A registry that has lost its data does not take the document away.
-                          if (value || !update.after_loss) state_->document.value = std::move(value);
+                          // A registry that has lost its data does not take the document away. Nor does a later
+                          // listing, after a compaction, in which it is still missing.
+                          state_->outlasts_loss = is_listing && !value && (update.after_loss || state_->outlasts_loss);
+                          if (!state_->outlasts_loss) state_->document.value = std::move(value);
                           state_->changed.set();
                         });
 }

@@ -132,6 +132,28 @@ TEST_F(SubscriptionStart, tells_a_lost_document_from_a_deleted_one) {
   EXPECT_EQ(start(), "no document");
 }
 
+TEST_F(SubscriptionStart, keeps_a_lost_document_through_later_compactions) {
+  publish("first");
+  store_.put("other", "");
+  const std::function<Task<>(Subscription&)> lose_and_compact([&](Subscription&) -> Task<> {
+    co_await skerry::testing::eventually([&] { return member_->watches == 2; });
+    for (const bool is_loss : {true, false, false}) {
+      member_->set_down(true);
+      // Two watches break, and each is then refused.
+      const int calls = member_->calls;
+      co_await skerry::testing::eventually([&] { return member_->calls >= calls + 4; });
+      if (is_loss) store_.lose_everything();
+      for (int write = 0; write < 2; ++write) store_.put("other", "");
+      if (!is_loss) store_.compacted = store_.revision;
+      // Each fails to resume, and starts again after a listing.
+      const int watches = member_->watches;
+      member_->set_down(false);
+      co_await skerry::testing::eventually([&] { return member_->watches >= watches + 4; });
+    }
+  });
+  EXPECT_EQ(start(Start::kAccepted, lose_and_compact), "first");
+}
+
 TEST_F(SubscriptionStart, records_that_there_is_no_document_only_on_request) {
   EXPECT_EQ(start(), "no document");
   EXPECT_FALSE(std::filesystem::exists(options_.copy_file.parent_path()));
