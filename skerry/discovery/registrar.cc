@@ -70,13 +70,18 @@ Task<> Registrar::run(Live<Instance> instance) {
 Task<> Registrar::register_repeatedly(Live<Instance> instance, std::optional<etcd::Lease>& lease) {
   const std::string key = instance_key(*instance.get());
   Backoff backoff(client_->options().backoff);
-  for (;;) {
+  for (bool was_registered = false;;) {
     Result<> ended = co_await register_once(instance, key, lease, backoff).result();
+    was_registered = was_registered || *registered_.get();
     const bool expired = ended.error().code() == Code::kNotFound && etcd::is_lease_lost(ended.error());
     if (expired) lease.reset();
     // An expiry usually shows first as the deletion of the entry, and is reported once.
     if (!expired || *registered_.get()) set_state(ended);
-    if (!etcd::is_transient(ended.error()) && !etcd::is_lease_lost(ended.error())) co_await std::move(ended);
+    // A role that is being edited must not stop all instances at once.
+    const bool is_locked_out = was_registered && ended.error().code() == Code::kPermissionDenied;
+    if (!is_locked_out && !etcd::is_transient(ended.error()) && !etcd::is_lease_lost(ended.error())) {
+      co_await std::move(ended);
+    }
     co_await sleep(kRegisterAgainDelay + backoff.next());
   }
 }

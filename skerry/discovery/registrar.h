@@ -42,8 +42,8 @@ class Registrar {
 
   /// Keeps the latest value of `instance` registered until cancelled (weight 0 drains it), then deregisters within
   /// `session.revoke_timeout`. Keeps retrying while the registry is unreachable. Fails with INVALID_ARGUMENT if the
-  /// instance is invalid or its key changes, and with permanent registry errors such as PERMISSION_DENIED. Only one
-  /// task may call it at a time.
+  /// instance is invalid or its key changes, and with permanent registry errors; PERMISSION_DENIED counts as one only
+  /// before the first registration. Only one task may call it at a time.
   Task<> run(Live<Instance> instance);
 
   /// Whether the instance is in the registry, as far as this process knows.

@@ -67,6 +67,35 @@ class SecuredEtcd(Standalone):
             if "unreachable" not in gateway.output():
                 self.assertNotIn("ready:", gateway.output())
 
+    def test_a_changed_password_stops_neither_a_running_service_nor_the_gateway(self) -> None:
+        def change_password(old: str, new: str) -> None:
+            subprocess.run(["etcdctl", "--endpoints", self.url, "--cacert", self.ca, "--cert", self.cert,
+                            "--key", self.key, "--user", f"root:{old}", "user", "passwd", "root",
+                            "--interactive=false"], input=new + "\n", text=True, check=True, capture_output=True)
+
+        for command in ("user add root:old", "auth enable"):
+            self.ctl(command)
+        service = self.service(*self.options, SKERRY_ETCD_USER="root:old")
+        gateway = self.server("gateway", self.project(), *self.options, SKERRY_ETCD_USER="root:old")
+        change_password("old", "new")
+        # Registering again needs a new login.
+        self.ctl("--user root:new del --prefix /skerry/services/")
+        service.wait_for("no longer accepts the password")
+        change_password("new", "old")
+        service.wait_for(r'(?s)no longer accepts.*"registered"')
+        wait_until("the gateway finds the service", lambda: gateway.get("/name").body == b"lazy")
+
+    def test_a_service_outlasts_a_moment_without_permission_to_register(self) -> None:
+        for command in ("user add root:secret", "user add lazy:apple", "role add all", "user grant-role lazy all",
+                        "role grant-permission all readwrite /skerry/ --prefix", "auth enable"):
+            self.ctl(command)
+        service = self.service(*self.options, SKERRY_ETCD_USER="lazy:apple")
+        for command in ("role grant-permission all read /skerry/ --prefix", "del --prefix /skerry/services/"):
+            self.ctl("--user root:secret " + command)
+        service.wait_for("not registered.*permission denied")
+        self.ctl("--user root:secret role grant-permission all readwrite /skerry/ --prefix")
+        service.wait_for(r'(?s)permission denied.*"registered"')
+
 
 if __name__ == "__main__":
     if not shutil.which("etcd") or not shutil.which("etcdctl"):

@@ -1,27 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/etcd/client/login.h"
 
+#include "skerry/base/clock.h"
 #include "skerry/etcd/errors.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::etcd {
+namespace {
+
+// Each attempt costs the server a bcrypt hash.
+constexpr std::chrono::seconds kRefusedLoginDelay{5};
+
+}  // namespace
 
 Login::Login(std::string user, std::string password) {
   request_.set_name(std::move(user));
   request_.set_password(std::move(password));
 }
 
-std::optional<std::string> Login::known() {
+Result<std::optional<std::string>> Login::known() {
   std::lock_guard lock(mutex_);
+  if (!token_ && refusal_ && steady_now() - refused_at_ < kRefusedLoginDelay) return fail(Error(*refusal_));
   return token_;
 }
 
-Task<std::string> Login::token(std::shared_ptr<grpc::Channel> channel) {
-  if (auto token = known()) co_return *std::move(token);
-  std::string token =
-      co_await logins_.run(channel.get(), [channel, request = request_] { return log_in(channel, request); });
+Result<std::string> Login::remember(Result<std::string> answer) {
   std::lock_guard lock(mutex_);
-  token_ = token;
-  co_return std::move(token);
+  if (answer) {
+    token_ = *answer;
+    has_succeeded_ = true;
+    refusal_.reset();
+  } else if (has_succeeded_ && answer.error().code() == Code::kInvalidArgument) {
+    if (!refusal_) log::error("etcd no longer accepts the password; restart with the current one");
+    refusal_ = Error::unavailable("{}", answer.error().message()).as_server_fault();
+    refused_at_ = steady_now();
+    return fail(Error(*refusal_));
+  }
+  return answer;
+}
+
+Task<std::string> Login::token(std::shared_ptr<grpc::Channel> channel) {
+  std::optional<std::string> cached = co_await known();
+  if (cached) co_return *std::move(cached);
+  Result<std::string> answer =
+      co_await logins_.run(channel.get(), [channel, request = request_] { return log_in(channel, request); }).result();
+  co_return co_await remember(std::move(answer));
 }
 
 void Login::forget(const std::string& token) {

@@ -8,6 +8,7 @@
 //   if (!answer && is_token_refused(answer.error())) login.forget(token);      // and try again
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -35,20 +36,26 @@ class Login {
   Login& operator=(const Login&) = delete;
 
   /// Returns the token, requesting one over the channel if none is cached; empty while authentication is disabled.
-  /// Errors: those of the RPC, INVALID_ARGUMENT for a wrong name or password. Thread-safe.
+  /// Errors: those of the RPC, INVALID_ARGUMENT for a wrong name or password. Once a login has succeeded, a refusal
+  /// is UNAVAILABLE instead, so that a running process treats a changed password like an outage. Thread-safe.
   Task<std::string> token(std::shared_ptr<grpc::Channel> channel);
   /// Discards a token that a server rejected. A no-op if a newer one is cached.
   void forget(const std::string& token);
 
  private:
   static Task<std::string> log_in(std::shared_ptr<grpc::Channel> channel, etcdserverpb::AuthenticateRequest request);
-  std::optional<std::string> known();
+  /// Fails with a recent refusal.
+  Result<std::optional<std::string>> known();
+  Result<std::string> remember(Result<std::string> answer);
 
   etcdserverpb::AuthenticateRequest request_;
   // By member, so that a login that hangs on one member does not hold up calls that have moved to another.
   SingleFlight<const grpc::Channel*, std::string> logins_;
   std::mutex mutex_;  // guards the members below
   std::optional<std::string> token_;
+  bool has_succeeded_ = false;
+  std::optional<Error> refusal_;
+  std::chrono::steady_clock::time_point refused_at_;
 };
 
 }  // namespace skerry::etcd
