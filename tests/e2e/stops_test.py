@@ -155,6 +155,23 @@ class HungAtStart(Stops):
         self.wait_for_output(r"slow-1 +was killed after 100ms without a response")
 
 
+class SharedPort(Stops):
+    (PORT,) = free_ports(1)
+    SERVICES = [app("slow", port=PORT, scale={"max": 1, "start_timeout": "10m"}),
+                app("plain", port=PORT, scale={"max": 1}), app("beside", port=PORT, scale={"max": 1}, sidecar=True)]
+    FILES = ["slow.hang"]
+
+    def test_the_port_of_a_command_that_does_not_listen_yet_goes_to_no_other(self) -> None:
+        answer = self.pool.submit(self.dev.request, "GET", "/slow/a")
+        self.wait_for_output(r"slow-1 .*connecting")
+        for name in ("plain", "beside"):
+            self.post(name, "start")
+            wait_until("the port is refused", lambda name=name: answer.done()
+                       or re.search(rf"{name}-1 .*the port is in use", self.dev.output()))
+        (self.folder / "slow.hang").unlink()
+        self.assertEqual({answer.result().json["pid"]}, self.pids("slow"))
+
+
 class Shutdown(Stops):
     SERVICES = [app("woken", scale={"idle_timeout": "1h"}, drain_timeout="2m"), app("routed")]
     ROUTES = [{"path_prefix": "/routed", "service": "routed", "deadline_ms": 120_000}]
@@ -218,6 +235,17 @@ class OwnProject(Standalone):
         self.assertEqual(refused.status, 409)
         self.assertIn("the registry does not answer", refused.error["message"])
         self.assertEqual(dev.request("GET", "/single/a").json["pid"], pid)
+
+    def test_a_restart_keeps_the_old_instance_while_the_registry_is_full(self) -> None:
+        etcd = self.server("etcd", "--quota-backend-bytes", "100000")
+        dev = self.run_dev(app("single"), options=("--etcd", etcd.url))
+        entry = {"key": "AAAA", "value": "A" * 80_000}
+        wait_until("it is full", lambda: request(etcd.url, "POST", "/v3/kv/put", entry).status != 200)
+        wait_until("the alarm is raised", lambda: etcd.get("/health").status == 503)
+        refused = dev.request("POST", "/api/project/services/single/restart", {}, to="dashboard")
+        self.assertEqual(refused.status, 409)
+        self.assertIn("the registry refuses writes", refused.error["message"])
+        self.assertEqual(dev.request("GET", "/single/a").status, 200)
 
 
 class WithoutSupervisor(Standalone):

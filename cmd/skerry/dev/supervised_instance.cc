@@ -60,14 +60,11 @@ Task<> SupervisedInstance::run() {
   }
 }
 
-Result<ProcessOptions> SupervisedInstance::options_for(const std::string& id) {
+ProcessOptions SupervisedInstance::options_for(const std::string& id) const {
   ProcessOptions program = options_.program;
   if (options_.gets_instance_flag) program.arguments.insert(program.arguments.end(), {"--instance", id});
   program.environment["SKERRY_INSTANCE"] = id;
   if (!options_.gets_port) return program;
-  const Result<std::uint16_t> chosen = choose_command_port(options_.port);
-  if (!chosen) return fail(chosen.error());
-  port_ = *chosen;
   program.environment["PORT"] = std::to_string(port_);
   insert_port(program.arguments, port_);
   return program;
@@ -86,7 +83,10 @@ Task<ProcessExit> SupervisedInstance::run_once() {
   last_lines_.clear();
   terminated_ = false;
   stop_timeout_ = {};
-  const ProcessOptions program = co_await options_for(id);
+  CommandPort port;
+  if (options_.gets_port) port = co_await choose_command_port(options_.port);
+  port_ = port.number;
+  const ProcessOptions program = options_for(id);
   process_ = co_await Process::start(program);
   id_.set(std::move(id));
   // The end of the output says nothing about the program: its children may hold the pipe open.

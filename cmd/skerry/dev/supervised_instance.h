@@ -110,7 +110,7 @@ class SupervisedInstance {
 
  private:
   Task<ProcessExit> run_once();
-  Result<ProcessOptions> options_for(const std::string& id);
+  ProcessOptions options_for(const std::string& id) const;
   Task<> wait_for_exit();
   Task<> run_hook();
   Task<> end_group();

@@ -55,9 +55,10 @@ SidecarProgram::SidecarProgram(const SidecarSettings& settings, telemetry::Telem
       slots_(settings.max_concurrent_requests) {}
 
 Task<> SidecarProgram::start(Environment environment) {
-  Result<std::uint16_t> port = choose_command_port(settings_.port);
+  Result<CommandPort> port = choose_command_port(settings_.port);
   if (!port) co_await Error(port.error()).annotate("--port");
-  address_ = {.host = kProgramHost, .port = *port};
+  address_ = {.host = kProgramHost, .port = port->number};
+  port_claim_ = std::move(port->claim);
   environment["PORT"] = std::to_string(address_.port);
   environment["HOST"] = address_.host;
   const std::vector<std::string>& command = settings_.command;

@@ -15,6 +15,7 @@
 
 #include "skerry/async/live.h"
 #include "skerry/async/sync.h"
+#include "skerry/base/unique_fd.h"
 
 namespace skerry::cmd {
 
@@ -56,6 +57,7 @@ class SidecarProgram {
   Semaphore slots_;
   std::atomic<bool> has_logged_auth_headers_{false};
   net::HostPort address_;
+  UniqueFd port_claim_;
   std::unique_ptr<Process> process_;
   std::optional<ProcessExit> exit_;
   bool is_stopping_ = false;

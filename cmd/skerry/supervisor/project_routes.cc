@@ -24,6 +24,13 @@ Task<> call_as_task(const std::function<void()>* work) {
   co_return;
 }
 
+// An etcd that is out of space still answers reads. The lease expires on its own.
+Task<> check_can_register(std::shared_ptr<discovery::Registry> registry, std::string service) {
+  (void)co_await registry->list(std::move(service));
+  const std::shared_ptr<etcd::Client> store = registry->health_store();
+  if (store != nullptr) (void)co_await store->grant(kRegistryCheckTimeout);
+}
+
 Result<> restart_service(SupervisedService& service) {
   service.restart();
   service.start();
@@ -102,13 +109,12 @@ Task<http::Response> ProjectRoutes::restart(std::string name) {
     if (entry.restart_order != "start_first" && entry.health_check != kNoHealthCheck) registry = supervisor_.registry();
   });
   if (registry != nullptr) {
-    const Result<discovery::RegistryListing> listed =
-        co_await with_timeout(kRegistryCheckTimeout, registry->list(name)).result();
-    if (!listed) {
+    const Result<> checked = co_await with_timeout(kRegistryCheckTimeout, check_can_register(registry, name)).result();
+    if (!checked) {
       co_await Error::failed_precondition(
-          "{} keeps running, because the registry does not answer and a new instance could not register; try again "
-          "later, or stop and start it",
-          name);
+          "{} keeps running, because the registry {} and a new instance could not register; try again later, or stop "
+          "and start it",
+          name, checked.error().code() == Code::kResourceExhausted ? "refuses writes" : "does not answer");
     }
   }
   co_return co_await control(name, "restarted " + name, restart_service);
