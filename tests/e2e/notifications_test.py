@@ -107,6 +107,30 @@ class Receivers(Alerting):
         address.write_text(self.receiver.url + "/new\n")
         self.assertEqual(self.receiver.wait("/new").headers["authorization"], "Bearer new")
 
+    def test_an_alert_that_ended_without_a_notification_is_notified_again_after_a_restart(self) -> None:
+        hook = {"url": self.receiver.url + "/hook", "send_resolved": False}
+        receivers = [{"name": "team", "webhook_configs": [hook]}]
+        record = self.folder / "data/alerts/notifications.json"
+        collector = self.collector(receivers=receivers)
+        self.post_alerts(collector.url, ALERT)
+        wait_until("the notification is recorded", record.exists)
+        self.post_alerts(collector.url, ALERT | {"endsAt": self.receiver.wait("/hook").json["alerts"][0]["startsAt"]})
+        wait_until("the end is recorded", lambda: record.read_text() == "[]")
+        collector.close()
+        collector = self.collector(receivers=receivers)
+        self.assertEqual(collector.get("/api/v2/alerts").json, [])
+        self.post_alerts(collector.url, ALERT)
+        self.receiver.wait("/hook", 2)
+
+    def test_a_notification_is_recorded_once_the_disk_works_again(self) -> None:
+        obstacle = self.folder / "data/alerts/notifications.json.new"
+        (obstacle / "content").mkdir(parents=True)
+        collector = self.collector(receivers=self.webhook())
+        self.post_alerts(collector.url, ALERT)
+        collector.wait_for("cannot record the notifications")
+        obstacle.rename(self.folder / "elsewhere")
+        wait_until("the notification is recorded", obstacle.with_suffix("").exists)
+
     def test_an_invalid_alert_costs_only_itself(self) -> None:
         collector = self.collector()
         answer = running.request(collector.url, "POST", "/api/v2/alerts", [{"labels": {}}, ALERT, {"labels": {}}])
@@ -195,6 +219,19 @@ class Silences(Alerting):
         self.assertEqual(self.receiver.wait("/hook", 2).json["commonLabels"], ALERT["labels"])
         self.assertEqual(json.loads(ctl("silences", "--json")), [])
         self.assertEqual(len(json.loads(ctl("silences", "list", "--expired", "--json"))), 1)
+
+    def test_a_muted_alert_reopens_the_incident_that_another_one_has_closed(self) -> None:
+        pager = {"url": self.receiver.url + "/pager", "routing_key": "key"}
+        collector = self.collector(receivers=[{"name": "team", "pagerduty_configs": [pager]}])
+        muted, other = ({"labels": {"alertname": "DiskFull", "host": host}} for host in "ab")
+        self.post_alerts(collector.url, muted, other)
+        self.receiver.wait("/pager")
+        body = {"matchers": [{"name": "host", "value": "a"}], "endsAt": "2999-01-01T00:00:00Z"}
+        silence = running.request(collector.url, "POST", "/api/v2/silences", body).json["silenceID"]
+        self.post_alerts(collector.url, other | {"endsAt": str(int(time.time()))})
+        self.assertEqual(self.receiver.wait("/pager", 2).json["event_action"], "resolve")
+        running.request(collector.url, "DELETE", f"/api/v2/silence/{silence}")
+        self.assertEqual(self.receiver.wait("/pager", 3).json["event_action"], "trigger")
 
     def test_a_page_of_another_site_changes_nothing(self) -> None:
         collector = self.collector(external_url="https://alerts.test")

@@ -170,13 +170,13 @@ std::vector<SharedAlert> Dispatcher::news_for(std::size_t destination, Group& gr
                                               const std::vector<std::string>& audible, Timestamp now) {
   Sent& sent = group.sent[destination];
   std::vector<SharedAlert> news;
-  bool changed = !audible.empty() && now - sent.time >= span_of(group.route->repeat_interval);
+  bool changed = !audible.empty() && (sent.time == 0 || now - sent.time >= span_of(group.route->repeat_interval));
   for (const std::string& fingerprint : audible) {
     changed = changed || !sent.firing.contains(fingerprint);
     news.push_back(alerts_.at(fingerprint).alert);
   }
   // Whoever was told of an alert learns of its end, even if it has been muted since.
-  std::erase_if(sent.firing, [&](const std::string& fingerprint) {
+  const std::size_t forgotten = std::erase_if(sent.firing, [&](const std::string& fingerprint) {
     const SharedAlert& alert = alerts_.at(fingerprint).alert;
     if (alert->is_firing()) return false;
     if (!destinations_[destination].send_resolved || now - alert->resolved_at > span_of(kMaxResolvedDelay)) return true;
@@ -184,6 +184,7 @@ std::vector<SharedAlert> Dispatcher::news_for(std::size_t destination, Group& gr
     changed = true;
     return false;
   });
+  if (forgotten > 0) has_changed_ = true;
   if (!changed) news.clear();
   return news;
 }
@@ -193,7 +194,9 @@ void Dispatcher::finish(const Notification& notification, bool delivered, Timest
   Sent& sent = groups_.at(notification.group_key).sent[notification.destination];
   sent.pending = false;
   if (!delivered) return;
-  sent.time = now;
+  has_changed_ = true;
+  // A resolution closes the incident of the whole group, so an alert that was only muted has to open it again.
+  sent.time = notification.is_firing() ? now : 0;
   for (const SharedAlert& alert : notification.alerts) {
     if (alert->is_firing()) {
       sent.firing.insert(fingerprint_of(alert->labels));
@@ -227,6 +230,8 @@ std::vector<AlertStatus> Dispatcher::statuses(const Silences& silences, Timestam
 std::string Dispatcher::destination_id(std::size_t index) const {
   return destinations_[index].receiver + "/" + destinations_[index].name;
 }
+
+bool Dispatcher::take_change() { return std::exchange(has_changed_, false); }
 
 std::string Dispatcher::save() const {
   JsonWriter json;

@@ -69,6 +69,8 @@ class Dispatcher {
   std::vector<SharedAlert> alerts() const;
   std::vector<AlertStatus> statuses(const Silences& silences, Timestamp now);
 
+  /// Returns whether the record of notified alerts has changed since the last call.
+  bool take_change();
   /// Returns what has been notified, as JSON for restore().
   std::string save() const;
   Result<> restore(std::string_view saved, Timestamp now, const ReportDelay& delay_of = nullptr);
@@ -88,6 +90,7 @@ class Dispatcher {
   /// What one destination knows of a group.
   struct Sent {
     std::set<std::string> firing;
+    /// Of the last notification, or 0 if none of its alerts was firing.
     Timestamp time = 0;
     bool pending = false;
   };
@@ -125,6 +128,7 @@ class Dispatcher {
   std::map<std::string, Entry> alerts_;
   std::map<std::string, std::size_t> counts_by_name_;
   std::map<std::string, Group> groups_;
+  bool has_changed_ = false;
 };
 
 }  // namespace skerry::platform::collector::alerts

@@ -55,14 +55,20 @@ Task<> Notifier::run(std::string external_url) {
 }
 
 Task<> Notifier::save() {
-  if (!std::exchange(unsaved_, false)) co_return;
+  {
+    const std::lock_guard lock(mutex_);
+    if (!dispatcher_.take_change() && !has_save_failed_) co_return;
+  }
+  // A cancelled write counts as failed too.
+  const bool is_retry = std::exchange(has_save_failed_, true);
   const Result<> saved = co_await blocking([this] {
                            std::unique_lock lock(mutex_);
                            const std::string state = dispatcher_.save();
                            lock.unlock();
                            return options_.file.write(state);
                          }).result();
-  if (saved) co_return;
+  has_save_failed_ = !saved;
+  if (saved || is_retry) co_return;
   log::warning("cannot record the notifications, so a restart may repeat them", {{"error", saved.error().message()}});
 }
 
@@ -128,7 +134,6 @@ Task<> Notifier::attempt(const Notification* notification) {
 }
 
 void Notifier::finish(const Notification& notification, bool delivered) {
-  unsaved_ = unsaved_ || delivered;
   const std::lock_guard lock(mutex_);
   dispatcher_.finish(notification, delivered, current_timestamp());
 }

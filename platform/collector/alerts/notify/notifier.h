@@ -75,7 +75,7 @@ class Notifier {
   telemetry::CounterFamily notifications_;
   telemetry::Counter dropped_;
   std::chrono::steady_clock::time_point next_calls_refresh_;
-  bool unsaved_ = false;
+  bool has_save_failed_ = false;
   mutable std::mutex mutex_;
   Dispatcher dispatcher_;
   std::chrono::steady_clock::time_point next_drop_warning_;
