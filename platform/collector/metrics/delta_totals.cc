@@ -52,10 +52,17 @@ DeltaTotals::Entry* DeltaTotals::entry_for(const std::string& service, std::uint
   return &totals[series];
 }
 
-DeltaTotals::Stream& DeltaTotals::stream_of(Entry& entry, std::uint64_t id) {
-  if (const auto known = std::ranges::find(entry.streams, id, &Stream::id); known != entry.streams.end()) return *known;
-  if (entry.streams.size() < kMaxStreamsPerSeries) return entry.streams.emplace_back(Stream{id});
-  return *std::ranges::min_element(entry.streams, {}, &Stream::end) = {id};
+// Some senders give all their deltas the same start, or none.
+bool DeltaTotals::Stream::follows(const Stream& other) const {
+  return id == other.id && end > other.end && (start >= other.end || start == other.start);
+}
+
+void DeltaTotals::remember(Entry& entry, const Stream& stream) {
+  std::erase_if(entry.streams, [&](const Stream& known) { return stream.follows(known); });
+  if (entry.streams.size() >= kMaxStreamsPerSeries) {
+    entry.streams.erase(std::ranges::min_element(entry.streams, {}, &Stream::end));
+  }
+  entry.streams.push_back(stream);
 }
 
 std::optional<DeltaTotals::Total> DeltaTotals::add(const std::string& service, const Labels& series, Delta delta) {
@@ -76,13 +83,12 @@ std::optional<DeltaTotals::Total> DeltaTotals::add(const std::string& service, c
     entry->streams.clear();
   }
   const bool is_first = entry->streams.empty();
-  Stream& stream = stream_of(*entry, delta.stream);
-  if (delta.end == stream.end) return entry->last;
-  if (delta.end < stream.end) {
-    const bool repeats_first = delta.stream == entry->first_stream.id && delta.end == entry->first_stream.end;
-    return repeats_first ? entry->first : Total{.sample = {}, .is_outdated = true};
+  const Stream stream{delta.stream, delta.start, delta.end};
+  if (std::ranges::find(entry->streams, stream) != entry->streams.end()) return entry->last;
+  if (std::ranges::any_of(entry->streams, [&](const Stream& known) { return known.follows(stream); })) {
+    return stream == entry->first_stream ? entry->first : Total{.sample = {}, .is_outdated = true};
   }
-  stream.end = delta.end;
+  remember(*entry, stream);
   const Total total = total_after(entry->last.sample, delta);
   if (delta_time(delta.end) > entry->last.sample.time) entry->last.before = total.before;
   entry->last.sample = total.sample;

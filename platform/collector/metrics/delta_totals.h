@@ -44,17 +44,21 @@ class DeltaTotals {
   /// Applies the same series limits as the store.
   explicit DeltaTotals(MetricsSettings settings) : settings_(std::move(settings)) {}
 
-  /// A delta that is not newer than the previous one of its stream is a retry, and is not added. Returns nullopt at a
-  /// limit.
+  /// A delta that repeats or precedes one of its stream is taken for a retry, and is not added. One that only overlaps
+  /// it is from another process with the same resource. Returns nullopt at a limit.
   std::optional<Total> add(const std::string& service, const Labels& series, Delta delta);
   /// Forgets the series that have had no delta for kDeltaIdleTimeout.
   void expire();
 
  private:
+  /// The newest delta that one process has sent in a stream.
   struct Stream {
     std::uint64_t id = 0;
-    /// The end of its newest delta.
+    std::uint64_t start = 0;
     std::uint64_t end = 0;
+
+    bool operator==(const Stream&) const = default;
+    bool follows(const Stream& other) const;
   };
   struct Entry {
     /// For a retry of a stream's newest delta. Its `before` is that of the first stream at that time.
@@ -67,7 +71,7 @@ class DeltaTotals {
   };
 
   Entry* entry_for(const std::string& service, std::uint64_t series);
-  static Stream& stream_of(Entry& entry, std::uint64_t id);
+  static void remember(Entry& entry, const Stream& stream);
 
   const MetricsSettings settings_;
   std::mutex mutex_;

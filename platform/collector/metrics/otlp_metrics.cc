@@ -151,7 +151,8 @@ class OtlpTranslator {
     const std::uint64_t resource_hash = HashLabels()(info);
     for (const auto& scope : resource.scope_metrics()) {
       const std::uint64_t scope_hash =
-          mixed_with(mixed_with(resource_hash, scope.scope().name()), scope.scope().version());
+          mixed_with(mixed_with(resource_hash, scope.scope().name()), scope.scope().version()) +
+          hash_of_attributes(scope.scope().attributes());
       if (settings_.promote_scope_name) defaults_.set("otel_scope_name", scope.scope().name());
       for (const otlp_metrics::Metric& metric : scope.metrics()) {
         stream_ = mixed_with(scope_hash, metric.name());

@@ -194,6 +194,28 @@ TEST_F(OtlpMetricsTest, the_deltas_of_several_scopes_and_processes_add_up) {
   }
 }
 
+TEST_F(OtlpMetricsTest, the_deltas_of_workers_with_the_same_resource_add_up_in_any_order) {
+  std::vector<std::string> exports;
+  for (int round = 1; round <= 3; ++round, pass(std::chrono::seconds(1))) {
+    const std::string slow = counter(kDelta, sample_time_now() - 1000, 1);
+    pass(std::chrono::milliseconds(5));
+    for (const std::string& one :
+         {counter(kDelta, sample_time_now() - 1000, 10), counter(kDelta, sample_time_now() - 999, 100), slow}) {
+      ASSERT_EQ(send(exports.emplace_back(one), pod("a"))->rejected, 0U);
+    }
+    for (const std::string& retry : exports) ASSERT_TRUE(send(retry, pod("a")));
+    EXPECT_EQ(newest("a_total"), (Values{{R"({job="cart"})", 111 * round}}));
+  }
+}
+
+TEST_F(OtlpMetricsTest, the_deltas_of_scopes_that_differ_only_in_attributes_add_up) {
+  for (const std::string key : {"one", "two"}) {
+    ASSERT_TRUE(send("scope { attributes { key: '" + key + R"(' value { int_value: 1 } } }
+      metrics { name: "a" sum { is_monotonic: true aggregation_temporality: 1 data_points { NOW as_int: 5 } } })"));
+  }
+  EXPECT_EQ(newest("a_total").at("{}"), 10);
+}
+
 TEST_F(OtlpMetricsTest, deltas_count_again_after_the_clock_was_ahead) {
   clock_.system += std::chrono::days(3);
   ASSERT_TRUE(send(counter(kDelta, sample_time_now() - 1000, 5)));
