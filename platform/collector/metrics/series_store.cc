@@ -317,6 +317,7 @@ void SeriesStore::keep_total_quota() {
       if (const Result<> done = service->compact(quota / 2 / all.size(), sample_time_now()); !done) note(done.error());
     }
   }
+  std::unordered_set<const tsdb::ServiceSeries*> compacted;
   for (;;) {
     std::uint64_t total = 0;
     std::uint64_t most = 0;
@@ -324,11 +325,17 @@ void SeriesStore::keep_total_quota() {
     for (const Service& service : all) {
       const std::uint64_t bytes = service->bytes();
       total += bytes;
-      if (service->block_bytes() == 0 || bytes <= most) continue;
+      if (bytes <= most || (service->block_bytes() == 0 && compacted.contains(service.get()))) continue;
       most = bytes;
       largest = service.get();
     }
     if (total <= quota || largest == nullptr) return;
+    // Its log must become a block first, or smaller services would lose their samples for it.
+    if (largest->block_bytes() == 0) {
+      compacted.insert(largest);
+      if (const Result<> done = largest->compact(0, sample_time_now()); !done) note(done.error());
+      continue;
+    }
     if (const Result<bool> removed = largest->remove_oldest_block(); !removed) return note(removed.error());
   }
 }

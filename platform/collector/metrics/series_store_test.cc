@@ -269,6 +269,19 @@ TEST_F(SeriesStoreTest, a_service_over_a_disk_quota_loses_only_its_own_oldest_sa
   }
 }
 
+TEST_F(SeriesStoreTest, the_logs_of_large_services_do_not_evict_the_blocks_of_a_small_one) {
+  settings_.total_quota = ByteSize{64 * 1024};
+  reopen();
+  ASSERT_EQ(scrape("quiet", 1, 1), 1U);
+  pass(2h);
+  for (int round = 0; round < 30; ++round, pass(1s)) {
+    for (int job = 0; job < 8; ++job) ASSERT_EQ(scrape("noisy" + std::to_string(job), 50, std::sin(round)), 50U);
+    store_->maintain();
+    ASSERT_EQ(samples_of("quiet").size(), 1U);
+    ASSERT_LE(disk_->used_bytes(), settings_.total_quota.value);
+  }
+}
+
 TEST_F(SeriesStoreTest, old_data_leaves_memory_and_then_the_disk) {
   ASSERT_EQ(scrape("order", 10, 1), 10U);
   pass(2h);
