@@ -98,6 +98,26 @@ class CollectorMemory(standalone.Standalone):
         self.assertEqual(answer.status, 400)
         self.assertIn(b"series exceed", answer.body)
 
+    def test_the_traces_of_one_query_share_its_memory(self) -> None:
+        self.collector.program.close()
+        project = self.folder / "skerry.yaml"
+        project.write_text("telemetry: {queries: {max_memory: 16MiB}}")
+        self.collector = log_collector.start_collector(self, str(project))
+        ids = [bytes([n]) * 16 for n in range(1, 9)]
+        consumer = b"\x30\x05" + b"".join(field(13, field(1, linked)) for linked in ids)
+        padding = field(9, attribute(b"padding", b"x" * 100_000))
+        spans = [field(1, trace) + field(2, bytes([n]) * 8) + consumer + padding for trace in ids for n in range(1, 11)]
+        answer = self.post("/v1/traces", field(1, field(2, b"".join(field(2, span) for span in spans))))
+        self.assertEqual((answer.status, answer.body), (200, b""))
+        with self.subTest("by their IDs"):
+            path = "/api/traces?" + "&".join(f"traceID={trace.hex()}" for trace in ids)
+            traces = running.request(self.collector.query, "GET", path).json["data"]
+            self.assertLess(sum(len(trace["spans"]) for trace in traces), len(spans) / 2)
+            self.assertIn("max_memory", str([trace["warnings"] for trace in traces]))
+        with self.subTest("by their links"):
+            lineage = running.request(self.collector.query, "GET", f"/api/lineage/{ids[0].hex()}").json["data"]
+            self.assertTrue(lineage["truncated"])
+
     def test_large_queries_in_a_row_do_not_add_up(self) -> None:
         def status_of(expression: str) -> int:
             path = "/api/v1/query?" + urllib.parse.urlencode({"query": expression})

@@ -27,8 +27,10 @@ std::vector<StoredTrace> traces_of_flow(const TraceStore& store, const telemetry
   std::set<telemetry::TraceId> seen{id};
   std::deque<telemetry::TraceId> wanted{id};
   std::size_t spans = 0;
+  std::size_t bytes = 0;
   while (!wanted.empty()) {
-    if (spans >= kMaxSpansPerTrace) {
+    // The next trace alone may take most of a query's memory.
+    if (spans >= kMaxSpansPerTrace || bytes > store.max_query_bytes() / 4) {
       traces.back().truncated = true;
       break;
     }
@@ -36,6 +38,7 @@ std::vector<StoredTrace> traces_of_flow(const TraceStore& store, const telemetry
     wanted.pop_front();
     if (!trace) continue;
     spans += trace->spans.size();
+    for (const StoredSpan& stored : trace->spans) bytes += stored.span.SpaceUsedLong();
     for (const telemetry::TraceId& linked : linked_traces(*trace)) {
       if (seen.contains(linked)) continue;
       if (seen.size() > kMaxLinkedTraces) {

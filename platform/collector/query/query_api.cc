@@ -3,6 +3,7 @@
 
 #include <charconv>
 #include <chrono>
+#include <limits>
 
 #include "platform/collector/lineage/flow_trace.h"
 #include "platform/collector/lineage/lineage.h"
@@ -76,16 +77,7 @@ Result<TraceRequest> trace_request_of(std::string_view text) {
 // On the blocking pool, where both reading and writing JSON belong.
 std::string run_trace_request(const TraceStore& store, const TraceRequest& request) {
   if (request.ids.empty()) return jaeger_traces(store.search(request.query), request.query.limit);
-  std::vector<StoredTrace> traces;
-  std::size_t spans = 0;
-  for (const telemetry::TraceId& id : request.ids) {
-    std::optional<StoredTrace> trace = store.find(id);
-    if (!trace) continue;
-    spans += trace->spans.size();
-    traces.push_back(*std::move(trace));
-    if (spans >= kMaxSpansPerSearch) break;
-  }
-  return jaeger_traces(traces, 0);
+  return jaeger_traces(store.find_all(request.ids, 0, std::numeric_limits<std::uint64_t>::max()), 0);
 }
 
 }  // namespace

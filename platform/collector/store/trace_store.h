@@ -110,6 +110,9 @@ class TraceStore {
   void maintain() { expire(clock_.read()); }
 
   std::optional<StoredTrace> find(const telemetry::TraceId& id) const;
+  /// The stored ones, in the order of `ids`, from the segments with spans in [from, to]. They share one query's limits.
+  std::vector<StoredTrace> find_all(std::span<const telemetry::TraceId> ids, std::uint64_t from,
+                                    std::uint64_t to) const;
   /// The traces with a span that the query matches, latest first.
   std::vector<StoredTrace> search(const TraceQuery& query) const;
   /// Like search(), but an empty service selects all, and the work is limited by a deadline instead of a number of
@@ -124,6 +127,7 @@ class TraceStore {
   /// Call counts between services, for the latest spans that started in [from, to) (nanoseconds since the Unix epoch).
   std::vector<ServiceCall> service_calls(std::uint64_t from, std::uint64_t to) const;
   TraceStoreStatistics statistics() const;
+  std::size_t max_query_bytes() const { return options_.max_query_bytes; }
 
  private:
   TraceStore(std::filesystem::path directory, TraceStoreOptions options, UniqueFd lock);
@@ -149,8 +153,6 @@ class TraceStore {
   /// Returns the latest start that was not searched, if the deadline ended the search.
   std::optional<std::uint64_t> feed(TraceSearch& search, const TraceQuery& query,
                                     std::chrono::steady_clock::time_point deadline) const;
-  std::vector<StoredTrace> find_all(std::span<const telemetry::TraceId> ids, std::uint64_t from,
-                                    std::uint64_t to) const;
 
   const std::filesystem::path directory_;
   const TraceStoreOptions options_;
