@@ -45,6 +45,8 @@ Labels edge_labels(const std::string& client, const std::string& server, const s
 // (https://opentelemetry.io/docs/specs/otel/trace/tracestate-probability-sampling/). 1 if there is none.
 double sampling_weight(std::string_view state) {
   constexpr std::size_t kMaxDigits = 14;
+  // Any client can set a trace state. After a weight of 2^53, adding 1 would no longer change a counter.
+  constexpr double kMaxWeight = 0x1p20;
   const auto member = [](std::string_view list, char separator, std::string_view prefix) {
     while (!list.empty()) {
       std::string_view item = list.substr(0, list.find(separator));
@@ -59,7 +61,8 @@ double sampling_weight(std::string_view state) {
   std::uint64_t threshold = 0;
   if (std::from_chars(digits.begin(), digits.end(), threshold, 16).ptr != digits.end()) return 1;
   const std::uint64_t range = std::uint64_t{1} << (4 * digits.size());
-  return static_cast<double>(range) / static_cast<double>(range - threshold);
+  const double weight = static_cast<double>(range) / static_cast<double>(range - threshold);
+  return weight <= kMaxWeight ? weight : 1;
 }
 
 }  // namespace

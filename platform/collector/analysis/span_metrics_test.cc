@@ -79,15 +79,16 @@ TEST_F(SpanMetricsTest, unsampled_failures_do_not_inflate_the_error_ratio) {
 }
 
 TEST_F(SpanMetricsTest, weights_spans_by_the_sampling_threshold_in_their_trace_state) {
-  for (const auto& [state, service] : {std::pair("a=b, ot=rv:1;th:c", "quarter"), std::pair("ot=th:0", "all"),
-                                       std::pair("ot=th:xyz", "invalid"), std::pair("bot=th:c", "other")}) {
+  for (const auto& [state, service] :
+       {std::pair("a=b, ot=rv:1;th:c", "quarter"), std::pair("ot=th:0", "all"), std::pair("ot=th:xyz", "invalid"),
+        std::pair("bot=th:c", "other"), std::pair("ot=th:ffffffffffffff", "extreme")}) {
     OtlpTraceRequest request = fixtures::make_request(service, {{}});
     request.mutable_resource_spans(0)->mutable_scope_spans(0)->mutable_spans(0)->set_trace_state(state);
     metrics_.add(request, now_);
   }
   collect();
   EXPECT_EQ(query("sum by (service) (traces_spanmetrics_calls_total)"),
-            (Rows{"all 1", "invalid 1", "other 1", "quarter 4"}));
+            (Rows{"all 1", "extreme 1", "invalid 1", "other 1", "quarter 4"}));
 }
 
 TEST_F(SpanMetricsTest, too_many_span_names_are_counted_together_until_old_ones_are_idle) {
