@@ -228,7 +228,8 @@ Error at_place(const JsonPlace& place, Error error) {
   for (const auto& [name, value] : error.details()) {
     if (name != "field") placed = std::move(placed).with_detail(name, value);
   }
-  return placed;
+  if (error.is_server_fault()) return std::move(placed).as_server_fault();
+  return error.has_private_message() ? std::move(placed).with_private_message() : placed;
 }
 
 void write_double(JsonWriter& out, double value) {

@@ -30,6 +30,7 @@ struct Item {
   Result<> validate() const {
     if (quantity > 1'000) return fail(invalid_field("quantity", "expected at most 1000"));
     if (sku == "void") return fail(Error::failed_precondition("nothing to sell").with_detail("reason", "void"));
+    if (sku == "lost") return fail(Error::not_found("cannot read /etc/catalog").as_server_fault());
     return {};
   }
 };
@@ -266,6 +267,13 @@ TEST(JsonMapping, validate_keeps_its_own_code_and_details) {
   EXPECT_EQ(order.error().to_string(), "FAILED_PRECONDITION: items[0]: nothing to sell");
   EXPECT_EQ(order.error().detail("field"), "items[0]");
   EXPECT_EQ(order.error().detail("reason"), "void");
+}
+
+TEST(JsonMapping, validate_keeps_a_server_fault_private) {
+  const auto order = parse_json<Order>(R"({"items":[{"sku":"lost"}]})");
+  ASSERT_FALSE(order.has_value());
+  EXPECT_TRUE(order.error().is_server_fault());
+  EXPECT_TRUE(order.error().has_private_message());
 }
 
 TEST(JsonMapping, maps_recursive_types_and_raw_values) {
