@@ -30,13 +30,14 @@ add_dependencies(e2e_programs programs e2e-clinic e2e-lazy e2e-patterns e2e-rela
 set(tests
   accepted_test.py access_test.py alerts_test.py analysis_test.py browser_test.py calls_test.py certificates_test.py
   collector_memory_test.py configuration_test.py crash_test.py ctl_test.py dashboard_test.py dashboards_test.py
-  database_test.py dev_test.py errors_test.py events_crash_test.py events_faults_test.py events_test.py
-  explore_scale_test.py explore_test.py faults_test.py flow_test.py gateway_configuration_test.py
-  gateway_protection_test.py gateway_test.py logs_test.py mails_test.py metrics_test.py mtls_test.py
-  notifications_test.py operations_browser_test.py operations_test.py outcome_test.py overview_test.py path_test.py
-  postgres_test.py project_file_test.py registry_test.py reports_test.py risk_test.py scaling_test.py
-  secured_etcd_test.py secured_shop_test.py service_test.py services_page_test.py sidecar_test.py soak_test.py
-  stops_test.py supervisor_test.py telemetry_test.py triggers_test.py tutorial_test.py watch_test.py)
+  database_test.py dev_test.py disk_space_test.py errors_test.py events_crash_test.py events_faults_test.py
+  events_test.py explore_scale_test.py explore_test.py faults_test.py first_page_test.py flow_test.py
+  gateway_configuration_test.py gateway_memory_test.py gateway_protection_test.py gateway_test.py logs_test.py
+  mails_test.py metrics_test.py mtls_test.py notifications_test.py operations_browser_test.py operations_test.py
+  outcome_test.py overview_test.py path_test.py postgres_test.py project_file_test.py registry_test.py reports_test.py
+  risk_test.py scaling_test.py secured_etcd_test.py secured_shop_test.py service_test.py services_page_test.py
+  sidecar_test.py soak_test.py stops_test.py supervisor_test.py telemetry_test.py triggers_test.py tutorial_test.py
+  watch_test.py)
 foreach(test IN LISTS tests)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}

@@ -3,18 +3,18 @@
 
 import concurrent.futures
 import gzip
-import mmap
-import pathlib
-import re
 import struct
 import time
 import urllib.parse
 
 import log_collector
+import memory
 import running
 import standalone
 
 MAX_PEAK_BYTES = 512_000_000
+# The allocator keeps the addresses of what it has given back, for each thread that ran a query.
+MAX_MAPPED_BYTES = 6 * MAX_PEAK_BYTES
 PROTOBUF = {"content-type": "application/x-protobuf"}
 GRPC_PATH = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
 
@@ -31,21 +31,11 @@ def attribute(key: bytes, value: bytes) -> bytes:
     return field(1, key) + field(2, field(1, value))
 
 
-def is_sanitized(program: str) -> bool:
-    """A sanitizer multiplies the memory, so that only the answers can be checked."""
-    with open(program, "rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:
-        return content.find(b"__asan_init") >= 0 or content.find(b"__tsan_init") >= 0
-
-
 class CollectorMemory(standalone.Standalone):
     def setUp(self) -> None:
         super().setUp()
         self.collector = log_collector.start_collector(self)
-
-    def tearDown(self) -> None:
-        if not is_sanitized(standalone.binary("skerry")):
-            status = pathlib.Path(f"/proc/{self.collector.program.process.pid}/status").read_text()
-            self.assertLess(int(re.findall(r"VmHWM:\s*(\d+)", status)[0]) * 1024, MAX_PEAK_BYTES)
+        self.enterContext(memory.capped(self.collector.program.process.pid, MAX_PEAK_BYTES, MAX_MAPPED_BYTES))
 
     def post(self, path: str, body: bytes, headers: dict[str, str] = PROTOBUF) -> running.Answer:
         return running.request(self.collector.http, "POST", path, body, headers)

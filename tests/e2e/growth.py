@@ -3,6 +3,7 @@
 
 import pathlib
 import statistics
+import urllib.parse
 
 import books
 import running
@@ -39,6 +40,11 @@ def of_process(name: str, pid: int) -> dict[str, float]:
 def series_at(admin: str) -> int:
     lines = running.request(admin, "GET", "/metrics").body.splitlines()
     return sum(not line.startswith(b"#") for line in lines)
+
+
+def live_series(query_port: str, jobs: tuple[str, ...]) -> int:
+    query = urllib.parse.urlencode({"query": f'count({{job=~"{"|".join(jobs)}"}}) or vector(0)'})
+    return int(running.request(query_port, "GET", f"/api/v1/query?{query}").json["data"]["result"][0]["value"][1])
 
 
 def rows_of(data: pathlib.Path, service: str) -> dict[str, int]:

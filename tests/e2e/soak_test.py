@@ -151,6 +151,10 @@ class Soak(on_events.WithShop):
     def measure(self):
         sample = growth.of_process("the platform", self.shop.process.pid)
         sample["series of the platform"] = growth.series_at(self.shop.endpoints["admin"])
+        # Each start of a process brings new series, which must take the places of its predecessor's. A few rounds
+        # end before every service has been scraped.
+        if MINUTES:
+            sample["series in the collector"] = growth.live_series(self.shop.endpoints["trace_query"], WITH_TABLES)
         for name in LASTING:
             (instance,) = self.service(name)["instances"]
             sample |= growth.of_process(name, instance["pid"])

@@ -68,10 +68,12 @@ class NewTest(unittest.TestCase):
         source.write_text(source.read_text().replace("void set_up(Service& app) {", """
             Task<Greeting> greet(const std::string& name) { co_return Greeting{name}; }
             void set_up(Service& app) {
-              app.get("/{name}", [](http::FromPath<Person> person) { return greet(person->name); });"""))
+              app.get("/{name}", [](http::FromPath<Person> person) { return greet(person->name); });
+              app.put("/{name}", [](http::FromPath<Person> other) { return greet((*other).name); });"""))
         self.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
         self.assertIn("-D_GLIBCXX_ASSERTIONS", (project / "build/debug/compile_commands.json").read_text())
-        with self.assertRaisesRegex(AssertionError, "error: .*stack memory associated with parameter 'person'"):
+        dangles = "error: .*stack memory associated with parameter"
+        with self.assertRaisesRegex(AssertionError, f"(?s){dangles} 'person'.*{dangles} 'other'"):
             self.command(project, "ctest", "--preset", "debug", "-R", "lifetimes")
 
     def test_grpc_answers(self) -> None:

@@ -41,6 +41,16 @@ TEST(NewCommand, pins_the_version_and_the_repository) {
   EXPECT_TRUE(build.contains(R"(set(SKERRY_GIT_TAG "v1")"));
 }
 
+TEST(NewCommand, turns_on_the_protections_that_are_off_by_default) {
+  const disk::TemporaryDirectory parent;
+  ASSERT_TRUE(create_project({.name = "a"}, parent.path()));
+  const std::string project = text_of(parent.path("a/skerry.yaml"));
+  for (const char* setting : {"preserve_host: true", "trusted_headers: [", "min_free_space: ", "platform: true",
+                              "restart_order: start_first", "unresponsive_timeout: ", "SKERRY_REQUIRE_CONFIG: true"}) {
+    EXPECT_TRUE(project.contains(setting)) << setting;
+  }
+}
+
 TEST(NewCommand, invalid_options_create_nothing) {
   const disk::TemporaryDirectory parent;
   const NewOptions invalid[] = {{.name = ""},
