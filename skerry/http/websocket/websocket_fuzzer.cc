@@ -27,7 +27,8 @@ void check_messages(const internal::WebSocketReader::Rules& rules, std::string_v
     internal::WebSocketReader again(rules);
     const auto opcode = message.is_text ? internal::WebSocketOpcode::kText : internal::WebSocketOpcode::kBinary;
     const internal::WebSocketFrame frame{.opcode = opcode, .payload = message.data};
-    const std::string wire = rules.from_client ? testing::client_frame(frame) : testing::server_frame(frame);
+    const std::string wire =
+        rules.from_client ? skerry::http::testing::client_frame(frame) : testing::server_frame(frame);
     const auto reread = again.next(wire);
     SKERRY_CHECK(reread && reread->consumed == wire.size() && again.take_message() == message, "the same message");
   }
@@ -45,8 +46,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                                                .peer_keeps_context = (data[0] & 4) != 0};
   internal::WebSocketReader whole(rules);
   internal::WebSocketReader parts(rules);
-  const std::string text = testing::transcript(whole, input, input.size() + 1);
-  SKERRY_CHECK(testing::transcript(parts, input, data[0] / 8 + 1) == text, "frames read the same in pieces");
+  const std::string text = skerry::http::testing::transcript(whole, input, input.size() + 1);
+  SKERRY_CHECK(skerry::http::testing::transcript(parts, input, data[0] / 8 + 1) == text,
+               "frames read the same in pieces");
   websocket_fuzzer::check_messages(rules, input);
   return 0;
 }
