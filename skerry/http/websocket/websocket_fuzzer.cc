@@ -27,8 +27,7 @@ void check_messages(const internal::WebSocketReader::Rules& rules, std::string_v
     internal::WebSocketReader again(rules);
     const auto opcode = message.is_text ? internal::WebSocketOpcode::kText : internal::WebSocketOpcode::kBinary;
     const internal::WebSocketFrame frame{.opcode = opcode, .payload = message.data};
-    const std::string wire =
-        rules.from_client ? skerry::http::testing::client_frame(frame) : testing::server_frame(frame);
+    const std::string wire = rules.from_client ? testing::client_frame(frame) : testing::server_frame(frame);
     const auto reread = again.next(wire);
     SKERRY_CHECK(reread && reread->consumed == wire.size() && again.take_message() == message, "the same message");
   }
