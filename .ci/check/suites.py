@@ -5,12 +5,14 @@ import functools
 import os
 import re
 import subprocess
+import tempfile
 from pathlib import Path
 from xml.etree import ElementTree
 
 from record import Part
 
 JOBS = len(os.sched_getaffinity(0))
+TEST_JOBS = int(os.environ.get("SKERRY_TEST_JOBS", JOBS))
 # Each is named after its CMake preset, except for clang-tidy. The plain suite has no tests: it compiles every file of
 # the libraries and programs on its own, which finds the missing includes that the unity builds hide.
 SUITES = ("release", "clang-tidy", "tsan", "asan", "plain")
@@ -76,12 +78,27 @@ def build(part: Part) -> bool:
     return subprocess.run(ninja(part.suite, "-k0", target(part)), check=False).returncode == 0
 
 
+def passes_without_reports(command: list[str], starts_programs: bool) -> bool:
+    """A test may well pass after a sanitizer has ended one of its programs, because a supervisor restarts that. So the
+    reports of such programs go to files."""
+    with tempfile.TemporaryDirectory(prefix="skerry-reports-") as reports:
+        environment = dict(os.environ)
+        if starts_programs:
+            for name in ("ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS"):
+                environment[name] = f"{environment.get(name, '')}:log_path={reports}/report"
+        passed = subprocess.run(command, env=environment, check=False).returncode == 0
+        texts = [file.read_text(errors="replace") for file in Path(reports).iterdir()]
+    findings = [text for text in texts if re.search(r"^SUMMARY: \w+Sanitizer", text, re.MULTILINE)]
+    print(*findings, sep="\n", end="")
+    return passed and not findings
+
+
 def run_tests(preset: str, folder: str, *options: str, allow_skips: bool) -> bool:
     report = configured(preset) / folder / "tests.xml"
     report.unlink(missing_ok=True)
-    command = ["ctest", "--test-dir", str(configured(preset) / folder), f"-j{JOBS}", "--output-on-failure",
+    command = ["ctest", "--test-dir", str(configured(preset) / folder), f"-j{TEST_JOBS}", "--output-on-failure",
                "--output-junit", str(report), "--no-tests=ignore", *options]
-    if subprocess.run(command, check=False).returncode != 0:
+    if not passes_without_reports(command, starts_programs=folder.startswith("tests/")):
         return False
     if allow_skips:
         return True

@@ -101,6 +101,13 @@ class CheckTest(unittest.TestCase):
         self.assertRegex(self.output, "sim_test was skipped.*\nthe server is missing")
         self.check("within", "3600")
 
+    def test_a_sanitizers_report_fails_a_folder_whose_tests_pass(self) -> None:
+        self.commit({"CMakeLists.txt": (self.root / "CMakeLists.txt").read_text() + "add_subdirectory(tests/e2e)",
+                     "tests/e2e/CMakeLists.txt": FOLDER.replace("@", "e2e"), "tests/e2e/build.sh": "touch object",
+                     "tests/e2e/test.sh": 'echo "SUMMARY: AddressSanitizer: leak" >"${ASAN_OPTIONS##*log_path=}.1"'})
+        self.check("record", "asan", "tests/e2e", status=1)
+        self.assertRegex(self.output, "(?s)100% tests passed.*AddressSanitizer: leak")
+
     def test_a_folder_without_tests_passes_when_it_builds(self) -> None:
         self.commit({"skerry/sim/CMakeLists.txt": ""})
         self.assertEqual(self.check("record", "asan", "skerry/sim/"), [SIM])
