@@ -89,5 +89,24 @@ routes: [{path: /plain, preserve_host: false}, {path: /kept}, {path_prefix: /mov
   });
 }
 
+TEST(GatewayConnections, never_reuses_a_connection_that_a_client_has_authenticated) {
+  with_gateway([](Fixture* f) -> Task<> {
+    // Like a server with NTLM, this one remembers the last connection that had credentials.
+    const auto signed_in = std::make_shared<std::shared_ptr<const void>>();
+    co_await f->serve("a", [signed_in](http::Request request) -> Task<http::Response> {
+      if (request.headers.contains("authorization")) *signed_in = request.connection;
+      co_return http::Response(*signed_in == request.connection ? 200 : 401);
+    });
+    co_await f->start({.routes = {{.path_prefix = "/", .service = "a", .protocol = http::Protocol::kHttp1}}});
+    for (const auto& [credentials, next_status] :
+         {std::pair("NTLM YQ==", 401), {"negotiate YQ==", 401}, {"Kerberos YQ==", 401}, {"Bearer YQ==", 200}}) {
+      const Answer first = co_await f->get("/", {{"authorization", credentials}});
+      EXPECT_EQ(first.status, 200) << credentials;
+      const Answer next = co_await f->get("/");
+      EXPECT_EQ(next.status, next_status) << credentials;
+    }
+  });
+}
+
 }  // namespace host_test
 }  // namespace skerry::platform::gateway

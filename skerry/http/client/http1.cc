@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
 #include "skerry/base/clock.h"
 #include "skerry/http/client/exchange.h"
 #include "skerry/http/client/settings.h"
@@ -6,6 +8,7 @@
 #include "skerry/http/http1_parser.h"
 #include "skerry/http/http1_serializer.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/characters.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -13,6 +16,14 @@ namespace {
 /// The maximum unread body bytes buffered before applying backpressure to the server.
 constexpr std::size_t kMaxBufferedBodyBytes = 128 * 1024;
 constexpr std::size_t kMaxIdleBufferBytes = 4 * 1024;
+
+/// With these schemes, a server may attribute every later request on the connection to the same user (RFC 4559).
+bool authenticates_connection(Headers::Field field) {
+  if (!equals_ignoring_case(field.name, "authorization")) return false;
+  const std::string_view scheme = field.value.substr(0, field.value.find_first_of(" \t"));
+  return equals_ignoring_case(scheme, "ntlm") || equals_ignoring_case(scheme, "negotiate") ||
+         equals_ignoring_case(scheme, "kerberos");
+}
 
 /// Handles one request at a time.
 class Http1Client final : public ClientProtocol {
@@ -89,6 +100,7 @@ Result<> Http1Client::start(std::shared_ptr<ClientExchange> exchange, const Requ
   }
   if (Result<> written = write_request_head(connection_.output(), head, options); !written) return written;
   parser_.expect_response_to(head.method);
+  if (std::any_of(head.headers.begin(), head.headers.end(), authenticates_connection)) closing_ = true;
   request_ended_ = end;
   response_begun_ = false;
   exchange->attach(this);
