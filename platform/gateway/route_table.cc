@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "platform/gateway/routing/event_path.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/route_tree.h"
 #include "platform/gateway/routing/upstream.h"
@@ -121,6 +122,15 @@ struct RouteTable::Index {
   }
 
   RouteTree::Lookup find(std::string_view method, std::string_view key, const http::RequestHead& request) const {
+    RouteTree::Lookup lookup = find_by_host(method, key, request);
+    if (lookup.found != nullptr && is_event_path(key) && !is_event_path(lookup.found->route->pattern())) {
+      lookup.found = nullptr;
+    }
+    return lookup;
+  }
+
+  RouteTree::Lookup find_by_host(std::string_view method, std::string_view key,
+                                 const http::RequestHead& request) const {
     RouteTree::Lookup lookup{.method = method, .key = key, .request = &request};
     if (is_internal_path(key)) return lookup;
     std::string_view host = by_host.empty() ? "" : host_name(request.authority);

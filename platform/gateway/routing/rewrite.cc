@@ -3,6 +3,7 @@
 // Changes a request's path before it is forwarded. The client chooses parts of the new path, so it is checked like the
 // original one.
 #include "platform/gateway/chain/feature.h"
+#include "platform/gateway/routing/event_path.h"
 #include "platform/gateway/routing/header_spelling.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/path_pattern.h"
@@ -41,11 +42,14 @@ struct RewriteKeys {
   void declare(Fields& fields) { fields.add("rewrite", rewrite, "Changes the path that the upstream sees."); }
 };
 
-Result<> replace_target(RequestContext& context, std::string target) {
+Result<> replace_target(RequestContext& context, std::string target, bool names_events) {
   const std::string_view path = std::string_view(target).substr(0, target.find('?'));
   Result<std::vector<std::string>> readings = other_readings(path);
   if (!readings) return fail(std::move(readings));
-  if (is_internal_path(routing_key(path)) || std::ranges::any_of(*readings, is_internal_path)) {
+  const auto is_hidden = [names_events](std::string_view key) {
+    return is_internal_path(key) || (!names_events && is_event_path(key));
+  };
+  if (is_hidden(routing_key(path)) || std::ranges::any_of(*readings, is_hidden)) {
     return fail(http::http_error(404, "no route for {} {}", context.request.method, context.request.path()));
   }
   std::string before = std::exchange(context.request.target, std::move(target));
@@ -57,11 +61,13 @@ class PathRewriteStage final : public Stage {
  public:
   PathRewriteStage(TargetTemplate to, std::string_view text)
       : to_(std::move(to)),
-        fixed_names_(lenient_query_names(text.contains('?') ? text.substr(text.find('?') + 1) : "")) {}
+        fixed_names_(lenient_query_names(text.contains('?') ? text.substr(text.find('?') + 1) : "")),
+        names_events_(is_event_path(text)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     Result<> replaced = check_query(context->request.query());
-    if (replaced) replaced = replace_target(*context, to_.expand(context->request, context->request.query()));
+    if (replaced)
+      replaced = replace_target(*context, to_.expand(context->request, context->request.query()), names_events_);
     return replaced ? next(context) : respond_with(std::move(replaced).error());
   }
 
@@ -81,6 +87,7 @@ class PathRewriteStage final : public Stage {
 
   const TargetTemplate to_;
   const std::vector<std::string> fixed_names_;
+  const bool names_events_;
 };
 
 class PrefixRewriteStage final : public Stage {
@@ -93,7 +100,8 @@ class PrefixRewriteStage final : public Stage {
     std::string_view rest = request.path();
     for (std::size_t i = 0; i < segments_; ++i) take_segment(rest);
     const std::string matched = request.target.substr(0, request.path().size() - rest.size());
-    co_await replace_target(*context, joined(prefix_, std::string_view(request.target).substr(matched.size())));
+    co_await replace_target(*context, joined(prefix_, std::string_view(request.target).substr(matched.size())),
+                            is_event_path(prefix_));
     http::Response response = co_await next(context);
     restore_location(response.headers, matched);
     co_return std::move(response);

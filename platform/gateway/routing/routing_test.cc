@@ -123,6 +123,33 @@ TEST(GatewayRouting, rewrites_paths_but_never_into_admin_paths) {
   });
 }
 
+TEST(GatewayRouting, forwards_to_an_event_receiver_only_by_a_route_that_names_it) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->serve("a", echo_target_or_redirect);
+    co_await f->start_yaml(R"(
+      defaults: {service: a}
+      routes:
+      - {path_prefix: /}
+      - {path_prefix: /old, rewrite: {prefix: /}}
+      - {path: "/f/{file...}", rewrite: {path: "/{file}"}}
+      - {path: /skerry/events/open}
+      - {path: /hook, rewrite: {path: /skerry/events/paid}}
+      - {path_prefix: /hooks, rewrite: {prefix: /skerry/events}})");
+    co_await expect_outcomes(f, {{"/skerry/events/paid", "404"},
+                                 {"/%73kerry/EVENTS/paid", "404"},
+                                 {"/skerry//events/paid", "400"},
+                                 {"/skerry%2Fevents/paid", "400"},
+                                 {"/skerry/events;x/paid", "400"},
+                                 {"/old/skerry/events/paid", "404"},
+                                 {"/old/skerry//events/paid", "404"},
+                                 {"/f/skerry/events/paid", "404"},
+                                 {"/skerry/eventsx", "/skerry/eventsx"},
+                                 {"/skerry/events/open", "/skerry/events/open"},
+                                 {"/hook", "/skerry/events/paid"},
+                                 {"/hooks/paid", "/skerry/events/paid"}});
+  });
+}
+
 TEST(GatewayRouting, redirects_and_responds) {
   with_gateway([](Fixture* f) -> Task<> {
     co_await f->start_yaml(R"(routes:
