@@ -34,6 +34,13 @@ EchoRequest echo_request(std::string text, std::optional<Code> failure = {}) {
 
 net::HostPort host_port_of(const net::Address& address) { return {address.ip(), address.port()}; }
 
+Task<http::Response> echo_trailer_names(http::Request request) {
+  (void)co_await request.body.read_all(1024);
+  std::string names;
+  for (const http::Headers::Field field : request.body.trailers()) names += field.name;
+  co_return http::text(names);
+}
+
 Task<> echo_messages(http::WebSocket& socket) {
   while (std::optional<http::WebSocketMessage> message = co_await socket.receive()) co_await socket.send(message->data);
 }
@@ -42,6 +49,10 @@ class SidecarRelay : public ::testing::Test {
  protected:
   void run(const std::function<Task<>()>& body) {
     grpc_.serve<EchoService>(implementation_);
+    routes_.post("/trailers", [this](http::Request request) {
+      upload_begun_ = true;
+      return echo_trailer_names(std::move(request));
+    });
     routes_.get("/chat", http::websocket(echo_messages));
     Runtime runtime({.workers = 1});
     const Result<> outcome = runtime.run([&] { return serve(body); });
@@ -59,6 +70,7 @@ class SidecarRelay : public ::testing::Test {
   const std::shared_ptr<skerry::testing::EchoImplementation> implementation_ =
       std::make_shared<skerry::testing::EchoImplementation>();
   net::HostPort api_address_;
+  bool upload_begun_ = false;
 
  private:
   Task<> serve(std::function<Task<>()> body) {
@@ -92,6 +104,30 @@ class SidecarRelay : public ::testing::Test {
   grpc::Server grpc_;
   http::Routes routes_;
 };
+
+TEST_F(SidecarRelay, removes_trailers_that_describe_the_caller) {
+  run([this]() -> Task<> {
+    http::Headers trailers;
+    std::string announced;
+    for (const char* name :
+         {"x-skerry-caller", "x_skerry_caller", "x-skerry-auth-subject", "x-forwarded-client-cert", "x-checksum"}) {
+      co_await trailers.add(name, "1");
+      announced.append(announced.empty() ? "" : ", ").append(name);
+    }
+    http::RequestHead head{.method = "POST", .target = "/call/echo/trailers", .authority = api_address_.to_string()};
+    co_await head.headers.add("trailer", announced);
+    http::Client client;
+    auto exchange = co_await client.open(std::move(head));
+    co_await exchange.write("body");
+    // Over HTTP/1.1, only a body that is relayed as a stream keeps its trailers.
+    co_await skerry::testing::eventually([this] { return upload_begun_; });
+    co_await exchange.finish(std::move(trailers));
+    (void)co_await exchange.head();
+    std::string names;
+    while (const std::optional<std::string> chunk = co_await exchange.read()) names += *chunk;
+    EXPECT_EQ(names, "x-checksum");
+  });
+}
 
 TEST_F(SidecarRelay, a_grpc_content_type_lifts_no_limit_for_other_bytes) {
   run([this]() -> Task<> {
