@@ -84,6 +84,10 @@ Task<> Server::open_broker() {
                                             .users = *users_});
 }
 
+Task<> Server::set_passwords(std::map<std::string, std::string> passwords) {
+  return users_->configure(std::move(passwords));
+}
+
 std::string Server::url() const { return address_.to_string(); }
 
 bool Server::has_members(const std::string& group) {

@@ -17,6 +17,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -83,6 +84,10 @@ class Server {
   /// Shuts down gracefully: stops accepting connections and requests, responds to members that wait for their group,
   /// waits up to `limit` for requests in flight, closes the remaining connections, and then makes run() return.
   Task<> stop(std::chrono::nanoseconds limit);
+
+  /// Replaces SaslOptions::passwords for later logins. Fails with INVALID_ARGUMENT, and changes nothing, for an invalid
+  /// name or an empty password.
+  Task<> set_passwords(std::map<std::string, std::string> passwords);
 
   /// The address that the server listens on, with the actual port.
   const net::Address& address() const { return address_; }

@@ -2,6 +2,7 @@
 #include "cmd/skerry/servers/server_commands.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "cmd/skerry/project/project_file.h"
@@ -20,6 +21,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/directory.h"
@@ -35,6 +37,8 @@
 
 namespace skerry::cmd {
 namespace {
+
+constexpr std::chrono::milliseconds kUsersFileInterval{500};
 
 ServerProcessOptions server_process_options(std::string name, const ServerCommand& command) {
   return {.name = std::move(name),
@@ -62,6 +66,25 @@ Result<platform::kafka::SaslOptions> read_sasl_options(const KafkaCommand& comma
   if (!passwords) return invalid(passwords.error().message());
   sasl.passwords = *std::move(passwords);
   return sasl;
+}
+
+// A change counts once two readings agree, so that a file that is being written locks nobody out.
+Task<> follow_users_file(const KafkaCommand* command, platform::kafka::Server* server, kafka::Properties applied) {
+  kafka::Properties previous = applied;
+  const std::function<Task<>()> look([&]() -> Task<> {
+    const platform::kafka::SaslOptions read = co_await blocking([&] { return read_sasl_options(*command); });
+    if (std::exchange(previous, read.passwords) != read.passwords || read.passwords == applied) co_return;
+    co_await server->set_passwords(read.passwords);
+    applied = read.passwords;
+    log::info("reloaded the users", {{"file", command->users_file}});
+  });
+  for (std::string reported;;) {
+    co_await sleep(kUsersFileInterval);
+    const Result<> looked = co_await look().result();
+    const std::string problem = looked ? std::string() : looked.error().message();
+    if (std::exchange(reported, problem) == problem || looked) continue;
+    log::error("cannot reload the users; keeping the previous ones", {{"error", problem}});
+  }
 }
 
 }  // namespace
@@ -123,6 +146,7 @@ int run_kafka(const KafkaCommand& command) {
     if (!command.flush) options.log.durability = platform::kafka::log::Durability::kPageCache;
     options.log.maintenance_interval = std::chrono::milliseconds(command.maintenance_interval_ms);
     options.sasl = co_await blocking([&] { return read_sasl_options(command); });
+    const kafka::Properties passwords = options.sasl.passwords;
     options.groups.initial_rebalance_delay = std::chrono::milliseconds(command.group_initial_delay_ms);
     options.metrics = &process.telemetry().metrics();
     std::unique_ptr<platform::kafka::Server> server = co_await platform::kafka::Server::open(std::move(options));
@@ -130,7 +154,11 @@ int run_kafka(const KafkaCommand& command) {
       scope.go([&] { return server->run(); });
       const std::string_view durability = command.flush ? "" : ", page cache only: a power failure loses records";
       process.announce(fmt::format("broker {}{}", server->url(), durability));
-      co_await process.stop_requested();
+      if (command.users_file.empty()) {
+        co_await process.stop_requested();
+      } else {
+        co_await race(process.stop_requested(), follow_users_file(&command, server.get(), passwords));
+      }
       co_await server->stop(kServerGrace);
     });
   });

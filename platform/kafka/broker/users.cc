@@ -26,14 +26,7 @@ Result<> check_user_name(const std::string& name) {
 
 Task<std::unique_ptr<Users>> Users::open(log::LogStore& store, SaslOptions options) {
   std::unique_ptr<Users> users(new Users(store, options));
-  for (const auto& user : options.passwords) {
-    co_await check_user_name(user.first);
-    if (user.second.empty()) co_await Error::invalid_argument("user {} has an empty password; set one", user.first);
-    co_await blocking([&] {
-      for (const sasl::Scram mechanism : sasl::kScrams)
-        users->configured_[user.first].push_back(sasl::credential_for(mechanism, user.second));
-    });
-  }
+  co_await users->configure(options.passwords);
   const bool has_users = !users->names().empty();
   if (options.required && !has_users)
     co_await Error::failed_precondition(
@@ -43,7 +36,27 @@ Task<std::unique_ptr<Users>> Users::open(log::LogStore& store, SaslOptions optio
   co_return std::move(users);
 }
 
+Task<> Users::configure(std::map<std::string, std::string> passwords) {
+  std::map<std::string, std::vector<sasl::Credential>> hashed;
+  for (const auto& user : passwords) {
+    co_await check_user_name(user.first);
+    if (user.second.empty()) co_await Error::invalid_argument("user {} has an empty password; set one", user.first);
+    co_await blocking([&] {
+      for (const sasl::Scram mechanism : sasl::kScrams)
+        hashed[user.first].push_back(sasl::credential_for(mechanism, user.second));
+    });
+  }
+  const std::lock_guard lock(configured_mutex_);
+  configured_ = std::move(hashed);
+}
+
+bool Users::is_configured(const std::string& name) const {
+  const std::lock_guard lock(configured_mutex_);
+  return configured_.contains(name);
+}
+
 std::vector<sasl::Credential> Users::credentials(const std::string& name) const {
+  const std::lock_guard lock(configured_mutex_);
   const auto found = configured_.find(name);
   return found != configured_.end() ? found->second : store_.credentials(name);
 }
@@ -51,6 +64,7 @@ std::vector<sasl::Credential> Users::credentials(const std::string& name) const 
 std::vector<std::string> Users::names() const {
   const std::vector<std::string> stored = store_.users();
   std::set<std::string> all(stored.begin(), stored.end());
+  const std::lock_guard lock(configured_mutex_);
   for (const auto& user : configured_) all.insert(user.first);
   return {all.begin(), all.end()};
 }
@@ -70,9 +84,9 @@ Result<> Users::check_may_manage(const sasl::Login* login) const {
 
 Task<> Users::change(std::string name, Changes changes) {
   co_await check_user_name(name);
-  if (configured_.contains(name)) {
+  if (is_configured(name)) {
     co_await kafka_error(ErrorCode::kPolicyViolation,
-                         "user {} comes from the broker's --users file; edit the file and restart the broker", name);
+                         "user {} comes from the broker's --users file; edit the file instead", name);
   }
   const auto guard = co_await changing_.lock();
   std::vector<sasl::Credential> stored = store_.credentials(name);

@@ -10,6 +10,7 @@
 
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,6 +32,9 @@ class Users {
   /// FAILED_PRECONDITION if logins are required but there is no user.
   static Task<std::unique_ptr<Users>> open(log::LogStore& store, SaslOptions options);
 
+  /// Replaces the configured users, all or nothing. Errors: INVALID_ARGUMENT as for open().
+  Task<> configure(std::map<std::string, std::string> passwords);
+
   bool requires_login() const { return is_required_; }
   std::vector<sasl::Credential> credentials(const std::string& name) const;
   /// Sorted.
@@ -50,12 +54,15 @@ class Users {
   Users(log::LogStore& store, const SaslOptions& options)
       : store_(store), is_required_(options.required), super_users_(options.super_users) {}
 
+  bool is_configured(const std::string& name) const;
+
   log::LogStore& store_;
   const bool is_required_;
   const std::vector<std::string> super_users_;
-  std::map<std::string, std::vector<sasl::Credential>> configured_;  // constant after open()
+  std::map<std::string, std::vector<sasl::Credential>> configured_;  // guarded by configured_mutex_
   Mutex changing_;
   Semaphore hashing_{kMaxConcurrentPasswordChecks};
+  mutable std::mutex configured_mutex_;
 };
 
 }  // namespace skerry::platform::kafka

@@ -169,6 +169,15 @@ def logins(broker):
         assert broker.consume("t", *login("SASL_SSL", mechanism)) == ["secret"]
         assert "Invalid username or password" in refusal(*login("SASL_SSL", mechanism, "wrong"))
 
+    def is_accepted(password):
+        command = [KCAT, "-b", broker.address, "-L", "-m", "2", *login("SASL_SSL", "PLAIN", password)]
+        return subprocess.run(command, capture_output=True, timeout=COMMAND_LIMIT_SECONDS).returncode == 0
+
+    (folder / "users").write_text("order=rotated\n")
+    wait_until("the new password works", lambda: is_accepted("rotated"))
+    (folder / "users").write_text("")
+    wait_until("the removed user is refused", lambda: not is_accepted("rotated"))
+
 
 SCENARIOS = [metadata, records, compression, idempotence, offsets, groups, large_messages, restart, page_cache,
              compaction, logins]
