@@ -209,10 +209,16 @@ class OwnProject(Standalone):
             wait_until("it is replaced", lambda: not dev.request("GET", path, to="dashboard").json["changing"])
             return pathlib.Path(f"/proc/{dev.request('GET', '/single/a').json['pid']}/environ").read_text()
 
+        def asks_for_restart() -> bool:
+            return b"single has outdated secrets" in dev.request("GET", "/api/overview", to="dashboard").body
+
+        self.assertFalse(asks_for_restart())
         token.write_text("new")
+        wait_until("the change is a problem", asks_for_restart)
         properties.write_text("client.id=new")
         found = variables_after_restart()
         self.assertEqual(("TOKEN=new" in found, "client.id=new" in found), (True, True))
+        wait_until("the problem is gone", lambda: not asks_for_restart())
         token.unlink()
         self.assertTrue("TOKEN=new" in variables_after_restart())
         wait_until("the warning", lambda: "restarting with the previous secrets" in dev.output())

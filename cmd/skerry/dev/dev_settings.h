@@ -43,6 +43,9 @@ Result<DevSettings> read_dev_settings(const DevOptions& options, const Environme
 /// The same settings with the present contents of the secret files and of the files of Kafka properties.
 Result<DevSettings> with_current_secrets(const DevSettings& settings);
 
+/// Whether one of those files is a pipe or a device, which cannot be read a second time.
+bool has_piped_secrets(const DevSettings& settings);
+
 /// Fills `environment` and `withheld`. The service's `env` overrides what the platform sets, which in turn overrides
 /// inherited variables. `service` must be an entry of the project in `settings`.
 ProcessOptions service_environment(const DevSettings& settings, const ServiceEntry& service,

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/supervisor/project_routes.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "cmd/skerry/supervisor/service_problems.h"
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
@@ -45,6 +48,14 @@ Result<> stop_service(SupervisedService& service) {
 Result<> start_service(SupervisedService& service) {
   service.start();
   return {};
+}
+
+// Blocks. Files that cannot be read have no newer secrets to offer.
+std::optional<DevSettings> settings_from_files(const DevSettings& settings) {
+  if (has_piped_secrets(settings)) return std::nullopt;
+  Result<DevSettings> current = with_current_secrets(settings);
+  if (!current) return std::nullopt;
+  return *std::move(current);
 }
 
 }  // namespace
@@ -156,6 +167,19 @@ Task<std::vector<platform::dashboard::Problem>> ProjectRoutes::problems() {
   for (const ProjectService& service : all.services) {
     if (service.managed) std::ranges::move(problems_of(service, slow_since), std::back_inserter(found));
   }
+  const std::optional<DevSettings> current =
+      co_await blocking([this] { return settings_from_files(supervisor_.settings()); });
+  co_await on_supervisor([&] {
+    if (!current) return;
+    for (const auto& [name, variables] : supervisor_.outdated_variables(*current)) {
+      found.push_back({.id = "service/secrets/" + name,
+                       .title = name + " has outdated secrets",
+                       .cause = fmt::format("the file for {} has changed; run skerry ctl restart {}",
+                                            fmt::join(variables, ", "), name),
+                       .link = "#/services/" + name,
+                       .link_text = "Show the service"});
+    }
+  });
   co_return std::move(found);
 }
 

@@ -50,6 +50,8 @@ class SupervisedService {
   void set_build_failure(std::optional<BuildFailure> failure) { build_failure_ = std::move(failure); }
 
   const ServiceEntry& entry() const { return entry_; }
+  /// What the instances get until the next restart(). Empty before run().
+  const Environment& environment() const { return plan_.instance.program.environment; }
   /// How long an instance that stops may take to finish its requests.
   std::chrono::milliseconds drain_timeout() const;
   /// Without a `scale`, it holds requests only while a restart leaves no instance to serve them.

@@ -90,13 +90,13 @@ std::chrono::milliseconds Supervisor::gateway_drain_timeout() const {
 }
 
 Result<> Supervisor::plan(const Endpoints& endpoints) {
-  broker_ = endpoints.kafka;
-  context_.current_environment = [this, endpoints](const std::string& name) -> Result<Environment> {
+  endpoints_ = endpoints;
+  context_.current_environment = [this](const std::string& name) -> Result<Environment> {
     const Result<DevSettings> current = with_current_secrets(settings_);
     if (!current) return fail(current.error());
     const auto entry = std::ranges::find(current->project.services, name, &ServiceEntry::name);
     if (entry == current->project.services.end()) return fail(Error::not_found("the service has another name now"));
-    return service_environment(*current, *entry, endpoints).environment;
+    return service_environment(*current, *entry, endpoints_).environment;
   };
   for (const auto& service : services_) {
     Result<LaunchPlan> planned = plan_launch(settings_, service->entry(), endpoints);
@@ -104,6 +104,20 @@ Result<> Supervisor::plan(const Endpoints& endpoints) {
     plans_.push_back(*std::move(planned));
   }
   return {};
+}
+
+std::map<std::string, std::vector<std::string>> Supervisor::outdated_variables(const DevSettings& current) const {
+  std::map<std::string, std::vector<std::string>> outdated;
+  for (const ServiceEntry& entry : current.project.services) {
+    const SupervisedService* service = find(entry.name);
+    if (service == nullptr || service->environment().empty()) continue;
+    const Environment& given = service->environment();
+    const ProcessOptions wanted = service_environment(current, entry, endpoints_);
+    for (const auto& [name, value] : wanted.environment) {
+      if (!given.contains(name) || given.at(name) != value) outdated[entry.name].push_back(name);
+    }
+  }
+  return outdated;
 }
 
 Task<> Supervisor::run() {
@@ -120,7 +134,7 @@ Task<> Supervisor::run() {
 
 Task<> Supervisor::run_services(Scope& scope) {
   kafka::ConnectionOptions broker;
-  broker.brokers = broker_;
+  broker.brokers = endpoints_.kafka;
   const auto& properties = settings_.project.platform.kafka_properties;
   broker.properties.insert(properties.begin(), properties.end());
   for (std::size_t i = 0; i < services_.size(); ++i) {

@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -55,6 +56,10 @@ class Supervisor {
   /// NOT_FOUND lists the services there are.
   Result<ProjectService> status_of(const std::string& name) const;
   StartupProgress startup_progress() const;
+  /// Constant, so any thread may read them.
+  const DevSettings& settings() const { return settings_; }
+  /// By service, the variables that would have other values with `current`, a result of with_current_secrets().
+  std::map<std::string, std::vector<std::string>> outdated_variables(const DevSettings& current) const;
   /// Counts the changes of any service.
   const Live<std::uint64_t>& changes() const { return changes_; }
   /// Whether `pid` is the process of an instance.
@@ -76,7 +81,7 @@ class Supervisor {
   /// Each after its dependencies. `plans_` is in the same order.
   std::vector<std::unique_ptr<SupervisedService>> services_;
   std::vector<LaunchPlan> plans_;
-  std::string broker_;
+  Endpoints endpoints_;
   const Live<std::uint64_t> changes_{0};
   bool is_running_ = false;
   Event stopping_;
