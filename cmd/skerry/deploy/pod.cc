@@ -72,6 +72,14 @@ void Pod::set_verbatim(const std::string& name, const std::string& value) {
 
 void Pod::set_from_secret(const std::string& name) { set(name, "${" + name + "}"); }
 
+void Pod::set_from_optional_secret(const std::string& name) {
+  if (!defined_.insert(name).second) return;
+  if (!plan_.secret_keys.contains(name)) secret_key(plan_, {.variable = name});
+  json::value variable = secret_variable(name, plan_.options.secret, name);
+  merge_json(variable, from_pattern("{valueFrom: {secretKeyRef: {optional: true}}}"));
+  variables_.push_back(std::move(variable));
+}
+
 void Pod::set_all(const json::value& env) {
   for (const auto& [name, value] : pairs_of(env)) {
     if (value.empty()) set_verbatim(name, value);

@@ -27,6 +27,8 @@ class Pod {
   void set_verbatim(const std::string& name, const std::string& value);
   /// Sets a variable from the Secret's key of the same name.
   void set_from_secret(const std::string& name);
+  /// The same, but without that key the variable keeps the value that the image gives it.
+  void set_from_optional_secret(const std::string& name);
   /// Sets the variables of a service's `env`.
   void set_all(const json::value& env);
   /// Sets the variable from `platform.KEY`, or to `embedded` if the project file has no such key.

@@ -84,6 +84,23 @@ void set_command(Plan& plan, const ServiceEntry& service, Pod& pod) {
   if (!plan.is_knative(service) && !service.sidecar) pod.set("PORT", std::to_string(port_of(service)));
 }
 
+// Whether the shell, the container or the platform gives the variable its value.
+bool is_set_in_container(std::string_view name) {
+  constexpr std::string_view kNames = " HOME HOSTNAME PATH PORT PPID PWD RANDOM SHELL TMPDIR USER ";
+  return kNames.contains(fmt::format(" {} ", name)) || name.front() <= '9' || name.starts_with("SKERRY_") ||
+         name.starts_with("KUBERNETES_") || name.starts_with("K_");
+}
+
+// Call it last: a variable that the pod already has needs no key.
+void set_shell_variables(const Plan& plan, const ServiceEntry& service, Pod& pod) {
+  if (!plan.at(plan.pointer_to(service) + "/command").is_string() || service.command.empty()) return;
+  const std::string& line = service.command.back();
+  for (auto found = find_reference(line); found; found = find_reference(line, found->end)) {
+    if (!found->variable.empty() && !is_set_in_container(found->variable))
+      pod.set_from_optional_secret(found->variable);
+  }
+}
+
 void probe_command(const Plan& plan, const ServiceEntry& service, Pod& pod) {
   if (service.health_check == kNoHealthCheck) return;
   const auto traits = discovery::parse_traits({.check = service.health_check});
@@ -154,6 +171,7 @@ void add_service(Plan& plan, const ServiceEntry& service) {
   pod.set_platform("SKERRY_DATABASE", "database");
   pod.set_platform("SKERRY_REDIS", "redis");
   pod.set_platform("SKERRY_AMQP", "amqp");
+  set_shell_variables(plan, service, pod);
   if (!plan.is_knative(service)) return add_deployment(plan, service, pod);
   if (keeps_files(plan, service)) {
     plan.warnings.insert(service.name + " loses its SQLite file whenever Knative stops it; set platform.database");

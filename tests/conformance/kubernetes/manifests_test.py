@@ -71,6 +71,12 @@ class Manifests(standalone.Standalone):
         self.assertEqual(deployed.find("Deployment", "lazy")["spec"]["replicas"], 3)
         self.assertIsNone(deployed.find("StatefulSet", "skerry-kafka"))
 
+    def test_the_variables_of_a_command_line_come_from_the_secret(self) -> None:
+        deployed = self.deploy("services: [{name: a, command: 'a ${TOKEN} ${OWN} ${HOME} ${PORT}', env: {OWN: x}}]")
+        found = deployed.environment("Deployment", "a")
+        self.assertEqual([found.get(name) for name in ("TOKEN", "OWN", "HOME")], ["<TOKEN>", "x", None])
+        self.assertTrue(found["PORT"].isdigit())
+
     def test_keda_scales_by_lag_and_by_requests(self) -> None:
         deployed = Deployed(PROJECT, MTLS="false")
         risk = deployed.find("ScaledObject", "risk")["spec"]
