@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/config/registry_source.h"
 
+#include "skerry/etcd/internal/lasting_mirror.h"
+
 namespace skerry::config {
 
 RegistrySource::RegistrySource(std::shared_ptr<etcd::Client> client, ConfigKey key, Apply apply,
@@ -12,13 +14,13 @@ RegistrySource::RegistrySource(std::shared_ptr<etcd::Client> client, ConfigKey k
 
 Task<> RegistrySource::run() {
   co_await key_.validate();
-  co_await etcd::mirror(client_, {.keys = etcd::KeyRange::single(key_.path()), .on_connection = on_connection_},
-                        [this, is_lost = false](etcd::MirrorUpdate update) mutable {
-                          // A key that a listing after a compaction still lacks has not been deleted.
-                          update.after_loss = update.after_loss || is_lost;
-                          is_lost = update.after_loss && update.key_values.empty() && update.events.empty();
-                          return take(std::move(update));
-                        });
+  co_await etcd::lasting_mirror(client_, {.keys = etcd::KeyRange::single(key_.path()), .on_connection = on_connection_},
+                                [this, is_lost = false](etcd::MirrorUpdate update) mutable {
+                                  // A key that a listing after a compaction still lacks has not been deleted.
+                                  update.after_loss = update.after_loss || is_lost;
+                                  is_lost = update.after_loss && update.key_values.empty() && update.events.empty();
+                                  return take(std::move(update));
+                                });
 }
 
 Task<> RegistrySource::take(etcd::MirrorUpdate update) {

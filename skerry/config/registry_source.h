@@ -44,9 +44,10 @@ class RegistrySource {
   RegistrySource(const RegistrySource&) = delete;
   RegistrySource& operator=(const RegistrySource&) = delete;
 
-  /// Watches the key until cancelled. Fails if the registry rejects the request (such as PERMISSION_DENIED), or with
-  /// INVALID_ARGUMENT for an invalid key. While the registry is unreachable, keeps retrying and keeps the last
-  /// document. Deleting the key removes the layer, but a registry that restarts without its data does not.
+  /// Watches the key until cancelled. Fails if the registry rejects the first read (such as PERMISSION_DENIED), or with
+  /// INVALID_ARGUMENT for an invalid key. While the registry is unreachable or denies access later, keeps retrying and
+  /// keeps the last document. Deleting the key removes the layer, but a registry that restarts without its data does
+  /// not.
   Task<> run();
 
   /// Waits until the document, or its absence, has been applied for the first time.

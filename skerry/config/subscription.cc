@@ -14,7 +14,7 @@
 #include "skerry/config/registry/reports.h"
 #include "skerry/config/secrets.h"
 #include "skerry/etcd/errors.h"
-#include "skerry/etcd/mirror.h"
+#include "skerry/etcd/internal/lasting_mirror.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/telemetry/log.h"
 
@@ -139,18 +139,19 @@ Task<> Subscription::run() {
 }
 
 Task<> Subscription::watch_value() {
-  co_await etcd::mirror(subscriber_.client_, {.keys = etcd::KeyRange::single(options_.key.path())},
-                        [this](etcd::MirrorUpdate update) -> Task<> {
-                          const bool is_listing = update.kind == etcd::MirrorUpdate::Kind::kAll;
-                          if (!is_listing && update.events.empty()) co_return;
-                          state_->value_seen = update.revision;
-                          std::optional<etcd::KeyValue> value = latest_of(update);
-                          // A registry that has lost its data does not take the document away. Nor does a later
-                          // listing, after a compaction, in which it is still missing.
-                          state_->outlasts_loss = is_listing && !value && (update.after_loss || state_->outlasts_loss);
-                          if (!state_->outlasts_loss) state_->document.value = std::move(value);
-                          state_->changed.set();
-                        });
+  co_await etcd::lasting_mirror(subscriber_.client_, {.keys = etcd::KeyRange::single(options_.key.path())},
+                                [this](etcd::MirrorUpdate update) -> Task<> {
+                                  const bool is_listing = update.kind == etcd::MirrorUpdate::Kind::kAll;
+                                  if (!is_listing && update.events.empty()) co_return;
+                                  state_->value_seen = update.revision;
+                                  std::optional<etcd::KeyValue> value = latest_of(update);
+                                  // A registry that has lost its data does not take the document away. Nor does a later
+                                  // listing, after a compaction, in which it is still missing.
+                                  state_->outlasts_loss =
+                                      is_listing && !value && (update.after_loss || state_->outlasts_loss);
+                                  if (!state_->outlasts_loss) state_->document.value = std::move(value);
+                                  state_->changed.set();
+                                });
 }
 
 Task<> Subscription::watch_release() {
@@ -164,7 +165,7 @@ Task<> Subscription::watch_release() {
     state_->changed.set();
   });
   const Result<> ended =
-      co_await etcd::mirror(subscriber_.client_, {.keys = etcd::KeyRange::single(key)}, take).result();
+      co_await etcd::lasting_mirror(subscriber_.client_, {.keys = etcd::KeyRange::single(key)}, take).result();
   // A role that may read only the document itself.
   log::warning("cannot follow gray releases", {{"key", key}, {"error", ended ? "" : ended.error().message()}});
   state_->may_be_lost = false;

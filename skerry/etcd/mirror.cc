@@ -15,17 +15,20 @@
 #include "skerry/base/clock.h"
 #include "skerry/etcd/client/failover.h"
 #include "skerry/etcd/errors.h"
+#include "skerry/etcd/internal/lasting_mirror.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::etcd {
 namespace {
 
 // Restarts the listing if it gets no response or its revision is compacted between pages.
-Task<RangeResult> list_until_answered(std::shared_ptr<Client> client, MirrorOptions options) {
+Task<RangeResult> list_until_answered(std::shared_ptr<Client> client, MirrorOptions options, bool outlasts_denial) {
   Backoff backoff(client->options().backoff);
   for (;;) {
     Result<RangeResult> listed = co_await client->list(options.keys).result();
     if (listed) co_return *std::move(listed);
-    if (!is_transient(listed.error()) && !is_history_lost(listed.error())) co_await listed.error();
+    const bool is_locked_out = outlasts_denial && listed.error().code() == Code::kPermissionDenied;
+    if (!is_locked_out && !is_transient(listed.error()) && !is_history_lost(listed.error())) co_await listed.error();
     if (options.on_connection) options.on_connection(fail(std::move(listed)));
     co_await sleep(backoff.next());
   }
@@ -78,6 +81,16 @@ class MirrorWatch {
                          .events = std::move(batch.events)});
     };
     co_await race(client_.watch(std::move(watch), take), confirm_after_reconnects());
+  }
+
+  // Resumes instead of listing again, so that a loss of data in the meantime is still noticed.
+  Task<> run_through_denials(const MirrorHandler* handler) {
+    for (Backoff backoff(client_.options().backoff);;) {
+      const Result<> ended = co_await run(handler).result();
+      if (ended.error().code() != Code::kPermissionDenied) co_await ended.error();
+      if (options_.on_connection) options_.on_connection(ended);
+      co_await sleep(backoff.next());
+    }
   }
 
  private:
@@ -136,12 +149,12 @@ class MirrorWatch {
   skerry::Event reconnected_;
 };
 
-}  // namespace
-
-Task<> mirror(std::shared_ptr<Client> client, MirrorOptions options, MirrorHandler handler) {
+Task<> run_mirror(std::shared_ptr<Client> client, MirrorOptions options, MirrorHandler handler, bool is_lasting) {
+  bool has_listed = false;
   bool after_loss = false;
   for (Backoff backoff(client->options().backoff);;) {
-    RangeResult listed = co_await list_until_answered(client, options);
+    RangeResult listed = co_await list_until_answered(client, options, is_lasting && has_listed);
+    has_listed = true;
     if (options.on_connection) options.on_connection({});
     MirrorWatch watch(*client, options, listed);
     co_await handler({.kind = MirrorUpdate::Kind::kAll,
@@ -150,13 +163,33 @@ Task<> mirror(std::shared_ptr<Client> client, MirrorOptions options, MirrorHandl
                       .key_values = std::move(listed.key_values),
                       .events = {}});
     const auto began = steady_now();
-    Result<> ended = co_await watch.run(&handler).result();
+    Task<> watching = is_lasting ? watch.run_through_denials(&handler) : watch.run(&handler);
+    Result<> ended = co_await std::move(watching).result();
     if (!is_history_lost(ended.error())) co_await ended.error();
     after_loss = !is_compacted(ended.error());
     if (options.on_connection) options.on_connection(ended);
     if (steady_now() - began > client->options().backoff.max) backoff.reset();
     co_await sleep(backoff.next());
   }
+}
+
+}  // namespace
+
+Task<> mirror(std::shared_ptr<Client> client, MirrorOptions options, MirrorHandler handler) {
+  return run_mirror(std::move(client), std::move(options), std::move(handler), false);
+}
+
+Task<> lasting_mirror(std::shared_ptr<Client> client, MirrorOptions options, MirrorHandler handler) {
+  bool was_denied = false;
+  options.on_connection = [&was_denied, key = options.keys.key, report = options.on_connection](const Result<>& state) {
+    const bool is_denied = !state && state.error().code() == Code::kPermissionDenied;
+    if (!std::exchange(was_denied, is_denied) && is_denied) {
+      log::warning("lost the permission to read from etcd; keeping the last known data",
+                   {{"key", key}, {"error", state.error().message()}});
+    }
+    if (report) report(state);
+  };
+  co_await run_mirror(std::move(client), std::move(options), std::move(handler), true);
 }
 
 }  // namespace skerry::etcd

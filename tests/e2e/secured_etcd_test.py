@@ -96,6 +96,29 @@ class SecuredEtcd(Standalone):
         self.ctl("--user root:secret role grant-permission all readwrite /skerry/ --prefix")
         service.wait_for(r'(?s)permission denied.*"registered"')
 
+    def test_a_gateway_and_a_service_outlast_a_reconnect_without_permission_to_read(self) -> None:
+        etcd = self.server("etcd", "--data", "embedded", listen=f"127.0.0.1:{free_ports(1)[0]}")
+        grant = "--user root:secret role grant-permission all {} /skerry/ --prefix"
+        for command in ("user add root:secret", "user add lazy:apple", "role add all", "user grant-role lazy all",
+                        "auth enable", grant.format("readwrite")):
+            etcdctl(etcd.url, *command.split())
+        login = {"SKERRY_ETCD_USER": "lazy:apple"}
+        service = self.service("--etcd", etcd.url, **login)
+        gateway = self.server("gateway", self.project(), "--etcd", etcd.url, **login)
+        wait_until("the gateway finds the service", lambda: gateway.get("/name").body == b"lazy")
+        etcdctl(etcd.url, *grant.format("write").split())
+        etcd.process.kill()
+        etcd.wait()
+        self.server("etcd", "--data", "embedded", listen=etcd.url.removeprefix("http://"))
+        gateway.wait_for("lost the permission to read.*/skerry/services/")
+        service.wait_for("lost the permission to read")
+        self.assertEqual(gateway.get("/name").body, b"lazy")
+        etcdctl(etcd.url, *grant.format("readwrite").split())
+        service.process.kill()
+        service.wait()
+        self.service("--etcd", etcd.url, **login)
+        wait_until("the gateway finds the new instance", lambda: gateway.get("/name").body == b"lazy")
+
 
 if __name__ == "__main__":
     if not shutil.which("etcd") or not shutil.which("etcdctl"):

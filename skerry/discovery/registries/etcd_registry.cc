@@ -3,6 +3,7 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/discovery/internal/settings.h"
+#include "skerry/etcd/internal/lasting_mirror.h"
 
 namespace skerry::discovery {
 
@@ -17,7 +18,7 @@ Task<> EtcdRegistry::watch_settings(RegistryWatch watcher, Event& listed) {
   options.on_connection = [&](const Result<>& state) {
     if (!state && !listed.is_set()) watcher.on_connection(state);
   };
-  Result<> ended = co_await etcd::mirror(client_, std::move(options), [&](etcd::MirrorUpdate update) -> Task<> {
+  Result<> ended = co_await etcd::lasting_mirror(client_, std::move(options), [&](etcd::MirrorUpdate update) -> Task<> {
                      watcher.on_update({.entries = std::move(update), .prefixes = {prefix}, .is_complete = false});
                      listed.set();
                      co_return;
@@ -34,11 +35,12 @@ Task<> EtcdRegistry::watch(RegistryWatch watcher) {
     scope.go([&] { return watch_settings(watcher, has_settings); });
     // A drained instance must not receive calls in the meantime.
     co_await has_settings.wait();
-    co_await etcd::mirror(client_, {.keys = etcd::KeyRange::prefix(prefix), .on_connection = watcher.on_connection},
-                          [&](etcd::MirrorUpdate update) -> Task<> {
-                            watcher.on_update({.entries = std::move(update), .prefixes = {prefix}});
-                            co_return;
-                          });
+    co_await etcd::lasting_mirror(client_,
+                                  {.keys = etcd::KeyRange::prefix(prefix), .on_connection = watcher.on_connection},
+                                  [&](etcd::MirrorUpdate update) -> Task<> {
+                                    watcher.on_update({.entries = std::move(update), .prefixes = {prefix}});
+                                    co_return;
+                                  });
   });
 }
 
