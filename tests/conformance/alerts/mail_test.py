@@ -27,6 +27,7 @@ class Mailbox:
         self.envelopes: list[Any] = []
         self.mechanisms: list[str] = []
         self.busy = 0
+        self.deferrals = 0
 
     def authenticate(self, _server: object, _session: object, _envelope: object, mechanism: str, data: Any) -> Any:
         self.mechanisms.append(mechanism)
@@ -35,6 +36,9 @@ class Mailbox:
     async def handle_RCPT(self, _server: object, _session: object, envelope: Any, address: str, _: object) -> str:
         if address.startswith("gone@"):
             return "550 no such user"
+        if address.startswith("full@") and self.deferrals > 0:
+            self.deferrals -= 1
+            return "452 the mailbox is full"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
@@ -94,6 +98,12 @@ class Mail(Alerting):
         self.mailbox.busy = 1
         self.notify({}, require_tls=False, auth_username="")
         self.assert_delivered()
+
+    def test_a_deferred_recipient_holds_up_no_other(self) -> None:
+        self.mailbox.deferrals = 1
+        self.notify(self.starttls(), to="full@shop.test, ops@shop.test, gone@shop.test")
+        wait_until("both recipients", lambda: sum(len(mail.rcpt_tos) for mail in self.mailbox.envelopes) >= 2)
+        self.assertEqual([mail.rcpt_tos for mail in self.mailbox.envelopes], [["ops@shop.test"], ["full@shop.test"]])
 
     def test_a_wrong_password_is_logged_without_it(self) -> None:
         collector = self.notify(self.starttls(), auth_password="private-mistake")

@@ -139,6 +139,10 @@ void Dispatcher::flush(const std::string& key, Group& group, const Silences& sil
   for (std::size_t i = 0; i < destinations_.size(); ++i) {
     if (destinations_[i].receiver != group.route->receiver || group.sent[i].pending) continue;
     std::vector<SharedAlert> news = news_for(i, group, audible, now);
+    const bool is_catch_up = news.empty() && !group.sent[i].reached.empty();
+    if (is_catch_up) {
+      for (const std::string& fingerprint : audible) news.push_back(alerts_.at(fingerprint).alert);
+    }
     if (news.empty()) continue;
     if (pending_[i] >= kMaxPendingNotifications) {
       congested = true;
@@ -147,6 +151,8 @@ void Dispatcher::flush(const std::string& key, Group& group, const Silences& sil
     ++pending_[i];
     group.sent[i].pending = true;
     notifications.push_back({i, group.route->receiver, key, group.labels, std::move(news)});
+    notifications.back().is_catch_up = is_catch_up;
+    if (is_catch_up) notifications.back().reached = group.sent[i].reached;
   }
   const auto any_destination = [&](const auto& condition) {
     return std::ranges::any_of(group.sent, [&](const auto& element) { return condition(element.second); });
@@ -193,7 +199,9 @@ void Dispatcher::finish(const Notification& notification, bool delivered, Timest
   --pending_[notification.destination];
   Sent& sent = groups_.at(notification.group_key).sent[notification.destination];
   sent.pending = false;
-  if (!delivered) return;
+  if (!delivered && notification.reached.empty()) return;
+  sent.reached = delivered ? std::set<std::string>() : notification.reached;
+  if (notification.is_catch_up) return;
   has_changed_ = true;
   // A resolution closes the incident of the whole group, so an alert that was only muted has to open it again.
   sent.time = notification.is_firing() ? now : 0;

@@ -93,6 +93,8 @@ class Dispatcher {
     /// Of the last notification, or 0 if none of its alerts was firing.
     Timestamp time = 0;
     bool pending = false;
+    /// The recipients of the last notification, if it reached only some.
+    std::set<std::string> reached = {};
   };
   struct Group {
     const Route* route = nullptr;

@@ -243,5 +243,27 @@ TEST(AlertMatchers, reads_alertmanagers_notation) {
   for (const char* input : {"", "a", "a==b", "a=\"b", "a=~(", "=b"}) EXPECT_EQ(text(input), "refused") << input;
 }
 
+TEST(PartialDelivery, is_completed_later_and_does_not_hold_up_the_resolution) {
+  constexpr Timestamp kStep = 600'000;
+  const AlertSettings settings;
+  Dispatcher dispatcher(settings, {Destination{.receiver = std::string(kLogReceiver), .name = "email[0]"}});
+  Alert alert;
+  alert.labels.set(kAlertNameLabel, "DiskFull");
+  ASSERT_TRUE(dispatcher.put(alert, kStep));
+  const Notification first = dispatcher.due({}, 2 * kStep).at(0);
+  first.reached.insert("ops@shop.test");
+  dispatcher.finish(first, false, 2 * kStep);
+
+  const Notification second = dispatcher.due({}, 3 * kStep).at(0);
+  EXPECT_EQ(second.reached, first.reached);
+  dispatcher.finish(second, false, 3 * kStep);
+
+  alert.resolved_at = 4 * kStep;
+  ASSERT_TRUE(dispatcher.put(alert, 4 * kStep));
+  const Notification last = dispatcher.due({}, 4 * kStep).at(0);
+  EXPECT_FALSE(last.is_firing());
+  EXPECT_TRUE(last.reached.empty());
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector::alerts

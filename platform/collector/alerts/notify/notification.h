@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,10 @@ struct Notification {
   /// Empty, or an element per alert, which may be null.
   std::vector<std::shared_ptr<const AlertContext>> contexts = {};
   std::string external_url = {};
+  /// The mail recipients that have the message. Each attempt skips them, and adds those that it reaches.
+  mutable std::set<std::string> reached = {};
+  /// Whether it holds no news, and is only for the recipients that the previous one did not reach.
+  bool is_catch_up = false;
 
   bool is_firing() const { return alerts.front()->is_firing(); }
   const AlertContext* context(std::size_t index) const { return contexts.empty() ? nullptr : contexts[index].get(); }

@@ -41,7 +41,7 @@ Task<> mail_notification(std::shared_ptr<EmailSettings> settings, std::shared_pt
   co_await blocking([&] { reread_secrets(*settings); });
   const std::string text = shortened(notification_text(*notification), kMaxMailTextBytes);
   std::string message = mail_message(*settings, notification_title(*notification), text, current_timestamp());
-  co_await send_mail(*settings, std::move(tls), std::move(message));
+  co_await send_mail(*settings, std::move(tls), std::move(message), &notification->reached);
 }
 
 /// Collects the destinations of one receiver, and the first error.

@@ -47,21 +47,35 @@ class SmtpSession {
     if (!settings_.auth_username.empty()) co_await authenticate();
   }
 
-  Task<> send(std::string message) {
+  Task<> send(std::string message, std::set<std::string>* reached) {
     const std::string sender = mail_addresses({settings_.from})->front();
     co_await expect("MAIL FROM:<" + sender + ">", "the sender", 250);
     const std::vector<std::string> recipients = mail_addresses(settings_.to).value();
     std::size_t refused = 0;
+    std::vector<std::string> accepted;
+    Result<> outcome;
     for (const std::string& recipient : recipients) {
+      if (reached->contains(recipient)) continue;
       const Result<SmtpReply> reply =
           co_await expect("RCPT TO:<" + recipient + ">", "the recipient " + recipient, 250).result();
-      if (reply) continue;
+      if (reply) {
+        accepted.push_back(recipient);
+        continue;
+      }
+      if (reply.error().code() == Code::kUnavailable) {
+        if (outcome) outcome = fail(reply.error());
+        continue;
+      }
       if (reply.error().code() != Code::kFailedPrecondition || ++refused == recipients.size()) co_await reply.error();
       log::warning("a recipient of alerts is skipped", {{"error", reply.error().message()}});
     }
-    co_await expect("DATA", "the message", 354);
-    co_await expect(message + ".", "the message", 250);
+    if (!accepted.empty()) {
+      co_await expect("DATA", "the message", 354);
+      co_await expect(message + ".", "the message", 250);
+      reached->insert(accepted.begin(), accepted.end());
+    }
     (void)co_await with_timeout(kSmtpQuitTimeout, expect("QUIT", "QUIT", 221)).result();
+    co_await std::move(outcome);
   }
 
  private:
@@ -136,10 +150,11 @@ Result<std::optional<SmtpReply>> parse_smtp_reply(std::string_view input) {
   return fail(Error::failed_precondition("the mail server's reply is longer than {} bytes", kMaxSmtpReplyBytes));
 }
 
-Task<> send_mail(EmailSettings settings, std::shared_ptr<net::TlsClient> tls, std::string message) {
+Task<> send_mail(EmailSettings settings, std::shared_ptr<net::TlsClient> tls, std::string message,
+                 std::set<std::string>* reached) {
   SmtpSession session(settings, std::move(tls));
   co_await session.open();
-  co_await session.send(std::move(message));
+  co_await session.send(std::move(message), reached);
 }
 
 }  // namespace skerry::platform::collector::alerts
