@@ -230,6 +230,9 @@ void Collector::register_metrics(telemetry::Metrics& metrics) {
   };
   unreadable("records", &OtlpReceiver::unreadable_records);
   unreadable("exports", &OtlpReceiver::unreadable_exports);
+  metrics_.push_back(metrics.counter_callback("skerry_collector_damaged_span_bytes_total",
+                                              "Bytes of the trace store that were skipped as torn or damaged", {},
+                                              [this] { return static_cast<double>(store_->statistics().torn_bytes); }));
   metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_spans", "Spans in the trace store", {},
                                             [this] { return static_cast<double>(store_->statistics().stored_spans); }));
   metrics_.push_back(metrics.gauge_callback("skerry_collector_stored_bytes",

@@ -123,8 +123,14 @@ std::shared_ptr<const Segment> SealedSegments::open(std::uint64_t number) {
     }
   }
   Result<std::unique_ptr<Segment>> opened = Segment::open(segment_path(number), number, Segment::Access::kReadOnly);
+  if (!opened && opened.error().code() == Code::kDataLoss) {
+    std::error_code error;
+    const std::uint64_t size = std::filesystem::file_size(segment_path(number), error);
+    if (!error) damaged_bytes_ += size;
+  }
   if (!opened) return nullptr;
   segment = *std::move(opened);
+  damaged_bytes_ += segment->torn_bytes();
   const std::lock_guard lock(mutex_);
   if (open_.size() == kMaxOpenSealedSegments) open_.pop_front();
   return open_.emplace_back(std::move(segment));

@@ -4,6 +4,7 @@
 // segment is sealed. It keeps the indexes of a few recently queried segments in memory. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -44,6 +45,8 @@ class SealedSegments {
 
   /// Returns null if the segment has been evicted or is unreadable.
   std::shared_ptr<const Segment> open(std::uint64_t number);
+  /// The bytes that open() has had to leave out, counted each time.
+  std::uint64_t damaged_bytes() const { return damaged_bytes_; }
   void close_all();
   /// Deletes the segment and its summary.
   void remove(std::uint64_t number);
@@ -52,6 +55,7 @@ class SealedSegments {
   std::filesystem::path summary_path(std::uint64_t number) const;
 
   const std::filesystem::path directory_;
+  std::atomic<std::uint64_t> damaged_bytes_{0};
   std::mutex mutex_;
   /// Least recently used first.
   std::deque<std::shared_ptr<const Segment>> open_;

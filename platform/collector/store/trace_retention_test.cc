@@ -173,6 +173,15 @@ TEST_F(TraceRetentionTest, rebuilds_missing_damaged_and_outdated_summaries) {
   EXPECT_EQ(kept, 199);
 }
 
+TEST_F(TraceRetentionTest, counts_the_damage_that_a_query_finds_in_a_sealed_segment) {
+  open();
+  fill("order", 1, 100);
+  open();
+  std::fstream(files(".spans")[0], std::ios::binary | std::ios::in | std::ios::out).seekp(10000).write("junk", 4);
+  EXPECT_TRUE(has(1));
+  EXPECT_GT(store_->statistics().torn_bytes, 0U);
+}
+
 TEST_F(TraceRetentionTest, deletes_spans_after_the_retention_of_their_service) {
   options_.retention = 48h;
   options_.services["audit"].retention = 240h;

@@ -517,7 +517,9 @@ void TraceStore::publish_statistics() {
 
 TraceStoreStatistics TraceStore::statistics() const {
   const std::scoped_lock lock(published_mutex_);
-  return published_;
+  TraceStoreStatistics current = published_;
+  current.torn_bytes += sealed_->damaged_bytes();
+  return current;
 }
 
 }  // namespace skerry::platform::collector

@@ -230,6 +230,11 @@ class PlatformRules {
  private:
   std::string grows(std::string_view counter) const { return fmt::format("increase({}[{}]) > 0", counter, range_); }
 
+  // For what is counted once, and possibly before the first scrape.
+  static std::string grew_in_last_hour(std::string_view counter) {
+    return fmt::format("increase({0}[1h]) > 0\nor ({0} > 0 unless last_over_time({0}[1h] offset 1h))", counter);
+  }
+
   // For what also happens once in a while when all is well, as at a restart.
   std::string keeps_growing(std::string_view counter) const {
     return fmt::format("({}\n  and increase({}[{}] offset {}) > 0)", grows(counter), counter, range_, range_);
@@ -245,6 +250,13 @@ class PlatformRules {
     alert("CollectorDiskLow", "skerry_collector_disk_free_bytes < skerry_collector_min_free_bytes + 512 * 1024 * 1024",
           "warning", "The collector's disk is nearly full",
           "{{ $value | humanize1024 }}B are free. Free some disk space, or lower the quotas under `telemetry`.");
+    alert("CollectorFilesDamaged",
+          grew_in_last_hour("skerry_collector_damaged_series_files_total") + "\nor " +
+              grew_in_last_hour("skerry_collector_damaged_log_blocks_total") + "\nor " +
+              grew_in_last_hour("skerry_collector_damaged_span_bytes_total"),
+          "warning", "The collector has found damaged files",
+          "Queries miss the damaged parts. The metrics skerry_collector_damaged_* name the store. Check the disk, "
+          "unless the collector or its machine has crashed.");
     alert("CollectorDropsSamples",
           grows(R"(skerry_collector_dropped_samples_total{reason!~"duplicate|disk|conflict|out_of_order"})") + "\nor " +
               keeps_growing(R"(skerry_collector_dropped_samples_total{reason=~"conflict|out_of_order"})"),

@@ -89,6 +89,15 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
   EXPECT_TRUE(summaries_.contains("Alerts do not reach team"));
 }
 
+TEST_F(PlatformRulesTest, damage_is_reported_even_if_it_was_found_before_the_first_scrape) {
+  for (const char* series : {"skerry_collector_damaged_series_files_total", "skerry_collector_damaged_log_blocks_total",
+                             "skerry_collector_damaged_span_bytes_total"}) {
+    EXPECT_EQ(fired({{series, once}}), Names{"CollectorFilesDamaged"}) << series;
+    EXPECT_EQ(fired({{series, constant(1)}}), Names{"CollectorFilesDamaged"}) << series;
+    EXPECT_EQ(fired({{series, constant(0)}}), Names()) << series;
+  }
+}
+
 TEST_F(PlatformRulesTest, a_healthy_platform_is_quiet) {
   EXPECT_EQ(fired({{"skerry_collector_disk_free_bytes", constant(2e9)},
                    {"skerry_collector_min_free_bytes", constant(512 << 20)},
