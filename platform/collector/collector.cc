@@ -25,11 +25,15 @@
 namespace skerry::platform::collector {
 namespace {
 
-http::ServerOptions otlp_server_options(std::shared_ptr<net::TlsServer> tls) {
+std::size_t export_limit(const TelemetrySettings& settings) {
+  return settings.max_export_size.value_or(ByteSize{kDefaultExportBytes}).value;
+}
+
+http::ServerOptions otlp_server_options(std::shared_ptr<net::TlsServer> tls, std::size_t max_export_bytes) {
   http::ServerOptions options;
   options.tls = std::move(tls);
   // Above the export limit, so that a slightly oversized request gets an OTLP error instead of a plain HTTP error.
-  options.max_body_bytes = 2 * kMaxExportBytes;
+  options.max_body_bytes = 2 * std::max(max_export_bytes, kDefaultExportBytes);
   return options;
 }
 
@@ -153,13 +157,14 @@ Task<std::unique_ptr<Collector>> Collector::open(CollectorOptions options) {
 Collector::Collector(std::unique_ptr<TraceStore> store, CollectorOptions options)
     : options_(std::move(options)),
       store_(std::move(store)),
-      receiver_(std::make_unique<OtlpReceiver>(OtlpReceiverOptions{
-          options_.settings.max_concurrent_exports.value_or(options_.receiver.max_exports_in_progress)})),
+      receiver_(std::make_unique<OtlpReceiver>(OtlpReceiverOptions{options_.settings.max_concurrent_exports.value_or(
+                                                   options_.receiver.max_exports_in_progress)},
+                                               export_limit(options_.settings))),
       query_api_(std::make_unique<QueryApi>(*store_)),
       background_(std::make_unique<BackgroundTasks>()),
       parts_(std::make_unique<Parts>()),
       otlp_server_([this](http::Request request) { return receiver_->handle(std::move(request)); },
-                   otlp_server_options(options_.tls)),
+                   otlp_server_options(options_.tls, export_limit(options_.settings))),
       query_server_(query_guard(options_).around(query_routes_.handler()), {.tls = options_.tls}) {
   query_api_->add_routes(query_routes_);
   register_metrics(telemetry::current().metrics());

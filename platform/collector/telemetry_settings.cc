@@ -6,6 +6,10 @@
 namespace skerry::platform::collector {
 
 Result<> TelemetrySettings::validate() const {
+  // The OTLP server buffers 512 MiB for all senders together.
+  if (max_export_size && (max_export_size->value < (1U << 20U) || max_export_size->value > (256U << 20U))) {
+    return fail(invalid_field("max_export_size", "expected 1MiB to 256MiB"));
+  }
   if (max_concurrent_exports.value_or(1) > 0) return {};
   return fail(invalid_field("max_concurrent_exports", "expected at least 1"));
 }

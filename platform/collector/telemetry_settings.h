@@ -31,11 +31,14 @@ struct TelemetrySettings {
   std::optional<ByteSize> min_free_space = {};
   /// The OTLP exports that are decoded and stored at once. Further ones are told to retry.
   std::optional<std::size_t> max_concurrent_exports = {};
+  /// The size of an OTLP export after decompression.
+  std::optional<ByteSize> max_export_size = {};
 
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(TelemetrySettings, (),
-                      (metrics, queries, logs, traces, analysis, alerts, min_free_space, max_concurrent_exports))
+                      (metrics, queries, logs, traces, analysis, alerts, min_free_space, max_concurrent_exports,
+                       max_export_size))
 
 /// Reads the section, in which every scalar is a string, and expands its references. Files are relative to `folder`.
 /// INVALID_ARGUMENT names the field; an unknown key is an error.

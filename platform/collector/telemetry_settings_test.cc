@@ -43,6 +43,8 @@ metrics:
 TEST(TelemetrySettings, an_error_names_the_field) {
   const std::pair<std::string_view, std::string_view> cases[] = {
       {"metric: {}", "telemetry.metric: unknown field; the keys here are "},
+      {"max_export_size: 16", "telemetry.max_export_size: expected 1MiB to 256MiB"},
+      {"max_export_size: 1GiB", "telemetry.max_export_size: expected 1MiB to 256MiB"},
       {"metrics: {retention: 15}", "telemetry.metrics.retention: expected a duration"},
       {"metrics: {retention: -1d}", "telemetry.metrics.retention: expected a duration"},
       {"metrics: {retention: 99y}", "telemetry.metrics.retention: expected at most 34y"},

@@ -111,12 +111,15 @@ Result<std::string> json_export_to_protobuf(std::string_view json, const google:
   return fail(Error::invalid_argument("the request body is {}", bytes.error().message()));
 }
 
-Result<> parse_export(std::string_view bytes, google::protobuf::Message& request, AppendOutcome& skipped) {
-  // Up to this size, no request can reach kMaxDecodedExportBytes.
-  constexpr std::size_t kHarmlessBytes = 1024 * 1024;
-  if (bytes.size() <= kHarmlessBytes && request.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return {};
+Result<> parse_export(std::string_view bytes, google::protobuf::Message& request, AppendOutcome& skipped,
+                      std::size_t max_bytes) {
+  // An empty span has two bytes in a request, and a hundred times as many once it is decoded.
+  const std::size_t max_decoded_bytes = max_bytes * 25 / 2;
+  // Up to this size, no request can reach max_decoded_bytes.
+  const std::size_t harmless_bytes = max_bytes / 16;
+  if (bytes.size() <= harmless_bytes && request.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return {};
   const google::protobuf::Descriptor& type = *request.GetDescriptor();
-  Result<RepairedExport> repaired = repair_protobuf_export(bytes, type, kMaxDecodedExportBytes);
+  Result<RepairedExport> repaired = repair_protobuf_export(bytes, type, max_decoded_bytes);
   if (!repaired) return fail(std::move(repaired));
   skipped.rejected += repaired->dropped_records;
   if (repaired->dropped_records > 0 && skipped.message.empty()) {
@@ -127,11 +130,12 @@ Result<> parse_export(std::string_view bytes, google::protobuf::Message& request
 }
 
 template <class Request>
-Result<Request> decode_export_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped) {
+Result<Request> decode_export_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped,
+                                      std::size_t max_bytes) {
   // Keep protobuf from logging malformed client input to stderr.
   const google::protobuf::LogSilencer silencer;
-  if (body.size() > kMaxExportBytes) {
-    return fail(Error::invalid_argument("the request exceeds {} bytes; send smaller batches", kMaxExportBytes));
+  if (body.size() > max_bytes) {
+    return fail(Error::invalid_argument("the request exceeds {} bytes; {}", max_bytes, kExportSizeAdvice));
   }
   AppendOutcome malformed;
   Result<std::string> converted;
@@ -141,7 +145,7 @@ Result<Request> decode_export_request(std::string_view body, OtlpEncoding encodi
     body = *converted;
   }
   Request request;
-  if (Result<> parsed = parse_export(body, request, malformed); !parsed) return fail(std::move(parsed));
+  if (Result<> parsed = parse_export(body, request, malformed, max_bytes); !parsed) return fail(std::move(parsed));
   if (skipped == nullptr && malformed.rejected > 0) return fail(Error(Code::kInvalidArgument, malformed.message));
   if (skipped != nullptr) *skipped = std::move(malformed);
   if (encoding == OtlpEncoding::kJson) repair_ids(request);
@@ -160,26 +164,28 @@ std::string protobuf_export_response(const AppendOutcome& outcome) {
 
 }  // namespace
 
-Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped) {
-  Result<OtlpTraceRequest> request = decode_export_request<OtlpTraceRequest>(body, encoding, skipped);
+Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped,
+                                              std::size_t max_bytes) {
+  Result<OtlpTraceRequest> request = decode_export_request<OtlpTraceRequest>(body, encoding, skipped, max_bytes);
   if (!request) return request;
+  // The trace store keeps a copy of the resource for each of its scopes.
   std::size_t repeated_bytes = 0;
   for (const auto& spans : request->resource_spans()) {
     repeated_bytes += spans.resource().ByteSizeLong() * static_cast<std::size_t>(spans.scope_spans_size());
   }
-  if (repeated_bytes <= kMaxRepeatedResourceBytes) return request;
-  return fail(Error::resource_exhausted(
-      "the resources exceed {} bytes, counted once for each of their scopes; send smaller batches",
-      kMaxRepeatedResourceBytes));
+  if (repeated_bytes <= 2 * max_bytes) return request;
+  return fail(Error::resource_exhausted("the resources exceed {} bytes, counted once for each of their scopes; {}",
+                                        2 * max_bytes, kExportSizeAdvice));
 }
 
-Result<OtlpMetricsRequest> decode_metrics_request(std::string_view body, OtlpEncoding encoding,
-                                                  AppendOutcome* skipped) {
-  return decode_export_request<OtlpMetricsRequest>(body, encoding, skipped);
+Result<OtlpMetricsRequest> decode_metrics_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped,
+                                                  std::size_t max_bytes) {
+  return decode_export_request<OtlpMetricsRequest>(body, encoding, skipped, max_bytes);
 }
 
-Result<OtlpLogsRequest> decode_logs_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped) {
-  return decode_export_request<OtlpLogsRequest>(body, encoding, skipped);
+Result<OtlpLogsRequest> decode_logs_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped,
+                                            std::size_t max_bytes) {
+  return decode_export_request<OtlpLogsRequest>(body, encoding, skipped, max_bytes);
 }
 
 std::string encode_export_response(const AppendOutcome& outcome, OtlpEncoding encoding, std::string_view rejected_key) {

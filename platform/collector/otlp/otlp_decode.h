@@ -26,13 +26,10 @@ namespace skerry::platform::collector {
 using OtlpLogsRequest = opentelemetry::proto::collector::logs::v1::ExportLogsServiceRequest;
 using OtlpMetricsRequest = opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest;
 
-/// Maximum size of an export request after decompression.
-inline constexpr std::size_t kMaxExportBytes = 16 * 1024 * 1024;
-/// The memory that a decoded request may take. An empty span has two bytes in a request, and a hundred times as many
-/// once it is decoded.
-inline constexpr std::size_t kMaxDecodedExportBytes = 200 * 1024 * 1024;
-/// The trace store keeps a copy of the resource for each of its scopes. This limits the sum of a request's copies.
-inline constexpr std::size_t kMaxRepeatedResourceBytes = 2 * kMaxExportBytes;
+/// The default of telemetry.max_export_size, the size of an export request after decompression.
+inline constexpr std::size_t kDefaultExportBytes = 16 * 1024 * 1024;
+/// Ends each refusal at that limit, or at one that is derived from it.
+inline constexpr std::string_view kExportSizeAdvice = "send smaller batches, or raise telemetry.max_export_size";
 
 enum class OtlpEncoding : std::uint8_t { kProtobuf, kJson };
 
@@ -41,11 +38,14 @@ enum class OtlpEncoding : std::uint8_t { kProtobuf, kJson };
 /// as empty, so the store rejects only that span. A malformed span, log record or data point is left out and counted in
 /// `skipped`; if that is null, it fails the request.
 Result<OtlpTraceRequest> decode_trace_request(std::string_view body, OtlpEncoding encoding,
-                                              AppendOutcome* skipped = nullptr);
+                                              AppendOutcome* skipped = nullptr,
+                                              std::size_t max_bytes = kDefaultExportBytes);
 Result<OtlpMetricsRequest> decode_metrics_request(std::string_view body, OtlpEncoding encoding,
-                                                  AppendOutcome* skipped = nullptr);
+                                                  AppendOutcome* skipped = nullptr,
+                                                  std::size_t max_bytes = kDefaultExportBytes);
 Result<OtlpLogsRequest> decode_logs_request(std::string_view body, OtlpEncoding encoding,
-                                            AppendOutcome* skipped = nullptr);
+                                            AppendOutcome* skipped = nullptr,
+                                            std::size_t max_bytes = kDefaultExportBytes);
 
 /// Builds the response of any signal: empty if everything was stored, otherwise with `partial_success`.
 /// `rejected_key` is the JSON name of the count, such as "rejectedSpans".

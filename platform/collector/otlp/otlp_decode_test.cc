@@ -3,6 +3,7 @@
 
 #include <google/protobuf/util/json_util.h>
 #include <gtest/gtest.h>
+#include <opentelemetry/proto/collector/logs/v1/logs_service.pb.h>
 #include <opentelemetry/proto/collector/metrics/v1/metrics_service.pb.h>
 
 #include "platform/collector/testing/spans.h"
@@ -120,6 +121,24 @@ TEST(OtlpDecode, repairs_broken_characters) {
   EXPECT_EQ(span_names_in(decode_trace_request(bytes, OtlpEncoding::kProtobuf).value()), "caf\uFFFD;b;");
 }
 
+TEST(OtlpDecode, a_latin_1_byte_in_a_log_body_costs_no_line) {
+  const std::string json = R"({"resourceLogs":[{"scopeLogs":[{"logRecords":[
+    {"body":{"stringValue":"a"}},{"body":{"stringValue":"caf?"}},{"body":{"stringValue":"b"}}]}]}]})";
+  const std::string protobuf = decode_logs_request(json, OtlpEncoding::kJson).value().SerializeAsString();
+  for (const OtlpEncoding encoding : {OtlpEncoding::kJson, OtlpEncoding::kProtobuf}) {
+    std::string bytes = encoding == OtlpEncoding::kJson ? json : protobuf;
+    bytes.replace(bytes.find("caf?"), 4, "caf\xe9");
+    AppendOutcome skipped;
+    const OtlpLogsRequest request = decode_logs_request(bytes, encoding, &skipped).value();
+    std::string bodies;
+    for (const auto& record : request.resource_logs(0).scope_logs(0).log_records()) {
+      bodies += record.body().string_value() + ";";
+    }
+    EXPECT_EQ(bodies, "a;caf\uFFFD;b;");
+    EXPECT_EQ(skipped.rejected, 0U);
+  }
+}
+
 TEST(OtlpDecode, keeps_an_integer_beyond_64_bits_as_a_double) {
   const std::string json = json_with_spans(R"({"attributes":[{"value":{"intValue":18446744073709552000}},
     {"value":{"intValue" : "9223372036854775807"}},{"value":{"intValue":-1e+30}}]})");
@@ -176,7 +195,7 @@ TEST(OtlpDecode, rejects_excessive_nesting) {
 }
 
 TEST(OtlpDecode, rejects_oversized_requests) {
-  EXPECT_FALSE(decode_trace_request(std::string(kMaxExportBytes + 1, ' '), OtlpEncoding::kJson).has_value());
+  EXPECT_FALSE(decode_trace_request(std::string(kDefaultExportBytes + 1, ' '), OtlpEncoding::kJson).has_value());
 }
 
 TEST(OtlpResponse, reports_rejected_spans) {

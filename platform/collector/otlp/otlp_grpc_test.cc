@@ -74,8 +74,9 @@ TEST_F(OtlpGrpcTest, a_broken_character_loses_no_span) {
 TEST_F(OtlpGrpcTest, rejects_oversized_message_and_accepts_the_next) {
   run([this]() -> Task<> {
     const auto traces = client_of<TraceService>(endpoints_.otlp_grpc);
-    const auto huge = make_request("order", {{.attributes = {{"pad", std::string(kMaxExportBytes, 'p')}}}});
+    const auto huge = make_request("order", {{.attributes = {{"pad", std::string(kDefaultExportBytes, 'p')}}}});
     const auto refused = co_await traces->Export(huge).result();
+    EXPECT_TRUE(!refused && refused.error().message().contains("telemetry.max_export_size"));
     EXPECT_EQ(code_of(refused), Code::kResourceExhausted);
     co_await traces->Export(make_request("order", {{.trace = 2}}));
     co_await expect_spans(2, 1);

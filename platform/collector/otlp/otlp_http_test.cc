@@ -105,11 +105,34 @@ TEST_F(OtlpHttpTest, rejects_other_types_methods_and_paths) {
 
 TEST_F(OtlpHttpTest, a_body_over_the_limit_is_413_before_and_after_decompression) {
   run([this]() -> Task<> {
-    co_await expect_post(413, std::string(kMaxExportBytes + 1, 'x'), kProtobuf);
-    co_await expect_post(413, std::string(3 * kMaxExportBytes, 'x'), kProtobuf);
-    const std::string bomb = grpc::compress(grpc::Compression::kGzip, std::string(kMaxExportBytes + 1, 'x'));
+    co_await expect_post(413, std::string(kDefaultExportBytes + 1, 'x'), kProtobuf);
+    co_await expect_post(413, std::string(3 * kDefaultExportBytes, 'x'), kProtobuf);
+    const std::string bomb = grpc::compress(grpc::Compression::kGzip, std::string(kDefaultExportBytes + 1, 'x'));
     EXPECT_LT(bomb.size(), 100'000U);
     co_await expect_post(413, bomb, kProtobuf, "gzip");
+  });
+}
+
+TEST_F(OtlpHttpTest, the_refusal_of_a_large_export_names_the_setting) {
+  options_.settings.max_export_size = ByteSize{1U << 20U};
+  run([this]() -> Task<> {
+    const std::string body((1U << 20U) + 1, ' ');
+    const Answer plain = co_await post(body, kJson);
+    const Answer packed = co_await post(grpc::compress(grpc::Compression::kGzip, body), kJson, "gzip");
+    for (const Answer* answer : {&plain, &packed}) {
+      EXPECT_EQ(answer->status, 413);
+      EXPECT_TRUE(answer->body.contains("telemetry.max_export_size")) << answer->body;
+    }
+  });
+}
+
+TEST_F(OtlpHttpTest, a_raised_limit_admits_a_larger_export) {
+  options_.settings.max_export_size = ByteSize{3 * kDefaultExportBytes};
+  run([this]() -> Task<> {
+    auto request = make_request("order", {{.trace = 1}});
+    request.mutable_resource_spans(0)->set_schema_url(std::string(2 * kDefaultExportBytes, 'x'));
+    co_await expect_post(200, request.SerializeAsString(), kProtobuf);
+    co_await expect_spans(1, 1);
   });
 }
 
@@ -198,7 +221,7 @@ TEST(OtlpReceiver, counts_what_it_cannot_read) {
     statuses.push_back(co_await status_of_export(&receiver, body, "identity"));
     statuses.push_back(co_await status_of_export(&receiver, "{", "identity"));
     statuses.push_back(co_await status_of_export(&receiver, "{", "gzip"));
-    statuses.push_back(co_await status_of_export(&receiver, std::string(kMaxExportBytes + 1, ' '), "identity"));
+    statuses.push_back(co_await status_of_export(&receiver, std::string(kDefaultExportBytes + 1, ' '), "identity"));
   }));
   EXPECT_EQ(statuses, (std::vector{200, 400, 400, 413}));
   EXPECT_EQ(receiver.unreadable_records(), 2U);

@@ -61,17 +61,16 @@ Error as_size_error(const Error& error) {
   return error.code() == Code::kResourceExhausted ? http::http_error(413, "{}", error.message()) : error;
 }
 
-Result<std::string> decoded_body(std::string body, std::string_view content_encoding) {
+Result<std::string> decoded_body(std::string body, std::string_view content_encoding, std::size_t max_bytes) {
   if (content_encoding.empty() || content_encoding == "identity") return body;
   const std::optional<grpc::Compression> compression = grpc::compression_from_name(content_encoding);
   if (!compression) {
     return fail(http::http_error(415, "content-encoding '{}' is not supported; use gzip", content_encoding));
   }
-  Result<std::string> plain = grpc::decompress(*compression, body, kMaxExportBytes);
+  Result<std::string> plain = grpc::decompress(*compression, body, max_bytes);
   if (plain) return plain;
   if (plain.error().code() == Code::kResourceExhausted) {
-    return fail(
-        http::http_error(413, "the decompressed request exceeds {} bytes; send smaller batches", kMaxExportBytes));
+    return fail(http::http_error(413, "the decompressed request exceeds {} bytes; {}", max_bytes, kExportSizeAdvice));
   }
   return fail(Error::invalid_argument("the request body is not valid {} data", content_encoding));
 }
@@ -134,19 +133,20 @@ class OtlpReceiver::GrpcSignal final : public Service {
   const Store store_;
 };
 
-OtlpReceiver::OtlpReceiver(OtlpReceiverOptions options)
-    : slots_(options.max_exports_in_progress),
-      grpc_(grpc::ServerOptions{.receive_message_bytes_max = kMaxExportBytes}),
+OtlpReceiver::OtlpReceiver(OtlpReceiverOptions options, std::size_t max_export_bytes)
+    : max_export_bytes_(max_export_bytes),
+      slots_(options.max_exports_in_progress),
+      grpc_(grpc::ServerOptions{.receive_message_bytes_max = max_export_bytes}),
       grpc_as_json_(grpc::ServerOptions{.receive_message_bytes_max = kMaxGrpcJsonBytes}) {}
 
 template <class Service, class Response, class Request>
 void OtlpReceiver::accept(std::string path, std::string_view rejected_key,
-                          Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*),
+                          Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*, std::size_t),
                           Sink<Request> sink) {
   Store store = [this, path, decode, sink = std::move(sink)](std::string_view body,
                                                              OtlpEncoding encoding) -> Result<AppendOutcome> {
     AppendOutcome skipped;
-    const Result<Request> request = decode(body, encoding, &skipped);
+    const Result<Request> request = decode(body, encoding, &skipped, max_export_bytes_);
     if (!request) {
       note_unreadable(unreadable_exports_, 1, path, request.error().message());
       return fail(as_size_error(request.error()));
@@ -202,8 +202,21 @@ void OtlpReceiver::accept_logs(Sink<OtlpLogsRequest> sink) {
 
 Task<http::Response> OtlpReceiver::handle(http::Request request) {
   if (!grpc_.accepts(request)) return handle_http(std::move(request));
-  grpc::Server& server = media_type(request.headers).contains("json") ? grpc_as_json_ : grpc_;
-  return server.handle(std::move(request));
+  if (media_type(request.headers).contains("json")) return grpc_as_json_.handle(std::move(request));
+  return handle_grpc(std::move(request));
+}
+
+// The gRPC server refuses an oversized message before any method runs, so only its response tells of it.
+Task<http::Response> OtlpReceiver::handle_grpc(http::Request request) {
+  const std::string path(request.path());
+  http::Response response = co_await grpc_.handle(std::move(request));
+  std::string message(response.headers.get("grpc-message").value_or(""));
+  if (response.headers.get("grpc-status") == "8" && message.contains("larger than")) {
+    message.append("; ").append(kExportSizeAdvice);
+    note_unreadable(unreadable_exports_, 1, path, message);
+    co_await response.headers.set("grpc-message", message);
+  }
+  co_return std::move(response);
 }
 
 Task<http::Response> OtlpReceiver::handle_http(http::Request request) {
@@ -219,9 +232,10 @@ Task<http::Response> OtlpReceiver::handle_http(http::Request request) {
 }
 
 Task<http::Response> OtlpReceiver::receive(http::Request request, const HttpSignal* signal, OtlpEncoding encoding) {
-  Result<std::string> body = co_await request.body.read_all(kMaxExportBytes).result();
+  Result<std::string> body = co_await request.body.read_all(max_export_bytes_).result();
   const std::string path(request.path());
-  if (!body && body.error().code() == Code::kResourceExhausted) {
+  if (!body && http::status_of(body.error()) == 413) {
+    body = fail(http::http_error(413, "the request exceeds {} bytes; {}", max_export_bytes_, kExportSizeAdvice));
     note_unreadable(unreadable_exports_, 1, path, body.error().message());
   }
   if (!body) co_return otlp_failure(body.error(), encoding);
@@ -237,7 +251,7 @@ Task<http::Response> OtlpReceiver::receive(http::Request request, const HttpSign
   const Result<AppendOutcome> outcome =
       co_await blocking([this, &path, signal, body = *std::move(body), content_encoding = std::move(content_encoding),
                          encoding]() mutable -> Result<AppendOutcome> {
-        Result<std::string> plain = decoded_body(std::move(body), content_encoding);
+        Result<std::string> plain = decoded_body(std::move(body), content_encoding, max_export_bytes_);
         if (plain) return signal->store(*plain, encoding);
         note_unreadable(unreadable_exports_, 1, path, plain.error().message());
         return fail(std::move(plain));

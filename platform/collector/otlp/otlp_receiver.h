@@ -29,7 +29,7 @@ class OtlpReceiver {
   template <class Request>
   using Sink = std::function<Result<AppendOutcome>(const Request&)>;
 
-  explicit OtlpReceiver(OtlpReceiverOptions options = {});
+  explicit OtlpReceiver(OtlpReceiverOptions options = {}, std::size_t max_export_bytes = kDefaultExportBytes);
 
   /// Call each at most once, before the first request.
   void accept_traces(Sink<OtlpTraceRequest> sink);
@@ -60,7 +60,9 @@ class OtlpReceiver {
   };
   template <class Service, class Response, class Request>
   void accept(std::string path, std::string_view rejected_key,
-              Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*), Sink<Request> sink);
+              Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*, std::size_t),
+              Sink<Request> sink);
+  Task<http::Response> handle_grpc(http::Request request);
   Task<http::Response> handle_http(http::Request request);
   Task<http::Response> receive(http::Request request, const HttpSignal* signal, OtlpEncoding encoding);
   void note_unreadable(std::atomic<std::uint64_t>& counter, std::size_t count, std::string_view path,
@@ -68,6 +70,7 @@ class OtlpReceiver {
 
   /// By path.
   std::map<std::string, HttpSignal, std::less<>> signals_;
+  const std::size_t max_export_bytes_;
   Semaphore slots_;
   std::atomic<std::uint64_t> refused_{0};
   std::atomic<std::uint64_t> unreadable_records_{0};

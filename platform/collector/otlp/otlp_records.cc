@@ -245,8 +245,9 @@ Result<RepairedExport> repair_protobuf_export(std::string_view bytes, const Desc
   std::string out;
   if (copier.copy(bytes, type, 0, out)) return RepairedExport{std::move(out), copier.dropped_records()};
   if (copier.is_too_large()) {
-    return fail(Error::resource_exhausted("the decoded request would exceed {} bytes of memory; send smaller batches",
-                                          max_parsed_bytes));
+    return fail(Error::resource_exhausted(
+        "the decoded request would exceed {} bytes of memory; send smaller batches, or raise telemetry.max_export_size",
+        max_parsed_bytes));
   }
   return fail(Error::invalid_argument("the request body is not a valid protobuf {}", type.name()));
 }
