@@ -326,14 +326,6 @@ class Environment(DevTest):
             options=["--kafka-config", "client.properties", "--kafka-property", "d=flag", "--kafka-property", "e=flag"])
         self.assertEqual(got["SKERRY_KAFKA_PROPERTIES"], "a=project\nb=file\nc=variable\nd=flag\ne=service\n")
 
-    def test_a_program_gets_the_file_of_its_kafka_credentials(self) -> None:
-        file = self.folder / "client.properties"
-        file.write_text("a=file\nsasl.username=same\nsasl.password=file\n")
-        got = self.environment_of({}, platform={"kafka": "127.0.0.1:1"},
-                                  options=["--kafka-config", file.name, "--kafka-property", "sasl.username=same"])
-        self.assertEqual(got["SKERRY_KAFKA_PROPERTIES"], "a=file\nsasl.username=same\n")
-        self.assertTrue(file.samefile(got["SKERRY_KAFKA_CONFIG"]))
-
     def test_etcd_tls_files_reach_the_gateway_the_services_and_ctl(self) -> None:
         authority = Authority(self.folder)
         cert, key = authority.issue("peer", "localhost")

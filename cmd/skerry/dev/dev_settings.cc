@@ -58,28 +58,7 @@ Result<kafka::Properties> properties_from(const Environment& environment, kafka:
   return kafka::load_properties(sources);
 }
 
-// A program follows the credentials in its file of Kafka properties unless the variable has them too. So this names the
-// file in its `env`, and takes those credentials out of `merged` that nothing overrides.
-void hand_over_kafka_file(Environment variables, kafka::PropertySources sources, ServiceEntry& service,
-                          kafka::Properties& merged) {
-  std::string file = std::exchange(sources.file, {});
-  if (file.empty()) file = variable_in(variables, kafka::kConfigVariable);
-  std::error_code ignored;
-  if (!service.command.empty() || !std::filesystem::is_regular_file(file, ignored)) return;
-  variables.erase(kafka::kConfigVariable);
-  const Result<kafka::Properties> in_file = properties_from({}, {.file = file});
-  const Result<kafka::Properties> overrides = properties_from(variables, std::move(sources));
-  const Result<kafka::Properties> own = kafka::parse_properties(variable_in(service.env, kafka::kPropertiesVariable));
-  if (!in_file || !overrides || !own) return;
-  for (const auto& [name, value] : *in_file) {
-    const bool is_credential = name.starts_with("sasl.") || name.starts_with("ssl.");
-    if (!is_credential || overrides->contains(name) || own->contains(name)) continue;
-    merged.erase(name);
-    service.env[kafka::kConfigVariable] = absolute_if_file(file);
-  }
-}
-
-Result<> apply_service_env(DevSettings& settings, ServiceEntry& service) {
+Result<> apply_service_env(DevSettings& settings, const ServiceEntry& service) {
   const PlatformEntry& platform = settings.project.platform;
   for (const auto& [name, value] : service.env) {
     const std::string_view conflict = env_conflict(platform, service, name, value);
@@ -88,14 +67,8 @@ Result<> apply_service_env(DevSettings& settings, ServiceEntry& service) {
   Result<kafka::Properties> properties = properties_from(service.env, {});
   if (!properties) return fail(std::move(properties));
   // The platform's credentials are not sent to other brokers.
-  const bool shares_brokers = !service.env.contains("SKERRY_KAFKA") || service.env.at("SKERRY_KAFKA") == platform.kafka;
-  if (shares_brokers) properties->insert(platform.kafka_properties.begin(), platform.kafka_properties.end());
-  if (service.env.contains(kafka::kConfigVariable)) {
-    hand_over_kafka_file(service.env, {}, service, *properties);
-  } else if (shares_brokers) {
-    hand_over_kafka_file(settings.inherited,
-                         {.file = settings.options.kafka_config, .assignments = settings.options.kafka_properties},
-                         service, *properties);
+  if (!service.env.contains("SKERRY_KAFKA") || service.env.at("SKERRY_KAFKA") == platform.kafka) {
+    properties->insert(platform.kafka_properties.begin(), platform.kafka_properties.end());
   }
   settings.kafka_properties[service.name] = kafka::format_properties(*properties);
   return {};
