@@ -22,6 +22,26 @@ net::HostPort announced_address(std::string_view host, std::int64_t port, const 
   return {host.empty() ? sender.host : std::string(host), static_cast<std::uint16_t>(port)};
 }
 
+// The epoch comes first, so it is never newer than the address.
+std::vector<Command> sentinel_questions(const std::string& primary_name) {
+  return {Command("SENTINEL", "MASTER", primary_name), Command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", primary_name)};
+}
+
+std::optional<std::int64_t> epoch_in(const Reply& reply) {
+  return parse_number<std::int64_t>(reply.field("config-epoch").text());
+}
+
+net::HostPort address_in(const Reply& reply) {
+  return {reply[0].text(), static_cast<std::uint16_t>(reply[1].integer())};
+}
+
+Task<bool> answers_as_primary(std::shared_ptr<Node> node) {
+  const Command question("ROLE");
+  Reply role;
+  const Result<> asked = co_await node->send({.commands = {&question, 1}, .replies = {&role, 1}}).result();
+  co_return asked&& role[0].text() == "master";
+}
+
 }  // namespace
 
 Topology::Topology(std::shared_ptr<const Settings> settings) : settings_(std::move(settings)) {
@@ -89,6 +109,7 @@ Task<> Topology::refresh() {
       if (!last_round_) continue;
       std::erase(informants_, informant);
       informants_.push_front(informant);
+      if (settings_->deployment == Deployment::kSentinel) co_await cross_check(informant);
       break;
     }
     ++rounds_;
@@ -130,9 +151,7 @@ Task<> Topology::keep_current() {
 Task<> Topology::ask(net::HostPort informant) {
   const bool is_cluster = settings_->deployment == Deployment::kCluster;
   const std::vector<Command> questions =
-      is_cluster ? std::vector{Command("CLUSTER", "SLOTS")}
-                 : std::vector{Command("SENTINEL", "MASTER", settings_->primary_name),
-                               Command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", settings_->primary_name)};
+      is_cluster ? std::vector{Command("CLUSTER", "SLOTS")} : sentinel_questions(settings_->primary_name);
   const std::shared_ptr<Node> node = node_at(informant, is_cluster ? ServerRole::kData : ServerRole::kSentinel);
   std::vector<Reply> replies(questions.size());
   co_await node->send({.commands = questions, .replies = replies});
@@ -143,9 +162,46 @@ Task<> Topology::ask(net::HostPort informant) {
   if (is_cluster) {
     co_await apply_slots(reply, informant);
   } else {
-    co_await apply_primary(reply, parse_number<std::int64_t>(replies.front().field("config-epoch").text()));
+    co_await apply_primary(reply, epoch_in(replies.front()));
   }
   abandon_replaced(previous);
+}
+
+Task<> Topology::cross_check(net::HostPort answered) {
+  const auto finished = std::make_shared<Semaphore>(0);
+  std::size_t awaited = 0;
+  for (const net::HostPort& sentinel : settings_->seeds) {
+    if (sentinel == answered || !checking_.insert(sentinel).second) continue;
+    const bool is_awaited = failing_.erase(sentinel) == 0;
+    if (is_awaited) ++awaited;
+    go_named("redis sentinel", [self = shared_from_this(), sentinel, finished, is_awaited]() -> Task<> {
+      const Defer done([&] { self->checking_.erase(sentinel); });
+      const Result<> checked = co_await self->follow_if_newer(sentinel).result();
+      if (!checked) self->failing_.insert(sentinel);
+      if (is_awaited) finished->release();
+    });
+  }
+  const Connection::TimePoint deadline = steady_now() + kCrossCheckTimeout;
+  for (; awaited > 0; --awaited) (void)co_await with_deadline(deadline, finished->acquire()).result();
+}
+
+Task<> Topology::follow_if_newer(net::HostPort sentinel) {
+  const std::vector<Command> questions = sentinel_questions(settings_->primary_name);
+  std::vector<Reply> replies(questions.size());
+  const std::shared_ptr<Node> node = node_at(sentinel, ServerRole::kSentinel);
+  co_await node->send({.commands = questions, .replies = replies});
+  const std::int64_t epoch = epoch_in(replies.front()).value_or(0);
+  if (epoch <= epoch_ || replies.back().elements().size() != 2) co_return;
+  // A sentinel that is left over from an earlier setup can have a high epoch too.
+  const bool runs = co_await answers_as_primary(node_at(address_in(replies.back())));
+  if (!runs) co_await Error::unavailable("a Redis sentinel names a server that does not answer as a primary");
+  // Another sentinel may have answered meanwhile.
+  if (epoch <= epoch_) co_return;
+  const std::vector<std::shared_ptr<Node>> previous = primaries();
+  co_await apply_primary(replies.back(), epoch);
+  abandon_replaced(previous);
+  std::erase(informants_, sentinel);
+  informants_.push_front(std::move(sentinel));
 }
 
 void Topology::abandon_replaced(const std::vector<std::shared_ptr<Node>>& previous_primaries) const {
@@ -160,7 +216,7 @@ Task<> Topology::apply_primary(Reply reply, std::optional<std::int64_t> epoch) {
     co_await Error::failed_precondition("the sentinels monitor no primary called \"{}\"; check the Redis URL",
                                         settings_->primary_name);
   }
-  const net::HostPort named{reply[0].text(), static_cast<std::uint16_t>(reply[1].integer())};
+  const net::HostPort named = address_in(reply);
   const std::shared_ptr<Node> known = is_known() ? ranges_.begin()->second : nullptr;
   if (known && known->address() != named) {
     // Sentinels that are set up anew also have a low epoch, so it alone does not make an answer outdated.
@@ -174,10 +230,8 @@ Task<> Topology::apply_primary(Reply reply, std::optional<std::int64_t> epoch) {
 }
 
 Task<> Topology::refuse_while_primary(std::shared_ptr<Node> successor) {
-  const Command question("ROLE");
-  Reply role;
-  const Result<> asked = co_await successor->send({.commands = {&question, 1}, .replies = {&role, 1}}).result();
-  if (!asked || role[0].text() != "master") co_return;
+  const bool runs = co_await answers_as_primary(successor);
+  if (!runs) co_return;
   if (!std::exchange(has_warned_, true)) {
     log::warning("a Redis sentinel has missed a failover and is ignored; check that it reaches the other sentinels",
                  {{"replaced", replaced_.to_string()}, {"primary", successor->address().to_string()}});

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "skerry/redis/client/node.h"
@@ -20,6 +21,8 @@ inline constexpr std::size_t kMaxKnownNodes = 1000;
 inline constexpr std::chrono::milliseconds kSentinelPollInterval{250};
 /// A call waits for the sentinels if the client has not asked them for this long.
 inline constexpr std::chrono::milliseconds kMaxSentinelViewAge{500};
+/// How long a round waits for the other sentinels after one has answered. Later answers still count.
+inline constexpr std::chrono::milliseconds kCrossCheckTimeout{50};
 /// How long each other node may take to answer after one has called the cluster down. Some may well be frozen.
 inline constexpr std::chrono::milliseconds kSecondOpinionTimeout{500};
 /// How often the topology is loaded while a command blocks.
@@ -49,6 +52,10 @@ class Topology : public std::enable_shared_from_this<Topology> {
 
  private:
   Task<> ask(net::HostPort informant);
+  /// Asks the other sentinels too, because the one that answered may be cut off together with a replaced primary.
+  Task<> cross_check(net::HostPort answered);
+  /// Follows the sentinel if it names a running primary with a newer epoch.
+  Task<> follow_if_newer(net::HostPort sentinel);
   /// `epoch` is missing if an ACL rule hides it.
   Task<> apply_primary(Reply reply, std::optional<std::int64_t> epoch);
   Task<> refuse_while_primary(std::shared_ptr<Node> successor);
@@ -64,6 +71,9 @@ class Topology : public std::enable_shared_from_this<Topology> {
   std::deque<net::HostPort> informants_;
   /// The server that the next round asks last.
   std::optional<net::HostPort> doubted_;
+  /// The sentinels with a running cross-check, and those whose last one failed. A new round waits for neither.
+  std::set<net::HostPort> checking_;
+  std::set<net::HostPort> failing_;
   /// The sentinels' configuration epoch for the known primary, and the primary before it.
   std::int64_t epoch_ = 0;
   net::HostPort replaced_;

@@ -220,18 +220,42 @@ Task<std::int64_t> port_in_use(Client client) {
   co_return (co_await client.call("CONFIG", "GET", "port")).field("port").integer();
 }
 
+std::string monitor(const TestServer& primary, int epoch) {
+  return fmt::format("sentinel monitor main 127.0.0.1 {} 1\nsentinel config-epoch main {}", primary.port(), epoch);
+}
+
+TEST_F(RedisSentinel, leaves_a_sentinel_that_is_cut_off_with_the_old_primary_while_another_is_frozen) {
+  run([&]() -> Task<> {
+    replica.cli({"REPLICAOF", "NO", "ONE"});
+    TestServer gone;
+    gone.process().kill();
+    const TestServer stale(monitor(server, 0));
+    const TestServer left_over(monitor(gone, 9));
+    TestServer frozen(monitor(replica, 1));
+    TestServer current(monitor(replica, 1));
+    frozen.process().freeze();
+    current.process().freeze();
+    const Client client = client_for(fmt::format("redis+sentinel://{},{},{},{}/main", stale.address(), frozen.address(),
+                                                 left_over.address(), current.address()));
+    EXPECT_EQ(co_await with_timeout(kPatience / 2, port_in_use(client)), server.port());
+    current.process().thaw();
+    co_await eventually([&]() -> Task<bool> { co_return co_await port_in_use(client) == replica.port(); });
+    EXPECT_EQ(co_await with_timeout(kPatience / 2, port_in_use(client)), replica.port());
+    frozen.process().thaw();
+  });
+}
+
 TEST_F(RedisSentinel, ignores_a_sentinel_that_missed_the_failover_while_the_new_primary_runs) {
   run([&]() -> Task<> {
     // These sentinels cannot hear of each other, because their servers share nothing.
     replica.cli({"REPLICAOF", "NO", "ONE"});
-    const auto monitor = [](const TestServer& primary, int epoch) {
-      return fmt::format("sentinel monitor main 127.0.0.1 {} 1\nsentinel config-epoch main {}", primary.port(), epoch);
-    };
     TestServer stale(monitor(server, 0));
     TestServer current(monitor(replica, 1));
     const Client client = client_for(fmt::format("redis+sentinel://{},{}/main", stale.address(), current.address()));
+    current.process().freeze();
     EXPECT_EQ(co_await port_in_use(client), server.port());
     stale.process().kill();
+    current.process().thaw();
     EXPECT_EQ(co_await port_in_use(client), replica.port());
     current.process().kill();
     stale.restart();
