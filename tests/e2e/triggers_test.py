@@ -4,6 +4,7 @@
 
 import json
 import pathlib
+import re
 import subprocess
 import sys
 import socket
@@ -247,6 +248,21 @@ class SeparateProcesses(Standalone):
         refused = running.request(self.server("gateway", str(project)).url, "POST", "/notes", "lost")
         self.assertEqual(refused.status, 503)
         self.assertIn("--kafka", refused.error["message"])
+
+    def test_a_rebalance_waits_for_the_timeout_of_a_trigger(self) -> None:
+        endpoint = self.enterContext(Endpoint())
+        project = self.folder / "skerry.yaml"
+        project.write_text(json.dumps({"triggers": [
+            {"name": "jobs", "topic": "jobs", "url": endpoint.url, "timeout": "10m"}]}))
+        properties = self.folder / "kafka.properties"
+        properties.write_text("debug=conf\n")
+        address = self.server("kafka").url.removeprefix("http://")
+        triggers = self.start(binary("skerry"), "triggers", str(project), "--kafka", address,
+                              SKERRY_KAFKA_CONFIG=str(properties), SKERRY_LOG_LEVEL="debug")
+        # The client gives this setting to the broker as its rebalance timeout. A delivery has 3 minutes to prepare.
+        wait_until("a rebalance timeout of just over 13 minutes", lambda: any(
+            13 < int(limit) / 60_000 < 14
+            for limit in re.findall(r"max\.poll\.interval\.ms = (\d+)", triggers.output())))
 
 
 if __name__ == "__main__":

@@ -44,6 +44,13 @@ struct PaidWithoutCents {
 };
 BOOST_DESCRIBE_STRUCT(PaidWithoutCents, (), (order))
 
+struct PaidWithCentsRenamed {
+  std::string order;
+  int amount = 0;
+  static constexpr std::string_view kEventType = "Paid";
+};
+BOOST_DESCRIBE_STRUCT(PaidWithCentsRenamed, (), (order, amount))
+
 class KeptLog final : public telemetry::LogSink {
  public:
   void write(std::string_view line) override {
@@ -82,6 +89,7 @@ class EventsOnBroker : public ::testing::Test {
     auto sink = std::make_unique<KeptLog>();
     log_ = sink.get();
     telemetry::Telemetry telemetry({.log = {.sink = std::move(sink)}});
+    metrics_ = &telemetry.metrics();
     Runtime runtime({.workers = 1});
     const Result<> ended = runtime.run([&]() -> Task<> {
       const telemetry::AttachTelemetry attached(telemetry);
@@ -156,12 +164,14 @@ class EventsOnBroker : public ::testing::Test {
     });
   }
   /// Writes a record and its dead letter, whose original is gone if `lost`.
-  Task<> write_letter(std::string key, std::size_t bytes, bool truncated, bool lost = false) {
+  Task<> write_letter(std::string key, std::size_t bytes, bool truncated, bool lost = false, bool key_held = false) {
     kafka::Record record{.topic = "orders", .partition = 0, .key = std::move(key), .value = std::string(bytes, 'x')};
     record.timestamp = std::chrono::floor<std::chrono::milliseconds>(system_now());
     record.offset = (co_await producer_->send(record)).offset;
-    const events::DeathCertificate death{
-        .position = events::position_of(record), .timestamp = record.timestamp - (lost ? 1h : 0h), .group = "order"};
+    const events::DeathCertificate death{.position = events::position_of(record),
+                                         .timestamp = record.timestamp - (lost ? 1h : 0h),
+                                         .group = "order",
+                                         .key_held = key_held};
     kafka::Record letter = events::bury(std::move(record), death);
     if (truncated) letter = events::truncate_letter(std::move(letter));
     co_await producer_->prepare(letter.topic);
@@ -177,6 +187,7 @@ class EventsOnBroker : public ::testing::Test {
   disk::TemporaryDirectory directory_;
   sql::TestDatabases databases_;
   KeptLog* log_ = nullptr;
+  telemetry::Metrics* metrics_ = nullptr;
   std::string broker_;
   kafka::Properties properties_;
   std::shared_ptr<kafka::Admin> admin_;
@@ -214,6 +225,31 @@ TEST_F(EventsOnBroker, a_subscriber_version_is_recorded_while_a_member_has_it) {
       co_await until_recorded(kSubscriber, {2});
     });
     co_await with_subscriber<PaidWithoutCents>([this] { return until_recorded(events::SchemaRole::kSubscriber, {1}); });
+  });
+}
+
+TEST_F(EventsOnBroker, a_renamed_field_is_refused_during_and_after_a_canary_that_does_not_read_it) {
+  const auto expect_refusal = [this]() -> Task<> {  // tidy: allow(capture) outlives run()
+    const auto bank = co_await bus("bank");
+    co_await beside([&] { return bank->run(); },
+                    [&]() -> Task<> {
+                      const auto sent =
+                          co_await bank->publish(PaidWithCentsRenamed{}, "k", {.topic = "orders"}).result();
+                      EXPECT_TRUE(!sent && sent.error().message().contains("Paid.cents"));
+                    });
+  };
+  run([&]() -> Task<> {
+    co_await record(events::SchemaRole::kPublisher, "bank", events::schema_of<Paid>());
+    co_await with_subscriber<Paid>([&]() -> Task<> {
+      co_await until_recorded(events::SchemaRole::kSubscriber, {2});
+      co_await with_subscriber<PaidWithoutCents>([&]() -> Task<> {
+        co_await until_members(2);
+        co_await until_recorded(events::SchemaRole::kSubscriber, {1, 2});
+        co_await expect_refusal();
+      });
+      co_await until_recorded(events::SchemaRole::kSubscriber, {2});
+      co_await expect_refusal();
+    });
   });
 }
 
@@ -269,6 +305,30 @@ TEST_F(EventsOnBroker, a_large_letter_is_redriven_and_a_lost_one_stops_only_its_
     EXPECT_EQ(keys, (Texts{"large", "small"}));
   };
   run(body, "3000000");
+}
+
+TEST_F(EventsOnBroker, redriving_all_asks_for_the_rest_with_the_last_letter_of_a_held_key) {
+  run([this]() -> Task<> {
+    for (const char* key : {"twice", "once", "twice"}) co_await write_letter(key, 1, false, false, true);
+    co_await write_letter("free", 1, false);
+    DeadLetterArguments arguments;
+    arguments.kafka = broker_;
+    arguments.action = DeadLetterAction::kRedrive;
+    arguments.topic = "orders";
+    arguments.group = "order";
+    arguments.all = true;
+    std::string output;
+    co_await run_dead_letter_command(arguments, output);
+    std::map<std::string, Texts> headers;
+    const auto records = co_await admin_->read_range({"orders.order.retry", 0}, 0, 100);
+    for (const kafka::Record& redrive : records) {
+      const std::string* rest = redrive.header("dlq_redrive_rest");
+      headers[redrive.key.value_or("")].push_back(rest != nullptr ? *rest : "none");
+    }
+    EXPECT_EQ(headers["twice"], (Texts{"none", "all"}));
+    EXPECT_EQ(headers["once"], Texts{"all"});
+    EXPECT_EQ(headers["free"], Texts{"none"});
+  });
 }
 
 TEST_F(EventsOnBroker, an_event_has_one_letter_which_the_replay_that_handles_it_resolves) {
@@ -342,6 +402,27 @@ TEST_F(EventsOnBroker, an_operator_discards_an_outbox_event_that_the_broker_refu
     EXPECT_EQ(misspelt.error().code(), Code::kNotFound);
   };
   run(body, "20000");
+}
+
+TEST_F(EventsOnBroker, the_age_of_the_outbox_rises_while_a_row_is_stuck) {
+  run([this]() -> Task<> {
+    const auto database = co_await databases_.open("bank");
+    const auto bank = co_await bus("bank", database.get());
+    co_await database->transaction([&](sql::Transaction& tx) -> Task<> {
+      co_await bank->outbox().publish(tx, Paid{}, "k", {.topic = "orders"});
+      co_await tx.execute("update skerry_outbox set record = ?", sql::Blob{"\xff"});
+    });
+    const telemetry::Gauge age =
+        metrics_->gauge("skerry_outbox_oldest_seconds", "Age of the oldest event in the outbox");
+    co_await beside([&] { return bank->run(); },
+                    [&]() -> Task<> {
+                      co_await until([&] { return age.value() > 0; });
+                      const double first = age.value();
+                      co_await until([&] { return age.value() > first; });
+                      co_await database->execute("delete from skerry_outbox");
+                      co_await until([&] { return age.value() == 0; });
+                    });
+  });
 }
 
 TEST_F(EventsOnBroker, an_unusable_certificate_file_is_an_error) {
