@@ -39,7 +39,7 @@ Task<bool> answers_as_primary(std::shared_ptr<Node> node) {
   const Command question("ROLE");
   Reply role;
   const Result<> asked = co_await node->send({.commands = {&question, 1}, .replies = {&role, 1}}).result();
-  co_return asked&& role[0].text() == "master";
+  co_return asked.has_value() && role[0].text() == "master";
 }
 
 }  // namespace
