@@ -69,7 +69,8 @@ bool has_good_frame(std::string_view bytes) {
 }
 
 bool is_unused(std::string_view bytes) {
-  return std::ranges::all_of(bytes, [](char c) { return c == '\0'; });
+  // Each byte equals the next, which memcmp checks much faster than a loop.
+  return bytes.empty() || (bytes.front() == '\0' && bytes.starts_with(bytes.substr(1)));
 }
 
 // True when, from `at` on, some sector's part was never written.
