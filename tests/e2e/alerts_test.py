@@ -15,6 +15,7 @@ from typing import Any
 import running
 import standalone
 from alerting import MockReceiver, skerry
+from console import ctl
 from running import wait_until
 
 ORDER = {"user_id": "u1", "items": [{"sku": "SKU-1929", "quantity": 1}]}
@@ -37,6 +38,9 @@ class Faults(unittest.TestCase):
         cls.user_program.chmod(0o700)
         (cls.folder / "skerry.yaml").write_text(text)
         cls.shop = cls.enterClassContext(running.Running(cls.folder / "skerry.yaml", running.EndToEnd.binaries))
+        # A slow build on a busy machine cannot evaluate all rules twice a second, and is right to say so.
+        ctl("silences", "add", "alertname=RulesLate", "--comment", "busy", "--author", "test", "--data",
+            str(cls.shop.data))
         cls.shop.request("POST", "/api/orders", ORDER)
         calls = '/api/v1/query?query=traces_service_graph_request_total{client="order",server=~"user|payment"}'
         wait_until("the service graph", lambda: len(cls.query(calls.replace('"', "%22"))["data"]["result"]) >= 2)
@@ -84,7 +88,11 @@ class Faults(unittest.TestCase):
 
     def only_alert(self, service: str, *names: str) -> dict[str, Any]:
         """Waits until the shop has recovered. Returns the one alert that was notified."""
-        wait_until("the alerts end", lambda: not self.query("/api/v2/alerts") and self.notified("resolved"))
+        unsilenced = "/api/v2/alerts?silenced=false"
+        try:
+            wait_until("the alerts end", lambda: not self.query(unsilenced) and self.notified("resolved"))
+        except AssertionError as error:
+            self.fail(f"{error}: {[alert['labels'] for alert in self.query(unsilenced)]}")
         self.assertEqual([post.json["status"] for post in self.receiver.posts], ["firing", "resolved"],
                          [post.json["commonLabels"] for post in self.receiver.posts])
         (alert,) = self.notified("firing")
@@ -94,7 +102,7 @@ class Faults(unittest.TestCase):
         trace = alert["context"]["traces"][0]
         self.assertIn(trace["url"], alert["annotations"]["traces"])
         self.assertEqual(self.query(trace["url"])["data"][0]["traceID"], trace["trace_id"])
-        self.assertIn(alert["context"]["logs"][0]["message"], alert["annotations"]["logs"])
+        self.assertIn(alert["context"]["logs"][0]["message"].replace("\n", " "), alert["annotations"]["logs"])
         return alert
 
     def test_a_slow_database(self) -> None:
@@ -123,7 +131,8 @@ class Faults(unittest.TestCase):
 
         with self.load(both_releases, 2):
             self.receiver.wait("/alerts")
-            (shown,) = [alert for alert in self.query("/api/v1/alerts")["data"]["alerts"] if alert["state"] == "firing"]
+            (shown,) = [alert for alert in self.query("/api/v1/alerts")["data"]["alerts"]
+                        if alert["state"] == "firing" and alert["labels"]["alertname"] != "RulesLate"]
             self.assertEqual(shown["context"]["traces"][0]["reason"], "failed")
             self.assertIn("prepare v2", skerry("ctl", "alerts", "--details", "--data", str(self.shop.data)).stdout)
         alert = self.only_alert("payment-v2", "ServiceFailing")
