@@ -6,6 +6,7 @@ import statistics
 import urllib.parse
 
 import books
+import memory
 import running
 
 # Tables of work in progress, which are empty whenever the system has caught up.
@@ -32,7 +33,9 @@ def growing(samples: list[dict[str, float]]) -> list[str]:
 def of_process(name: str, pid: int) -> dict[str, float]:
     folder = pathlib.Path(f"/proc/{pid}")
     status = dict(line.split(":", 1) for line in (folder / "status").read_text().splitlines())
-    return {f"memory of {name} in MiB": int(status["RssAnon"].split()[0]) / 1024,
+    # A sanitizer holds on to what has been freed, and reports leaks itself.
+    resident = 0 if memory.is_sanitized(folder / "exe") else memory.bytes_of(pid, "RssAnon")
+    return {f"memory of {name} in MiB": resident / 2**20,
             f"threads of {name}": int(status["Threads"]),
             f"descriptors of {name}": len(list((folder / "fd").iterdir()))}
 
