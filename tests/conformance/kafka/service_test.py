@@ -273,7 +273,8 @@ def read_only_user(setup: Setup) -> None:
         assert "producer failed" not in clinic.log.read_text()
         for _ in range(30):
             answer = clinic.request("POST", "/api/events/refused")
-            assert "PERMISSION_DENIED" in answer, answer
+            assert '"INTERNAL"' in answer and "permission" not in answer.lower(), answer
+        clinic.wait_for_log("a request failed.*PERMISSION_DENIED: a Kafka producer needs the Write permission")
         assert clinic.log.read_text().count("producer failed") < 20
         clinic.request("PUT", "/api/health", "ill")
         setup.kafka.publish(setup.topic, ["first", "second"])
