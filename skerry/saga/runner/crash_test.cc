@@ -29,7 +29,8 @@ class Process {
     const Result<> ended = runtime.run([this]() -> Task<> {
       db_ = co_await databases_.open("order.db");
       world_ = co_await databases_.open("world.db");
-      Runner runner(*db_, {.lease = milliseconds(200), .sweep = milliseconds(20)});
+      // On a busy machine, so short a lease expires any number of times, and each time counts as an interruption.
+      Runner runner(*db_, {.lease = milliseconds(200), .sweep = milliseconds(20), .max_interruptions = 0});
       Barrier barrier(*world_);
       barrier_ = &barrier;
       co_await runner.create_tables();
