@@ -336,7 +336,9 @@ TEST_F(BusTest, sends_an_event_alone_after_its_batch_was_refused) {
   Cluster mock(Cluster::Kind::kMock);
   run([&mock]() -> Task<> {
     const std::string topic = mock.new_topic("orders", 1);
-    const kafka::Properties properties{{"skerry.schema.check", "false"}, {"enable.idempotence", "true"}};
+    // The environment may ask for TLS, which the mock does not speak.
+    const kafka::Properties properties{
+        {"skerry.schema.check", "false"}, {"enable.idempotence", "true"}, {"security.protocol", "PLAINTEXT"}};
     auto bus = co_await Bus::create({.brokers = mock.brokers(), .source = "order", .properties = properties});
     for (const Fault fault : {Fault::kMessageTooLarge, Fault::kInvalidRecord}) {
       mock.fail_next(kafka::testing::Api::kProduce, {fault});
