@@ -93,7 +93,7 @@ if(SKERRY_BUILD_TESTS)
   skerry_sum_pch(skerry_test_pch ${SKERRY_COMMON_HEADERS} <gtest/gtest.h>)
   target_link_libraries(skerry_test_pch PRIVATE fmt::fmt GTest::gtest)
   target_compile_options(skerry_test_pch PRIVATE ${SKERRY_TEST_OPTIONS})
-  add_library(skerry_fuzz_driver OBJECT ${PROJECT_SOURCE_DIR}/tests/fuzz/driver.cc)
+  add_library(skerry_fuzz_driver OBJECT ${CMAKE_CURRENT_LIST_DIR}/../tests/fuzz/driver.cc)
 endif()
 
 # What ThreadSanitizer has to be told of librdkafka: part of every program that links it.
