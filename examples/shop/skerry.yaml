@@ -2,9 +2,6 @@
 
 # Each service keeps its data in an SQLite file. This line moves them to PostgreSQL, with a schema for each:
 # platform: {database: "postgres://shop:${SHOP_DATABASE_PASSWORD}@127.0.0.1/shop"}
-telemetry:
-  min_free_space: 512MiB
-  alerts: {generated_rules: {platform: true}}
 gateway:
   trusted_headers: [x-forwarded-for, x-forwarded-proto]
   defaults: {preserve_host: true}
