@@ -2,6 +2,7 @@
 """No single export or query takes more than 512 MB at the default limits, and each says what it leaves out."""
 
 import concurrent.futures
+import contextlib
 import gzip
 import struct
 import time
@@ -34,8 +35,12 @@ def attribute(key: bytes, value: bytes) -> bytes:
 class CollectorMemory(standalone.Standalone):
     def setUp(self) -> None:
         super().setUp()
-        self.collector = log_collector.start_collector(self)
-        self.enterContext(memory.capped(self.collector.program.process.pid, MAX_PEAK_BYTES, MAX_MAPPED_BYTES))
+        self.start_collector()
+
+    def start_collector(self, *file: str) -> None:
+        self.collector = log_collector.start_collector(self, *file)
+        self.cap = self.enterContext(contextlib.ExitStack())
+        self.cap.enter_context(memory.capped(self.collector.program.process.pid, MAX_PEAK_BYTES, MAX_MAPPED_BYTES))
 
     def post(self, path: str, body: bytes, headers: dict[str, str] = PROTOBUF) -> running.Answer:
         return running.request(self.collector.http, "POST", path, body, headers)
@@ -89,10 +94,11 @@ class CollectorMemory(standalone.Standalone):
         self.assertIn(b"series exceed", answer.body)
 
     def test_the_traces_of_one_query_share_its_memory(self) -> None:
+        self.cap.close()
         self.collector.program.close()
         project = self.folder / "skerry.yaml"
         project.write_text("telemetry: {queries: {max_memory: 16MiB}}")
-        self.collector = log_collector.start_collector(self, str(project))
+        self.start_collector(str(project))
         ids = [bytes([n]) * 16 for n in range(1, 9)]
         consumer = b"\x30\x05" + b"".join(field(13, field(1, linked)) for linked in ids)
         padding = field(9, attribute(b"padding", b"x" * 100_000))
