@@ -29,9 +29,10 @@ class CompressedStreams(standalone.Standalone):
         self.upstream.settimeout(running.LIMIT_SECONDS)
         url = f"http://127.0.0.1:{self.upstream.getsockname()[1]}"
         project = self.folder / "skerry.yaml"
-        project.write_text(json.dumps({"gateway": {"routes": [{"path_prefix": "/", "url": url,
-                                                               "compression": compression}]}}))
-        self.gateway = self.server("gateway", str(project), SKERRY_WORKERS="4")
+        route = {"path_prefix": "/", "url": url, "compression": compression}
+        # The limit is for each worker, and the kernel decides how many of the streams a worker gets.
+        project.write_text(json.dumps({"gateway": {"max_connections_per_url": 2000, "routes": [route]}}))
+        self.gateway = self.server("gateway", str(project))
 
     def open_stream(self, events):
         """Leaves a stream open that has carried the events, and returns its encoding."""
