@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 
 #include "platform/gateway/chain/chain.h"
 #include "platform/gateway/chain/features.h"
+#include "platform/gateway/load_balancing/upstream.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/telemetry/log.h"
@@ -48,6 +50,27 @@ Task<> run_components(LiveChain chain, std::shared_ptr<Event> stopping, std::sha
   Task<> following = with_scope([&](Scope& scope) { return follow_components(std::move(chain), &scope); });
   (void)co_await race(std::move(following), until_set(std::move(stopping))).result();
   stopped->set();
+}
+
+/// The labels under which the metrics name the chain's routes and upstreams, with their values.
+std::set<std::pair<std::string_view, std::string>> metric_labels_of(const Chain& chain) {
+  std::set<std::pair<std::string_view, std::string>> labels;
+  for (const Route& route : chain.routes()) {
+    labels.insert({{"route", route.name}, {"http_route", route.name}, {"target", route.id}});
+  }
+  for (const auto& [key, entry] : chain.components()) {
+    const auto* upstream = dynamic_cast<const Upstream*>(entry.component.get());
+    if (upstream != nullptr) labels.insert({{"service", upstream->name()}, {"target", upstream->name()}});
+  }
+  return labels;
+}
+
+void retire_removed_series(const Chain& previous, const Chain& next, telemetry::Metrics& metrics) {
+  auto removed = metric_labels_of(previous);
+  for (const auto& label : metric_labels_of(next)) {
+    if (removed.erase(label) == 0) metrics.restore(label.first, label.second);
+  }
+  for (const auto& [label, value] : removed) metrics.retire(label, value);
 }
 
 }  // namespace
@@ -100,6 +123,7 @@ Result<> Gateway::reconfigure(GatewayOptions options) {
   options.server = previous->options().server;
   Result<std::unique_ptr<const Chain>> next = Chain::make(std::move(options), metrics_, previous->components());
   if (!next) return fail(std::move(next));
+  retire_removed_series(*previous, **next, metrics_);
   chain_.set(*std::move(next));
   return {};
 }

@@ -168,6 +168,10 @@ MetricCallback Metrics::add_callback(MetricType type, std::string_view name, std
   return {registry_.get(), id};
 }
 
+void Metrics::retire(std::string_view label, std::string_view value) { registry_->retire(label, value); }
+
+void Metrics::restore(std::string_view label, std::string_view value) { registry_->restore(label, value); }
+
 std::vector<MetricSnapshot> Metrics::snapshot() const {
   return registry_->options().enabled ? registry_->snapshot() : std::vector<MetricSnapshot>();
 }

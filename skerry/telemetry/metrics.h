@@ -215,6 +215,13 @@ class Metrics {
   MetricCallback gauge_callback(std::string_view name, std::string_view help, Labels labels,
                                 std::function<double()> read);
 
+  /// Says that a label's value is no longer in use, such as a tenant that has left. Counters and histograms with that
+  /// value are left out once they have not changed for two minutes, and then make room for other series. Their handles
+  /// stay valid, so a metric holds at most ten times its limit of series, including the retired ones.
+  void retire(std::string_view label, std::string_view value);
+  /// Undoes retire(). The series go on from their last values.
+  void restore(std::string_view label, std::string_view value);
+
   /// Returns all metrics, sorted by name.
   std::vector<MetricSnapshot> snapshot() const;
   /// Returns a snapshot in the Prometheus text format 0.0.4.

@@ -132,6 +132,46 @@ TEST_F(MetricsTest, a_new_series_past_the_limit_is_counted_as_overflow) {
   EXPECT_EQ(text.find("u5"), std::string::npos);
 }
 
+class RetiredSeries : public ::testing::Test {
+ protected:
+  RetiredSeries() { skerry::internal::set_thread_clock(&clock_); }
+  ~RetiredSeries() override { skerry::internal::set_thread_clock(nullptr); }
+  /// The text of the second of two scrapes that are this far apart.
+  std::string text_after(int seconds) {
+    (void)metrics_.text();
+    clock_.steady += std::chrono::seconds(seconds);
+    return metrics_.text();
+  }
+
+  skerry::internal::SimulatedClock clock_;
+  Metrics metrics_{{.max_series_per_metric = 2, .process_metrics = false}};
+  CounterFamily orders_ = metrics_.counters("orders_total", "Orders", {"tenant"});
+};
+
+TEST_F(RetiredSeries, end_two_minutes_after_their_last_change) {
+  const Counter gone = orders_.with({"gone"});
+  orders_.with({"stays"}).increment();
+  metrics_.retire("tenant", "gone");
+  metrics_.retire("region", "stays");
+  metrics_.histogram("wait_seconds", "Wait", {{"tenant", "gone"}}).observe(1);
+  EXPECT_TRUE(text_after(119).contains("wait_seconds_count{tenant=\"gone\"} 1"));
+  EXPECT_FALSE(text_after(1).contains("gone"));
+  EXPECT_TRUE(metrics_.text().contains("stays"));
+  gone.increment();
+  EXPECT_TRUE(text_after(119).contains("orders_total{tenant=\"gone\"} 1"));
+  EXPECT_FALSE(text_after(1).contains("gone"));
+  metrics_.restore("tenant", "gone");
+  EXPECT_TRUE(text_after(3600).contains("orders_total{tenant=\"gone\"} 1"));
+}
+
+TEST_F(RetiredSeries, make_room_for_others_up_to_ten_times_the_limit) {
+  for (int tenant = 0; tenant <= 20; ++tenant) {
+    orders_.with({std::to_string(tenant)}).increment();
+    metrics_.retire("tenant", std::to_string(tenant));
+    EXPECT_EQ(text_after(120).contains("overflow"), tenant == 20) << tenant;
+  }
+}
+
 TEST_F(MetricsTest, callbacks_run_on_collection_until_unregistered) {
   double depth = 4;
   {

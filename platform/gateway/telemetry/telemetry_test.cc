@@ -3,6 +3,7 @@
 // Request telemetry: a single trace from client through gateway to service, and counters.
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/telemetry/span_data.h"
+#include "skerry/telemetry/testing/lasting_series.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
@@ -118,6 +119,24 @@ TEST(GatewayRecords, returns_trace_id_even_for_malformed_requests) {
       EXPECT_EQ(id.size(), 32U) << bytes;
       if (response.head.status != 200) EXPECT_NE(response.body.find(id), std::string::npos) << response.body;
     }
+  });
+}
+
+TEST(GatewayRecords, ends_the_series_of_a_removed_route_until_it_returns) {
+  with_gateway([](Fixture* fixture) -> Task<> {
+    co_await fixture->serve("order", echo_fields);
+    co_await fixture->serve("preview", echo_fields);
+    const std::vector<Route> routes{{.path_prefix = "/api", .service = "order"},
+                                    {.path_prefix = "/preview", .service = "preview"}};
+    co_await fixture->start({.routes = routes});
+    for (const char* target : {"/preview", "/api"}) EXPECT_EQ((co_await fixture->ask("GET", target)).status, 200);
+    co_await fixture->gateway->set_routes({routes[0]});
+    const std::string without = telemetry::lasting_series(fixture->telemetry.metrics());
+    EXPECT_FALSE(without.contains("route=\"/preview\"") || without.contains("service=\"preview\"")) << without;
+    EXPECT_TRUE(without.contains("gateway_requests_total{route=\"/api\"")) << without;
+    co_await fixture->gateway->set_routes(routes);
+    const std::string with = telemetry::lasting_series(fixture->telemetry.metrics());
+    EXPECT_TRUE(with.contains("http_route=\"/preview\"") && with.contains("service=\"preview\"")) << with;
   });
 }
 

@@ -4,7 +4,8 @@
 namespace skerry::platform::kafka {
 
 BrokerMetrics::BrokerMetrics(telemetry::Metrics& metrics, const log::LogStore& store, GroupCoordinator& groups)
-    : requests_(metrics.counters("kafka_network_requestmetrics_requests_total", "Requests handled", {"request"})),
+    : metrics_(metrics),
+      requests_(metrics.counters("kafka_network_requestmetrics_requests_total", "Requests handled", {"request"})),
       request_time_(metrics.histograms(
           "kafka_network_requestmetrics_totaltime_seconds",
           "Seconds from request to response, including waits for records and group members", {"request"})),

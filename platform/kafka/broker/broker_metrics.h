@@ -24,6 +24,8 @@ class BrokerMetrics {
   void request_answered(const protocol::Api& api, std::chrono::nanoseconds time);
   void produced(const std::string& topic, std::int64_t records, std::size_t bytes);
   void fetched(const std::string& topic, std::size_t bytes);
+  void topic_created(const std::string& topic) { metrics_.restore("topic", topic); }
+  void topic_deleted(const std::string& topic) { metrics_.retire("topic", topic); }
   /// Counts an error returned for a partition or topic.
   void refused(protocol::ErrorCode code);
   void connection_opened() { connections_.add(1); }
@@ -33,6 +35,7 @@ class BrokerMetrics {
   void add_store(telemetry::Metrics& metrics, const log::LogStore& store);
   void add_groups(telemetry::Metrics& metrics, GroupCoordinator& groups);
 
+  telemetry::Metrics& metrics_;
   telemetry::CounterFamily requests_;
   telemetry::HistogramFamily request_time_;
   telemetry::CounterFamily errors_;

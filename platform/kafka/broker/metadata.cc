@@ -56,6 +56,7 @@ Task<log::Topic> find_or_create_topic(Broker& broker, std::string name) {
   Result<log::Topic> made =
       co_await broker.store.create_topic({.name = name, .partitions = broker.options.default_partitions, .configs = {}})
           .result();
+  if (made) broker.metrics.topic_created(name);
   // Another request may have created the topic concurrently.
   if (!made && protocol::error_code_of(made.error()) == ErrorCode::kTopicAlreadyExists)
     if (auto topic = broker.store.topic(name)) co_return *std::move(topic);

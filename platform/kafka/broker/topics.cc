@@ -147,6 +147,7 @@ Task<CreateTopicsResponse> handle(Broker& broker, Caller, CreateTopicsRequest re
     }
     Result<log::Topic> made = co_await create(broker, *std::move(spec), request.validate_only).result();
     if (made) {
+      if (!request.validate_only) broker.metrics.topic_created(topic.name);
       describe(broker, *made, answer);
     } else {
       refuse(broker, answer, made.error());
@@ -162,7 +163,11 @@ Task<protocol::DeleteTopicsResponse> handle(Broker& broker, Caller, protocol::De
     response.topics.push_back({.name = std::move(topic.name), .topic_id = topic.topic_id});
   for (auto& answer : response.topics) {
     const Result<> deleted = co_await delete_topic(broker, &answer).result();
-    if (!deleted) refuse(broker, answer, deleted.error());
+    if (deleted) {
+      broker.metrics.topic_deleted(answer.name.value_or(""));
+    } else {
+      refuse(broker, answer, deleted.error());
+    }
   }
   co_return response;
 }

@@ -6,6 +6,7 @@
 #include "platform/kafka/broker/handlers.h"
 #include "platform/kafka/protocol/errors.h"
 #include "platform/kafka/testing/server_fixture.h"
+#include "skerry/telemetry/testing/lasting_series.h"
 
 namespace skerry::platform::kafka {
 namespace {
@@ -88,6 +89,22 @@ TEST(KafkaTopics, are_deleted_with_their_records) {
     EXPECT_EQ(produced.base_offset, 0);
     const auto fetched = co_await fetch(client, fetch_request("t", 0));
     EXPECT_EQ(values_of(fetched), std::vector<std::string>{"new"});
+  });
+}
+
+TEST(KafkaTopics, have_series_only_while_they_exist) {
+  const disk::TemporaryDirectory directory;
+  telemetry::Metrics metrics;
+  ServerOptions options = options_in(directory.path());
+  options.metrics = &metrics;
+  run_with_client(std::move(options), [&](TestClient& client) -> Task<> {
+    for (const bool is_created_by_request : {false, true, false}) {
+      if (is_created_by_request) (void)co_await create_topic(client, "t", 1);
+      (void)co_await produce(client, "t", {{.key = "k", .value = "v"}});
+      EXPECT_TRUE(telemetry::lasting_series(metrics).contains("topic=\"t\""));
+      (void)co_await client.call<DeleteTopicsResponse>(DeleteTopicsRequest{.names = {"t"}}, 5);
+      EXPECT_FALSE(telemetry::lasting_series(metrics).contains("topic=\"t\""));
+    }
   });
 }
 

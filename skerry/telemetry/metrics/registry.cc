@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <numeric>
 
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
@@ -14,6 +15,11 @@
 
 namespace skerry::telemetry::internal {
 namespace {
+
+/// Long enough for a scraper to see a retired series' last value.
+constexpr std::chrono::minutes kRetiredSeriesLinger{2};
+/// A metric's limit with its retired series, as a multiple of the limit without them.
+constexpr std::size_t kRetiredSeriesFactor = 10;
 
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; }
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
@@ -171,7 +177,7 @@ MetricCell& MetricFamily::insert(Texts values) {
   const std::unique_lock lock(mutex_);
   const auto found = cells_.find(owned);
   if (found != cells_.end()) return *found->second;
-  if (cells_.size() >= max_series_) {
+  if (cells_.size() - ended_ >= max_series_ || cells_.size() / kRetiredSeriesFactor >= max_series_) {
     overflowed_.fetch_add(1, std::memory_order_relaxed);
     owned.assign(label_names_.size(), "overflow");
   }
@@ -191,16 +197,37 @@ bool MetricFamily::remove_callback(std::uint64_t id) {
   return std::erase_if(callbacks_, [&](const Callback& callback) { return callback.id == id; }) > 0;
 }
 
-MetricSnapshot MetricFamily::snapshot() const {
+bool MetricFamily::has_ended(const MetricCell* cell, const MetricSnapshot::Sample& sample,
+                             const RetiredValues& retired) {
+  bool is_retired = false;
+  for (std::size_t i = 0; i < label_names_.size() && !is_retired; ++i) {
+    const auto values = retired.find(label_names_[i]);
+    is_retired = values != retired.end() && values->second.contains(sample.label_values[i]);
+  }
+  if (!is_retired || type_ == MetricType::kGauge) {
+    last_changes_.erase(cell);
+    return false;
+  }
+  const std::uint64_t observations = std::reduce(sample.bucket_counts.begin(), sample.bucket_counts.end());
+  const LastChange now{sample.value + static_cast<double>(observations), steady_now()};
+  LastChange& last = last_changes_.try_emplace(cell, now).first->second;
+  if (last.total != now.total) last = now;
+  return now.seen - last.seen >= kRetiredSeriesLinger;
+}
+
+MetricSnapshot MetricFamily::snapshot(const RetiredValues& retired) {
   MetricSnapshot snapshot{name_, help_, type_, label_names_, bounds_, {}};
   {
+    const std::lock_guard noting(last_changes_mutex_);
     const std::shared_lock lock(mutex_);
     snapshot.samples.reserve(cells_.size());
     for (const auto& [values, cell] : cells_) {
       MetricSnapshot::Sample& sample = snapshot.samples.emplace_back();
       sample.label_values = values;
       cell->read(sample);
+      if (has_ended(cell.get(), sample, retired)) snapshot.samples.pop_back();
     }
+    ended_ = cells_.size() - snapshot.samples.size();
   }
   {
     const std::lock_guard lock(callback_mutex_);
@@ -241,7 +268,25 @@ void MetricsRegistry::remove_callback(std::uint64_t id) {
   }
 }
 
+void MetricsRegistry::retire(std::string_view label, std::string_view value) {
+  const std::lock_guard lock(retired_mutex_);
+  auto& values = retired_[std::string(label)];
+  // Further values keep their series, which then count against the limit.
+  if (values.size() / kRetiredSeriesFactor >= options_.max_series_per_metric) return;
+  values.insert(bounded_text(value, kMaxLabelValueBytes));
+}
+
+void MetricsRegistry::restore(std::string_view label, std::string_view value) {
+  const std::lock_guard lock(retired_mutex_);
+  const auto values = retired_.find(label);
+  if (values != retired_.end()) values->second.erase(bounded_text(value, kMaxLabelValueBytes));
+}
+
 std::vector<MetricSnapshot> MetricsRegistry::snapshot() const {
+  const RetiredValues retired = [&] {
+    const std::lock_guard lock(retired_mutex_);
+    return retired_;
+  }();
   std::vector<MetricSnapshot> snapshots;
   MetricSnapshot refused{"skerry_metrics_series_refused_total",
                          "Series lookups counted under \"overflow\" because the metric reached its series limit",
@@ -252,7 +297,7 @@ std::vector<MetricSnapshot> MetricsRegistry::snapshot() const {
   {
     const std::shared_lock lock(mutex_);
     for (const auto& [name, family] : families_) {
-      snapshots.push_back(family->snapshot());
+      snapshots.push_back(family->snapshot(retired));
       if (family->overflowed() == 0) continue;
       refused.samples.push_back({{name}, static_cast<double>(family->overflowed()), {}, 0});
     }

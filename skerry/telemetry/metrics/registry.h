@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <shared_mutex>
 #include <span>
 #include <string>
@@ -28,6 +29,9 @@ inline constexpr unsigned kMaxShards = 16;
 
 /// Label names or values, held by the caller.
 using Texts = std::span<const std::string_view>;
+
+/// The values that are no longer in use, by label name.
+using RetiredValues = std::map<std::string, std::set<std::string, std::less<>>, std::less<>>;
 
 /// The number of shards per cell: two per CPU, up to kMaxShards.
 unsigned shard_count();
@@ -129,7 +133,7 @@ class MetricFamily {
   MetricCell& cell(Texts values);
   void add_callback(std::uint64_t id, std::vector<std::string> label_values, std::function<double()> read);
   bool remove_callback(std::uint64_t id);
-  MetricSnapshot snapshot() const;
+  MetricSnapshot snapshot(const RetiredValues& retired);
   /// The number of lookups that were redirected to the overflow series.
   std::uint64_t overflowed() const { return overflowed_.load(std::memory_order_relaxed); }
   const std::string& name() const { return name_; }
@@ -157,6 +161,11 @@ class MetricFamily {
     std::vector<std::string> label_values;
     std::function<double()> read;
   };
+  struct LastChange {
+    double total;
+    std::chrono::steady_clock::time_point seen;
+  };
+  bool has_ended(const MetricCell* cell, const MetricSnapshot::Sample& sample, const RetiredValues& retired);
   MetricCell& insert(Texts values);
   std::unique_ptr<MetricCell> make_cell() const;
 
@@ -169,6 +178,11 @@ class MetricFamily {
   std::atomic<std::uint64_t> overflowed_{0};
   mutable std::shared_mutex mutex_;
   std::unordered_map<std::vector<std::string>, std::unique_ptr<MetricCell>, HashValues, EqualValues> cells_;
+  /// The cells that the last snapshot left out.
+  std::atomic<std::size_t> ended_{0};
+  std::mutex last_changes_mutex_;
+  /// Only for the cells with a retired value.
+  std::unordered_map<const MetricCell*, LastChange> last_changes_;
   mutable std::mutex callback_mutex_;
   std::vector<Callback> callbacks_;
 };
@@ -182,6 +196,8 @@ class MetricsRegistry {
                        const Buckets& bounds);
   std::uint64_t next_callback_id() { return next_callback_id_.fetch_add(1, std::memory_order_relaxed); }
   void remove_callback(std::uint64_t id);
+  void retire(std::string_view label, std::string_view value);
+  void restore(std::string_view label, std::string_view value);
   std::vector<MetricSnapshot> snapshot() const;
 
  private:
@@ -189,6 +205,9 @@ class MetricsRegistry {
   std::atomic<std::uint64_t> next_callback_id_{1};
   mutable std::shared_mutex mutex_;
   std::map<std::string, std::unique_ptr<MetricFamily>, std::less<>> families_;
+  /// Never held during a callback, so that the owner of one may retire a value under its own lock.
+  mutable std::mutex retired_mutex_;
+  RetiredValues retired_;
 };
 
 }  // namespace skerry::telemetry::internal
