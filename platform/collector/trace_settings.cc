@@ -47,6 +47,7 @@ Result<> SpanMetricsSettings::validate() const {
   if (interval < std::chrono::milliseconds(100) || interval > std::chrono::minutes(2)) {
     return fail(invalid_field("interval", "expected 100ms to 2m"));
   }
+  if (idle_timeout < interval) return fail(invalid_field("idle_timeout", "expected at least the interval"));
   if (max_operations == 0) return fail(invalid_field("max_operations", "expected at least 1"));
   if (max_total_operations == 0) return fail(invalid_field("max_total_operations", "expected at least 1"));
   if (max_edges == 0) return fail(invalid_field("max_edges", "expected at least 1"));

@@ -46,6 +46,8 @@ BOOST_DESCRIBE_STRUCT(TraceSettings, (), (retention, quota, total_quota, min_fre
 struct SpanMetricsSettings {
   bool enabled = true;
   std::chrono::milliseconds interval = std::chrono::seconds(15);
+  /// The series of an operation or an edge end after this long without a span.
+  std::chrono::milliseconds idle_timeout = std::chrono::minutes(15);
   /// Combinations of span name, kind and status per service. Further span names are counted as "other".
   std::size_t max_operations = 250;
   /// Of all services, and the edges of the service graph. Beyond them, only `kept_services` get further ones.
@@ -56,7 +58,8 @@ struct SpanMetricsSettings {
 
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(SpanMetricsSettings, (), (enabled, interval, max_operations, max_total_operations, max_edges))
+BOOST_DESCRIBE_STRUCT(SpanMetricsSettings, (),
+                      (enabled, interval, idle_timeout, max_operations, max_total_operations, max_edges))
 
 struct AnomalySettings {
   /// Whether the highest scores of each window are recorded as annotations.

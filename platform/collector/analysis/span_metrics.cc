@@ -83,15 +83,16 @@ std::vector<MetricMetadata> span_metrics_metadata() {
 // Turns one row into points.
 class SpanMetrics::Writer {
  public:
-  Writer(Labels labels, Row& row, Timestamp previous, Timestamp now, std::vector<MetricPoint>& out)
+  Writer(Labels labels, Row& row, Timestamp previous, Timestamp now, std::chrono::milliseconds idle_timeout,
+         std::vector<MetricPoint>& out)
       : labels_(std::move(labels)),
-        row_(row),
         is_new_(std::exchange(row.is_new, false)),
+        has_ended_(!is_new_ && now - row.last_used > idle_timeout.count()),
         previous_(previous),
         now_(now),
         out_(out) {}
 
-  bool has_ended() const { return !is_new_ && now_ - row_.last_used > kSpanMetricsIdleTimeout.count(); }
+  bool has_ended() const { return has_ended_; }
 
   void counter(std::string_view name, double value) {
     labels_.set(kMetricNameLabel, name);
@@ -118,8 +119,8 @@ class SpanMetrics::Writer {
 
  private:
   Labels labels_;
-  const Row& row_;
   const bool is_new_;
+  const bool has_ended_;
   const Timestamp previous_;
   const Timestamp now_;
   std::vector<MetricPoint>& out_;
@@ -242,7 +243,7 @@ std::map<std::string, std::vector<MetricPoint>> SpanMetrics::collect(Timestamp n
                      {"span_name", span_name},
                      {"span_kind", OtlpSpan::SpanKind_Name(kind)},
                      {"status_code", OtlpStatus::StatusCode_Name(status)}},
-                    it->second, previous, now, out);
+                    it->second, previous, now, settings_.idle_timeout, out);
       writer.counter(kCallsMetric, it->second.server.count);
       writer.histogram(kLatencyMetric, it->second.server);
       if (status == OtlpStatus::STATUS_CODE_ERROR) writer.counter(kUnsampledErrorsMetric, it->second.failures);
@@ -251,7 +252,7 @@ std::map<std::string, std::vector<MetricPoint>> SpanMetrics::collect(Timestamp n
     }
     for (auto it = service.edges.begin(); it != service.edges.end();) {
       const auto& [server, type] = it->first;
-      Writer writer(edge_labels(name, server, type), it->second, previous, now, out);
+      Writer writer(edge_labels(name, server, type), it->second, previous, now, settings_.idle_timeout, out);
       writer.counter(kEdgeCallsMetric, it->second.server.count);
       writer.counter(kEdgeFailuresMetric, it->second.failures);
       writer.histogram(kEdgeServerMetric, it->second.server);

@@ -28,7 +28,6 @@ namespace skerry::platform::collector {
 
 /// A client's further virtual nodes and databases are counted as "other".
 inline constexpr std::size_t kMaxPeersPerService = 50;
-inline constexpr std::chrono::milliseconds kSpanMetricsIdleTimeout = std::chrono::minutes(15);
 
 struct MetricPoint {
   Labels labels;

@@ -103,6 +103,16 @@ TEST_F(SpanMetricsTest, too_many_span_names_are_counted_together_until_old_ones_
   EXPECT_EQ(query(by_name), Rows{"GET /new 1"});
 }
 
+TEST_F(SpanMetricsTest, the_idle_timeout_is_a_setting) {
+  SpanMetrics brief({.idle_timeout = std::chrono::minutes(1)}, now_);
+  brief.add(fixtures::make_request("order", {{.kind = kInternal}}), now_);
+  for (const Timestamp idle : {30'000, 60'000, 61'000}) {
+    EXPECT_EQ(is_stale_marker(brief.collect(now_ + idle).at("order").back().sample.value), idle > 60'000) << idle;
+  }
+  EXPECT_TRUE(brief.collect(now_ + 90'000).empty());
+  EXPECT_FALSE(SpanMetricsSettings{.idle_timeout = std::chrono::seconds(1)}.validate());
+}
+
 TEST_F(SpanMetricsTest, too_many_services_are_dropped_and_counted) {
   for (std::size_t i = 0; i < SpanMetricsSettings().max_total_operations + 5; ++i)
     add(std::to_string(i), {{.kind = kInternal}});

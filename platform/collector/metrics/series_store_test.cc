@@ -298,6 +298,20 @@ TEST_F(SeriesStoreTest, old_data_leaves_memory_and_then_the_disk) {
   EXPECT_EQ(disk_->used_bytes(), 0U);
 }
 
+TEST_F(SeriesStoreTest, a_retention_of_minutes_takes_effect) {
+  settings_.retention = 10min;
+  reopen();
+  ASSERT_EQ(scrape("visitor", 1, 1), 1U);
+  for (int minute = 0; minute < 60; ++minute, pass(1min)) {
+    ASSERT_EQ(scrape("order", 1, minute), 1U);
+    store_->maintain();
+    EXPECT_GE(std::ssize(samples_of("order")), std::min(minute + 1, 10));
+    EXPECT_LE(samples_of("order").size(), 16U);
+  }
+  EXPECT_TRUE(samples_of("visitor").empty());
+  EXPECT_EQ(store_->statistics().active_series, 1U);
+}
+
 TEST_F(SeriesStoreTest, a_full_disk_rejects_writes_until_there_is_space) {
   ASSERT_EQ(scrape("order", 5, 1), 5U);
   disk_->set_capacity(disk_->used_bytes() + 10);

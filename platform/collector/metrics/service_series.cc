@@ -33,6 +33,9 @@ constexpr std::uint64_t kUnsavedShares = 32;
 
 std::size_t reserve_beyond(std::size_t max_series) { return std::max<std::size_t>(1000, max_series / 10); }
 
+// Only blocks expire, so a head must end well within the retention.
+Timestamp block_span(const MetricsSettings& settings) { return std::min(kBlockSpan, settings.retention.count() / 2); }
+
 std::string metadata_text(std::string_view text) {
   std::string valid;
   append_valid_utf8(valid, text.substr(0, kMaxMetadataTextBytes));
@@ -105,7 +108,7 @@ bool ServiceSeries::is_cut_due(Timestamp now) const {
       (ended >= kMinEndedSeries || 2 * head_->index().memory_bytes() >= room(0).max_index_bytes)) {
     return true;
   }
-  if (log_->bytes() >= max_log_bytes_ || now - opened_ >= kBlockSpan) return true;
+  if (log_->bytes() >= max_log_bytes_ || now - opened_ >= block_span(context_.settings)) return true;
   return head_->samples() >= std::max(kMinBlockSamples, kMinBlockSamplesPerSeries * head_->index().size()) &&
          head_->range().to - head_->range().from >= kBlockSpan;
 }
@@ -121,7 +124,7 @@ Result<> ServiceSeries::cut(Timestamp now) {
     if (!written) return fail(std::move(written));
     block = *std::move(written);
     // A sender of history is active at the time of its samples.
-    if (now - opened_ < kBlockSpan) active_at = std::min(now, head_->range().to);
+    if (now - opened_ < block_span(context_.settings)) active_at = std::min(now, head_->range().to);
   }
   std::unique_ptr<Head> next =
       head_->successor(active_at - kActiveSeriesWindow, has_clock_gone_back(now) ? now - 1 : INT64_MAX);
@@ -251,7 +254,8 @@ Result<> ServiceSeries::maintain(Timestamp now) {
   const std::scoped_lock writing(write_mutex_);
   {
     const std::unique_lock lock(read_mutex_);
-    std::erase_if(metadata_, [&](const auto& entry) { return now - entry.second.seen > kBlockSpan; });
+    const Timestamp max_age = std::min(kBlockSpan, context_.settings.retention.count());
+    std::erase_if(metadata_, [&](const auto& entry) { return now - entry.second.seen > max_age; });
     if (std::abs(now - retired_at_) >= kActiveSeriesWindow) {
       retired_at_ = now;
       head_->retire_idle_series();

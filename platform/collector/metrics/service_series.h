@@ -24,7 +24,7 @@ namespace skerry::platform::collector::tsdb {
 
 inline constexpr std::string_view kLogSuffix = ".wal";
 inline constexpr std::string_view kBlockSuffix = ".block";
-/// How much time a head covers before it becomes a block.
+/// How much time a head covers at most before it becomes a block.
 inline constexpr Timestamp kBlockSpan = 2 * 60 * 60 * 1000;
 inline constexpr std::size_t kMaxMetadataPerService = 4096;
 
