@@ -39,6 +39,14 @@ CRASHING, RESTARTING, LASTING = ("payment", "logistics"), ("inventory", "points"
 WITH_TABLES = ("order", "user", "inventory", "payment", "points", "logistics")
 HISTORY_KEY = re.compile("/skerry/config-(history|timeline|content)/")
 ROUTES = "  routes:\n"
+# The stores index what they keep, and by default take hours to fill. With these times they are full after a few
+# minutes, and from then on must give back as much as they take.
+METRICS = "  metrics: {"
+SHORT_RETENTION = """\
+  traces: {retention: 3m}
+  logs: {retention: 3m}
+  analysis: {span_metrics: {idle_timeout: 1m}}
+  metrics: {retention: 3m, """
 
 
 class Soak(on_events.WithShop):
@@ -48,6 +56,8 @@ class Soak(on_events.WithShop):
         example = running.ROOT / "examples/shop"
         (folder / "reports").symlink_to(example / "reports")
         cls.text = (example / "extended.yaml").read_text().replace("idle_timeout: 5s", "idle_timeout: 1s")
+        assert cls.text.count(METRICS) == 1
+        cls.text = cls.text.replace(METRICS, SHORT_RETENTION)
         (folder / "skerry.yaml").write_text(cls.text)
         cls.shop = cls.enterClassContext(Running(folder / "skerry.yaml", running.EndToEnd.binaries))
         on_events.wait_for_copies(cls.shop)
@@ -208,7 +218,7 @@ class Soak(on_events.WithShop):
                   f"{samples[-1]['memory of the platform in MiB']:.0f} MiB in the platform", flush=True)
         for name in samples[0]:
             print(f"{name}: from {samples[0][name]:.0f} to {samples[-1][name]:.0f}")
-        self.assertEqual(growth.growing(samples), [])
+        self.assertFalse(growth.growing(samples))
 
 
 class Growth(unittest.TestCase):
