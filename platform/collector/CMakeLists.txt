@@ -1,25 +1,25 @@
 add_subdirectory(alerts)
 add_subdirectory(logs)
 add_subdirectory(metrics)
-add_subdirectory(promql)
-add_subdirectory(scrape)
+add_subdirectory(metrics/promql)
+add_subdirectory(metrics/scrape)
 add_subdirectory(settings)
 add_subdirectory(storage)
-add_subdirectory(store)
-add_subdirectory(query)
+add_subdirectory(traces/store)
+add_subdirectory(traces/jaeger)
 add_subdirectory(analysis)
-add_subdirectory(requests)
+add_subdirectory(traces/requests)
 
 skerry_library(platform_collector
   SRCS
     collector.cc
-    lineage/event_span.cc
-    lineage/flow_trace.cc
-    lineage/lineage.cc
-    lineage/lineage_json.cc
+    traces/lineage/event_span.cc
+    traces/lineage/flow_trace.cc
+    traces/lineage/lineage.cc
+    traces/lineage/lineage_json.cc
     otlp/otlp_decode.cc
     otlp/otlp_receiver.cc
-    query/query_api.cc
+    traces/query_api.cc
     parts/background_tasks.cc
     telemetry_settings.cc
     alerts/stored_evidence.cc
@@ -37,13 +37,13 @@ skerry_library(platform_collector
   PRIVATE_DEPS skerry::auth skerry::config_store
   TESTS
     collector_test.cc
-    lineage/event_span_test.cc
-    lineage/lineage_api_test.cc
-    lineage/lineage_test.cc
+    traces/lineage/event_span_test.cc
+    traces/lineage/lineage_api_test.cc
+    traces/lineage/lineage_test.cc
     otlp/otlp_decode_test.cc
     otlp/otlp_grpc_test.cc
     otlp/otlp_http_test.cc
-    query/query_api_test.cc
+    traces/query_api_test.cc
     telemetry_settings_test.cc
     trace_settings_test.cc
   TEST_DEPS skerry::config skerry::disk skerry::otlp)

@@ -5,8 +5,8 @@
 
 #include <gtest/gtest.h>
 
-#include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/otlp/connect.h"

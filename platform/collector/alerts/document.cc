@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "platform/collector/promql/literals.h"
+#include "platform/collector/metrics/promql/literals.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/json.h"
 #include "skerry/config/yaml.h"

@@ -9,8 +9,8 @@
 
 #include "platform/collector/analysis/anomalies.h"
 #include "platform/collector/logs/log_store.h"
-#include "platform/collector/promql/engine.h"
-#include "platform/collector/store/trace_store.h"
+#include "platform/collector/metrics/promql/engine.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/timeout.h"
 #include "skerry/config/history.h"

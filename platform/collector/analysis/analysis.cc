@@ -8,7 +8,7 @@
 #include "platform/collector/analysis/endpoints.h"
 #include "platform/collector/analysis/jaeger_monitor.h"
 #include "platform/collector/analysis/span_metrics.h"
-#include "platform/collector/query/jaeger_json.h"
+#include "platform/collector/traces/jaeger/jaeger_json.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/check.h"

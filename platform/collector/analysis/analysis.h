@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "platform/collector/metrics/series_store.h"
-#include "platform/collector/store/trace_store.h"
 #include "platform/collector/trace_settings.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/http/routes.h"

@@ -10,7 +10,7 @@
 #include "platform/collector/analysis/anomaly_recorder.h"
 #include "platform/collector/analysis/log_anomalies.h"
 #include "platform/collector/logs/log_store.h"
-#include "platform/collector/promql/memory_storage.h"
+#include "platform/collector/metrics/promql/memory_storage.h"
 #include "skerry/base/clock.h"
 #include "skerry/disk/memory_disk.h"
 

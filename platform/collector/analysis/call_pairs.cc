@@ -4,7 +4,7 @@
 #include <initializer_list>
 #include <utility>
 
-#include "platform/collector/requests/request_summary.h"
+#include "platform/collector/traces/requests/request_summary.h"
 #include "skerry/telemetry/attribute.h"
 
 namespace skerry::platform::collector {

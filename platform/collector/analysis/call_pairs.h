@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "platform/collector/metrics/series_storage.h"
-#include "platform/collector/store/stored_span.h"
+#include "platform/collector/traces/store/stored_span.h"
 
 namespace skerry::platform::collector {
 

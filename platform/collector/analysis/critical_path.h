@@ -5,7 +5,7 @@
 #pragma once
 
 #include "platform/collector/analysis_reports.h"
-#include "platform/collector/store/stored_span.h"
+#include "platform/collector/traces/store/stored_span.h"
 
 namespace skerry::platform::collector {
 

@@ -15,7 +15,7 @@
 #include "platform/collector/analysis/critical_path.h"
 #include "platform/collector/analysis/parameters.h"
 #include "platform/collector/analysis/release_comparison.h"
-#include "platform/collector/promql/engine.h"
+#include "platform/collector/metrics/promql/engine.h"
 #include "skerry/base/json.h"
 #include "skerry/base/json_writer.h"
 

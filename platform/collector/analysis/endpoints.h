@@ -7,8 +7,8 @@
 #include <string>
 
 #include "platform/collector/metrics/series_storage.h"
-#include "platform/collector/store/trace_store.h"
 #include "platform/collector/trace_settings.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/base/result.h"
 #include "skerry/http/uri.h"
 

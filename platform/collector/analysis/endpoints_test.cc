@@ -7,7 +7,7 @@
 #include "platform/collector/analysis/anomaly_recorder.h"
 #include "platform/collector/analysis/jaeger_monitor.h"
 #include "platform/collector/analysis/span_metrics.h"
-#include "platform/collector/promql/memory_storage.h"
+#include "platform/collector/metrics/promql/memory_storage.h"
 #include "platform/collector/testing/spans.h"
 #include "skerry/base/json.h"
 

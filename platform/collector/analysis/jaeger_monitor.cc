@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "platform/collector/analysis/parameters.h"
-#include "platform/collector/promql/engine.h"
-#include "platform/collector/promql/literals.h"
+#include "platform/collector/metrics/promql/engine.h"
+#include "platform/collector/metrics/promql/literals.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::collector {

@@ -5,7 +5,7 @@
 
 #include <charconv>
 
-#include "platform/collector/promql/literals.h"
+#include "platform/collector/metrics/promql/literals.h"
 
 namespace skerry::platform::collector {
 

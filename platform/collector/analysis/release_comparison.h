@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "platform/collector/analysis_reports.h"
-#include "platform/collector/store/stored_span.h"
-#include "platform/collector/store/trace_query.h"
+#include "platform/collector/traces/store/stored_span.h"
+#include "platform/collector/traces/store/trace_query.h"
 
 namespace skerry::platform::collector {
 

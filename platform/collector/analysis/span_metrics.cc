@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "platform/collector/storage/clock_jumps.h"
-#include "platform/collector/store/segment_format.h"
+#include "platform/collector/traces/store/segment_format.h"
 #include "skerry/telemetry/attribute.h"
 
 namespace skerry::platform::collector {

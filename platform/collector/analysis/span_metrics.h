@@ -21,8 +21,8 @@
 
 #include "platform/collector/analysis/call_pairs.h"
 #include "platform/collector/metrics/series_storage.h"
-#include "platform/collector/store/trace_store.h"
 #include "platform/collector/trace_settings.h"
+#include "platform/collector/traces/store/trace_store.h"
 
 namespace skerry::platform::collector {
 

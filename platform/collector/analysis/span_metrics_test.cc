@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "platform/collector/promql/engine.h"
-#include "platform/collector/promql/memory_storage.h"
+#include "platform/collector/metrics/promql/engine.h"
+#include "platform/collector/metrics/promql/memory_storage.h"
 #include "platform/collector/testing/spans.h"
 
 namespace skerry::platform::collector {

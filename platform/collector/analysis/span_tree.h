@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "platform/collector/store/stored_span.h"
+#include "platform/collector/traces/store/stored_span.h"
 
 namespace skerry::platform::collector {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "platform/collector/store/trace_store.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/base/result.h"
 
 namespace opentelemetry::proto::collector::logs::v1 {

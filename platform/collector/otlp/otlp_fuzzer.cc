@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "platform/collector/otlp/otlp_decode.h"
-#include "platform/collector/query/jaeger_json.h"
-#include "platform/collector/store/segment_format.h"
+#include "platform/collector/traces/jaeger/jaeger_json.h"
+#include "platform/collector/traces/store/segment_format.h"
 #include "skerry/base/check.h"
 #include "skerry/base/json.h"
 

@@ -6,8 +6,8 @@
 #include <opentelemetry/proto/collector/trace/v1/trace_service.skerry.h>
 
 #include "platform/collector/otlp/otlp_decode.h"
-#include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/async/scope.h"
 #include "skerry/grpc/client.h"
 

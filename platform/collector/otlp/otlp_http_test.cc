@@ -5,8 +5,8 @@
 
 #include "platform/collector/otlp/otlp_decode.h"
 #include "platform/collector/otlp/otlp_receiver.h"
-#include "platform/collector/store/trace_store.h"
 #include "platform/collector/testing/collector_fixture.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/async/go.h"
 #include "skerry/grpc/compression.h"
 

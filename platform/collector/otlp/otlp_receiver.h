@@ -14,7 +14,7 @@
 
 #include "platform/collector/limits.h"
 #include "platform/collector/otlp/otlp_decode.h"
-#include "platform/collector/store/trace_store.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/grpc/server.h"

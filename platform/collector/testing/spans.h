@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "platform/collector/store/stored_span.h"
-#include "platform/collector/store/trace_store.h"
+#include "platform/collector/traces/store/stored_span.h"
+#include "platform/collector/traces/store/trace_store.h"
 #include "skerry/disk/temporary_directory.h"
 
 namespace skerry::platform::collector::fixtures {

@@ -121,7 +121,8 @@ def compare(expressions: list[str], evaluate: Callable[[str], list[tuple[str, st
 def own_expressions() -> dict[str, str]:
     """The expected outcome of each expression."""
     text = (HERE / "expressions.txt").read_text(encoding="utf-8")
-    sources = "".join(path.read_text() for path in (running.ROOT / "platform/collector/promql").glob("*functions.cc"))
+    engine = running.ROOT / "platform/collector/metrics/promql"
+    sources = "".join(path.read_text() for path in engine.glob("*functions.cc"))
     functions = set(re.findall(r'^ +\{"(\w+)", "', sources, re.MULTILINE))
     uncovered = functions - set(re.findall(r"(\w+)\(", text))
     assert uncovered == NEWER_FUNCTIONS, f"expressions.txt does not use {uncovered - NEWER_FUNCTIONS}"

@@ -7,7 +7,7 @@
 #include <cmath>
 #include <utility>
 
-#include "platform/collector/promql/literals.h"
+#include "platform/collector/metrics/promql/literals.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/uri.h"
 

@@ -6,7 +6,7 @@
 
 #include "platform/collector/alerts/notify/alert_matchers.h"
 #include "platform/collector/alerts/rules/generated_rules.h"
-#include "platform/collector/promql/literals.h"
+#include "platform/collector/metrics/promql/literals.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "platform/collector/promql/literals.h"
+#include "platform/collector/metrics/promql/literals.h"
 #include "skerry/base/utf8.h"
 #include "skerry/telemetry/metrics.h"
 

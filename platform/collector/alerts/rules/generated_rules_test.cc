@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "platform/collector/alerts/rules/rule_group.h"
-#include "platform/collector/promql/memory_storage.h"
+#include "platform/collector/metrics/promql/memory_storage.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {

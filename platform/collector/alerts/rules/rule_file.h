@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "platform/collector/alerts/templates/rule_template.h"
-#include "platform/collector/promql/engine.h"
+#include "platform/collector/metrics/promql/engine.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector::alerts {

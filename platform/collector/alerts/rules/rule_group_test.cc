@@ -8,7 +8,7 @@
 
 #include "platform/collector/alerts/rules/rule_manager.h"
 #include "platform/collector/alerts/rules/rule_unit_tests.h"
-#include "platform/collector/promql/memory_storage.h"
+#include "platform/collector/metrics/promql/memory_storage.h"
 #include "skerry/async/runtime.h"
 #include "skerry/disk/temporary_directory.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/collector/promql/memory_storage.h"
+#include "platform/collector/metrics/promql/memory_storage.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"

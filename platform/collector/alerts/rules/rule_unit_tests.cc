@@ -11,8 +11,8 @@
 
 #include "platform/collector/alerts/document.h"
 #include "platform/collector/alerts/rules/rule_group.h"
-#include "platform/collector/promql/literals.h"
-#include "platform/collector/promql/memory_storage.h"
+#include "platform/collector/metrics/promql/literals.h"
+#include "platform/collector/metrics/promql/memory_storage.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {

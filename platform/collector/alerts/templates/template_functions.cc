@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "platform/collector/alerts/alert.h"
-#include "platform/collector/promql/literals.h"
+#include "platform/collector/metrics/promql/literals.h"
 #include "skerry/base/utf8.h"
 #include "skerry/http/uri.h"
 

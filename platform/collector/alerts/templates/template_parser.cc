@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "platform/collector/alerts/templates/template_functions.h"
-#include "platform/collector/promql/literals.h"
+#include "platform/collector/metrics/promql/literals.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/json.h"
 

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/collector/metrics/promql/aggregations.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "platform/collector/metrics/promql/evaluate.h"
+#include "platform/collector/metrics/promql/literals.h"
+#include "platform/collector/metrics/promql/statistics.h"
+#include "platform/collector/storage/allocation.h"
+#include "skerry/base/utf8.h"
+
+namespace skerry::platform::collector::promql {
+namespace {
+
+template <class Statistic>
+void accumulate(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink) {
+  struct Group {
+    Values values;
+    Reservation reservation;
+    std::vector<Statistic> statistics;
+  };
+  std::unordered_map<Labels, Group, HashLabels> groups;
+  evaluate(context, node.children.back(), grid, [&](const Labels& labels, std::span<double> values) {
+    auto& [key, group] = *groups.try_emplace(group_of(labels, node.grouping)).first;
+    if (group.statistics.empty()) {
+      group.values = context.allocate(grid.count, kAbsent, key.memory_bytes());
+      const std::size_t bytes = grid.count * sizeof(Statistic);
+      group.reservation = context.reserve(bytes / sizeof(Sample), allocated_bytes(bytes));
+      if (!context.ok()) return;
+      group.statistics.resize(grid.count);
+    }
+    for (std::size_t i = 0; i < values.size(); ++i) {
+      if (!is_present(values[i])) continue;
+      group.statistics[i].add(values[i]);
+      group.values.at[i] = 0;
+    }
+  });
+  while (!groups.empty() && context.proceed(grid.count)) {
+    auto entry = groups.extract(groups.begin());
+    Group& group = entry.mapped();
+    for (std::size_t i = 0; i < grid.count; ++i) {
+      if (is_present(group.values.at[i])) group.values.at[i] = group.statistics[i].result();
+    }
+    sink(std::move(entry.key()), group.values.at);
+  }
+}
+
+std::map<Labels, std::vector<Column>> collect_groups(QueryContext& context, const Node& node, const Grid& grid) {
+  std::map<Labels, std::vector<Column>> groups;
+  for (Column& column : collect(context, node.children.back(), grid)) {
+    auto& [key, members] = *groups.try_emplace(group_of(column.labels, node.grouping)).first;
+    if (members.empty()) context.extend(column.values, kHeldSeriesBytes + key.memory_bytes());
+    if (!context.ok()) return {};
+    members.push_back(std::move(column));
+  }
+  return groups;
+}
+
+void aggregate_quantile(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink) {
+  const Values quantiles = evaluate_scalar(context, node.children.front(), grid);
+  check_quantiles(context, quantiles.at);
+  Values result = context.allocate(grid.count, kAbsent);
+  std::vector<double> present;
+  for (const auto& [labels, members] : collect_groups(context, node, grid)) {
+    for (std::size_t i = 0; i < grid.count; ++i) {
+      if (!context.proceed(members.size())) return;
+      present.clear();
+      for (const Column& member : members) {
+        if (is_present(member.values.at[i])) present.push_back(member.values.at[i]);
+      }
+      result.at[i] = present.empty() ? kAbsent : quantile_of(quantiles.at[i], present);
+    }
+    sink(labels, result.at);
+  }
+}
+
+// Among equal values, the series whose labels sort first wins.
+void aggregate_top(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink) {
+  const Values limits = evaluate_scalar(context, node.children.front(), grid);
+  if (std::ranges::any_of(limits.at, [](double limit) { return std::isnan(limit); })) {
+    return context.fail_with(Error::failed_precondition("the first argument of topk or bottomk is NaN"));
+  }
+  using Candidate = std::pair<double, Column*>;
+  const auto better = [descending = node.aggregator == Aggregator::kTopk](const Candidate& a, const Candidate& b) {
+    if (ranks_before(a.first, b.first, descending)) return true;
+    return !ranks_before(b.first, a.first, descending) && a.second < b.second;
+  };
+  std::vector<Candidate> candidates;
+  for (auto& [labels, members] : collect_groups(context, node, grid)) {
+    for (std::size_t i = 0; i < grid.count; ++i) {
+      if (!context.proceed(members.size())) return;
+      candidates.clear();
+      for (Column& member : members) {
+        if (is_present(member.values.at[i])) candidates.emplace_back(member.values.at[i], &member);
+      }
+      const double kept = std::clamp(limits.at[i], 0.0, static_cast<double>(candidates.size()));
+      const auto cut = candidates.begin() + static_cast<std::ptrdiff_t>(kept);
+      std::partial_sort(candidates.begin(), cut, candidates.end(), better);
+      for (auto loser = cut; loser != candidates.end(); ++loser) loser->second->values.at[i] = kAbsent;
+    }
+    // An instant query returns the winners in the order of their rank.
+    if (grid.count > 1) {
+      candidates.clear();
+      for (Column& member : members) candidates.emplace_back(0, &member);
+    }
+    for (const auto& [value, member] : candidates) {
+      if (context.ok() && any_present(member->values.at)) sink(std::move(member->labels), member->values.at);
+    }
+  }
+}
+
+void count_values(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink) {
+  const std::string& name = node.children.front().text;
+  if (name.empty() || !is_utf8(name)) {
+    return context.fail_with(Error::failed_precondition("invalid label name '{}' in count_values", name));
+  }
+  Grouping grouping = node.grouping;
+  if (grouping.keep) grouping.names.push_back(name);
+  std::unordered_map<Labels, Values, HashLabels> groups;
+  evaluate(context, node.children.back(), grid, [&](Labels labels, std::span<double> values) {
+    Values* counts = nullptr;
+    std::uint64_t counted_bits = kStaleMarkerBits;
+    for (std::size_t i = 0; i < values.size(); ++i) {
+      if (!is_present(values[i])) continue;
+      if (const auto bits = std::bit_cast<std::uint64_t>(values[i]); std::exchange(counted_bits, bits) != bits) {
+        labels.set(name, format_float(values[i]));
+        auto& [key, group] = *groups.try_emplace(group_of(labels, grouping)).first;
+        if (group.at.empty()) group = context.allocate(grid.count, kAbsent, key.memory_bytes());
+        counts = &group;
+        if (!context.ok()) return;
+      }
+      counts->at[i] = is_present(counts->at[i]) ? counts->at[i] + 1 : 1;
+    }
+  });
+  for (auto& [labels, counts] : groups) {
+    if (context.proceed(grid.count)) sink(labels, counts.at);
+  }
+}
+
+}  // namespace
+
+void evaluate_aggregation(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink) {
+  switch (node.aggregator) {
+    case Aggregator::kSum:
+      return accumulate<Sum>(context, node, grid, sink);
+    case Aggregator::kAvg:
+      return accumulate<Mean>(context, node, grid, sink);
+    case Aggregator::kMin:
+      return accumulate<Minimum>(context, node, grid, sink);
+    case Aggregator::kMax:
+      return accumulate<Maximum>(context, node, grid, sink);
+    case Aggregator::kCount:
+      return accumulate<Count>(context, node, grid, sink);
+    case Aggregator::kGroup:
+      return accumulate<Presence>(context, node, grid, sink);
+    case Aggregator::kStddev:
+      return accumulate<StandardDeviation>(context, node, grid, sink);
+    case Aggregator::kStdvar:
+      return accumulate<Variance>(context, node, grid, sink);
+    case Aggregator::kQuantile:
+      return aggregate_quantile(context, node, grid, sink);
+    case Aggregator::kTopk:
+    case Aggregator::kBottomk:
+      return aggregate_top(context, node, grid, sink);
+    case Aggregator::kCountValues:
+      return count_values(context, node, grid, sink);
+  }
+}
+
+}  // namespace skerry::platform::collector::promql

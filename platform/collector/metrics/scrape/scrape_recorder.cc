@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/collector/metrics/scrape/scrape_recorder.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <unordered_set>
+#include <utility>
+
+namespace skerry::platform::collector {
+namespace {
+
+std::vector<std::string_view> series_lines(std::string_view text) {
+  std::vector<std::string_view> lines;
+  for (; !text.empty(); text.remove_prefix(lines.back().size() + 1)) lines.push_back(text.substr(0, text.find('\n')));
+  return lines;
+}
+
+std::string warning_about(const WriteReport& report) {
+  if (!report.rejected.empty())
+    return fmt::format("{} samples were dropped: {}", report.rejected.size(), report.message);
+  return report.unsaved ? "the samples are kept only in memory: " + report.unsaved->message() : "";
+}
+
+}  // namespace
+
+ScrapeRecorder::ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples, WriteOrigin origin)
+    : store_(store),
+      target_(std::move(target)),
+      owner_(target_.get(target_.get("service").empty() ? "job" : "service")),
+      max_samples_(max_samples),
+      origin_(origin) {}
+
+// As in Prometheus, the target's label wins and the exposed one gets a prefix.
+void ScrapeRecorder::add_target_labels(Labels& labels) const {
+  for (const Label& label : target_) {
+    if (const std::string exposed(labels.get(label.name)); !exposed.empty()) {
+      std::string name = "exported_" + label.name;
+      while (!labels.get(name).empty() || !target_.get(name).empty()) name.insert(0, "exported_");
+      labels.set(name, exposed);
+    }
+    labels.set(label.name, label.value);
+  }
+}
+
+std::deque<Labels> ScrapeRecorder::vanished(std::string_view current) const {
+  std::deque<Labels> gone;
+  if (current == previous_) return gone;
+  const std::vector<std::string_view> lines = series_lines(current);
+  const std::unordered_set<std::string_view> present(lines.begin(), lines.end());
+  for (const std::string_view line : series_lines(previous_)) {
+    if (present.contains(line)) continue;
+    if (Result<Labels> labels = parse_series_text(line)) add_target_labels(gone.emplace_back(*std::move(labels)));
+  }
+  return gone;
+}
+
+Result<WriteReport> ScrapeRecorder::write_samples(Timestamp time, Exposition exposition) {
+  std::string current;
+  current.reserve(previous_.size());
+  // A series with its own timestamps gets no stale marker.
+  const auto remember = [&current](const ExposedSample& sample) {
+    if (!sample.time) current.append(sample.series_text).append("\n");
+  };
+  std::ranges::for_each(exposition.samples, remember);
+  // The stale markers come first, since they make room for new series.
+  const std::deque<Labels> gone = vanished(current);
+  std::vector<LabelledSample> samples;
+  samples.reserve(gone.size() + exposition.samples.size());
+  for (const Labels& labels : gone) samples.push_back({&labels, {time, stale_marker()}});
+  std::vector<LabelledExemplar> exemplars;
+  for (ExposedSample& sample : exposition.samples) {
+    add_target_labels(sample.labels);
+    samples.push_back({&sample.labels, {sample.time.value_or(time), sample.value}});
+    if (sample.exemplar) exemplars.push_back({&sample.labels, *std::move(sample.exemplar)});
+  }
+  Result<WriteReport> report = store_.write(owner_, {samples, exemplars, exposition.metadata, origin_});
+  if (!report) return report;
+  if (report->has_reached_a_limit()) {
+    // Nor does a series that the store has no room for.
+    current.clear();
+    for (std::size_t i = 0; i < exposition.samples.size(); ++i) {
+      const auto position = static_cast<std::uint32_t>(gone.size() + i);
+      if (!std::ranges::binary_search(report->rejected, position)) remember(exposition.samples[i]);
+    }
+  }
+  previous_ = std::move(current);
+  return report;
+}
+
+Result<> ScrapeRecorder::write_report(Timestamp time, Report report) {
+  const std::array<std::pair<std::string_view, double>, 5> values{
+      {{"up", report.up},
+       {"scrape_duration_seconds", report.seconds},
+       {"scrape_samples_scraped", report.samples},
+       {"scrape_samples_post_metric_relabeling", report.samples},
+       {"scrape_series_added", report.series_added}}};
+  std::array<Labels, values.size()> labels;
+  std::array<LabelledSample, values.size()> samples;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    labels[i] = target_;
+    labels[i].set(kMetricNameLabel, values[i].first);
+    samples[i] = {&labels[i], {time, values[i].second}};
+  }
+  has_reported_ = true;
+  Result<WriteReport> written = store_.write(owner_, {.samples = samples, .origin = WriteOrigin::kHealth});
+  if (!written) return fail(std::move(written));
+  return {};
+}
+
+Result<> ScrapeRecorder::record(Timestamp time, double seconds, const Result<ScrapedPage>& page) {
+  Result<Exposition> parsed = page ? parse_exposition(page->body, page->format, max_samples_) : fail(page.error());
+  Report report{.up = parsed ? 1.0 : 0.0, .seconds = seconds};
+  if (parsed) report.samples = static_cast<double>(parsed->samples.size());
+  Result<> readable = parsed ? Result<>() : fail(parsed.error());
+  const Result<WriteReport> written = write_samples(time, parsed ? *std::move(parsed) : Exposition());
+  warning_ = written ? warning_about(*written) : "";
+  if (written) report.series_added = static_cast<double>(written->series_added);
+  Result<> reported = write_report(time, report);
+  if (!readable) return readable;
+  if (!written) return fail(written.error());
+  return reported;
+}
+
+Result<> ScrapeRecorder::end(Timestamp time) {
+  if (!has_reported_) return {};
+  if (Result<WriteReport> written = write_samples(time, {}); !written) return fail(std::move(written));
+  return write_report(time, {stale_marker(), stale_marker(), stale_marker(), stale_marker()});
+}
+
+}  // namespace skerry::platform::collector

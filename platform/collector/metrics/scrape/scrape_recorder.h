@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// ScrapeRecorder stores the scrapes of one target: its samples with the target's labels, stale markers for the series
+// that have disappeared, and the series `up` and `scrape_*`.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/collector/metrics/scrape/exposition.h"
+#include "platform/collector/metrics/series_store.h"
+
+namespace skerry::platform::collector {
+
+struct ScrapedPage {
+  std::string body;
+  ExpositionFormat format = ExpositionFormat::kText;
+};
+
+/// Not thread-safe. The member functions block.
+class ScrapeRecorder {
+ public:
+  /// `store` must outlive the recorder. The label `service`, or else `job`, is the owner of the samples.
+  ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples, WriteOrigin origin = WriteOrigin::kScrape);
+
+  /// Returns why the scrape counts as failed, or why the store could not keep it.
+  Result<> record(Timestamp time, double seconds, const Result<ScrapedPage>& page);
+  /// What the store dropped of the last scrape, or keeps only in memory. Empty if all is well.
+  const std::string& warning() const { return warning_; }
+  /// Marks every series as stale, for a target that is gone.
+  Result<> end(Timestamp time);
+
+ private:
+  struct Report {
+    double up = 0;
+    double seconds = 0;
+    double samples = 0;
+    double series_added = 0;
+  };
+
+  void add_target_labels(Labels& labels) const;
+  /// Returns the labels of the series that are in previous_, but not in `current`.
+  std::deque<Labels> vanished(std::string_view current) const;
+  Result<WriteReport> write_samples(Timestamp time, Exposition exposition);
+  Result<> write_report(Timestamp time, Report report);
+
+  SeriesStore& store_;
+  const Labels target_;
+  const std::string owner_;
+  const std::size_t max_samples_;
+  const WriteOrigin origin_;
+  std::string warning_;
+  /// One line per series of the last scrape, which takes a fraction of the memory of their Labels.
+  std::string previous_;
+  bool has_reported_ = false;
+};
+
+}  // namespace skerry::platform::collector

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/collector/metrics/scrape/target_finder.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include "skerry/http/uri.h"
+
+namespace skerry::platform::collector {
+
+Labels instance_labels(const discovery::Instance& instance) {
+  return {{"instance", instance.id},
+          {"job", instance.service},
+          {"service", instance.service},
+          {"version", instance.version}};
+}
+
+Result<TargetFinder> TargetFinder::make(const ScrapeSettings& settings) {
+  TargetFinder finder;
+  finder.interval_ = settings.interval;
+  finder.max_targets_ = settings.max_targets;
+  finder.keep_down_for_ = settings.keep_down_for;
+  const std::string self(kCollectorJob);
+  finder.fixed_.push_back({.kind = ScrapeTarget::Kind::kCollector,
+                           .labels = {{"instance", self}, {"job", self}, {"service", self}},
+                           .interval = settings.interval});
+  for (const StaticTarget& target : settings.targets) {
+    std::string url = target.url.contains("://") ? target.url : "http://" + target.url;
+    const std::size_t host = url.find("://") + 3;
+    const std::size_t path = std::min(url.find_first_of("/?", host), url.size());
+    Labels labels{{"instance", url.substr(host, path - host)}, {"job", target.job}};
+    for (const auto& [name, value] : target.labels) labels.set(name, value);
+    if (url[path] != '/') url.insert(path, "/metrics");
+    // The parser's message could quote a secret in the query.
+    if (!http::Uri::parse(url)) {
+      return fail(Error::invalid_argument("telemetry.metrics.scrape.targets[{}].url: expected host:port or a URL",
+                                          finder.fixed_.size() - 1));
+    }
+    if (std::ranges::find(finder.fixed_, labels, &ScrapeTarget::labels) != finder.fixed_.end()) {
+      return fail(Error::invalid_argument(
+          "telemetry.metrics.scrape.targets[{}]: an earlier target has the same labels; use another job or add a label",
+          finder.fixed_.size() - 1));
+    }
+    finder.fixed_.push_back({.labels = std::move(labels),
+                             .url = std::move(url),
+                             .bearer_token = target.bearer_token,
+                             .interval = target.interval.value_or(settings.interval)});
+  }
+  return finder;
+}
+
+Result<> TargetFinder::recall(const SeriesStorage& storage, Timestamp now) {
+  const std::array up{Matcher::equal(std::string(kMetricNameLabel), "up")};
+  const auto note = [&](const Labels& labels, std::span<const Sample> samples) -> Result<> {
+    const std::string_view service = labels.get("service");
+    const auto is_fixed = [&](const ScrapeTarget& target) { return target.labels.get("job") == service; };
+    if (labels.get("instance").empty() || service.empty() || service != labels.get("job") ||
+        std::ranges::any_of(fixed_, is_fixed) || known_.size() >= max_targets_) {
+      return {};
+    }
+    KnownService& known = known_[std::string(service)];
+    known = {std::max(known.last_seen, samples.back().time), now + kRegistrationGrace};
+    return {};
+  };
+  return storage.select(up, {now - keep_down_for_.count(), now}, note);
+}
+
+std::vector<ScrapeTarget> TargetFinder::targets(std::span<const discovery::Instance> registered, Timestamp now) {
+  std::vector<ScrapeTarget> all = fixed_;
+  std::set<std::string_view> present;
+  for (const discovery::Instance& instance : registered) {
+    present.insert(instance.service);
+    if (instance.admin_address.empty()) continue;
+    if (known_.size() < max_targets_ || known_.contains(instance.service)) known_[instance.service] = {now, now};
+    all.push_back({.labels = instance_labels(instance),
+                   .url = "http://" + instance.admin_address + "/metrics",
+                   .interval = interval_});
+  }
+  for (auto& [service, known] : known_) {
+    // The clock has been set back.
+    if (known.last_seen > now + kRegistrationGrace) known = {now, now};
+  }
+  std::erase_if(known_, [&](const auto& entry) { return now - entry.second.last_seen > keep_down_for_.count(); });
+  for (const auto& [service, known] : known_) {
+    if (present.contains(service) || now < known.reported_from) continue;
+    all.push_back({.kind = ScrapeTarget::Kind::kLostService,
+                   .labels = {{"job", service}, {"service", service}},
+                   .interval = interval_});
+  }
+  return all;
+}
+
+}  // namespace skerry::platform::collector

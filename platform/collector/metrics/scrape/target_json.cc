@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/collector/metrics/scrape/target_json.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "skerry/base/json_writer.h"
+
+namespace skerry::platform::collector {
+namespace {
+
+void write_target_labels(JsonWriter& json, std::string_view key, const Labels& labels) {
+  json.key(key).begin_object();
+  for (const Label& label : labels) json.key(label.name).value(label.value);
+  json.end_object();
+}
+
+std::string scrape_time_text(Timestamp time) {
+  // Go's zero time, which Prometheus reports before the first scrape.
+  if (time == 0) return "0001-01-01T00:00:00Z";
+  const std::chrono::sys_time<std::chrono::milliseconds> point{std::chrono::milliseconds(time)};
+  const auto day = std::chrono::floor<std::chrono::days>(point);
+  const std::chrono::year_month_day date(day);
+  const std::chrono::hh_mm_ss clock(point - day);
+  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z", static_cast<int>(date.year()),
+                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), clock.hours().count(),
+                     clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
+}
+
+std::string scrape_duration_text(std::chrono::milliseconds duration) {
+  return duration.count() % 1000 == 0 ? fmt::format("{}s", duration.count() / 1000)
+                                      : fmt::format("{}ms", duration.count());
+}
+
+}  // namespace
+
+std::string targets_json(std::span<const TargetStatus> targets) {
+  JsonWriter json;
+  json.begin_object().key("status").value("success").key("data").begin_object().key("activeTargets").begin_array();
+  for (const TargetStatus& status : targets) {
+    const ScrapeTarget& target = status.target;
+    const std::string url = target.url.substr(0, target.url.find('?'));
+    json.begin_object();
+    write_target_labels(json, "discoveredLabels", target.labels);
+    write_target_labels(json, "labels", target.labels);
+    json.key("scrapePool").value(target.labels.get("job")).key("scrapeUrl").value(url).key("globalUrl").value(url);
+    json.key("health").value(status.last_scrape == 0 ? "unknown" : status.last_error.empty() ? "up" : "down");
+    json.key("lastError").value(status.last_error.empty() ? status.last_warning : status.last_error);
+    json.key("lastScrape").value(scrape_time_text(status.last_scrape));
+    json.key("lastScrapeDuration").value(status.last_seconds);
+    json.key("scrapeInterval").value(scrape_duration_text(target.interval));
+    json.key("scrapeTimeout").value(scrape_duration_text(status.timeout)).end_object();
+  }
+  json.end_array().key("droppedTargets").begin_array().end_array().end_object().end_object();
+  return std::move(json).text();
+}
+
+std::string http_sd_json(std::span<const discovery::Instance> instances) {
+  JsonWriter json;
+  json.begin_array();
+  for (const discovery::Instance& instance : instances) {
+    if (instance.admin_address.empty()) continue;
+    json.begin_object().key("targets").begin_array().value(instance.admin_address).end_array();
+    write_target_labels(json, "labels", instance_labels(instance));
+    json.end_object();
+  }
+  json.end_array();
+  return std::move(json).text();
+}
+
+}  // namespace skerry::platform::collector

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// SealedSegments manages the files in the trace store's directory: N.spans is a segment, and N.summary exists once the
+// segment is sealed. It keeps the indexes of a few recently queried segments in memory. Thread-safe.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <filesystem>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "platform/collector/traces/store/segment_summary.h"
+
+namespace skerry::platform::collector {
+
+inline constexpr std::size_t kMaxOpenSealedSegments = 16;
+
+struct StoredSummary {
+  SegmentSummary summary;
+  /// The size of the summary's file.
+  std::uint64_t bytes = 0;
+};
+
+class SealedSegments {
+ public:
+  explicit SealedSegments(std::filesystem::path directory) : directory_(std::move(directory)) {}
+
+  std::filesystem::path segment_path(std::uint64_t number) const;
+  /// Returns the numbers of all segments in ascending order, and deletes the summaries that have no segment.
+  Result<std::vector<std::uint64_t>> list() const;
+
+  /// Returns the size of the file, or 0 if it cannot be written. Queries then read the segment itself.
+  std::uint64_t write_summary(const Segment& segment, const SegmentSummary& summary) const;
+  /// Returns nullopt if the summary is missing or damaged.
+  std::optional<StoredSummary> read_summary(std::uint64_t number) const;
+  /// Returns false if the segment certainly has no span of these traces.
+  bool may_hold_any(std::uint64_t number, std::span<const telemetry::TraceId> ids) const;
+  void remove_summary(std::uint64_t number) const;
+
+  /// Returns null if the segment has been evicted or is unreadable.
+  std::shared_ptr<const Segment> open(std::uint64_t number);
+  /// The bytes that open() has had to leave out, counted each time.
+  std::uint64_t damaged_bytes() const { return damaged_bytes_; }
+  void close_all();
+  /// Deletes the segment and its summary.
+  void remove(std::uint64_t number);
+
+ private:
+  std::filesystem::path summary_path(std::uint64_t number) const;
+
+  const std::filesystem::path directory_;
+  std::atomic<std::uint64_t> damaged_bytes_{0};
+  std::mutex mutex_;
+  /// Least recently used first.
+  std::deque<std::shared_ptr<const Segment>> open_;
+};
+
+}  // namespace skerry::platform::collector

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/collector/traces/store/trace_upkeep.h"
+
+#include <chrono>
+
+#include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::platform::collector {
+
+Task<> keep_trace_store(TraceStore* store) {
+  constexpr std::chrono::seconds kUpkeepInterval{30};
+  TraceStoreStatistics before;
+  for (;;) {
+    const TraceStoreStatistics after = co_await blocking([store] {
+      store->maintain();
+      return store->statistics();
+    });
+    if (after.disk_low && !before.disk_low) {
+      log::warning(
+          "the disk is nearly full, so new spans replace old ones; see telemetry.min_free_space and "
+          "telemetry.traces.min_free_space",
+          {{"stored_bytes", after.stored_bytes}});
+    }
+    if (after.failed_writes > before.failed_writes) {
+      log::error("cannot write spans to the disk; check its free space and permissions",
+                 {{"failed_exports", after.failed_writes - before.failed_writes}});
+    }
+    before = after;
+    co_await sleep(kUpkeepInterval);
+  }
+}
+
+}  // namespace skerry::platform::collector
