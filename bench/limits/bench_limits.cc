@@ -8,8 +8,8 @@
 
 #include <cstdlib>
 
-#include "platform/gateway/chain/setup.h"
 #include "platform/gateway/limits/limit.h"
+#include "platform/gateway/stage/setup.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
 

@@ -2,8 +2,8 @@ skerry_library(platform_gateway
   SRCS admin.cc gateway.cc gateway_options.cc live_gateway.cc route.cc route_table.cc settings.cc trusted_proxies.cc
        auth/authentication.cc auth/authorization.cc auth/forward_auth.cc auth/oidc_login.cc auth/provider.cc
        auth/provider_settings.cc auth/reserved_headers.cc
-       chain/arrival.cc chain/background_tasks.cc chain/chain.cc chain/features.cc chain/request_context.cc
-       chain/setup.cc chain/stage.cc
+       chain/arrival.cc stage/background_tasks.cc chain/chain.cc stage/features.cc stage/request_context.cc
+       stage/setup.cc stage/stage.cc
        access_log/access_log_stage.cc access_log/access_log_writer.cc access_log/access_record.cc access_log/log_file.cc
        cache/cache_control.cc cache/cache_entry.cc cache/cache_fetch.cc cache/cache_key.cc cache/cache_stage.cc
        cache/cache_store.cc cache/cached_body.cc cache/freshness.cc
@@ -13,8 +13,8 @@ skerry_library(platform_gateway
        limits/adaptive_limit.cc limits/limit.cc limits/limit_headers.cc limits/limit_rule.cc limits/limit_settings.cc
        limits/limit_stage.cc limits/shared_counters.cc limits/shedding_stage.cc
        load_balancing/upstream.cc load_balancing/upstream_attempt.cc load_balancing/upstream_client.cc
-       protection/breaker.cc protection/health_checker.cc protection/mechanism.cc protection/mechanism_board.cc
-       protection/client_key.cc protection/protection_settings.cc protection/route_breakers.cc
+       protection/breaker.cc load_balancing/health_checker.cc protection/mechanism.cc protection/mechanism_board.cc
+       protection/client_key.cc protection/protection_settings.cc load_balancing/route_breakers.cc
        openapi/api_document.cc openapi/openapi_stage.cc
        releases/fault.cc releases/mirror.cc releases/split.cc
        routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
@@ -22,7 +22,7 @@ skerry_library(platform_gateway
        routing/advertised_routes.cc routing/target_template.cc routing/upstream.cc
        settings/documents.cc settings/fields.cc
        request_gate.cc activation/activation_stage.cc
-       routing/publish.cc forwarding/forwarding_headers.cc
+       routing/publish.cc headers/forwarding_headers.cc
        load_balancing/dns_instances.cc settings/referenced_files.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_subscription skerry::grpc skerry::grpc_services skerry::redis

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "platform/gateway/chain/chain.h"
-#include "platform/gateway/chain/features.h"
 #include "platform/gateway/load_balancing/upstream.h"
+#include "platform/gateway/stage/features.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/telemetry/log.h"

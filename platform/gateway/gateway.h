@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The API gateway: the single address that outside clients see. It accepts HTTP/1.1, HTTP/2 and gRPC on one port,
-// passes each request through its route's stages (chain/features.cc), and streams it to an upstream over pooled
+// passes each request through its route's stages (stage/features.cc), and streams it to an upstream over pooled
 // connections. Each WebSocket gets its own connection. The gateway never buffers a whole streamed body, and requests
 // never query the registry: the resolver updates the instance list in the background, and a service without instances
 // returns 503 until one appears.

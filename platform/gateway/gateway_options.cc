@@ -5,11 +5,11 @@
 #include <limits>
 #include <set>
 
-#include "platform/gateway/chain/features.h"
-#include "platform/gateway/forwarding/forwarding_headers.h"
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/forwarding_headers.h"
+#include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/settings/range_checks.h"
 #include "platform/gateway/settings/registry_config.h"
+#include "platform/gateway/stage/features.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "platform/gateway/chain/features.h"
 #include "platform/gateway/forwarder_limits.h"
 #include "platform/gateway/protection/protection_settings.h"
 #include "platform/gateway/routing/upstream.h"
+#include "platform/gateway/stage/features.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {

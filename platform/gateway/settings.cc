@@ -5,8 +5,8 @@
 
 #include <utility>
 
-#include "platform/gateway/chain/features.h"
 #include "platform/gateway/settings/reading.h"
+#include "platform/gateway/stage/features.h"
 
 namespace skerry::platform::gateway {
 namespace {

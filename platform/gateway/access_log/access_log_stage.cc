@@ -5,7 +5,7 @@
 
 #include "platform/gateway/access_log/access_log_writer.h"
 #include "platform/gateway/access_log/access_record.h"
-#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/auth/identity.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/internal/counted_body.h"

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "platform/gateway/access_log/log_file.h"
-#include "platform/gateway/chain/component.h"
+#include "platform/gateway/stage/component.h"
 #include "skerry/async/sync.h"
 #include "skerry/telemetry/metrics.h"
 

@@ -5,8 +5,8 @@
 #include <memory>
 #include <utility>
 
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/request_gate.h"
+#include "platform/gateway/stage/feature.h"
 
 namespace skerry::platform::gateway {
 namespace {

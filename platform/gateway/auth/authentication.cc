@@ -5,7 +5,7 @@
 
 #include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/auth/oidc_login.h"
-#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/auth/identity_headers.h"
 #include "skerry/telemetry/metrics.h"
 

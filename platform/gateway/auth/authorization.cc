@@ -5,9 +5,9 @@
 #include <tuple>
 
 #include "platform/gateway/auth/auth_keys.h"
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/path_pattern.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/auth/policy.h"
 
 namespace skerry::platform::gateway {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/auth/forward_auth.h"
 
-#include "platform/gateway/forwarding/forwarding_headers.h"
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/forwarding_headers.h"
+#include "platform/gateway/headers/header_spelling.h"
 #include "skerry/auth/identity_headers.h"
 #include "skerry/http/internal/characters.h"
 

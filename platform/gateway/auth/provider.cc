@@ -3,7 +3,7 @@
 
 #include "platform/gateway/auth/forward_auth.h"
 #include "platform/gateway/auth/oidc_login.h"
-#include "platform/gateway/chain/setup.h"
+#include "platform/gateway/stage/setup.h"
 #include "skerry/async/sleep.h"
 #include "skerry/auth/api_keys.h"
 #include "skerry/auth/basic_authenticator.h"

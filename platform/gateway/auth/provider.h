@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "platform/gateway/chain/component.h"
-#include "platform/gateway/chain/request_context.h"
+#include "platform/gateway/stage/component.h"
+#include "platform/gateway/stage/request_context.h"
 #include "skerry/auth/identity.h"
 
 namespace skerry::platform::gateway {

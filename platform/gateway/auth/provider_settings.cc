@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/header_spelling.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/http/headers.h"

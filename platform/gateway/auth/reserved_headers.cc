@@ -5,9 +5,9 @@
 #include <set>
 
 #include "platform/gateway/auth/auth_keys.h"
-#include "platform/gateway/chain/feature.h"
-#include "platform/gateway/forwarding/forwarding_headers.h"
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/forwarding_headers.h"
+#include "platform/gateway/headers/header_spelling.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/auth/identity_headers.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/internal/trailer_filter.h"

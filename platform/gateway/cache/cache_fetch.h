@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "platform/gateway/cache/cache_store.h"
-#include "platform/gateway/chain/stage.h"
+#include "platform/gateway/stage/stage.h"
 
 namespace skerry::platform::gateway {
 

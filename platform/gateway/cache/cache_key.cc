@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "platform/gateway/cache/cache_settings.h"
-#include "platform/gateway/chain/request_context.h"
-#include "platform/gateway/forwarding/forwarding_headers.h"
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/forwarding_headers.h"
+#include "platform/gateway/headers/header_spelling.h"
+#include "platform/gateway/stage/request_context.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {

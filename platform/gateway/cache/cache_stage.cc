@@ -7,9 +7,9 @@
 
 #include "platform/gateway/cache/cache_fetch.h"
 #include "platform/gateway/cache/cache_settings.h"
-#include "platform/gateway/chain/background_tasks.h"
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/forwarding/forwarded_head.h"
+#include "platform/gateway/stage/background_tasks.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/http_error.h"

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "platform/gateway/cache/cache_entry.h"
-#include "platform/gateway/chain/component.h"
+#include "platform/gateway/stage/component.h"
 #include "skerry/async/sync.h"
 #include "skerry/telemetry/metrics.h"
 

@@ -3,7 +3,7 @@
 
 #include "platform/gateway/cache/cache_settings.h"
 #include "platform/gateway/cache/freshness.h"
-#include "platform/gateway/chain/background_tasks.h"
+#include "platform/gateway/stage/background_tasks.h"
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/async/finally.h"
 #include "skerry/async/race.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "platform/gateway/forwarding/forwarded_head.h"
-#include "platform/gateway/forwarding/forwarding_headers.h"
+#include "platform/gateway/headers/forwarding_headers.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"
 #include "skerry/http/websocket.h"

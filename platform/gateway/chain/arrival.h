@@ -3,8 +3,8 @@
 // What the gateway establishes about a request before its first stage.
 #pragma once
 
-#include "platform/gateway/chain/request_context.h"
 #include "platform/gateway/gateway_options.h"
+#include "platform/gateway/stage/request_context.h"
 
 namespace skerry::platform::gateway {
 

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "platform/gateway/chain/arrival.h"
-#include "platform/gateway/chain/features.h"
 #include "platform/gateway/forwarding/forwarded_head.h"
-#include "platform/gateway/forwarding/forwarding_headers.h"
+#include "platform/gateway/headers/forwarding_headers.h"
 #include "platform/gateway/openapi/openapi_stage.h"
 #include "platform/gateway/routing/upstream.h"
+#include "platform/gateway/stage/features.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/span.h"
 #include "skerry/telemetry/telemetry.h"

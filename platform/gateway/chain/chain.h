@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A Chain is one loaded configuration: the route table and each route's stages (features.cc has their order). A reload
-// builds a new one, and a request keeps the one that it started with. Thread-safe.
+// A Chain is one loaded configuration: the route table and each route's stages (stage/features.cc has their order). A
+// reload builds a new one, and a request keeps the one that it started with. Thread-safe.
 #pragma once
 
 #include <memory>
 #include <span>
 #include <vector>
 
-#include "platform/gateway/chain/setup.h"
-#include "platform/gateway/chain/stage.h"
 #include "platform/gateway/route_table.h"
+#include "platform/gateway/stage/setup.h"
+#include "platform/gateway/stage/stage.h"
 #include "platform/gateway/telemetry/status_counters.h"
 
 namespace skerry::platform::gateway {

@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/edge/run_middleware.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {

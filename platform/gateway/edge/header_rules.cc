@@ -4,10 +4,10 @@
 // Response rules run outside it, so they also apply to the gateway's refusals.
 #include <algorithm>
 
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/edge/header_template.h"
-#include "platform/gateway/forwarding/forwarding_headers.h"
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/forwarding_headers.h"
+#include "platform/gateway/headers/header_spelling.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/http/internal/trailer_filter.h"
 
 namespace skerry::platform::gateway {

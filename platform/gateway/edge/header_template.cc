@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "platform/gateway/chain/request_context.h"
+#include "platform/gateway/stage/request_context.h"
 #include "skerry/auth/identity.h"
 
 namespace skerry::platform::gateway {

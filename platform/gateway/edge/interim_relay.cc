@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/edge/interim_relay.h"
 
-#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/stage/feature.h"
 
 namespace skerry::platform::gateway {
 namespace {

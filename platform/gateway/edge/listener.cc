@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The settings of the client-facing listener.
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/listener_flags.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform::gateway {

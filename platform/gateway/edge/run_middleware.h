@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "platform/gateway/chain/stage.h"
+#include "platform/gateway/stage/stage.h"
 #include "skerry/http/middleware.h"
 
 namespace skerry::platform::gateway {

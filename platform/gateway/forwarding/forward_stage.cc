@@ -5,10 +5,10 @@
 #include <memory>
 #include <utility>
 
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/edge/interim_relay.h"
 #include "platform/gateway/forwarding/forwarder.h"
 #include "platform/gateway/routing/path.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/limit.h"

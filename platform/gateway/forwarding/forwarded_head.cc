@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "platform/gateway/forwarding/forwarding_headers.h"
+#include "platform/gateway/headers/forwarding_headers.h"
 #include "skerry/base/ids.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"

@@ -12,11 +12,11 @@
 #include <optional>
 #include <string>
 
-#include "platform/gateway/chain/request_context.h"
 #include "platform/gateway/forwarder_limits.h"
 #include "platform/gateway/forwarding/forwarded_head.h"
 #include "platform/gateway/forwarding/request_pump.h"
 #include "platform/gateway/load_balancing/upstream_attempt.h"
+#include "platform/gateway/stage/request_context.h"
 
 namespace skerry::platform::gateway {
 

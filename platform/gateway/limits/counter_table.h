@@ -13,7 +13,7 @@
 #include <mutex>
 #include <vector>
 
-#include "platform/gateway/chain/component.h"
+#include "platform/gateway/stage/component.h"
 #include "skerry/async/internal/short_lock.h"
 
 namespace skerry::platform::gateway {

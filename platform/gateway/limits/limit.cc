@@ -10,11 +10,11 @@
 #include <utility>
 
 #include "platform/gateway/auth/auth_keys.h"
-#include "platform/gateway/chain/setup.h"
+#include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/limits/siphash.h"
 #include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism_board.h"
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/stage/setup.h"
 #include "skerry/auth/identity.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"

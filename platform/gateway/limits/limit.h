@@ -8,10 +8,10 @@
 #include <memory>
 #include <string>
 
-#include "platform/gateway/chain/request_context.h"
 #include "platform/gateway/limits/counter_table.h"
 #include "platform/gateway/limits/limit_settings.h"
 #include "platform/gateway/protection/mechanism.h"
+#include "platform/gateway/stage/request_context.h"
 
 namespace skerry::platform::gateway {
 

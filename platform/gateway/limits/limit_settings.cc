@@ -5,7 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/settings/range_checks.h"
 #include "skerry/http/headers.h"
 

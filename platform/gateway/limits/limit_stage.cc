@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/limits/limit_headers.h"
 #include "platform/gateway/limits/shared_counters.h"
+#include "platform/gateway/stage/feature.h"
 
 namespace skerry::platform::gateway {
 namespace {

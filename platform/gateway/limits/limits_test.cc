@@ -3,10 +3,10 @@
 // Limits in one gateway, and load shedding. Whatever depends on time runs in simulated time.
 #include <atomic>
 
-#include "platform/gateway/chain/setup.h"
 #include "platform/gateway/limits/adaptive_limit.h"
 #include "platform/gateway/limits/limit.h"
 #include "platform/gateway/limits/siphash.h"
+#include "platform/gateway/stage/setup.h"
 #include "platform/gateway/testing/protection_fixture.h"
 #include "skerry/auth/identity.h"
 #include "skerry/base/clock.h"

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "platform/gateway/chain/setup.h"
 #include "platform/gateway/protection/mechanism_board.h"
+#include "platform/gateway/stage/setup.h"
 #include "skerry/async/go.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/timeout.h"

@@ -7,11 +7,11 @@
 #include <optional>
 #include <utility>
 
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/limits/adaptive_limit.h"
 #include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism_board.h"
 #include "platform/gateway/settings/range_checks.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/resilience/retry_after.h"

@@ -5,11 +5,11 @@
 #include <map>
 #include <utility>
 
-#include "platform/gateway/chain/setup.h"
 #include "platform/gateway/load_balancing/dns_instances.h"
+#include "platform/gateway/load_balancing/health_checker.h"
 #include "platform/gateway/load_balancing/upstream_client.h"
-#include "platform/gateway/protection/health_checker.h"
 #include "platform/gateway/request_gate.h"
+#include "platform/gateway/stage/setup.h"
 #include "skerry/async/scope.h"
 #include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/http/uri.h"

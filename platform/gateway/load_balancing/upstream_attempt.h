@@ -6,8 +6,8 @@
 
 #include <memory>
 
+#include "platform/gateway/load_balancing/route_breakers.h"
 #include "platform/gateway/load_balancing/upstream.h"
-#include "platform/gateway/protection/route_breakers.h"
 
 namespace skerry::platform::gateway {
 

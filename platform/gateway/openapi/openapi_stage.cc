@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/openapi/openapi_stage.h"
 
-#include "platform/gateway/chain/features.h"
 #include "platform/gateway/openapi/api_document.h"
 #include "platform/gateway/routing/path.h"
+#include "platform/gateway/stage/features.h"
 #include "skerry/async/timeout.h"
 
 namespace skerry::platform::gateway {

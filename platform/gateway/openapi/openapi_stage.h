@@ -3,9 +3,9 @@
 // Serves GET /openapi.json by fetching and merging the documents of the routed services.
 #pragma once
 
-#include "platform/gateway/chain/setup.h"
-#include "platform/gateway/chain/stage.h"
 #include "platform/gateway/route_table.h"
+#include "platform/gateway/stage/setup.h"
+#include "platform/gateway/stage/stage.h"
 
 namespace skerry::platform::gateway {
 

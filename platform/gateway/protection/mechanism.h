@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "platform/gateway/chain/component.h"
+#include "platform/gateway/stage/component.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::gateway {

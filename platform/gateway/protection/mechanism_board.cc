@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/protection/mechanism_board.h"
 
-#include "platform/gateway/chain/setup.h"
+#include "platform/gateway/stage/setup.h"
 
 namespace skerry::platform::gateway {
 namespace {

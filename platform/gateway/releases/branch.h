@@ -6,8 +6,8 @@
 #include <memory>
 #include <vector>
 
-#include "platform/gateway/chain/features.h"
 #include "platform/gateway/routing/upstream.h"
+#include "platform/gateway/stage/features.h"
 
 namespace skerry::platform::gateway {
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Injects delays and errors, to test how clients cope with them.
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/releases/release_switch.h"
 #include "platform/gateway/releases/share.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/async/sleep.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/metrics.h"

@@ -2,11 +2,11 @@
 //
 // Sends copies of requests to a second upstream and discards its responses. The client never waits for a copy: a
 // streamed body is recorded as it passes, and a copy that would exceed a limit is skipped.
-#include "platform/gateway/chain/background_tasks.h"
 #include "platform/gateway/forwarding/effective_status.h"
 #include "platform/gateway/releases/branch.h"
 #include "platform/gateway/releases/release_switch.h"
 #include "platform/gateway/releases/share.h"
+#include "platform/gateway/stage/background_tasks.h"
 #include "platform/gateway/transcoding/transcoding.h"
 #include "skerry/async/timeout.h"
 #include "skerry/telemetry/metrics.h"

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Routes that the gateway responds to itself: redirects, fixed responses and published events.
-#include "platform/gateway/chain/feature.h"
 #include "platform/gateway/routing/publish.h"
 #include "platform/gateway/routing/target_template.h"
+#include "platform/gateway/stage/feature.h"
 
 namespace skerry::platform::gateway {
 namespace {

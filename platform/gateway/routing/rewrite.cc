@@ -2,12 +2,12 @@
 //
 // Changes a request's path before it is forwarded. The client chooses parts of the new path, so it is checked like the
 // original one.
-#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/routing/event_path.h"
-#include "platform/gateway/routing/header_spelling.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/path_pattern.h"
 #include "platform/gateway/routing/target_template.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/http/http_error.h"
 
 namespace skerry::platform::gateway {

@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/routing/path.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/routing/upstream.h"
 
-#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {

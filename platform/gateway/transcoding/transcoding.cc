@@ -5,7 +5,7 @@
 #include <map>
 #include <optional>
 
-#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/stage/feature.h"
 #include "skerry/async/live.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/timeout.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/chain/request_context.h"
+#include "platform/gateway/stage/request_context.h"
 
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/header_spelling.h"
 #include "skerry/grpc/status.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_error.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/protection/route_breakers.h"
+#include "platform/gateway/load_balancing/route_breakers.h"
 
 #include <utility>
 

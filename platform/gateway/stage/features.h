@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "platform/gateway/chain/feature.h"
+#include "platform/gateway/stage/feature.h"
 
 namespace skerry::platform::gateway {
 

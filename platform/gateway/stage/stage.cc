@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/chain/stage.h"
+#include "platform/gateway/stage/stage.h"
 
 namespace skerry::platform::gateway {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The headers in which a proxy tells a server about a request, and which a client must therefore not be able to set.
-// Names count in every spelling (routing/header_spelling.h). Pure functions.
+// Names count in every spelling (header_spelling.h). Pure functions.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/chain/setup.h"
+#include "platform/gateway/stage/setup.h"
 
 namespace skerry::platform::gateway {
 

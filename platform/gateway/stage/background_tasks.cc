@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/chain/background_tasks.h"
+#include "platform/gateway/stage/background_tasks.h"
 
 #include "skerry/async/finally.h"
 #include "skerry/async/go.h"

@@ -8,9 +8,9 @@
 
 #include <utility>
 
-#include "platform/gateway/chain/setup.h"
-#include "platform/gateway/chain/stage.h"
 #include "platform/gateway/settings/fields.h"
+#include "platform/gateway/stage/setup.h"
+#include "platform/gateway/stage/stage.h"
 
 namespace skerry::platform::gateway {
 

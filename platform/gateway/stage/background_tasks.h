@@ -7,7 +7,7 @@
 
 #include <memory>
 
-#include "platform/gateway/chain/component.h"
+#include "platform/gateway/stage/component.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/wait_group.h"
 

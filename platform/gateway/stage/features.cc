@@ -2,7 +2,7 @@
 //
 // The chain. A request first passes the gateway-wide stages of these features from top to bottom, and then the stages
 // that its route uses, in the same order. The response returns through them in reverse.
-#include "platform/gateway/chain/features.h"
+#include "platform/gateway/stage/features.h"
 
 namespace skerry::platform::gateway {
 

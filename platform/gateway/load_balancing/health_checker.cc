@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/protection/health_checker.h"
+#include "platform/gateway/load_balancing/health_checker.h"
 
 #include <algorithm>
 #include <utility>

@@ -11,7 +11,7 @@
 
 #include <memory>
 
-#include "platform/gateway/chain/request_context.h"
+#include "platform/gateway/stage/request_context.h"
 
 namespace skerry::platform::gateway {
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/forwarding/forwarding_headers.h"
+#include "platform/gateway/headers/forwarding_headers.h"
 
 #include <algorithm>
 #include <span>
 
-#include "platform/gateway/routing/header_spelling.h"
+#include "platform/gateway/headers/header_spelling.h"
 
 namespace skerry::platform::gateway {
 namespace {

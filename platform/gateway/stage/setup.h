@@ -10,8 +10,8 @@
 #include <typeindex>
 #include <utility>
 
-#include "platform/gateway/chain/component.h"
 #include "platform/gateway/gateway_options.h"
+#include "platform/gateway/stage/component.h"
 
 namespace skerry::telemetry {
 class Metrics;
