@@ -9,10 +9,10 @@ skerry_library(platform_etcd
     database_restore.cc server.cc
     api/auth_service.cc api/cluster_service.cc api/health_pages.cc api/json_gateway.cc api/kv_service.cc
     api/lease_service.cc api/lock_service.cc api/maintenance_service.cc api/range_pieces.cc api/watch_service.cc
-    auth/access_check.cc auth/auth_store.cc auth/credentials.cc auth/key_set.cc auth/password.cc auth/token_table.cc
+    state/access_check.cc auth/auth_store.cc auth/credentials.cc auth/key_set.cc auth/password.cc auth/token_table.cc
     backup/bolt_file.cc backup/database_file.cc backup/sha256.cc
     engine/committer.cc engine/election.cc engine/engine.cc engine/engine_metrics.cc engine/watch_session.cc
-    mvcc/key_range.cc mvcc/mvcc_store.cc
+    protocol/key_range.cc mvcc/mvcc_store.cc
     protocol/errors.cc protocol/request_check.cc
     state/kv_executor.cc state/lease_table.cc state/state_machine.cc
     storage/durable_log.cc storage/snapshot_file.cc storage/snapshot_source.cc
@@ -24,12 +24,12 @@ skerry_library(platform_etcd
     server_test.cc
     api/auth_service_test.cc api/health_pages_test.cc api/json_gateway_test.cc api/range_pieces_test.cc
     api/services_test.cc
-    auth/access_check_test.cc auth/auth_store_test.cc auth/key_set_test.cc auth/password_test.cc auth/secret_test.cc
+    state/access_check_test.cc auth/auth_store_test.cc auth/key_set_test.cc auth/password_test.cc auth/secret_test.cc
     auth/token_table_test.cc
     backup/bolt_file_test.cc backup/database_file_test.cc
     engine/election_test.cc engine/engine_lease_test.cc engine/engine_test.cc engine/watch_flood_test.cc
     engine/watch_session_test.cc
-    mvcc/compaction_policy_test.cc mvcc/key_range_test.cc mvcc/mvcc_store_model_test.cc mvcc/mvcc_store_test.cc
+    mvcc/compaction_policy_test.cc protocol/key_range_test.cc mvcc/mvcc_store_model_test.cc mvcc/mvcc_store_test.cc
     protocol/request_check_test.cc
     state/kv_executor_test.cc state/kv_model_test.cc state/kv_txn_test.cc state/lease_table_test.cc
     state/state_machine_test.cc

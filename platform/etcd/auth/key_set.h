@@ -13,7 +13,7 @@
 #include <map>
 #include <string>
 
-#include "platform/etcd/mvcc/key_range.h"
+#include "platform/etcd/protocol/key_range.h"
 
 namespace skerry::platform::etcd {
 

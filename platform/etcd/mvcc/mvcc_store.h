@@ -24,8 +24,8 @@
 #include <string_view>
 #include <vector>
 
-#include "platform/etcd/mvcc/key_range.h"
 #include "platform/etcd/mvcc/key_value.h"
+#include "platform/etcd/protocol/key_range.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::etcd {

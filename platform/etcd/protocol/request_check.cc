@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "platform/etcd/mvcc/key_range.h"
 #include "platform/etcd/protocol/errors.h"
+#include "platform/etcd/protocol/key_range.h"
 
 namespace skerry::platform::etcd {
 namespace {

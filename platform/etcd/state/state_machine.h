@@ -18,9 +18,9 @@
 #include <variant>
 #include <vector>
 
-#include "platform/etcd/auth/access_check.h"
 #include "platform/etcd/auth/auth_store.h"
 #include "platform/etcd/mvcc/mvcc_store.h"
+#include "platform/etcd/state/access_check.h"
 #include "platform/etcd/state/kv_executor.h"
 #include "platform/etcd/state/lease_table.h"
 #include "platform/etcd/storage.pb.h"

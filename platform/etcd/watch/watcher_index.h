@@ -18,8 +18,8 @@
 #include <utility>
 #include <vector>
 
-#include "platform/etcd/mvcc/key_range.h"
 #include "platform/etcd/mvcc/key_value.h"
+#include "platform/etcd/protocol/key_range.h"
 #include "skerry/base/check.h"
 
 namespace skerry::platform::etcd {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/etcd/mvcc/key_range.h"
+#include "platform/etcd/protocol/key_range.h"
 
 namespace skerry::platform::etcd {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/etcd/auth/access_check.h"
+#include "platform/etcd/state/access_check.h"
 
 #include <gtest/gtest.h>
 
