@@ -4,7 +4,7 @@ skerry_library(sql
     sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/sqlite_backend.cc sqlite/writer.cc
     postgres/cancel.cc postgres/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
     postgres/postgres_listener.cc postgres/postgres_turn.cc postgres/session.cc postgres/session_pool.cc
-    postgres/pool_metrics.cc postgres/socket_watch.cc postgres/statement_text.cc postgres/text_format.cc
+    postgres/pool_metrics.cc postgres/socket_watch.cc postgres/statement_text.cc backend/text_format.cc
     postgres/libpq.cc sqlite/wal_reset_watch.cc backend/error_marks.cc backend/lists.cc backend/tokens.cc
     sqlite/adapted_text.cc sqlite/decimals.cc sqlite/foreign_keys.cc sqlite/rollback_watch.cc
     backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc

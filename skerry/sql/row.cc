@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/tokens.h"
-#include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql {
 namespace internal {

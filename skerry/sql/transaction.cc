@@ -6,8 +6,8 @@
 #include "skerry/async/finally.h"
 #include "skerry/sql/backend/error_marks.h"
 #include "skerry/sql/backend/lists.h"
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/transaction_turn.h"
-#include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql {
 namespace {

@@ -8,7 +8,7 @@
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
 #include "skerry/sql/backend/lists.h"
-#include "skerry/sql/postgres/text_format.h"
+#include "skerry/sql/backend/text_format.h"
 
 namespace skerry::sql {
 namespace {

@@ -8,8 +8,8 @@
 #include <span>
 
 #include "skerry/base/check.h"
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/tokens.h"
-#include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql::internal {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 #include <optional>
 
-#include "skerry/sql/postgres/text_format.h"
+#include "skerry/sql/backend/text_format.h"
 
 namespace skerry::sql::internal {
 namespace {

@@ -7,7 +7,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/ids.h"
 #include "skerry/resilience/backoff.h"
-#include "skerry/sql/postgres/text_format.h"
+#include "skerry/sql/backend/text_format.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {

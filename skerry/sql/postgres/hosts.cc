@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <memory>
 
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/libpq.h"
-#include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {

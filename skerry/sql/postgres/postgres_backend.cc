@@ -3,10 +3,10 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/resilience/backoff.h"
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/postgres_listener.h"
 #include "skerry/sql/postgres/postgres_turn.h"
 #include "skerry/sql/postgres/session_pool.h"
-#include "skerry/sql/postgres/text_format.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::sql::internal::postgres {

@@ -6,7 +6,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/sql/backend/error_marks.h"
-#include "skerry/sql/postgres/text_format.h"
+#include "skerry/sql/backend/text_format.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {

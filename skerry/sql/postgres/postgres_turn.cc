@@ -5,8 +5,8 @@
 
 #include "skerry/base/defer.h"
 #include "skerry/base/encoding.h"
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/error.h"
-#include "skerry/sql/postgres/text_format.h"
 #include "skerry/telemetry/span.h"
 
 namespace skerry::sql::internal::postgres {

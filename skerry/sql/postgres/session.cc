@@ -12,10 +12,10 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/cancel.h"
 #include "skerry/sql/postgres/error.h"
 #include "skerry/sql/postgres/libpq.h"
-#include "skerry/sql/postgres/text_format.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::postgres {

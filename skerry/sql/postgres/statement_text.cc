@@ -5,8 +5,8 @@
 #include <span>
 #include <vector>
 
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/tokens.h"
-#include "skerry/sql/postgres/text_format.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {

@@ -13,7 +13,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/sql/backend/hazard.h"
-#include "skerry/sql/postgres/text_format.h"
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/sqlite/error.h"

@@ -10,7 +10,7 @@
 #include <optional>
 #include <tuple>
 
-#include "skerry/sql/postgres/text_format.h"
+#include "skerry/sql/backend/text_format.h"
 
 // An optional part of SQLite, which Debian's build has.
 extern "C" {

@@ -5,8 +5,8 @@
 
 #include <vector>
 
+#include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/tokens.h"
-#include "skerry/sql/postgres/text_format.h"
 #include "skerry/sql/sqlite/connection.h"
 
 namespace skerry::sql::internal {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/sql/postgres/text_format.h"
+#include "skerry/sql/backend/text_format.h"
 
 #include <algorithm>
 #include <array>
