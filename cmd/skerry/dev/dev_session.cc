@@ -18,6 +18,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/process/internal/identity.h"
 
 namespace skerry::cmd {
@@ -200,7 +201,7 @@ Result<> DevSession::announce(const StartupProgress& progress) {
   const std::vector<std::string>& not_ready = progress.not_ready;
   const Endpoints& endpoints = platform_->endpoints();
   if (Result<> written = write_endpoints(settings_.data, endpoints); !written) return written;
-  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - started_);
+  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(steady_now() - started_);
   const std::string state = not_ready.empty() ? fmt::format("ready in {} ms", took.count())
                                               : fmt::format("running without {}", fmt::join(not_ready, ", "));
   terminal_->say(fmt::format("{}: gateway {}  dashboard {}  registry {}  broker {}  (Ctrl-C stops)", state,

@@ -17,6 +17,7 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
+#include "skerry/base/clock.h"
 #include "skerry/disk/posix_disk.h"
 
 namespace skerry::cmd {
@@ -60,7 +61,7 @@ class DevSession {
   Event announced_;
   Event stop_;
   std::optional<Error> failure_;
-  std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point started_ = steady_now();
 };
 
 }  // namespace skerry::cmd

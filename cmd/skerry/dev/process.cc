@@ -18,6 +18,7 @@
 #include "skerry/async/internal/ready_wait.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 
 extern char** environ;
 
@@ -262,13 +263,13 @@ Task<> Process::read_more() {
 }
 
 Task<std::optional<std::string>> Process::read_line() {
-  auto deadline = std::chrono::steady_clock::now() + kPartialLineDelay;
+  auto deadline = steady_now() + kPartialLineDelay;
   for (;;) {
     std::optional<std::string> line = take_line(output_ended_);
     if (line || output_ended_) co_return line;
     if (buffer_.empty()) {
       co_await read_more();
-      deadline = std::chrono::steady_clock::now() + kPartialLineDelay;
+      deadline = steady_now() + kPartialLineDelay;
       continue;
     }
     const Result<> more = co_await with_deadline(deadline, read_more()).result();

@@ -12,6 +12,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
@@ -44,11 +45,11 @@ Task<> SupervisedInstance::run() {
   std::chrono::milliseconds delay = policy.first;
   Defer announce([this] { ended_.set(); });
   while (!stopping_.is_set()) {
-    const auto started = std::chrono::steady_clock::now();
+    const auto started = steady_now();
     const Result<ProcessExit> exit = co_await run_once().result();
     process_.reset();
     if (stopping_.is_set()) co_return;
-    last_run_ = std::chrono::steady_clock::now() - started;
+    last_run_ = steady_now() - started;
     if (!was_ready_) count_failed_start(exit);
     if (last_run_ >= policy.healthy) delay = policy.first;
     std::string cause = std::exchange(kill_cause_, {});

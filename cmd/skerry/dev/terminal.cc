@@ -15,6 +15,7 @@
 #include <cstdlib>
 #include <ctime>
 
+#include "skerry/base/clock.h"
 #include "skerry/base/utf8.h"
 #include "skerry/process/options.h"
 
@@ -43,7 +44,7 @@ std::string clock_of(std::string_view time, std::chrono::minutes utc_offset) {
 }
 
 std::tm local_time_now() {
-  const std::time_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+  const std::time_t now = std::chrono::system_clock::to_time_t(system_now());
   std::tm local{};
   ::localtime_r(&now, &local);
   return local;
