@@ -1,4 +1,5 @@
-# The servers in the binary; none of them includes another, except etcd on raft.
+# Lowest first; tests/tidy/layers.py says which module may include which.
+add_subdirectory(settings)
 add_subdirectory(etcd)
 add_subdirectory(collector)
 add_subdirectory(dashboard)

@@ -3,12 +3,17 @@ add_subdirectory(logs)
 add_subdirectory(metrics)
 add_subdirectory(metrics/promql)
 add_subdirectory(metrics/scrape)
-add_subdirectory(settings)
 add_subdirectory(storage)
 add_subdirectory(traces/store)
 add_subdirectory(traces/jaeger)
 add_subdirectory(analysis)
 add_subdirectory(traces/requests)
+
+# The settings of the parts that have libraries of their own.
+skerry_library(collector_settings
+  SRCS metrics_settings.cc trace_settings.cc
+  DEPS skerry::base skerry::platform_settings
+  PRIVATE_DEPS skerry::config)
 
 skerry_library(platform_collector
   SRCS

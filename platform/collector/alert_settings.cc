@@ -9,7 +9,7 @@
 
 #include "platform/collector/alerts/notify/alert_matchers.h"
 #include "platform/collector/alerts/receivers/mail_message.h"
-#include "platform/collector/settings/setting_node.h"
+#include "platform/settings/setting_node.h"
 #include "skerry/base/json.h"
 #include "skerry/http/headers.h"
 #include "skerry/http/proxy.h"

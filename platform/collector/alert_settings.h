@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {

@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {

@@ -10,7 +10,7 @@
 #include <cstddef>
 
 #include "platform/collector/limits.h"
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {

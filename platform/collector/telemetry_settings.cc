@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/telemetry_settings.h"
 
-#include "platform/collector/settings/setting_node.h"
+#include "platform/settings/setting_node.h"
 
 namespace skerry::platform::collector {
 

@@ -28,7 +28,12 @@ def allowed_below():
 
 
 ALLOWED = allowed_below()
-PLATFORM_FOLDERS = {"etcd", "raft", "kafka", "gateway", "collector", "dashboard"}
+SERVERS = {"etcd", "kafka", "gateway", "collector", "dashboard"}
+# The modules of platform/ that each one may include, besides itself. No server includes another.
+PLATFORM: dict[str, set[str]] = {
+    "settings": set(),
+    **{server: {"settings"} for server in SERVERS},
+}
 
 # A library of which the rest of the code sees nothing: who may include its headers.
 CONFINED = {
@@ -89,14 +94,12 @@ def reason_between(source, there):
         if there[0] == "skerry" and there[1] in ALLOWED[source[1]]:
             return None
         return f"{names[0]} is not above {names[1]}"
-    if source[1] not in PLATFORM_FOLDERS:
+    if source[1] not in PLATFORM:
         return f"{names[0]} has no layer in tests/tidy/layers.py"
     if there[0] == "platform":
-        return None if (source[1], there[1]) == ("etcd", "raft") else f"{names[0]} does not know {names[1]}"
+        return None if there[1] in PLATFORM[source[1]] else f"{names[0]} does not know {names[1]}"
     if there[1] in ("sim", "testing"):
         return f"only tests use {names[1]}"
-    if source[1] == "raft" and there[1] != "base":
-        return "platform/raft is a pure state machine: it uses skerry/base alone"
     return None
 
 

@@ -11,7 +11,7 @@
 #include "cmd/skerry/ctl/text_table.h"
 
 #include "platform/collector/rule_tools.h"
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/json.h"
 #include "skerry/http/client.h"
@@ -135,7 +135,7 @@ Task<std::string> list_silences(AlertArguments arguments) {
 }
 
 Task<std::string> add_silence(AlertArguments arguments) {
-  Result<std::chrono::milliseconds> duration = platform::collector::parse_duration_setting(arguments.duration);
+  Result<std::chrono::milliseconds> duration = platform::parse_duration_setting(arguments.duration);
   if (!duration) co_return std::move(duration).error().annotate("--duration");
   const auto now = std::chrono::floor<std::chrono::milliseconds>(system_now());
   const NewSilence silence{

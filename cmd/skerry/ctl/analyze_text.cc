@@ -11,7 +11,7 @@
 #include "cmd/skerry/ctl/text_table.h"
 
 #include "platform/collector/analysis_reports.h"
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/base/json.h"
 #include "skerry/events/cloud_event.h"
 
@@ -118,7 +118,7 @@ Result<std::string> report_text(std::string_view json, auto format) {
 Result<std::string> analysis_time(const std::string& text, std::chrono::system_clock::time_point now) {
   if (const auto local = latest_local_time(text, std::chrono::system_clock::to_time_t(now)))
     return std::to_string(*local);
-  if (const auto ago = reports::parse_duration_setting(text)) {
+  if (const auto ago = platform::parse_duration_setting(text)) {
     const auto time = std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()) - *ago;
     return fmt::format("{:.3f}", std::chrono::duration<double>(time).count());
   }

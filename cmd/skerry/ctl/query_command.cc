@@ -11,7 +11,7 @@
 
 #include "cmd/skerry/ctl/text_table.h"
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/json.h"
 #include "skerry/base/utf8.h"
@@ -130,7 +130,7 @@ Task<PromqlResponse> evaluate_promql(QueryArguments arguments, std::string& body
   if (arguments.since.empty()) {
     co_return co_await post_promql(url, instant_form(arguments.expression, arguments.time), body);
   }
-  const Result<std::chrono::milliseconds> since = platform::collector::parse_duration_setting(arguments.since);
+  const Result<std::chrono::milliseconds> since = platform::parse_duration_setting(arguments.since);
   if (!since) co_await Error(since.error()).annotate("--since");
   const double length = std::chrono::duration<double>(*since).count();
   // The server reads the time, so that "now" is its own.

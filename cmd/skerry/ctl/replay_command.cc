@@ -8,7 +8,7 @@
 #include "cmd/skerry/ctl/broker_command.h"
 #include "cmd/skerry/ctl/text_table.h"
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -30,7 +30,7 @@ Result<events::Time> replay_start_time(const ReplayArguments& arguments) {
                                         one_line(arguments.from)));
   }
   if (arguments.since.empty()) return events::Time();
-  Result<std::chrono::milliseconds> since = platform::collector::parse_duration_setting(arguments.since);
+  Result<std::chrono::milliseconds> since = platform::parse_duration_setting(arguments.since);
   if (!since) return fail(std::move(since).error().annotate("--since"));
   const auto now = std::chrono::floor<std::chrono::milliseconds>(system_now());
   return now - std::min(*since, now.time_since_epoch());

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/config/internal/references.h"
 #include "skerry/config/yaml.h"
 #include "skerry/process/internal/caller_rules.h"
@@ -89,7 +89,7 @@ Result<MtlsSettings> settings_of(MtlsKeys keys, const std::filesystem::path& fol
       texts.trust_domain.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_") != std::string::npos) {
     return fail(invalid_field("platform.mtls.trust_domain", "expected a lowercase name such as shop.example"));
   }
-  const auto lifetime = platform::collector::parse_duration_setting(texts.certificate_lifetime);
+  const auto lifetime = platform::parse_duration_setting(texts.certificate_lifetime);
   if (!lifetime || *lifetime < kMinCertificateLifetime || *lifetime > kMaxCertificateLifetime) {
     return fail(invalid_field("platform.mtls.certificate_lifetime", "expected a duration from 2s to 365d"));
   }

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 
 namespace skerry::cmd {
 namespace {
@@ -20,13 +20,13 @@ Result<> check_count(std::string_view key, std::uint32_t value, std::uint32_t le
 
 Result<> check_scale_duration(std::string_view key, const std::string& text) {
   if (text.empty()) return {};
-  const Result<std::chrono::milliseconds> duration = platform::collector::parse_duration_setting(text);
+  const Result<std::chrono::milliseconds> duration = platform::parse_duration_setting(text);
   if (duration && *duration >= kMinScaleDuration && *duration <= kMaxScaleDuration) return {};
   return fail(invalid_field(key, "expected a duration with a unit, from 10ms to 24h, such as 30s"));
 }
 
 void take_duration(const std::string& text, std::chrono::milliseconds& duration) {
-  if (!text.empty()) duration = platform::collector::parse_duration_setting(text).value_or(duration);
+  if (!text.empty()) duration = platform::parse_duration_setting(text).value_or(duration);
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 #include "cmd/skerry/project/sidecar_entry.h"
 #include "cmd/skerry/sidecar/sidecar_settings.h"
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::cmd {
@@ -15,7 +15,7 @@ namespace {
 
 std::optional<std::chrono::milliseconds> supervision_duration(const std::string& text) {
   if (text == "0") return std::chrono::milliseconds(0);
-  const Result<std::chrono::milliseconds> duration = platform::collector::parse_duration_setting(text);
+  const Result<std::chrono::milliseconds> duration = platform::parse_duration_setting(text);
   if (!duration || *duration > kMaxDrainDelay) return std::nullopt;
   return *duration;
 }
@@ -23,7 +23,7 @@ std::optional<std::chrono::milliseconds> supervision_duration(const std::string&
 std::chrono::milliseconds sidecar_timeout(const ServiceEntry& service, std::string_view option,
                                           std::chrono::milliseconds otherwise) {
   if (!service.sidecar) return {};
-  const auto given = platform::collector::parse_duration_setting(sidecar_option(service, option));
+  const auto given = platform::parse_duration_setting(sidecar_option(service, option));
   return given.value_or(otherwise);
 }
 

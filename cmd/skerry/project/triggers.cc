@@ -7,7 +7,7 @@
 #include <charconv>
 #include <utility>
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/base/json.h"
 #include "skerry/config/internal/small_file.h"
 
@@ -142,7 +142,7 @@ class TriggerReader {
 
   void read_duration(std::string_view key, std::string_view text, std::chrono::milliseconds& out) {
     if (text.empty()) return;
-    const Result<std::chrono::milliseconds> duration = platform::collector::parse_duration_setting(text);
+    const Result<std::chrono::milliseconds> duration = platform::parse_duration_setting(text);
     require(duration && *duration <= kMaxTriggerDuration, key, "expected a duration such as 500ms, 30s or 1h");
     out = duration.value_or(out);
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The types of settings in the `telemetry` section that are more than a plain string or number. Durations are
+// The types of settings in the project file that are more than a plain string or number. Durations are
 // std::chrono::milliseconds.
 #pragma once
 
@@ -12,7 +12,7 @@
 
 #include "skerry/base/result.h"
 
-namespace skerry::platform::collector {
+namespace skerry::platform {
 
 struct ByteSize {
   std::uint64_t value = 0;
@@ -43,4 +43,4 @@ struct FilePath {
 /// Reads "0", "250ms", "1.5s", "1h30m", "15d", "2w" or "1y". Fails with INVALID_ARGUMENT.
 Result<std::chrono::milliseconds> parse_duration_setting(std::string_view text);
 
-}  // namespace skerry::platform::collector
+}  // namespace skerry::platform

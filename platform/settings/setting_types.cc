@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 
 #include <algorithm>
 #include <charconv>
@@ -11,7 +11,7 @@
 
 #include "skerry/config/internal/references.h"
 
-namespace skerry::platform::collector {
+namespace skerry::platform {
 namespace {
 
 struct QuantityUnit {
@@ -73,4 +73,4 @@ Result<std::chrono::milliseconds> parse_duration_setting(std::string_view text) 
   return std::chrono::milliseconds(std::llround(total));
 }
 
-}  // namespace skerry::platform::collector
+}  // namespace skerry::platform

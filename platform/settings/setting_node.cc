@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/collector/settings/setting_node.h"
+#include "platform/settings/setting_node.h"
 
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
@@ -9,7 +9,7 @@
 #include "skerry/config/internal/references.h"
 #include "skerry/config/yaml.h"
 
-namespace skerry::platform::collector {
+namespace skerry::platform {
 namespace {
 
 using config::internal::kFileReference;
@@ -147,4 +147,4 @@ void SettingNode::expect_keys(std::span<const std::string_view> known) const {
   }
 }
 
-}  // namespace skerry::platform::collector
+}  // namespace skerry::platform

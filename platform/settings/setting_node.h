@@ -20,10 +20,10 @@
 #include <utility>
 #include <vector>
 
-#include "platform/collector/setting_types.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/base/json.h"
 
-namespace skerry::platform::collector {
+namespace skerry::platform {
 
 /// A position in the document. Only the first error is kept, so readers need no checks between steps.
 class SettingNode {
@@ -122,4 +122,4 @@ Result<T> read_described(const boost::json::value& section, std::string path, st
   return settings;
 }
 
-}  // namespace skerry::platform::collector
+}  // namespace skerry::platform
